@@ -13,7 +13,7 @@ import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from '../runner/engine.ts';
 import { type Again, oddRuns, reportedSignatures } from './failures.ts';
 import type { FuzzOptions } from './options.ts';
-import { type FuzzReport, fuzzReport, type ReportParts } from './report.ts';
+import { type Ending, type FuzzReport, fuzzReport } from './report.ts';
 
 export interface FuzzContext {
   readonly options: FuzzOptions;
@@ -24,11 +24,11 @@ export interface FuzzContext {
   readonly accepted: Accepted;
 }
 
-/** What a report says beside the stored runs. */
-export type Ending = Pick<
-  ReportParts,
-  'state' | 'engine' | 'jobs' | 'session' | 'owed' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'
->;
+export interface Concluded {
+  readonly report: FuzzReport;
+  /** Its `nothingTested` is '' if nothing has hindered the campaign, even if that is a shard without a seed. */
+  readonly ending: Ending;
+}
 
 /** Systems share the engine's signatures, and none explains another's failure. */
 export function triageOf({ id, spec }: CampaignRecord, { store, kept, accepted }: FuzzContext): Triage {
@@ -42,7 +42,7 @@ export async function conclude(
   ending: Ending,
   again: Again,
   totals = new CampaignTotals(),
-): Promise<FuzzReport> {
+): Promise<Concluded> {
   const { options, engine, store, accepted } = context;
   const { id, spec } = record;
   const { bundles } = again;
@@ -61,7 +61,11 @@ export async function conclude(
     further: session.spentMs.further + afterMs,
     explaining: (session.spentMs.explaining ?? 0) + afterMs,
   };
-  return fuzzReport({
+  const nothingTested =
+    noWork ||
+    totals.lastChecks.lack(spec.unrestricted) ||
+    (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : '');
+  const report = fuzzReport({
     ...ending,
     session: { ...session, ...(spentMs && { spentMs }) },
     record,
@@ -73,12 +77,10 @@ export async function conclude(
     nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
     exercised: withLoggedErrors(totals, options.reports, engine.versions),
     firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
-    nothingTested:
-      noWork ||
-      totals.lastChecks.lack(spec.unrestricted) ||
-      (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : ''),
+    nothingTested,
     accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
     scenarios: (await engine.source()).list(),
     problems: bundles.problem === null ? [] : [bundles.problem],
   });
+  return { report, ending: { ...ending, nothingTested } };
 }

@@ -4,19 +4,20 @@ import { join } from 'node:path';
 import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import { copyRuns } from '../campaign/storage/database/copy.ts';
 import { shardText } from '../plan/shard.ts';
+import { databaseOf } from '../records/shard-file.ts';
 import { hadNoSeed } from '../report/clients/older-files.ts';
 import { FuzzBundles } from './bundles.ts';
-import { conclude, type Ending, type FuzzContext } from './conclusion.ts';
+import { type Concluded, conclude, type FuzzContext } from './conclusion.ts';
 import { mergedMemory } from './merged-memory.ts';
 import { pruneEarlierAttempts } from './pruning.ts';
-import type { FuzzReport } from './report.ts';
+import type { Ending } from './report.ts';
 import { copyBundleFiles } from './shard-bundles.ts';
 import type { EndedShard } from './shard-files.ts';
 
 /** The database of a shard has no other. */
 const ONLY_CAMPAIGN = 1;
 
-export function mergeShards(shards: readonly EndedShard[], context: FuzzContext): Promise<FuzzReport> {
+export function mergeShards(shards: readonly EndedShard[], context: FuzzContext): Promise<Concluded> {
   const { store, engine, options } = context;
   copyBundleFiles(shards, options.reports);
   const ending = mergedEnding(
@@ -45,8 +46,8 @@ function storeOnce(shards: readonly EndedShard[], ending: Ending, store: Campaig
     { ...spec, shards: shards.length, mergedFrom, ...(untested !== '' && { untested }) },
     earlier?.id,
   );
-  const memories = shards.flatMap(({ database, shard }) => {
-    const own = CampaignStore.read(database);
+  const memories = shards.flatMap(({ path, shard }) => {
+    const own = CampaignStore.read(databaseOf(path));
     try {
       copyRuns({ store: own, id: ONLY_CAMPAIGN }, { store, id }, shard);
       return own.memoryOf(ONLY_CAMPAIGN) ?? [];

@@ -75,8 +75,6 @@ export interface FuzzReport {
   readonly firstRunErrors: readonly string[];
   /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
   readonly nothingTested: string;
-  /** It has no run although nothing has hindered it, like a shard where there are more shards than seeds. */
-  readonly isMerelyEmpty?: true;
   /** Runs with an accepted failure that do not count, because the campaign ended before it had looked behind that. */
   readonly owed?: number | undefined;
   /** `--fail-fast` has ended it early. */
@@ -93,27 +91,20 @@ export interface FuzzReport {
   readonly exitCode: number;
 }
 
-/** What a report is made from beside the store. */
+/** What a report says beside the stored runs. */
+export interface Ending
+  extends Pick<FuzzReport['campaign'], 'state' | 'engine' | 'jobs'>,
+    Partial<Pick<FuzzReport, 'owed' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'>> {
+  readonly session: SessionFigures;
+}
+
 export interface ReportParts
-  extends Partial<
-    Pick<
-      FuzzReport,
-      'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested' | 'owed' | 'failedFast'
-    >
-  > {
+  extends Ending,
+    Pick<FuzzReport, 'summary' | 'features' | 'signatures' | 'lost' | 'nondeterministic' | 'problems'>,
+    Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'firstRunErrors'>> {
   readonly record: CampaignRecord;
   readonly db: string;
-  readonly state: 'finished' | 'interrupted';
-  readonly engine: string;
-  readonly jobs: number;
-  readonly summary: CampaignSummary;
-  readonly features: number;
-  readonly signatures: readonly ReportedSignature[];
-  readonly lost: readonly ReportedOdd[];
-  readonly nondeterministic: readonly ReportedOdd[];
-  readonly session: SessionFigures;
   readonly scenarios: readonly ScenarioEntry[];
-  readonly problems: readonly string[];
 }
 
 export function fuzzReport(parts: ReportParts): FuzzReport {
@@ -133,7 +124,6 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     ...(races && { races }),
     firstRunErrors,
     nothingTested,
-    ...(isEmpty && !parts.nothingTested && { isMerelyEmpty: true }),
     ...(parts.owed && { owed: parts.owed }),
     ...(parts.failedFast && { failedFast: true }),
     bound: boundOf(summary),

@@ -25,11 +25,11 @@ import { hasSearched, RACES_SHARE, reportLines } from '../system/explain/race-su
 import type { RaceSearch } from '../system/results.ts';
 import { FuzzBundles } from './bundles.ts';
 import type { OpenCampaign } from './campaign.ts';
-import { conclude, type Ending, type FuzzContext, triageOf } from './conclusion.ts';
+import { type Concluded, conclude, type FuzzContext, triageOf } from './conclusion.ts';
 import { type HandOver, handOver } from './hand-over.ts';
 import { FuzzMeter, type FuzzProgress } from './meter.ts';
 import { FuzzNews } from './news.ts';
-import type { FuzzReport } from './report.ts';
+import type { Ending } from './report.ts';
 import { beginSearch } from './search.ts';
 
 interface SessionContext extends FuzzContext {
@@ -51,7 +51,7 @@ export async function runSession(
   campaign: OpenCampaign,
   workers: CampaignEngine,
   context: SessionContext,
-): Promise<FuzzReport> {
+): Promise<Concluded> {
   const { record } = campaign;
   const session = sessionOf(campaign, context);
   const { store, engine, signal, jobs, bundles, meter, endsMs } = session;

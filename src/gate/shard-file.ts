@@ -1,20 +1,19 @@
 /** What a gate's shard leaves in its file, and what all shards must have in common. */
 
-import { join } from 'node:path';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import { ownBuild } from '../campaign/workers/bullmq/build.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import { planText } from '../plan/read.ts';
 import { maskedBesidePlans, warnOfSecrets } from '../plan/secrets/leaving.ts';
 import { hasSecrets, maskedData } from '../plan/secrets/masking.ts';
-import type { Shard } from '../plan/shard.ts';
 import { UserError } from '../plan/user-error.ts';
 import {
   checkIdentity,
   readShardFiles,
   SAME_INPUTS,
+  type ShardHead,
   type ShardIdentity,
-  type ShardKind,
+  shardPath,
   writeShardFile,
 } from '../records/shard-file.ts';
 import { sha256 } from './attestation.ts';
@@ -22,27 +21,14 @@ import type { Builds } from './builds.ts';
 import { type GateRecords, unpackRuns } from './records.ts';
 import type { GateWork } from './work.ts';
 
-const FORMAT = 'firedrill-gate-shard';
 /** A shard is one JSON document, unless its runs of about 5 kB each could outgrow the longest string. */
 const ONE_DOCUMENT_RUNS_MAX = 2_000;
 /** A string has at most 512 MB, which is about 100,000 runs. */
 const RUNS_PER_LINE = 1_000;
 
-interface ShardFile {
-  readonly format: typeof FORMAT;
-  readonly identity: ShardIdentity;
+interface GateShard extends ShardHead {
   readonly records: GateRecords;
 }
-
-const GATE_SHARD: ShardKind<ShardFile> = {
-  command: 'gate',
-  name: /^shard-\d+-of-\d+\.json\.gz$/,
-  isCompressed: true,
-  shardOf: ({ format, records }) => (format === FORMAT ? records.shard : undefined),
-};
-
-export const shardPath = (folder: string, { index, count }: Shard): string =>
-  join(folder, `shard-${index + 1}-of-${count}.json.gz`);
 
 /** To be called before other runs in this process, which may load further files. */
 export function identityOf(work: GateWork, builds: Builds, { firedrill, node }: Versions): ShardIdentity {
@@ -79,7 +65,7 @@ function warnOfPlans(path: string, { twins, retests, hunts, settled }: GateRecor
 export function writeShard(folder: string, identity: ShardIdentity, given: GateRecords): string {
   const { twins, retests, hunts } = given;
   const records = { ...given, ...maskedBesidePlans({ twins, retests, hunts }) };
-  const path = shardPath(folder, records.shard);
+  const path = shardPath('gate', folder, records.shard);
   warnOfPlans(path, records);
   const runs = Object.entries(records.settled);
   const isLarge = runs.length > ONE_DOCUMENT_RUNS_MAX;
@@ -88,7 +74,8 @@ export function writeShard(folder: string, identity: ShardIdentity, given: GateR
     lines.push(Object.fromEntries(runs.slice(from, from + RUNS_PER_LINE)));
   // The merge must make a failed run itself, to learn which files its bundle needs.
   const kept = { ...records, settled: isLarge ? {} : records.settled, explained: {}, races: maskedData(records.races) };
-  writeShardFile(GATE_SHARD, path, { format: FORMAT, identity, records: kept }, lines);
+  const content: GateShard = { format: 'firedrill-gate-shard', shard: records.shard, identity, records: kept };
+  writeShardFile('gate', path, content, lines);
   return path;
 }
 
@@ -98,9 +85,10 @@ export async function readShards(
   identity: ShardIdentity,
   builds: Builds,
 ): Promise<GateRecords[]> {
-  return (await readShardFiles(GATE_SHARD, places)).map(({ path, content, lines }) => {
-    const { records } = content;
-    checkIdentity(path, content.identity, identity);
+  const shards = await readShardFiles('gate', places, ({ records }: GateShard) => ({ shard: records.shard }));
+  return shards.map((file) => {
+    const { path, records, lines } = file;
+    checkIdentity(file, identity);
     for (const { system, role, files } of records.builds) {
       const [changed] = role === 'candidate' ? builds.add(system, files) : [];
       if (changed !== undefined)

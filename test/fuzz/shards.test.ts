@@ -60,7 +60,14 @@ it('the report of a merge does not pass if the time of one shard ended before it
   const run = (line: string) => inProcess(folder, ...line.split(' '));
   for (const shard of [1, 2]) await run(`fuzz --seeds 1..1 --shard ${shard}/2 --jobs 1 --reports s/${shard}`);
   const stem = join(folder, 's/2/campaign-2-of-2');
-  const { sha256: _, ...manifest } = JSON.parse(readFileSync(`${stem}.json`, 'utf8'));
+  // Earlier releases wrote no head.
+  const {
+    sha256: _,
+    format: _format,
+    shard: _shard,
+    identity: _identity,
+    ...manifest
+  } = JSON.parse(readFileSync(`${stem}.json`, 'utf8'));
   manifest.ending.nothingTested = 'the time ended';
   const sha256 = createHash('sha256')
     .update(JSON.stringify(manifest))
@@ -70,6 +77,23 @@ it('the report of a merge does not pass if the time of one shard ended before it
   expect((await run('fuzz --merge s --reports all --verbose')).code).toBe(2);
   const { conclusion } = JSON.parse((await run('report all/campaigns.db --format json')).out);
   expect(conclusion).toMatchObject({ exitCode: 2, reasons: [expect.stringContaining('in shard 2/2, the time ended')] });
+});
+
+it('a shard without a seed spoils no merge, but one with a further option does', async () => {
+  const folder = scratch();
+  const run = (line: string) => inProcess(folder, ...line.split(' '));
+  const shard = (number: number, more = '') =>
+    run(`fuzz --seeds 1..1 --shard ${number}/2 --jobs 1 --reports s/${number} --json${more}`);
+  await shard(1);
+  await shard(2, ' --runs 1');
+  expect(await run('fuzz --merge s')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('another --runs: 1 there'),
+  });
+  await shard(2);
+  const { format, ending } = JSON.parse(readFileSync(join(folder, 's/2/campaign-2-of-2.json'), 'utf8'));
+  expect([format, ending.nothingTested]).toEqual(['firedrill-fuzz-shard', '']);
+  expect((await run('fuzz --merge s')).code).toBe(0);
 });
 
 describe('shards of a real store', () => {

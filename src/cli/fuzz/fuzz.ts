@@ -15,9 +15,11 @@ import type { FuzzOptions } from '../../fuzz/options.ts';
 import { pruneToFit } from '../../fuzz/pruning.ts';
 import type { FuzzReport } from '../../fuzz/report.ts';
 import { runSession } from '../../fuzz/session.ts';
-import { readShards, withdrawShard, writeShard } from '../../fuzz/shard-files.ts';
+import { readShards, writeShard } from '../../fuzz/shard-files.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import { withdrawShard } from '../../records/shard-file.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { Engine } from '../../runner/engine.ts';
 import { engineOf } from '../../runner/workers.ts';
@@ -50,7 +52,7 @@ export async function fuzz(
     if (options.merge !== undefined) {
       const shards = await readShards(options.merge, context);
       store = openStore(options);
-      const merged = await mergeShards(shards, { ...context, store });
+      const { report: merged } = await mergeShards(shards, { ...context, store });
       const code = print(merged, { ...context, store });
       prune(store, merged.campaign.id, options, out);
       return code;
@@ -63,9 +65,9 @@ export async function fuzz(
     const { id, spec } = campaign.record;
     if (options.coverage === true) counting = new CoverageFolder(systemOf(spec.system));
     announce(campaign, options, out);
-    withdrawShard(spec, options.reports);
+    if (spec.shard !== undefined) withdrawShard('fuzz', options.reports, campaign.order.shard);
     const beginProgress = (): Promise<FuzzProgress> => fuzzProgressOn(out, options.json);
-    const report = await runSession(campaign, workers, {
+    const concluded = await runSession(campaign, workers, {
       ...context,
       store,
       jobs,
@@ -74,8 +76,8 @@ export async function fuzz(
     });
     const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
     if (codeCoverage?.binaries) store.setBinaries(id, codeCoverage.binaries);
-    const code = print(report, { ...context, store }, codeCoverage);
-    writeShard(campaign.record, report, { ...context, store });
+    const code = print(concluded.report, { ...context, store }, codeCoverage);
+    writeShard(campaign.record, concluded, { ...context, store });
     prune(store, id, options, out);
     return code;
   } finally {
@@ -130,17 +132,9 @@ function openStore({ db, reports, resume }: FuzzOptions): CampaignStore {
       'name the database of the campaign with --db FILE, or leave out --resume to begin one',
     );
   }
-  if (db.startsWith(`${reports}/`)) makeOwnFolder(db);
+  // Where the folder of the reports cannot be made, opening the database says why.
+  if (db.startsWith(`${reports}/`)) attempt(() => makeFolder(dirname(db)), undefined);
   return CampaignStore.open(db);
-}
-
-/** The folder of the reports may be new. Where it cannot be made, opening the database says why. */
-function makeOwnFolder(db: string): void {
-  try {
-    makeFolder(dirname(db));
-  } catch {
-    // Told by the store.
-  }
 }
 
 /** What runs, before anything does: a random range must be known even if the process is killed. */

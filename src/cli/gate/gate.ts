@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { type Commit, commitAround } from '../../campaign/commit.ts';
@@ -14,13 +14,14 @@ import { type Judgement, type Judging, judge, judgeShard } from '../../gate/judg
 import { lastGateIn } from '../../gate/news.ts';
 import { emptyRecords, type GateRecords } from '../../gate/records.ts';
 import { withTrend, writeGateReports } from '../../gate/report.ts';
-import { identityOf, readShards, shardPath, writeShard } from '../../gate/shard-file.ts';
+import { identityOf, readShards, writeShard } from '../../gate/shard-file.ts';
 import { withdrawAttestation } from '../../gate/withdraw.ts';
 import { workOf } from '../../gate/work.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import { type Shard, shardText, WHOLE } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { withdrawShard } from '../../records/shard-file.ts';
 import { reportContext } from '../../report/assemble/context.ts';
 import type { ScenarioPages } from '../../report/scenarios/pages.ts';
 import type { Engine } from '../../runner/engine.ts';
@@ -177,7 +178,7 @@ async function prepare(
     // What cannot be written must be known before hours of runs.
     checkFolder(options.out);
     const last = lastGateIn(options.out) ?? accepted;
-    if (options.shard) rmSync(shardPath(options.out, options.shard), { force: true });
+    if (options.shard) withdrawShard('gate', options.out, options.shard);
     const builds = await buildsOf(inputs.upgrade, engine);
     const work = workOf(inputs, options.commit ?? commit.commit);
     return { work, context, builds, today, accepted, last, isCommitNamed: options.commit !== null };
