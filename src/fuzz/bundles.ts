@@ -4,7 +4,7 @@ import { shrunkPath } from '../campaign/storage/bundle-form.ts';
 import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { RunRow } from '../campaign/storage/database/rows.ts';
-import type { CampaignEngine } from '../campaign/workers/engine.ts';
+import { type CampaignEngine, runSingle } from '../campaign/workers/engine.ts';
 import type { PoolRun } from '../campaign/workers/pool.ts';
 import { excusedKeyOf } from '../plan/excused-line.ts';
 import { kindOfLine } from '../plan/line-kinds.ts';
@@ -64,10 +64,8 @@ export class FuzzBundles {
     const path = bundlePath(this.reports, { plan, traceHash: row.traceHash });
     if (existsSync(path)) return path;
     if (engine === null || this.problem !== null) return null;
-    const job = { campaign: `${campaign}/bundle`, firstIndex: row.index, count: 1 };
-    const [run] = await engine.run({ ...job, source: { kind: 'plans', plans: [plan] }, priority: 'retest' });
-    if (run?.result.traceHash !== row.traceHash) return null;
-    return this.write(path, () => writeBundle(path, bundleOf(run.result, this.versions)));
+    const { result } = await runSingle(engine, plan, { campaign: `${campaign}/bundle`, firstIndex: row.index });
+    return result.traceHash === row.traceHash ? this.save(result) : null;
   }
 
   /** The plan of a run that has no hash to compare: it crashed, hung or differed. */

@@ -5,7 +5,7 @@ import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../campaign/storage/database/rows.ts';
 import { TIMER_MS_MAX } from '../campaign/time-limit.ts';
-import { type CampaignEngine, workersOf } from '../campaign/workers/engine.ts';
+import { type CampaignEngine, runSingle, workersOf } from '../campaign/workers/engine.ts';
 import { announceWait } from '../campaign/workers/run-progress.ts';
 import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
@@ -70,10 +70,8 @@ export async function handOver(rows: readonly RunRow[], setting: HandOver): Prom
 
 async function shrinkOne(row: RunRow, allowedMs: number, setting: HandOver): Promise<void> {
   const { store, id, bundles, versions, workers, signal } = setting;
-  const source = { kind: 'plans', plans: [JSON.parse(row.planJson) as RunPlan] } as const;
-  const explain = setting.requestFor(row, allowedMs);
-  const job = { campaign: 'shrinking', firstIndex: row.index, count: 1, source, priority: 'retest', explain } as const;
-  const [run] = (await workers.run(job).catch(ignoreUserError)) ?? [];
+  const job = { campaign: 'shrinking', firstIndex: row.index, explain: setting.requestFor(row, allowedMs) };
+  const run = await runSingle(workers, JSON.parse(row.planJson), job).catch(ignoreUserError);
   if (run?.explained === undefined || signal.aborted) return;
   const { account, recording, ...sent } = run.explained as SentShrunk;
   // An original with its steps tells a reader more than a smaller plan without them.

@@ -20,7 +20,7 @@ import { isUserError, unlessUserError } from '../plan/user-error.ts';
 import { CampaignTotals } from '../records/campaign-summary.ts';
 import { searchFirst } from '../runner/races.ts';
 import { untestedText } from '../runner/time-limit.ts';
-import { engineOf } from '../runner/workers.ts';
+import { startWorkers } from '../runner/workers.ts';
 import { hasSearched, RACES_SHARE, reportLines } from '../system/explain/race-summary.ts';
 import type { RaceSearch } from '../system/results.ts';
 import { FuzzBundles } from './bundles.ts';
@@ -105,7 +105,7 @@ async function shrinkLocally(
   session: Session & Pick<HandOver, 'id' | 'untilMs'>,
 ): Promise<void> {
   const { engine, jobs, out, news, options } = session;
-  const workers = options.engine === 'local' ? given : await engineOf(null, jobs, engine, out);
+  const workers = options.engine === 'local' ? given : await startWorkers(null, jobs, engine, out);
   try {
     await handOver(rows, {
       ...session,

@@ -1,16 +1,16 @@
 /** Every run of a gate goes through this stream, so a free worker gets the next one of whatever kind. */
 import { randomUUID } from 'node:crypto';
 import type { Waiver } from '../campaign/known-failures/waivers.ts';
-import { SecondRuns, serialisedPlan } from '../campaign/settle/second-run.ts';
+import { SecondRuns, secondRun } from '../campaign/settle/second-run.ts';
 import { type FirstRun, settle } from '../campaign/settle/settle.ts';
 import { SPARED } from '../campaign/settle/spared-runs.ts';
-import { type CampaignEngine, type GateRequest, workersOf } from '../campaign/workers/engine.ts';
+import { type CampaignEngine, type GateRequest, runSingle, workersOf } from '../campaign/workers/engine.ts';
 import { hashOf } from '../campaign/workers/expand.ts';
 import type { PoolRun } from '../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { isLost, type RunResult } from '../plan/result.ts';
+import type { RunResult } from '../plan/result.ts';
 import type { ExplainRequests } from '../runner/explain-requests.ts';
 import type { Builds } from './builds.ts';
 import { keepingWrites } from './durability.ts';
@@ -36,7 +36,7 @@ interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
   readonly isUrgent?: boolean;
   /** A canary may be the candidate's own binary, and what only it has reached was not tested. */
   readonly isCanary?: boolean;
-  readonly explain?: ExplainRequest;
+  readonly explain?: ExplainRequest | undefined;
 }
 
 /** The first run of a settled plan. */
@@ -78,17 +78,14 @@ export class RunStream {
     else await new Promise<void>((begin) => this.waiting.push(begin));
     // The checks of an explanation run other plans than the gate has.
     const filesOf = isCanary || explain ? undefined : builds.candidateOf(plan.system)?.release;
-    const runs = await engine.run({
+    const run = await runSingle(engine, durability === 'none' ? keepingWrites(plan) : plan, {
       campaign: this.name,
       firstIndex: this.count++,
-      count: 1,
-      source: { kind: 'plans', plans: [durability === 'none' ? keepingWrites(plan) : plan] },
       priority: isUrgent ? 'retest' : 'rest',
-      ...(explain && { explain }),
+      explain,
       gate: { filesOf, reachedFor: filesOf === undefined ? undefined : this.name, endsAtMs },
     });
     this.release();
-    const run = runs[0]!;
     builds.add(plan.system, run.files);
     if (run.code !== undefined) records.code.push(run.code);
     this.setting.explaining?.requests.heard(run);
@@ -167,13 +164,12 @@ export class RunStream {
 
   private async again({ run, result }: FirstRun, isNew: boolean): Promise<PoolRun> {
     const { records, explaining } = this.setting;
-    const plan = serialisedPlan(result.plan);
     const searchMs =
       ((explaining?.requests.usualMs ?? run.wallMs) * (explaining?.plans ?? 0)) / Math.max(1, this.workers);
     const explain = isNew ? explaining?.requests.of({ ...run, result }, searchMs) : undefined;
-    const second = explain && (await this.run(plan, { isUrgent: true, explain }));
-    // A recorded run needs more memory, and its loss must not cost the failure.
-    if (second === undefined || isLost(second.result)) return this.run(plan, { isUrgent: true });
+    const second = await secondRun(result, explain, (plan, request) =>
+      this.run(plan, { isUrgent: true, explain: request }),
+    );
     if (second.explained !== undefined)
       records.explained[result.traceHash] = explaining!.requests.answered(second.explained, run);
     return second;

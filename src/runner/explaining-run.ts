@@ -9,7 +9,7 @@ import type { RunOutcome } from '../engine/run.ts';
 import { addedSystems, register } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { runPlan } from '../scenarios/run.ts';
-import { engineWith } from './engine-parts.ts';
+import { engineWith } from './engine.ts';
 import { type Explained, explainAgain } from './explained.ts';
 import { type SentShrunk, shrinkingRun } from './shrinking-run.ts';
 

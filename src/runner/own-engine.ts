@@ -1,6 +1,6 @@
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
-import { engineWith } from './engine-parts.ts';
+import { engineWith } from './engine.ts';
 
 /** Compiled in `dist`, as written under a test. */
 function workerEntry(): URL {

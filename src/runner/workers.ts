@@ -1,3 +1,4 @@
+import { defaultJobs } from '../campaign/workers/default-jobs.ts';
 import type { CampaignEngine, RangeSource } from '../campaign/workers/engine.ts';
 import { type Expand, LocalEngine } from '../campaign/workers/engine-local.ts';
 import { plansOf } from '../campaign/workers/expand.ts';
@@ -5,25 +6,19 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from './engine.ts';
 
-/**
- * Wall time after which a run of a campaign is killed, to be repeated with ten times as much. Its limit of events
- * ends an honest run after some seconds; a campaign cannot wait for minutes at each one that is not.
- */
-const WATCHDOG_MS_MAX = 20_000;
-
 /** The workers behind this Redis, or else those of this machine. The queue's libraries are loaded only when needed. */
-export async function engineOf(
+export async function startWorkers(
   redis: string | null,
-  jobs: number,
+  jobs: number | null,
   engine: Engine,
   out: TextOutput,
 ): Promise<CampaignEngine> {
   const expand = await expander(engine);
   if (redis === null)
     return new LocalEngine({
-      jobs,
+      jobs: jobs ?? defaultJobs(),
       worker: engine.worker,
-      watchdogMs: Math.min(engine.watchdogMs, WATCHDOG_MS_MAX),
+      watchdogMs: engine.watchdogMs,
       expand,
     });
   const { bullmqEngine } = await import('../campaign/workers/bullmq/engine-bullmq.ts');

@@ -7,7 +7,7 @@ import type { Accepted } from '../known-failures/accepted.ts';
 import { type OwedRun, owedRuns } from '../known-failures/accepted-later.ts';
 import { wasAccepted } from '../known-failures/accepted-runs.ts';
 import { rangesOf, type Slot } from '../order.ts';
-import { SecondRuns, sameOutcome, serialisedPlan } from '../settle/second-run.ts';
+import { SecondRuns, sameOutcome, secondRun } from '../settle/second-run.ts';
 import { type FirstRun, type Settled, settle } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
 import { type CampaignStore, FIRST_INDEX } from '../storage/database/campaign-store.ts';
@@ -16,7 +16,7 @@ import { asUnrepeated } from '../storage/run-row.ts';
 import { decidingRun, settledRow } from '../storage/settled-row.ts';
 import { GENERATION } from '../strategy.ts';
 import { GRACE_MS } from '../time-limit.ts';
-import { type CampaignEngine, type RangeJob, workersOf } from '../workers/engine.ts';
+import { type CampaignEngine, type RangeJob, runSingle, workersOf } from '../workers/engine.ts';
 import type { PoolRun } from '../workers/pool.ts';
 import { announceWait } from '../workers/run-progress.ts';
 import type { ExplainRequest } from '../workers/worker-protocol.ts';
@@ -214,14 +214,9 @@ export class Coordinator {
   }
 
   /** A further run for an index. Its name tells it from the first one on a queue. */
-  private async furtherRun(index: number, plan: RunPlan, explain?: ExplainRequest): Promise<PoolRun> {
-    const job = {
-      campaign: `${this.task.name}/again`,
-      firstIndex: Math.abs(index),
-      count: 1,
-      ...(explain && { explain }),
-    };
-    return (await this.runJob({ ...job, source: { kind: 'plans', plans: [plan] }, priority: 'retest' }))[0]!;
+  private furtherRun(index: number, plan: RunPlan, explain?: ExplainRequest): Promise<PoolRun> {
+    const job = { campaign: `${this.task.name}/again`, firstIndex: Math.abs(index), explain };
+    return runSingle({ run: (each) => this.runJob(each) }, plan, job);
   }
 
   private async runJob(job: RangeJob): Promise<readonly PoolRun[]> {
@@ -321,10 +316,7 @@ export class Coordinator {
     if (reason === 'sample' && run.wallMs >= SLOW_MS)
       announceWait(`running ${runTitle(result.plan)} a second time, to check that runs repeat`);
     const explain = reason === 'first' ? this.task.news?.found({ ...run, result }) : undefined;
-    const plan = serialisedPlan(result.plan);
-    const explaining = explain && (await this.furtherRun(index, plan, explain));
-    // A recorded run needs more memory, and its loss must not cost the failure.
-    return explaining === undefined || isLost(explaining.result) ? this.furtherRun(index, plan) : explaining;
+    return secondRun(result, explain, (plan, request) => this.furtherRun(index, plan, request));
   }
 
   /** Stores what waits. A store that refuses ends the campaign. */

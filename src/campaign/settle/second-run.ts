@@ -4,6 +4,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
 import { failuresOf, keyText, narrowSignatureOf } from '../known-failures/waivers.ts';
+import type { ExplainRequest, PoolRun } from '../workers/worker-protocol.ts';
 
 /** One plan in so many is run twice (R28: 2 %). */
 const ONE_IN = 50;
@@ -56,4 +57,16 @@ export function sameOutcome(first: RunResult, second: RunResult): boolean {
     first.reason === second.reason &&
     first.property === second.property
   );
+}
+
+/** Repeats a run. With `explain`, it also records and explains the failure. */
+export async function secondRun(
+  first: RunResult,
+  explain: ExplainRequest | undefined,
+  run: (plan: RunPlan, explain?: ExplainRequest) => Promise<PoolRun>,
+): Promise<PoolRun> {
+  const plan = serialisedPlan(first.plan);
+  const second = await run(plan, explain);
+  // A recorded run needs more memory, and its loss must not cost the failure.
+  return explain !== undefined && isLost(second.result) ? run(plan) : second;
 }

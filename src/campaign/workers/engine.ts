@@ -31,7 +31,7 @@ export interface RangeJob {
   readonly source: RangeSource;
   readonly priority: 'retest' | 'rest';
   /** Of a second run. Only workers of this machine heed it. */
-  readonly explain?: ExplainRequest;
+  readonly explain?: ExplainRequest | undefined;
   /** Of a gate's runs, which also get their whole results. */
   readonly gate?: GateRequest | undefined;
 }
@@ -63,3 +63,13 @@ export interface CampaignEngine {
 
 /** An engine holds two ranges for each worker: one that runs, and one that is ready when it ends. */
 export const workersOf = ({ rangesMax }: CampaignEngine): number => Math.ceil(rangesMax / 2);
+
+/** Makes one run of a plan. Unless the job says otherwise, it goes before the ranges that wait and is never withdrawn. */
+export async function runSingle(
+  engine: Pick<CampaignEngine, 'run'>,
+  plan: RunPlan,
+  job: Pick<RangeJob, 'campaign' | 'firstIndex'> & Partial<RangeJob>,
+): Promise<PoolRun> {
+  const [run] = await engine.run({ priority: 'retest', ...job, count: 1, source: { kind: 'plans', plans: [plan] } });
+  return run!;
+}

@@ -5,8 +5,8 @@ import { runTitle } from '../../plan/run-name.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { BEFORE_REMEDY, UserError } from '../../plan/user-error.ts';
 import { announceWait } from './run-progress.ts';
-import { type PoolRun, Worker, type WorkerOptions } from './worker-process.ts';
-import type { RunRequest } from './worker-protocol.ts';
+import { Worker, type WorkerOptions } from './worker-process.ts';
+import type { PoolRun, RunRequest } from './worker-protocol.ts';
 
 export type { PoolRun };
 

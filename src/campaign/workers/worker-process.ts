@@ -1,30 +1,11 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import type { FilesRead } from '../../engine/system.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { InconclusiveReason, RunResult } from '../../plan/result.ts';
-import type { SentNews } from '../code-coverage/reached.ts';
-import type { PackedCalls } from '../settle/differing-call.ts';
+import type { InconclusiveReason } from '../../plan/result.ts';
 import { RENEWED_SHARE, RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
 import { hearRunProgress } from './run-progress.ts';
 import { workerFlags } from './worker-flags.ts';
-import type { RunAnswer, RunRequest } from './worker-protocol.ts';
-
-/** A finished run: the result and the wall time around it, which is never part of a result (R21). */
-export interface PoolRun {
-  readonly result: RunResult;
-  readonly wallMs: number;
-  /** The plan that was asked for, if the run has rewritten it. */
-  readonly sent?: RunPlan;
-  readonly files?: FilesRead;
-  /** The answer to `RunRequest.reachedFor`. */
-  readonly code?: SentNews;
-  /** The answer to `RunRequest.explain`. */
-  readonly explained?: unknown;
-  /** Of a failed run. */
-  readonly faultsInForce?: readonly string[];
-  readonly calls?: PackedCalls;
-}
+import type { PoolRun, RunAnswer, RunRequest } from './worker-protocol.ts';
 
 export interface WorkerOptions {
   /** Entry of a worker; tests hand in one that misbehaves. */
@@ -125,22 +106,13 @@ export class Worker {
 }
 
 export function judge(answer: RunAnswer, plan: RunPlan): Try {
-  if (answer.kind === 'done' && answer.fileUses) findSystem(plan.system)?.realFiles?.add(answer.fileUses);
-  if (answer.kind === 'done')
-    return {
-      kind: 'done',
-      run: {
-        result: { ...answer.result, plan: answer.plan ?? plan },
-        ...(answer.plan && { sent: plan }),
-        wallMs: answer.wallMs,
-        ...(answer.files && { files: answer.files }),
-        ...(answer.explained !== undefined && { explained: answer.explained }),
-        ...(answer.faultsInForce && { faultsInForce: answer.faultsInForce }),
-        ...(answer.code && { code: answer.code }),
-        ...(answer.calls && { calls: answer.calls }),
-      },
-    };
-  return answer.user ? { kind: 'refused', text: answer.text } : { kind: 'lost', reason: 'crashed', text: answer.text };
+  if (answer.kind === 'threw')
+    return answer.user
+      ? { kind: 'refused', text: answer.text }
+      : { kind: 'lost', reason: 'crashed', text: answer.text };
+  const { kind, result, plan: rewritten, fileUses, ...rest } = answer;
+  if (fileUses) findSystem(plan.system)?.realFiles?.add(fileUses);
+  return { kind, run: { ...rest, result: { ...result, plan: rewritten ?? plan }, ...(rewritten && { sent: plan }) } };
 }
 
 function timeText(limitMs: number): string {

@@ -65,22 +65,34 @@ export function explainWith(explain: Explainer): void {
 /** A result without its plan, which the parent has. */
 export type PlanlessResult = Omit<RunResult, 'plan'>;
 
+/** A finished run: the result and the wall time around it, which is never part of a result (R21). */
+export interface PoolRun {
+  readonly result: RunResult;
+  readonly wallMs: number;
+  /** The plan that was asked for, if the run has rewritten it. */
+  readonly sent?: RunPlan;
+  readonly files?: FilesRead;
+  /** The answer to `RunRequest.reachedFor`. */
+  readonly code?: SentNews | undefined;
+  /** The answer to `RunRequest.explain`. */
+  readonly explained?: unknown;
+  /** Of a failed run. */
+  readonly faultsInForce?: RunOutcome['faultsInForce'];
+  readonly calls?: PackedCalls;
+}
+
+interface DoneAnswer extends Omit<PoolRun, 'result' | 'sent'> {
+  readonly kind: 'done';
+  readonly result: PlanlessResult;
+  /** Only if the run has rewritten it. */
+  readonly plan?: RunPlan;
+  /** What this run has done with real files that no earlier run of the worker has. */
+  readonly fileUses?: readonly FileUse[];
+}
+
 /** From a worker: one answer for each request, in order. */
 export type RunAnswer =
-  | {
-      readonly kind: 'done';
-      readonly result: PlanlessResult;
-      /** Only if the run has rewritten it. */
-      readonly plan?: RunPlan;
-      readonly wallMs: number;
-      readonly files?: FilesRead;
-      readonly code?: SentNews | undefined;
-      readonly explained?: unknown;
-      readonly faultsInForce?: RunOutcome['faultsInForce'];
-      readonly calls?: PackedCalls;
-      /** What this run has done with real files that no earlier run of the worker has. */
-      readonly fileUses?: readonly FileUse[];
-    }
+  | DoneAnswer
   /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
   | { readonly kind: 'threw'; readonly user: boolean; readonly text: string };
 

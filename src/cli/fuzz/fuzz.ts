@@ -22,7 +22,7 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import { withdrawShard } from '../../records/shard-file.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { Engine } from '../../runner/engine.ts';
-import { engineOf } from '../../runner/workers.ts';
+import { startWorkers } from '../../runner/workers.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { type Interrupt, interruptOfProcess } from '../interrupt.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
@@ -33,13 +33,20 @@ import { keepReport } from './keep.ts';
 import { fuzzProgressOn } from './progress.ts';
 import { fuzzText } from './text.ts';
 
+/**
+ * Wall time after which a run of a campaign is killed, to be repeated with ten times as much. Its limit of events
+ * ends an honest run after some seconds; a campaign cannot wait for minutes at each one that is not.
+ */
+const WATCHDOG_MS_MAX = 20_000;
+
 /** Runs a campaign to its end, its time or Ctrl-C, reports what it shows, and returns the exit code. */
 export async function fuzz(
   options: FuzzOptions,
   out: CommandOutput,
-  engine: Engine,
+  given: Engine,
   interrupt: Interrupt = interruptOfProcess(),
 ): Promise<number> {
+  const engine = { ...given, watchdogMs: Math.min(given.watchdogMs, WATCHDOG_MS_MAX) };
   // Read first: an entry that is broken is told before anything runs.
   const kept = readCorpus(options.corpus ?? 'corpus', options.corpus === null);
   const accepted = await Accepted.read(activeConfig()?.file);
@@ -59,7 +66,7 @@ export async function fuzz(
     }
     const begin = await campaignOf(options, engine);
     const jobs = options.jobs ?? defaultJobs();
-    workers = await engineOf(options.redis, jobs, engine, out);
+    workers = await startWorkers(options.redis, jobs, engine, out);
     store = openStore(options);
     const campaign = begin(store);
     const { id, spec } = campaign.record;

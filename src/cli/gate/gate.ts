@@ -3,9 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { type Commit, commitAround } from '../../campaign/commit.ts';
 import { projectFolders } from '../../campaign/config.ts';
-import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
-import { LocalEngine } from '../../campaign/workers/engine-local.ts';
 import { type Attestation, attestationText, readAccepted } from '../../gate/attestation.ts';
 import { buildsOf, verify } from '../../gate/builds.ts';
 import { GateCampaign } from '../../gate/campaign.ts';
@@ -26,7 +24,7 @@ import { reportContext } from '../../report/assemble/context.ts';
 import type { ScenarioPages } from '../../report/scenarios/pages.ts';
 import type { Engine } from '../../runner/engine.ts';
 import { InterruptedFailures } from '../../runner/interrupted-failures.ts';
-import { engineOf } from '../../runner/workers.ts';
+import { startWorkers } from '../../runner/workers.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { tellStrength } from './strength.ts';
@@ -126,10 +124,7 @@ async function withWorkers<Value>(
   out: CommandOutput,
   use: (workers: CampaignEngine) => Promise<Value>,
 ): Promise<Value> {
-  const workers =
-    redis === undefined
-      ? new LocalEngine({ jobs: jobs ?? defaultJobs(), worker: engine.worker, watchdogMs: engine.watchdogMs })
-      : await engineOf(redis, 0, engine, out);
+  const workers = await startWorkers(redis ?? null, jobs, engine, out);
   // Ctrl-C must leave no worker computing, and no run in a queue.
   const close = (): Promise<void> => workers.close();
   const end = (signal: NodeJS.Signals): unknown => close().then(() => process.exit(signal === 'SIGINT' ? 130 : 143));
