@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { shrunkPath } from '../campaign/storage/bundle-form.ts';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/storage/bundles/bundle.ts';
+import { bundlePath, saveBundle, savePlan, writeBundle } from '../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { RunRow } from '../campaign/storage/database/rows.ts';
 import { type CampaignEngine, runSingle } from '../campaign/workers/engine.ts';
@@ -49,13 +49,17 @@ export class FuzzBundles {
   }
 
   /** Returns the path; null if the folder takes no bundle. */
-  save(result: RunResult): string | null {
-    return this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
+  save(result: RunResult, path?: string): string | null {
+    return this.write(() => saveBundle(this.reports, result, this.versions, path));
   }
 
   keep({ bundle, shrunk }: HandedOver, recording?: Uint8Array): string | null {
     const usual = bundlePath(this.reports, { plan: bundle.plan, traceHash: bundle.expected.hash });
-    return this.write(shrunk ? shrunkPath(usual) : usual, (path) => writeBundle(path, bundle, recording));
+    const path = shrunk ? shrunkPath(usual) : usual;
+    return this.write(() => {
+      writeBundle(path, bundle, recording);
+      return path;
+    });
   }
 
   /** The bundle of a stored failure; a run that has none yet is made again. Null where it cannot be had. */
@@ -65,13 +69,12 @@ export class FuzzBundles {
     if (existsSync(path)) return path;
     if (engine === null || this.problem !== null) return null;
     const { result } = await runSingle(engine, plan, { campaign: `${campaign}/bundle`, firstIndex: row.index });
-    return result.traceHash === row.traceHash ? this.save(result) : null;
+    return result.traceHash === row.traceHash ? this.save(result, path) : null;
   }
 
   /** The plan of a run that has no hash to compare: it crashed, hung or differed. */
-  planOf({ scenario, variant, seed, planHash, planJson }: RunRow): string | null {
-    const path = planPath(this.reports, { scenario, variant, seed }, planHash);
-    return this.write(path, () => writePlan(path, JSON.parse(planJson) as RunPlan));
+  planOf({ planJson }: RunRow): string | null {
+    return this.write(() => savePlan(this.reports, JSON.parse(planJson)));
   }
 
   /** These have a folder of their own, because `replay` takes the newest bundle in `runs`, which should be a failure. */
@@ -86,15 +89,14 @@ export class FuzzBundles {
       const stem = join(this.reports, 'excused', name);
       let path = `${stem}.json`;
       for (let nth = 2; this.excused.includes(path); nth++) path = `${stem}-${nth}.json`;
-      if (this.write(path, () => writeBundle(path, bundleOf(result, this.versions)))) this.excused.push(path);
+      if (this.save(result, path)) this.excused.push(path);
     }
   }
 
-  private write(path: string, write: (path: string) => void): string | null {
+  private write(write: () => string): string | null {
     if (this.problem !== null) return null;
     try {
-      write(path);
-      return path;
+      return write();
     } catch (error) {
       if (!isUserError(error)) throw error;
       this.problem = error.message;

@@ -30,12 +30,6 @@ export interface Concluded {
   readonly ending: Ending;
 }
 
-/** Systems share the engine's signatures, and none explains another's failure. */
-export function triageOf({ id, spec }: CampaignRecord, { store, kept, accepted }: FuzzContext): Triage {
-  const own = kept.filter(({ entry }) => entry.plan.system === spec.system);
-  return new Triage(store, id, own, accepted);
-}
-
 export async function conclude(
   record: CampaignRecord,
   context: FuzzContext,
@@ -54,7 +48,8 @@ export async function conclude(
   const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
   const { session } = ending;
   const beganMs = performance.now();
-  const signatures = await reportedSignatures(store, id, triageOf(record, context), summary, again);
+  const triage = new Triage(store, id, context.kept, accepted);
+  const signatures = await reportedSignatures(store, id, triage, summary, again);
   const afterMs = Math.round(performance.now() - beganMs);
   const spentMs = session.spentMs && {
     ...session.spentMs,

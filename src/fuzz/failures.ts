@@ -1,10 +1,9 @@
 import type { Triage, TriagedSignature } from '../campaign/known-failures/triage.ts';
-import { firedrill } from '../campaign/project.ts';
 import { hasRecording } from '../campaign/storage/bundles/recording-file.ts';
 import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../campaign/storage/database/rows.ts';
 import { derivedName } from '../campaign/storage/run-row.ts';
-import { targetWords } from '../campaign/target-words.ts';
+import { commandFor } from '../campaign/target-words.ts';
 import { GRACE_MS, RECORDING_FACTOR } from '../campaign/time-limit.ts';
 import type { CampaignEngine } from '../campaign/workers/engine.ts';
 import { ignoreOutOfTime } from '../plan/out-of-time.ts';
@@ -102,8 +101,7 @@ function reportOf(
   bundle: string | null,
   original: string | null,
 ): ReportedSignature {
-  const line = (verb: string): string | null =>
-    bundle === null ? null : `${firedrill()} ${verb} ${targetWords(bundle)}`;
+  const line = (verb: string): string | null => (bundle === null ? null : commandFor(verb, bundle));
   const lacksRecording = bundle !== null && isRecorded(JSON.parse(first!.planJson)) && !hasRecording(bundle);
   const firstRun = earliest.index < 0 ? earliest.origin : derivedName(earliest);
   const work = bundle === null ? [] : workLeft(first!, handed);
@@ -157,6 +155,6 @@ export function oddRuns(
     const [row] = store.runs(id, odd.index, odd.index);
     const path = row === undefined ? null : bundles.planOf(row);
     const check = odd.reason === 'crashed' || odd.reason === 'hung' ? '' : ' --check-determinism';
-    return { ...odd, again: path === null ? null : `${firedrill()} run --plan ${targetWords(path)}${check}` };
+    return { ...odd, again: path === null ? null : `${commandFor('run --plan', path)}${check}` };
   });
 }

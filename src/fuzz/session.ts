@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { Triage } from '../campaign/known-failures/triage.ts';
 import { type CampaignEnd, Coordinator } from '../campaign/search/coordinator.ts';
 import type { Search } from '../campaign/search/search.ts';
 import { widerWindow } from '../campaign/search/window.ts';
@@ -25,7 +26,7 @@ import { hasSearched, RACES_SHARE, reportLines } from '../system/explain/race-su
 import type { RaceSearch } from '../system/results.ts';
 import { FuzzBundles } from './bundles.ts';
 import type { OpenCampaign } from './campaign.ts';
-import { type Concluded, conclude, type FuzzContext, triageOf } from './conclusion.ts';
+import { type Concluded, conclude, type FuzzContext } from './conclusion.ts';
 import { type HandOver, handOver } from './hand-over.ts';
 import { FuzzMeter, type FuzzProgress } from './meter.ts';
 import { FuzzNews } from './news.ts';
@@ -125,13 +126,8 @@ function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionCon
   const bundles = new FuzzBundles(options.reports, versions, seen);
   const endsMs = searchEndsMs(options.forMs ?? Infinity, engine.beganMs);
   const seeds = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
-  const meter = new FuzzMeter(
-    store,
-    record.id,
-    triageOf(record, context),
-    { seeds, runsMax, endsMs },
-    performance.now(),
-  );
+  const triage = new Triage(store, record.id, context.kept, context.accepted);
+  const meter = new FuzzMeter(store, record.id, triage, { seeds, runsMax, endsMs }, performance.now());
   const news = new FuzzNews({ ...context, bundles, beganMs, endsMs, versions }, record.id);
   return { ...context, bundles, endsMs, meter, news, totals: new CampaignTotals() };
 }

@@ -1,17 +1,15 @@
 import { activeConfig } from '../campaign/active-config.ts';
 import { ownCommit } from '../campaign/commit.ts';
 import { ownBuild } from '../campaign/workers/bullmq/build.ts';
-import { addedSystems, findSystem } from '../engine/systems/known.ts';
+import { addedSystems } from '../engine/systems/known.ts';
 import type { RunResult } from '../plan/result.ts';
 import { gateExit } from '../records/gate-exit.ts';
 import type { ReportContext } from '../report/assemble/context.ts';
-import { withoutClientText } from '../report/assemble/without-client.ts';
 import type { ReportModel } from '../report/model.ts';
-import { reportLines } from '../system/explain/race-summary.ts';
 import type { Attestation, Attested } from './attestation.ts';
 import { basisOf, type GateScope, scopeOf } from './basis.ts';
 import { type Builds, changedIn, noticesOf } from './builds.ts';
-import { canaryRows, withPlace } from './canaries.ts';
+import { canaryRows } from './canaries.ts';
 import { coverageOf, type GateCoverage } from './code-coverage.ts';
 import { compare } from './comparison.ts';
 import { judgedCorpus } from './corpus.ts';
@@ -146,7 +144,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
       .filter((line) => !notSimulated.includes(line)),
     ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`),
   ];
-  const report = (): Promise<ReportModel> => reportOf(judging, attestation, ledger, canaries);
+  const report = (): Promise<ReportModel> => gateModel(work, attestation, ledger, canaries, judging.last);
   return { attestation, scope: scopeOf(work), code, warnings, report };
 }
 
@@ -164,25 +162,6 @@ function seedsOf(
     ...(policy.drawn && { window: windowOf(policy.drawn, shards.length) }),
     ...(shards.length > 1 && { shards: shards.length }),
     commit,
-  };
-}
-
-async function reportOf(
-  { work, last }: Judging,
-  attestation: Attested,
-  ledger: GateLedger,
-  canaries: readonly CanaryRow[],
-): Promise<ReportModel> {
-  const { verdict, reasons, commit, dirty, races, upgrade, basis, notSimulated = [] } = attestation;
-  const model = await gateModel({ inputs: work, ledger, canaries: canaries.map(withPlace), verdict, reasons, last });
-  return {
-    ...model,
-    title: model.title + (verdict === 'passed' ? withoutClientText([...work.systems].map(findSystem)) : ''),
-    gate: { ...model.gate!, ...(basis && { basis: [...basis, ...notSimulated] }) },
-    made: { ...model.made, commit, dirty },
-    ...ledger.restsOn(),
-    ...(races && { races: races.flatMap(reportLines) }),
-    ...(upgrade && { upgrade: upgrade.lines }),
   };
 }
 

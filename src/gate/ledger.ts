@@ -1,9 +1,8 @@
 import { waiverNote } from '../campaign/known-failures/accepted-runs.ts';
 import { Symptoms, symptomOf } from '../campaign/known-failures/symptoms.ts';
 import { failuresOf, keyText, type Waiver } from '../campaign/known-failures/waivers.ts';
-import { firedrill } from '../campaign/project.ts';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/storage/bundles/bundle.ts';
-import { targetWords } from '../campaign/target-words.ts';
+import { bundleOf, bundlePath, savePlan, writeBundle } from '../campaign/storage/bundles/bundle.ts';
+import { commandFor } from '../campaign/target-words.ts';
 import { planHash } from '../campaign/workers/expand.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
@@ -161,7 +160,8 @@ export class GateLedger {
     if ((named && !failed) || this.bundled.has(key) || this.bundled.size >= BUNDLES_MAX) return without;
     this.bundled.add(key);
     try {
-      if (isUnreliable(run)) return { bundle: null, again: this.keepPlan(result.plan) };
+      if (isUnreliable(run))
+        return { bundle: null, again: commandFor('run --plan', savePlan(this.context.reports, result.plan)) };
       const bundle = bundlePath(this.context.reports, replayed);
       const { account, recording } = this.explained[replayed.traceHash] ?? {};
       const content = {
@@ -172,18 +172,12 @@ export class GateLedger {
       // The gate's own verdict of a run is not in its plan: such a bundle replays, but there is no failure to shrink.
       return {
         bundle: replayed.verdict === result.verdict ? bundle : null,
-        again: `${firedrill()} replay ${targetWords(bundle)}`,
+        again: commandFor('replay', bundle),
       };
     } catch (error) {
       if (!isUserError(error)) throw error;
       return without;
     }
-  }
-
-  private keepPlan(plan: RunPlan): string {
-    const path = planPath(this.context.reports, plan, planHash(JSON.stringify(plan)));
-    writePlan(path, plan);
-    return `${firedrill()} run --plan ${targetWords(path)}`;
   }
 
   evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks' | 'systems'> {

@@ -1,9 +1,8 @@
 /** A user's canaries: releases of their system that the gate's own plans must fail. */
 
 import { signatureOf } from '../campaign/known-failures/signature.ts';
-import { firedrill } from '../campaign/project.ts';
 import { saveBundle } from '../campaign/storage/bundles/bundle.ts';
-import { targetWords } from '../campaign/target-words.ts';
+import { commandFor } from '../campaign/target-words.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import { countText } from '../plan/count-text.ts';
@@ -19,7 +18,7 @@ import { onRelease } from './upgrade-plans.ts';
 
 export function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<Canary, 'replay'> {
   const bundle = unlessUserError(() => saveBundle(`${reports}/canaries`, result, engine.versions), null);
-  return bundle === null ? {} : { replay: `${firedrill()} replay ${targetWords(bundle)}` };
+  return bundle === null ? {} : { replay: commandFor('replay', bundle) };
 }
 
 function rowOf({ id, system, builtIn }: HuntRecord, runs: number, status: string, failed?: RunResult): CanaryRow {

@@ -3,49 +3,49 @@ import { join } from 'node:path';
 import { waiverNote } from '../campaign/known-failures/accepted-runs.ts';
 import { covers } from '../campaign/known-failures/signature.ts';
 import { writeIfRoom } from '../campaign/storage/spare-room.ts';
+import { findSystem } from '../cluster/registry/registry.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { makeFolder, OTHER_REPORTS, writeWhole } from '../plan/input/write-file.ts';
 import { systemReason, UserError, unlessUserError } from '../plan/user-error.ts';
-import { gateExit } from '../records/gate-exit.ts';
 import { htmlReport } from '../report/assemble/html.ts';
+import { withoutClientText } from '../report/assemble/without-client.ts';
 import { githubReport } from '../report/export/github.ts';
 import { junitReport } from '../report/export/junit.ts';
 import { markdownReport } from '../report/export/markdown.ts';
 import type { ReportModel } from '../report/model.ts';
-import type { MutantFate } from '../report/mutant-table.ts';
-import type { Attestation } from './attestation.ts';
-import type { GateInputs } from './inputs.ts';
+import { reportLines } from '../system/explain/race-summary.ts';
+import type { Attestation, Attested } from './attestation.ts';
+import { withPlace } from './canaries.ts';
 import type { GateLedger } from './ledger.ts';
 import { failsFor, withNews } from './news.ts';
-import type { GateReason } from './rules/rules.ts';
+import type { CanaryRow } from './records.ts';
+import type { GateWork } from './work.ts';
 
 /** The other files have the verdict too, so these give way to them on a full disk. */
 const LARGE = ['lcov.info', 'report.json', 'report.html'];
 
-export interface GateParts {
-  readonly inputs: GateInputs;
-  readonly ledger: GateLedger;
-  readonly canaries: readonly MutantFate[];
-  readonly verdict: 'passed' | 'failed';
-  readonly reasons: readonly GateReason[];
-  readonly last: Attestation | null;
-}
-
 /** The report of a gate. */
-export async function gateModel(parts: GateParts): Promise<ReportModel> {
-  const { inputs, ledger, canaries, verdict, reasons } = parts;
-  const { cited, policy, config } = inputs;
+export async function gateModel(
+  work: GateWork,
+  attestation: Attested,
+  ledger: GateLedger,
+  canaries: readonly CanaryRow[],
+  last: Attestation | null,
+): Promise<ReportModel> {
+  const { verdict, reasons, exitCode, commit, dirty, races, upgrade, basis, notSimulated = [] } = attestation;
+  const { cited, policy, config } = work;
+  const caveat = verdict === 'passed' ? withoutClientText([...work.systems].map(findSystem)) : '';
   const features = ledger.featureCount();
   const model = await ledger.assembly.model(
     {
       kind: 'gate',
-      title: `gate ${gateExit(reasons) === EXIT.inconclusive ? 'inconclusive' : verdict}: ${cited.name}`,
+      title: `gate ${exitCode === EXIT.inconclusive ? 'inconclusive' : verdict}: ${cited.name}${caveat}`,
       source: cited.file,
       coverage: features < 0 ? null : { features, points: [] },
       marks: ledger.totals
         .marksIn('checkedRuns')
         .map(([mark, runs]) => ({ mark, runs, rare: false, onlyElsewhere: '', scenarios: [] })),
-      mutants: canaries,
+      mutants: canaries.map(withPlace),
       gate: { verdict, policy: cited.file, policySha256: cited.sha256, reasons },
       problems: (config?.cited.refusals ?? []).map(
         (text) => `the product itself would reject the configuration: ${text}`,
@@ -59,11 +59,19 @@ export async function gateModel(parts: GateParts): Promise<ReportModel> {
       .map((waiver) => waiverNote(waiver, 'waived'))
       .join('; ');
   const signatures = model.signatures.map((row) => {
-    if (failsFor(reasons, row)) return withNews(row, inputs.corpus, parts.last);
+    if (failsFor(reasons, row)) return withNews(row, work.corpus, last);
     const note = noteOf(row.signature) || (row.unexpected ? '' : (ledger.notes.get(row.signature) ?? ''));
     return note === '' ? row : { ...row, known: true, note };
   });
-  return { ...model, signatures };
+  return {
+    ...model,
+    signatures,
+    gate: { ...model.gate!, ...(basis && { basis: [...basis, ...notSimulated] }) },
+    made: { ...model.made, commit, dirty },
+    ...ledger.restsOn(),
+    ...(races && { races: races.flatMap(reportLines) }),
+    ...(upgrade && { upgrade: upgrade.lines }),
+  };
 }
 
 /** Adds the trend of the campaigns whose database is beside the gate's folder, as it is with the default folders. */

@@ -44,10 +44,12 @@ export class Triage {
 
   constructor(store: Store, id: number, kept: readonly KeptEntry[], accepted?: Accepted) {
     this.accepted = accepted;
-    this.hasKeys = !isBuiltIn(store.campaign(id)!.spec.system);
+    const { system } = store.campaign(id)!.spec;
+    this.hasKeys = !isBuiltIn(system);
     this.store = store;
     this.id = id;
-    this.entries = explained(kept);
+    // Systems share the engine's signatures, and none explains another's failure.
+    this.entries = explained(kept.filter(({ entry }) => entry.plan.system === system));
     this.earlier = store.earlierCampaigns(id);
   }
 

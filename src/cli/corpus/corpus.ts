@@ -12,14 +12,13 @@ import {
 } from '../../campaign/known-failures/corpus.ts';
 import { type CorpusVerdict, runCorpus } from '../../campaign/known-failures/corpus-replay.ts';
 import { siteOf } from '../../campaign/known-failures/signature.ts';
-import { firedrill } from '../../campaign/project.ts';
 import { measure } from '../../campaign/reduce/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
 import { endOf, type Limits, type Runner } from '../../campaign/reduce/retest/runner.ts';
 import { soughtIn } from '../../campaign/reduce/retest/sought.ts';
 import { type BundleContent, readBundle, saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
@@ -238,7 +237,7 @@ const NO_LONGER_APPLIES =
   'Its faults no longer find what they waited for, so it tests nothing. If your fix has removed that step, delete the file.';
 
 const replayLines = (bundle: string | undefined): string[] =>
-  bundle === undefined ? [] : [`  ${firedrill()} replay ${targetWords(bundle)}`];
+  bundle === undefined ? [] : [`  ${commandFor('replay', bundle)}`];
 
 function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): string[] {
   const off = verdicts.filter(({ outcome }) => outcome !== 'kept');

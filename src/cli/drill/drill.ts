@@ -1,8 +1,7 @@
 import { hash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { firedrill } from '../../campaign/project.ts';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
@@ -201,7 +200,7 @@ class Session {
     const failed = this.watched.flatMap(({ unchanged }) => unchanged.filter(({ verdict }) => verdict === 'failed'));
     const linesOf = (what: string, result: RunResult): string[] => {
       const path = this.keep(result);
-      const replay = path === null ? [] : [`  ${firedrill()} replay ${targetWords(path)}`];
+      const replay = path === null ? [] : [`  ${commandFor('replay', path)}`];
       return [`${result.plan.scenario}: ${what}`, ...replay];
     };
     const dangers = this.watched.flatMap((each) => each.dangers);

@@ -3,10 +3,9 @@
 import { todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { seenText } from '../../campaign/known-failures/triage.ts';
 import { hasExpired } from '../../campaign/known-failures/waivers.ts';
-import { firedrill } from '../../campaign/project.ts';
 import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { type FuzzReport, listedFailures, type ReportedSignature } from '../../fuzz/report.ts';
 import { attempt } from '../../plan/attempt.ts';
@@ -42,7 +41,7 @@ export function fuzzText(
   const { system, db, id } = report.campaign;
   const again = [...report.nondeterministic, ...report.lost][0]?.again;
   const which = isNewest && !style.isVerbose ? '' : ` --campaign ${id}`;
-  const page = `${firedrill()} report ${targetWords(db)}${which} --open`;
+  const page = `${commandFor('report', db)}${which} --open`;
   const screen = {
     subject: isBuiltIn(system) ? `Subject: ${report.subject}` : undefined,
     failures,

@@ -1,7 +1,6 @@
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
-import { firedrill } from '../../campaign/project.ts';
 import { bundleOf, saveBundle, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool, type PoolRun } from '../../campaign/workers/pool.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
@@ -268,15 +267,15 @@ function againText(
   bundle: string | null,
   { planFile, without, system }: RunCommandOptions,
 ): string {
-  if (bundle !== null) return `${firedrill()} replay ${targetWords(bundle)}`;
+  if (bundle !== null) return commandFor('replay', bundle);
   const taken = without === null ? '' : ` --without ${without}`;
-  if (planFile !== null) return `${firedrill()} run --plan ${targetWords(planFile)}${taken}`;
+  if (planFile !== null) return `${commandFor('run --plan', planFile)}${taken}`;
   const variant = plan.variant === 'swarm' ? '' : ` --variant ${plan.variant}`;
   const profile = plan.profile === 'intended' ? '' : ` --profile ${plan.profile}`;
   // A standard incident has the same name on every system of a config.
   const isAmbiguous = INCIDENTS.has(plan.scenario) && system !== null;
   const which = isAmbiguous ? ` --system ${plan.system}` : '';
-  return `${firedrill()} run ${targetWords(file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
+  return `${commandFor('run', file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
 }
 
 function report(
@@ -311,7 +310,7 @@ function report(
   const saved = judged.flatMap(({ bundle, expected }) => (bundle !== null && expected ? bundle : []));
   // That of a single run is the next command.
   if (judged.length > 1 || out.isVerbose)
-    for (const bundle of saved) out.stdout(`bundle: ${firedrill()} replay ${targetWords(bundle)}\n`);
+    for (const bundle of saved) out.stdout(`bundle: ${commandFor('replay', bundle)}\n`);
   if (divergences !== null) out.stdout(`${divergenceLines(divergences, judged.length).join('\n')}\n`);
 }
 

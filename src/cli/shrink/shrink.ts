@@ -9,15 +9,13 @@ import {
   bundleOf,
   bundlePath,
   checkBundlePlace,
-  planPath,
   readBundle,
+  savePlan,
   writeBundle,
-  writePlan,
 } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
-import { planHash } from '../../campaign/workers/expand.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { hostsText } from '../../faults/fault-line.ts';
@@ -130,8 +128,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
 
 /** Only a whole run gives a bundle, so the plan alone keeps what the search has reached. */
 function keepUnrecorded(plan: RunPlan, { reports }: ShrinkCommandOptions): OutOfTime {
-  const path = planPath(reports, plan, planHash(planText(plan)));
-  writePlan(path, plan);
+  const path = savePlan(reports, plan, planText(plan));
   return new OutOfTime(
     `the last run of the smallest plan, which this repeats: ${firedrill()} run --plan ${targetWords(path)}`,
   );

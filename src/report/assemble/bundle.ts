@@ -1,10 +1,9 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { completeSystem } from '../../campaign/config.ts';
-import { firedrill } from '../../campaign/project.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -20,7 +19,7 @@ import { type TracedRun, traceRun } from '../recording/trace-of-run.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
 import { withProject } from './context.ts';
-import { runId, runOfResult } from './run.ts';
+import { reportRun, runOfResult } from './run.ts';
 
 /** Reads a bundle and makes its run again, with its whole trace. */
 export async function tracedBundle(
@@ -93,32 +92,21 @@ export async function keptModel(
   const { plan, expected, account, project, firedrill: writer, node } = bundle;
   if (!isAccount(account) || (!isAlone && savedOdds(path, expected.hash) !== undefined)) return undefined;
   const context = withProject(present, project);
-  const { system, scenario, variant, profile, seed, derived } = plan;
   const { explanation, listings, signature, virtualUs } = account;
-  const { verdict, property, events, hash } = expected;
-  const run: ReportRun = {
-    id: runId(plan),
-    system,
-    scenario,
-    variant,
-    profile,
-    seed,
-    ...(derived && { derived }),
-    verdict,
+  const run = reportRun(plan, {
+    ...expected,
     expected: account.isExpected,
     reason: '',
-    property,
     signature,
     explanation: explanation.headline,
-    traceHash: hash,
-    events,
+    traceHash: expected.hash,
     virtualUs,
     wallMs: 0,
     alertToRecoveryUs: -1,
     bundle: path,
-    replay: `${context.firedrill} replay ${targetWords(path)}`,
-  };
-  const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${system}` : undefined);
+    replay: commandFor('replay', path, context.firedrill),
+  });
+  const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${plan.system}` : undefined);
   assembly.add(run);
   const title = runTitle(plan);
   const parts = { kind: 'bundle', title, source: path, mutants, problems: isAlone ? [NOT_RUN] : [] } as const;
@@ -131,7 +119,7 @@ export async function keptModel(
 }
 
 function runOfBundle(path: string, { result }: TracedRun): ReportRun {
-  const again = `${firedrill()} replay ${targetWords(path)}`;
+  const again = commandFor('replay', path);
   return runOfResult(result, { expected: isExpected(result), wallMs: 0, bundle: path, again });
 }
 

@@ -16,7 +16,7 @@ import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts
 import type { CampaignRecord, RunRow } from '../../campaign/storage/database/rows.ts';
 import { derivedName } from '../../campaign/storage/run-row.ts';
 import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import { findSystem } from '../../engine/systems/known.ts';
@@ -38,7 +38,7 @@ import { ReportAssembly } from './assemble.ts';
 import { coverageOf, marksOf } from './campaign-coverage.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
 import { otherBuildOf } from './other-build.ts';
-import { runId } from './run.ts';
+import { reportRun } from './run.ts';
 import { trendOf } from './trend.ts';
 import { withoutClientText } from './without-client.ts';
 
@@ -186,15 +186,14 @@ function acceptanceOf(row: RunRow, accepted: Accepted | undefined): string | und
 function triaged(
   rows: readonly ReportSignature[],
   store: CampaignStore,
-  { id, spec }: CampaignRecord,
+  { id }: CampaignRecord,
   accepted: Accepted | undefined,
   notes: ReadonlyMap<string, string>,
 ): ReportSignature[] {
   // A folder called corpus may hold anything, which must not cost the report.
   const corpus = unlessUserError(() => readCorpus('corpus', true), []);
-  const kept = corpus.filter(({ entry }) => entry.plan.system === spec.system);
   const seen = new Map(
-    new Triage(store, id, kept, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
+    new Triage(store, id, corpus, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
   );
   return rows.map((row) => {
     const triage = seen.get(row.signature);
@@ -232,40 +231,26 @@ function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOption
 }
 
 function runOfRow(row: RunRow, { spec }: CampaignRecord, context: CampaignContext): ReportRun {
-  const { index, seed, scenario, variant, verdict, expected, reason, property, signature, traceHash, events } = row;
-  const profile = spec.profile;
-  const named = { scenario, variant, profile, seed } as RunPlan;
+  const { seed, scenario, variant, traceHash } = row;
+  const system = context.entries.get(scenario)?.system ?? spec.system;
+  const named = { system, scenario, variant, profile: spec.profile, seed } as RunPlan;
   const derived = derivedName(row);
   const plan: RunPlan | null = row.planJson === '' ? null : JSON.parse(row.planJson);
   const bundle = plan && context.bundleOf({ plan, traceHash });
   const there = bundle !== null && existsSync(bundle);
-  return {
-    id: `${runId(named)}-${index}`,
-    system: context.entries.get(scenario)?.system ?? spec.system,
-    scenario,
-    variant,
-    profile,
-    seed,
-    ...(derived && { derived }),
-    ...(plan?.isBaseline && { isBaseline: true }),
-    verdict,
-    expected,
-    reason,
-    property,
-    signature,
+  const name = { ...named, ...(derived && { derived }), isBaseline: plan?.isBaseline === true };
+  const run = reportRun(name, {
+    ...row,
     explanation: explanationOf(row),
-    traceHash,
-    events,
-    virtualUs: row.virtualUs,
-    wallMs: row.wallMs,
     alertToRecoveryUs: row.recoveryUs ?? -1,
     bundle: there ? bundle : null,
     replay: there
-      ? `${context.firedrill} replay ${targetWords(bundle)}`
+      ? commandFor('replay', bundle, context.firedrill)
       : spec.unrestricted
         ? ''
         : seedLine(row, named, context),
-  };
+  });
+  return { ...run, id: `${run.id}-${row.index}` };
 }
 
 /** Only plans of the default strategy and of scenario files follow from their seed; others need their bundle. */
@@ -334,7 +319,7 @@ async function detailOfRow(
   return {
     ...explained.detail,
     ...(otherBuild && { otherBuild }),
-    run: { ...run, bundle, replay: `${context.firedrill} replay ${targetWords(bundle)}` },
+    run: { ...run, bundle, replay: commandFor('replay', bundle, context.firedrill) },
   };
 }
 

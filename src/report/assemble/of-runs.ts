@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { firedrill } from '../../campaign/project.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason } from '../../plan/user-error.ts';
@@ -16,8 +15,7 @@ import { runOfDocument } from './run.ts';
 type Parts = Pick<ReportModel, 'title'> &
   Partial<Pick<ReportModel, 'mutants'>> & { readonly source: string; readonly drills?: readonly Drill[] | undefined };
 
-export const viewOf = (drill: Drill): DrillView =>
-  drillView(drill, (bundle) => `${firedrill()} replay ${targetWords(bundle)}`);
+export const viewOf = (drill: Drill): DrillView => drillView(drill, (bundle) => commandFor('replay', bundle));
 
 /** The report of the runs of a JSON document of `run` or `drill`. */
 export async function modelOfRuns(

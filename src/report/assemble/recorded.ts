@@ -3,7 +3,7 @@
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { firedrill } from '../../campaign/project.ts';
 import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { DRAWN } from '../../scenarios/selection/scenario-source.ts';
 import type { ReportModel } from '../model.ts';
@@ -12,7 +12,7 @@ import type { SavedRun } from '../recording/load.ts';
 import type { SavedScenario } from '../recording/saved.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { AssemblyContext } from './context.ts';
-import { runOfResult } from './run.ts';
+import { reportRun } from './run.ts';
 
 function contextOf(bundle: BundleContent, scenario: SavedScenario | undefined): AssemblyContext {
   const { plan, project, node } = bundle;
@@ -38,11 +38,15 @@ export async function recordedModel(
   const { listings, isExpected } = summary.account;
   const { subject, detail, scenario } = saved.report();
   const context = contextOf(bundle, scenario);
-  const again = `${context.firedrill} replay ${targetWords(path)}`;
-  const run = {
-    ...runOfResult(result, { expected: isExpected, wallMs: 0, bundle: path, again, meaning: summary.meaning }),
+  const run = reportRun(result.plan, {
+    ...result,
+    expected: isExpected,
     signature: summary.account.signature,
-  };
+    explanation: summary.meaning,
+    wallMs: 0,
+    bundle: path,
+    replay: commandFor('replay', path, context.firedrill),
+  });
   const assembly = new ReportAssembly(context, subject);
   assembly.add(run);
   const title = runTitle(bundle.plan);

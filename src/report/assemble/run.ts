@@ -3,20 +3,41 @@ import type { InconclusiveReason, RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
 import { explanation, propertyMeaning, reasonMeaning } from '../findings.ts';
 import type { ReportRun } from '../model.ts';
-import type { RunReport } from '../run-report.ts';
+import type { JudgedRun, RunReport } from '../run-report.ts';
 
-export function runId({
-  scenario,
-  variant,
-  profile,
-  seed,
-}: Pick<ReportRun, 'scenario' | 'variant' | 'profile' | 'seed'>): string {
-  return `${scenario}-${variant}-${profile}-${seed}`;
+type RunName = Pick<ReportRun, 'system' | 'scenario' | 'variant' | 'profile' | 'seed' | 'derived' | 'isBaseline'>;
+
+/** The row of a run, wherever that was kept. It takes only its own fields from the arguments. */
+export function reportRun(name: RunName, end: Omit<ReportRun, keyof RunName | 'id'>): ReportRun {
+  const { system, scenario, variant, profile, seed, derived, isBaseline } = name;
+  return {
+    id: `${scenario}-${variant}-${profile}-${seed}`,
+    ...(typeof system === 'string' && { system }),
+    scenario,
+    variant,
+    profile,
+    seed,
+    ...(derived && { derived }),
+    ...(isBaseline && { isBaseline }),
+    verdict: end.verdict,
+    expected: end.expected,
+    reason: end.reason,
+    property: end.property,
+    signature: end.signature,
+    explanation: end.explanation,
+    traceHash: end.traceHash,
+    events: end.events,
+    virtualUs: end.virtualUs,
+    wallMs: end.wallMs,
+    alertToRecoveryUs: end.alertToRecoveryUs,
+    bundle: end.bundle,
+    replay: end.replay,
+  };
 }
 
 /** A run of the document of `firedrill run --json`. */
 export function runOfDocument(run: RunReport): ReportRun {
-  const { scenario, variant, profile, seed, verdict, expected, reason, property, traceHash, events, virtualUs } = run;
+  const { verdict, reason, property } = run;
   const site = run.findings.find((finding) => finding.property === property)?.site ?? '';
   const lost = isLost(run);
   const signature = verdict === 'failed' ? failureSignature(property, site) : lost ? `${reason}: ${run.pending}` : '';
@@ -26,69 +47,15 @@ export function runOfDocument(run: RunReport): ReportRun {
       : reason === ''
         ? ''
         : reasonMeaning(reason as InconclusiveReason);
-  return {
-    id: runId(run),
-    ...(typeof run.system === 'string' ? { system: run.system } : {}),
-    scenario,
-    variant,
-    profile,
-    seed,
-    verdict,
-    expected,
-    reason,
-    property,
-    signature,
-    explanation: run.pending === '' ? meaning : `${meaning} (${run.pending})`,
-    traceHash,
-    events,
-    virtualUs,
-    wallMs: run.wallMs,
-    alertToRecoveryUs: run.alertToRecoveryUs,
-    bundle: run.bundle,
-    replay: run.again,
-  };
+  const why = run.pending === '' ? meaning : `${meaning} (${run.pending})`;
+  return reportRun(run, { ...run, signature, explanation: why, replay: run.again });
 }
 
 /** A run that was made here. */
 export function runOfResult(
   result: RunResult,
-  {
-    expected,
-    wallMs,
-    bundle,
-    again,
-    meaning = explanation(result),
-  }: {
-    readonly meaning?: string;
-    readonly expected: boolean;
-    readonly wallMs: number;
-    readonly bundle: string | null;
-    readonly again: string;
-  },
+  judged: Pick<JudgedRun, 'expected' | 'wallMs' | 'bundle' | 'again'>,
 ): ReportRun {
-  const { plan, verdict, reason, property, traceHash, events, virtualUs, alertToRecoveryUs } = result;
-  const { scenario, variant, profile, seed } = plan;
-  return {
-    id: runId(plan),
-    system: plan.system,
-    ...(plan.derived && { derived: plan.derived }),
-    ...(plan.isBaseline && { isBaseline: true }),
-    scenario,
-    variant,
-    profile,
-    seed,
-    verdict,
-    expected,
-    reason,
-    property,
-    signature: signatureOf(result),
-    explanation: meaning,
-    traceHash,
-    events,
-    virtualUs,
-    wallMs,
-    alertToRecoveryUs,
-    bundle,
-    replay: again,
-  };
+  const words = { signature: signatureOf(result), explanation: explanation(result), replay: judged.again };
+  return reportRun(result.plan, { ...result, ...judged, ...words });
 }

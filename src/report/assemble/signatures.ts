@@ -1,4 +1,4 @@
-import { targetWords } from '../../campaign/target-words.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { systemIds } from '../../cluster/registry/registry.ts';
 import { propertyMeaning } from '../findings.ts';
 import { DETAILS_MAX, type ReportDetail, type ReportRun, type ReportSignature } from '../model.ts';
@@ -100,8 +100,5 @@ export async function withDetails(
 }
 
 function linesOf(bundle: string, firedrill: string): Pick<ReportSignature, 'replay' | 'shrink'> {
-  return {
-    replay: `${firedrill} replay ${targetWords(bundle)}`,
-    shrink: `${firedrill} shrink ${targetWords(bundle)}`,
-  };
+  return { replay: commandFor('replay', bundle, firedrill), shrink: commandFor('shrink', bundle, firedrill) };
 }

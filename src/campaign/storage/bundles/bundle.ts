@@ -37,6 +37,7 @@ export {
   bundleText,
 } from '../bundle-form.ts';
 
+import { hash } from 'node:crypto';
 import { writeIfRoom } from '../spare-room.ts';
 
 /** What a bundle says of a run. */
@@ -63,9 +64,13 @@ export function writeBundle(path: string, content: BundleContent, recording?: Ui
   if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
 }
 
-/** Writes the bundle of a run at its usual place among the reports, and returns its path. */
-export function saveBundle(reports: string, result: RunResult, versions: Versions): string {
-  const path = bundlePath(reports, result);
+/** Writes the bundle of a run, by default at its usual place among the reports, and returns its path. */
+export function saveBundle(
+  reports: string,
+  result: RunResult,
+  versions: Versions,
+  path = bundlePath(reports, result),
+): string {
   writeBundle(path, bundleOf(result, versions));
   return path;
 }
@@ -81,18 +86,15 @@ function writeForUser(path: string, what: string, write: () => void): void {
   });
 }
 
-/** Where the plan of a run goes that has no hash to compare: it crashed, hung or ended otherwise the second time. */
-export function planPath(
-  reports: string,
-  { scenario, variant, seed }: Pick<RunPlan, 'seed'> & { readonly scenario: string; readonly variant: string },
-  planHash: string,
-): string {
-  return join(reports, 'runs', `${scenario}-${variant}-${seed}-${planHash.slice(0, 8)}.plan.json`);
-}
-
-/** Writes a plan for `firedrill run --plan`. Throws a `UserError` that names the path when the folder cannot take it. */
-export function writePlan(path: string, plan: RunPlan): void {
+/**
+ * Writes the plan of a run that has no hash to compare, for `firedrill run --plan`, and returns its path. Throws a
+ * `UserError` that names the path when the folder cannot take it. The file is named after `json`.
+ */
+export function savePlan(reports: string, plan: RunPlan, json = JSON.stringify(plan)): string {
+  const digits = hash('sha256', json).slice(0, 8);
+  const path = join(reports, 'runs', `${plan.scenario}-${plan.variant}-${plan.seed}-${digits}.plan.json`);
   writeForUser(path, 'plan', () => writeWhole(path, planText(plan)));
+  return path;
 }
 
 /** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */

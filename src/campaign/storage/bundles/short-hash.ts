@@ -4,8 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
 import { UserError } from '../../../plan/user-error.ts';
-import { firedrill } from '../../project.ts';
-import { targetWords } from '../../target-words.ts';
+import { commandFor } from '../../target-words.ts';
 import { hasRecording } from './recording-file.ts';
 
 const HASH = /^[0-9a-f]{4,16}$/;
@@ -70,5 +69,5 @@ export function commandOn(verb: string, path: string): string {
   const hash = NAME.exec(path)?.[1] ?? '';
   const found = isHash(hash) && !relative('.', path).startsWith('..') ? bundlesWithHash(hash) : [];
   const isClear = found.length === 1 && relative(found[0]!, path) === '';
-  return `${firedrill()} ${verb} ${targetWords(isClear ? hash : path)}`;
+  return commandFor(verb, isClear ? hash : path);
 }
