@@ -10,7 +10,7 @@ import type { ReportTotals } from '../report/model.ts';
 import type { RaceSearch } from '../system/results.ts';
 import type { Comparison } from './comparison.ts';
 import type { Canary, GateBaseline } from './rules/evidence.ts';
-import type { GateReason } from './rules/rules.ts';
+import type { GateReason } from './rules/reason.ts';
 
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;

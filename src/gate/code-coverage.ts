@@ -5,7 +5,7 @@ import type { SentNews } from '../campaign/code-coverage/reached.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { BinaryCoverage } from '../plan/own-code.ts';
 import type { GatePolicy } from './policy/policy.ts';
-import type { GateReason } from './rules/rules.ts';
+import { type GateReason, reason } from './rules/reason.ts';
 
 export interface GateCoverage {
   readonly binaries: readonly BinaryCoverage[];
@@ -26,7 +26,7 @@ export function coverageOf({ coverage }: GatePolicy, runs: readonly SentNews[]):
         const text = tallies.some((tally) => tally.hasReached(name))
           ? `${name} was reached only in runs that failed before their data was read back`
           : `no run reached ${name}`;
-        return { rule: 'coverage-too-low', text, replay: null };
+        return reason('coverage-too-low', text);
       });
     return { binaries: tallies.map((each) => each.summary()), lcov: tallies.flatMap((each) => each.lcov()), reasons };
   } finally {

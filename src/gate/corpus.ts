@@ -10,7 +10,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import { isInShard } from '../plan/shard.ts';
 import { checkPlanNames } from '../scenarios/selection/plan-files.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
-import type { GateReason } from './rules/rules.ts';
+import type { GateReason } from './rules/reason.ts';
 import type { RunStream } from './stream.ts';
 import { onRelease, UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import type { GateWork } from './work.ts';

@@ -6,7 +6,7 @@ import { withoutLines } from '../campaign/reduce/retest/sought.ts';
 import { attempt } from '../plan/attempt.ts';
 import type { ReportSignature } from '../report/model.ts';
 import { type Attestation, readAttestation } from './attestation.ts';
-import type { GateReason } from './rules/rules.ts';
+import type { GateReason } from './rules/reason.ts';
 
 /** To be called before the gate removes that file. */
 export function lastGateIn(folder: string): Attestation | null {

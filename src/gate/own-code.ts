@@ -4,7 +4,7 @@ import { activeConfig } from '../campaign/active-config.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { Attestation } from './attestation.ts';
 import type { GatedSystem } from './rules/evidence.ts';
-import type { GateReason } from './rules/rules.ts';
+import { type GateReason, reason } from './rules/reason.ts';
 
 export interface OwnCode {
   /** The user's systems that had a run with a verdict. */
@@ -32,9 +32,7 @@ export function ownCode(judged: ReadonlySet<string>, systems: readonly GatedSyst
     }));
   return {
     code,
-    reasons: missed.flatMap(({ isRequired, text }) =>
-      isRequired ? [{ rule: 'required-run-missing', text, replay: null }] : [],
-    ),
+    reasons: missed.flatMap(({ isRequired, text }) => (isRequired ? reason('required-run-missing', text) : [])),
     warnings: missed.flatMap(({ isRequired, text }) => (isRequired ? [] : [text])),
   };
 }

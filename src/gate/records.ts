@@ -8,7 +8,7 @@ import type { MutantFate } from '../report/mutant-table.ts';
 import type { SentExplanation } from '../runner/explaining-run.ts';
 import type { Attestation, Build } from './attestation.ts';
 import type { Canary } from './rules/evidence.ts';
-import type { GateReason } from './rules/rules.ts';
+import type { GateReason } from './rules/reason.ts';
 import type { GatedRun } from './runs.ts';
 
 export type CanaryRow = MutantFate & Canary & { readonly killingSeed: number };

@@ -9,7 +9,6 @@ import { readIntact, writeBundle } from '../../src/campaign/storage/bundles/bund
 import {
   PART_BYTES_MAX,
   RecordingFile,
-  recordedCalls,
   recordingBytes,
   recordingPath,
 } from '../../src/campaign/storage/bundles/recording-file.ts';
@@ -96,7 +95,8 @@ describe.skipIf(!needs())('a recording', () => {
     expect(replayed.systemCalls.join('\n')).toMatch(/given>, "key <secret:API_KEY>.*tls\.key>, 0x/s);
     replayed.systemCalls = replayed.systemCalls.map(withoutData);
     expect(document).toMatchObject({ ...replayed, reproduced: null, hash: { ...replayed.hash, actual: null } });
-    expect(recordedCalls(bundle, expectedOf(bundle))).toEqual({ lines: replayed.systemCalls, leftOut: 0 });
+    const { items, leftOut } = new RecordingFile(bundle, expectedOf(bundle)).part('calls');
+    expect([items.map(([, , line]) => line), leftOut]).toEqual([replayed.systemCalls, 0]);
     const [trace, traced] = await both('report', '--format', 'perfetto');
     expect(trace).toEqual(traced);
     const [report, reported] = await both('report', '--format', 'json');

@@ -1,7 +1,7 @@
 import type { KnownMark } from '../../engine/marks.ts';
 
 /** Share of the runs below which a mark counts as rare. */
-export const RARE_SHARE = 0.001;
+const RARE_SHARE = 0.001;
 
 /** A mark that a campaign of drawn plans never or rarely reached. */
 export interface RareMark {

@@ -7,7 +7,7 @@ import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
 import { canaryLines, foundText } from '../../gate/canaries.ts';
 import { failsFor } from '../../gate/news.ts';
-import type { GateReason } from '../../gate/rules/rules.ts';
+import type { GateReason } from '../../gate/rules/reason.ts';
 import { countText } from '../../plan/count-text.ts';
 import { briefCoverageLines } from '../../report/binary-coverage.ts';
 import { errorLines } from '../../report/first-run.ts';

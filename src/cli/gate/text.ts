@@ -5,7 +5,7 @@ import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
 import type { GateScope } from '../../gate/basis.ts';
-import type { GateReason } from '../../gate/rules/rules.ts';
+import type { GateReason } from '../../gate/rules/reason.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
 import { withoutClientText } from '../../report/assemble/without-client.ts';

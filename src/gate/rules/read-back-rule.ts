@@ -3,17 +3,12 @@ import { countText } from '../../plan/count-text.ts';
 import { EXCUSES, isNoMember, readBackText } from '../../plan/read-back.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateEvidence } from './evidence.ts';
-
-interface Reason {
-  readonly rule: 'not-read-back';
-  readonly text: string;
-  readonly replay: string | null;
-}
+import { type GateReason, reason } from './reason.ts';
 
 const ASK_EACH_NODE =
   'send each request to the `node` that it names; if your client cannot, add a `dump` that does, or not-asked to read_back.except';
 
-export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
+export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): GateReason[] {
   if (wanted === undefined) return [];
   const rule = 'not-read-back';
   // A run may come to its end and have an accepted failure.
@@ -45,5 +40,5 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
     ...[...dumps, ...unread].map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
     ...(unread.some(({ excuse }) => excuse === 'not-asked') ? [ASK_EACH_NODE] : []),
   ];
-  return [{ rule, text: facts.join('; '), replay: run.again || null }];
+  return [reason(rule, facts.join('; '), run.again)];
 }

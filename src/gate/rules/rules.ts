@@ -8,18 +8,13 @@ import { runName, runTitle } from '../../plan/run-name.ts';
 import { isUnreliable } from '../../plan/run-record.ts';
 import { shardText } from '../../plan/shard.ts';
 import { hasMissedAim } from '../../plan/tried.ts';
-import { GATE_RULES, type GateRule } from '../../records/gate-exit.ts';
+import { GATE_RULES } from '../../records/gate-exit.ts';
+import { medianUs } from '../../report/service-times.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import { readBackReasons } from './read-back-rule.ts';
+import { type GateReason, reason } from './reason.ts';
 import { untriedCrashPoints, workReasons } from './work-rules.ts';
-
-export interface GateReason {
-  readonly rule: GateRule;
-  readonly text: string;
-  /** The line that shows it again; null for none. */
-  readonly replay: string | null;
-}
 
 /** Why a gate stays shut, in order of weight; empty: it opens. */
 export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
@@ -66,10 +61,6 @@ function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEv
       `${runs} had not ended after ${seconds(limitUs)}; raise time_max, or use more workers or shards`,
     );
   });
-}
-
-function reason(rule: GateRule, text: string, replay: string | null = null): GateReason {
-  return { rule, text, replay: replay === '' ? null : replay };
 }
 
 function name({ scenario, variant, profile, seed, derived }: GateRun): string {
@@ -317,19 +308,14 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
 /** What a later gate will compare itself with. */
 export function baselineOf({ runs, features }: Pick<GateEvidence, 'runs' | 'features'>): GateBaseline {
   const failures = new Map<string, { scenario: string; signature: string }>();
-  const recoveries = new Map<string, number[]>();
-  for (const { scenario, variant, verdict, signature, recoveryUs } of runs) {
+  for (const { scenario, verdict, signature } of runs)
     if (verdict === 'failed') failures.set(`${scenario} ${signature}`, { scenario, signature });
-    if (variant !== 'safe' || recoveryUs < 0) continue;
-    const list = recoveries.get(scenario);
-    if (list === undefined) recoveries.set(scenario, [recoveryUs]);
-    else list.push(recoveryUs);
-  }
-  const medians = [...recoveries].map(([scenario, list]) => {
-    const sorted = list.sort((one, other) => one - other);
-    return { scenario, medianUs: sorted[Math.ceil(sorted.length / 2) - 1]! };
-  });
-  return { failures: [...failures.values()], features, recoveries: medians };
+  const recovered = runs.filter(({ variant, recoveryUs }) => variant === 'safe' && recoveryUs >= 0);
+  const recoveries = [...Map.groupBy(recovered, ({ scenario }) => scenario)].map(([scenario, own]) => ({
+    scenario,
+    medianUs: medianUs(own.map(({ recoveryUs }) => recoveryUs)),
+  }));
+  return { failures: [...failures.values()], features, recoveries };
 }
 
 function percent(share: number): string {

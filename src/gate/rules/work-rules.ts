@@ -4,6 +4,7 @@ import { countText } from '../../plan/count-text.ts';
 import type { RunTotals } from '../../records/totals.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GatedSystem, GateEvidence } from './evidence.ts';
+import { type GateReason, reason } from './reason.ts';
 
 const NO_FAULT = 'if the gate is meant to run without faults, write "faults: none" in the policy';
 
@@ -23,7 +24,7 @@ export function gatedSystem({ id, firstRun }: System, totals: RunTotals, isDrawn
   };
 }
 
-export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEvidence) {
+export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEvidence): GateReason[] {
   const ran = systems.filter(({ runs }) => runs > 0);
   const isCalm = ran.every(({ faultsFired }) => faultsFired === 0);
   // One system's faults say nothing about another. A scenario needs none of its own, because its incident may be a release.
@@ -33,20 +34,14 @@ export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEviden
     ({ isDrawn, faultsFired, faultsTried }) => isDrawn && faultsFired > 0 && faultsTried === 0,
   );
   return [
-    ...systems.flatMap(({ id, noWork }) =>
-      noWork === '' ? [] : [{ rule: 'no-work', text: `${id}: ${noWork}` } as const],
+    ...systems.flatMap(({ id, noWork }) => (noWork === '' ? [] : reason('no-work', `${id}: ${noWork}`))),
+    ...calm.map(({ id, runs }) =>
+      reason('no-fault', `no fault took effect in the ${countText(runs, 'run')} of ${id}; ${NO_FAULT}`),
     ),
-    ...calm.map(
-      ({ id, runs }) =>
-        ({
-          rule: 'no-fault',
-          text: `no fault took effect in the ${countText(runs, 'run')} of ${id}; ${NO_FAULT}`,
-        }) as const,
+    ...(faults === 'none' ? [] : unchecked).map(({ id }) =>
+      reason('no-fault', `no run of ${id} got to its last checks after a fault`),
     ),
-    ...(faults === 'none' ? [] : unchecked).map(
-      ({ id }) => ({ rule: 'no-fault', text: `no run of ${id} got to its last checks after a fault` }) as const,
-    ),
-  ].map((reason) => ({ ...reason, replay: null }));
+  ];
 }
 
 /** Says for each system with crash points if fewer than this share of them were tried. Some system must have any. */

@@ -1,4 +1,4 @@
-import { RARE_SHARE } from '../../campaign/search/rare-marks.ts';
+import { rareMarks } from '../../campaign/search/rare-marks.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
@@ -22,15 +22,15 @@ export function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { en
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
   const counts = new Map(store.marks(id).filter(([mark]) => !isWorkMark(mark)));
   const { runs } = store.totals(id);
+  const rare = new Set(rareMarks(marks, runs, [...counts], []).map(({ mark }) => mark));
   const known = new Map(marks.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));
   const names = [...new Set([...counts.keys(), ...known.keys()])].sort();
   return names.map((mark) => {
-    const reached = counts.get(mark) ?? 0;
     const onlyElsewhere = known.get(mark) ?? '';
     return {
       mark,
-      runs: reached,
-      rare: known.has(mark) && onlyElsewhere === '' && reached < Math.max(1, RARE_SHARE * runs),
+      runs: counts.get(mark) ?? 0,
+      rare: rare.has(mark) && onlyElsewhere === '',
       onlyElsewhere,
       scenarios: [...entries.values()].filter(({ mustReach }) => mustReach.includes(mark)).map((entry) => entry.id),
     };

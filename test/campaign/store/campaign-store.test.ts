@@ -47,18 +47,16 @@ describe('the campaign store', () => {
     second.close();
   });
 
-  it('counts by verdict and reason', () => {
+  it('counts by verdict', () => {
     const store = openNew();
     const id = store.create(SPEC);
-    expect(store.totals(id)).toMatchObject({ runs: 0, byReason: {} });
+    expect(store.totals(id)).toMatchObject({ runs: 0, passed: 0 });
     store.putRuns(id, ROWS);
     expect(store.totals(id)).toEqual({
       runs: 7,
       passed: 2,
       failed: 3,
       inconclusive: 2,
-      unexpected: 5,
-      byReason: { crashed: 1, vacuous: 1 },
     });
     // Indexes 0 1 2 4 5 6: the lower middle is 2; faults 0 0 1 1 2 4.
   });

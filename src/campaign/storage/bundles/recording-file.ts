@@ -152,17 +152,3 @@ export class RecordingFile {
     }
   }
 }
-
-export interface RecordedCalls {
-  /** The lines that `RunOptions.onSystemCall` heard, in their order. */
-  readonly lines: readonly string[];
-  /** So many calls came before them, and found no room in the recording. */
-  readonly leftOut: number;
-}
-
-/** The system calls of a bundle's run; undefined without a recording. Throws a `UserError` for a damaged one. */
-export function recordedCalls(bundle: string, run: Run): RecordedCalls | undefined {
-  if (!hasRecording(bundle)) return undefined;
-  const { items, leftOut } = new RecordingFile(bundle, run).part('calls');
-  return { lines: items.map(([, , line]) => line), leftOut };
-}

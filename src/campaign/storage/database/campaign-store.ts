@@ -86,6 +86,11 @@ JOIN campaign AS present ON present.id = @id AND present.spec ->> 'system' = ear
 WHERE run.expected = 0 AND (earlier.id = present.id OR (earlier.id < present.id AND ${IS_OTHER_SEARCH}))
 ORDER BY failure.campaign, failure.idx`;
 
+const SELECT_COUNTS = `
+  SELECT count(*) AS runs, total(verdict = 'passed') AS passed, total(verdict = 'failed') AS failed,
+    total(verdict = 'inconclusive') AS inconclusive
+  FROM run WHERE campaign = ?`;
+
 const SELECT_MEMORY = `
 SELECT iif(repeats, at_start, at_end) AS json FROM (
   SELECT memory.*, earlier.spec ->> 'seedFrom' = present.spec ->> 'seedFrom' AS repeats FROM memory
@@ -214,8 +219,7 @@ export class CampaignStore {
     this.run('INSERT OR REPLACE INTO explained VALUES (?, ?, ?)', id, index, gzipSync(leavingJson(value)));
   }
 
-  /** `running` clears the end, the other two set it to now. */
-  /** `error` says what has ended the campaign before its time. */
+  /** `running` clears the end, the other two set it to now. `error` says what has ended the campaign before its time. */
   setState(id: number, state: CampaignState, error = ''): void {
     const endedMs = state === 'running' ? 0 : Date.now();
     this.run('UPDATE campaign SET state = ?, ended_ms = ? WHERE id = ?', state, endedMs, id);
@@ -277,22 +281,7 @@ export class CampaignStore {
   }
 
   totals(id: number): StoredCounts {
-    const rows = this.all<{ verdict: string; reason: string; expected: number; count: number }>(
-      'SELECT verdict, reason, expected, count(*) AS count FROM run WHERE campaign = ? GROUP BY 1, 2, 3 ORDER BY 1, 2, 3',
-      id,
-    );
-    const sum = (keep: (row: (typeof rows)[number]) => boolean): number =>
-      rows.filter(keep).reduce((total, row) => total + row.count, 0);
-    const byReason: Record<string, number> = {};
-    for (const { reason, count } of rows) if (reason !== '') byReason[reason] = (byReason[reason] ?? 0) + count;
-    return {
-      runs: sum(() => true),
-      passed: sum(({ verdict }) => verdict === 'passed'),
-      failed: sum(({ verdict }) => verdict === 'failed'),
-      inconclusive: sum(({ verdict }) => verdict === 'inconclusive'),
-      unexpected: sum(({ expected }) => expected === 0),
-      byReason,
-    };
+    return this.all<StoredCounts>(SELECT_COUNTS, id)[0]!;
   }
 
   /** Marks with the number of runs that reached them, by name. */

@@ -97,9 +97,6 @@ export interface StoredCounts {
   readonly passed: number;
   readonly failed: number;
   readonly inconclusive: number;
-  readonly unexpected: number;
-  /** Runs by reason, for those that have one. */
-  readonly byReason: Readonly<Record<string, number>>;
 }
 
 /** Where a campaign stood at a moment. Counts are totals since its start, over all its sessions. */
