@@ -18,6 +18,7 @@ import type { NodeState } from '../system/definition/cluster.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { declareSecretsOf } from '../system/definition/secrets.ts';
 import { withStartup } from '../system/definition/startup-form.ts';
+import { uncheckedInvariants } from '../system/definition/unchecked.ts';
 import { obstaclesIn } from '../system/pods/obstacles.ts';
 import { certificateError } from '../system/prepare/certificates.ts';
 import { type Parts, runnableOf } from '../system/prepare/prepare.ts';
@@ -67,6 +68,8 @@ export interface Booted {
   readonly cost: Cost | null;
   /** Null unless the system has come up, and with `finalRestart: false`. */
   readonly ending: BootEnding | null;
+  /** The invariants for which the nodes report too little, with the reason, or ''. */
+  readonly unchecked: string;
   /** Only for a definition without `state`. */
   readonly leaderGauge: LeaderGauge | null;
 }
@@ -156,6 +159,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
     isBadInput: subject.evidence.mistake?.diagnosis?.code === 'wrong-answer',
     atUs,
     operations: [...firstSuccesses(engine).values()],
+    unchecked: uncheckedInvariants(parts.definition, subject.cluster?.states?.reported),
     states: Object.fromEntries([...subject.evidence.nodes].sort()),
     unsupported: new UnsupportedUses().addMarked(world.marks).list,
     jvms: jvmNotesIn(world.marks),

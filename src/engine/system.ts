@@ -165,6 +165,8 @@ export interface Scope {
   readonly isInMemory: boolean;
   readonly checks: readonly string[];
   readonly turnedOff: readonly string[];
+  /** The item of `turnedOff` with the invariants for which the nodes report too little, or ''. */
+  readonly unchecked: string;
   /** Both lists for the default screens, whose reader may not know the manual. */
   readonly plain: Pick<Scope, 'checks' | 'turnedOff'>;
 }

@@ -32,6 +32,14 @@ export const withPlanted = (plan: RunPlan, bug: string): RunPlan => ({
   settings: { ...plan.settings, [PLANTED]: bug },
 });
 
+/** What sets the run of a planted bug apart, as in "with the canary no-sync". It is '' for any other run. */
+export function canaryWords(plan: Pick<RunPlan, 'settings'>): string {
+  const bug = plantedIn(plan);
+  if (bug === '' || bug === ONE_SYNC) return '';
+  if (bug === ONLY_RESTART) return 'as the control of the canary old-disks';
+  return bug.startsWith(ONE_SYNC) ? 'with one sync turned off' : `with the canary ${bug}`;
+}
+
 export function plantedText(bug: string): string {
   return BUILT_IN_CANARIES[bug as BuiltInCanary] ?? `the ${bug.slice(ONE_SYNC.length)} does nothing`;
 }

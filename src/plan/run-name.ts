@@ -1,4 +1,7 @@
-interface Named {
+import type { RunPlan } from './plan.ts';
+import { canaryWords } from './planted.ts';
+
+interface Named extends Pick<RunPlan, 'settings'> {
   readonly seed: number;
   readonly derived?: string | undefined;
   readonly isBaseline?: boolean | undefined;
@@ -15,5 +18,17 @@ export function runTitle(run: Named & { readonly scenario: string; readonly vari
   if (variant !== 'swarm') return `${scenario} ${variant} ${runName(run)}`;
   const system = scenario.replace(/-?swarm$/, '');
   if (isBaseline) return `${system} without faults`;
+  if (canaryWords(run) !== '') return `${system} ${canaryWords(run)}, ${runName(run)}`;
   return `${system === '' ? '' : `${system} with `}random faults, ${runName(run)}`;
+}
+
+/** For lines of progress. A gate repeats its plans with canaries and on other releases, which must not look like a loop. */
+export function progressTitle(plan: RunPlan): string {
+  const { scenario, variant, system, faults, settings } = plan;
+  const canary = canaryWords(plan);
+  const release = settings?.['release'] ? `, on the release ${settings['release']}` : '';
+  if (faults.length === 0 && canary === '') return `${system} without faults${release}`;
+  if (variant === 'swarm') return runTitle(plan) + release;
+  const words = ['scenario', scenario, variant === 'literal' && 'with the runbook as written', canary];
+  return `${words.filter(Boolean).join(' ')}, ${runName(plan)}${release}`;
 }

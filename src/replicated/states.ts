@@ -82,6 +82,13 @@ export class NodeStates {
     return [...this.latest.values()].some(({ state }) => state[field] !== undefined);
   }
 
+  /** The fields that any node reports. */
+  get reported(): string[] {
+    return STATE.unwrap()
+      .keyof()
+      .options.filter((field) => this.has(field));
+  }
+
   /** The views leave out a number that no node has reported. */
   get heads(): Screen['heads'] {
     const headOf = (field: keyof NodeState, head: string): string => (this.has(field) ? head : '');

@@ -1,5 +1,8 @@
 /** A failure as the terminal, Markdown and the page show it. It is made when it is shown, and is never stored. */
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { canaryWords } from '../plan/planted.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { type Brief, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
 
 export interface FailureDocument extends Brief {
@@ -11,7 +14,7 @@ export interface FailureDocument extends Brief {
   readonly explanation?: Explanation;
 }
 
-interface NamedRun {
+interface NamedRun extends Pick<RunPlan, 'settings'> {
   readonly scenario: string;
   readonly variant: string;
   readonly seed: number;
@@ -44,6 +47,7 @@ export function scenarioWords({ scenario, variant }: Pick<NamedRun, 'scenario' |
 /** A run that the search has derived from others has no seed that gives it again. */
 export function runWords(run: NamedRun): string {
   if (run.isBaseline) return 'the run without faults';
+  if (run.variant === 'swarm' && canaryWords(run) !== '') return runTitle(run);
   return scenarioWords(run) + (run.derived === undefined ? `, seed ${run.seed}` : '');
 }
 

@@ -6,7 +6,7 @@ import { type BundleContent, bundleOf, writeBundle } from '../campaign/storage/b
 import { announceWait } from '../campaign/workers/run-progress.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { runTitle } from '../plan/run-name.ts';
+import { progressTitle } from '../plan/run-name.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
 import { unlessUserError } from '../plan/user-error.ts';
 import { Variations } from '../plan/variations.ts';
@@ -88,7 +88,7 @@ export async function explainAgain(
   engine: Engine,
   untilMs: number,
 ): Promise<ExplainedNow | null> {
-  if (isRecorded(plan)) announceWait(`running ${runTitle(plan)} again, to record and explain its failure`);
+  if (isRecorded(plan)) announceWait(`running ${progressTitle(plan)} again, to record and explain its failure`);
   const runPlan = await engine.runPlan();
   const traced = await traceRun(plan, runPlan);
   if (traced.result.traceHash !== traceHash) return null;

@@ -75,7 +75,9 @@ describe('the standard incidents', { timeout }, () => {
     const terse = ownScenarios(readShelf({ named: ['leader-loss'], only: true, system: 'terse' }, () => {}));
     const { verdict, restsOn } = await resultOf(terse.plan('leader-loss', 'safe', 1));
     expect(verdict).toBe('passed');
-    expect(restsOn!.join()).toMatch(/No node reports its role.*op_number` was not checked/);
+    expect(restsOn!.join()).toMatch(
+      /No node reports its role.*left out the checks "commit_number <= op_number".*"one leader in a term"/,
+    );
   });
 
   it('a power loss does not wait minutes for a long write of a node that writes seldom', REPETITION, async () => {

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
@@ -14,6 +15,7 @@ import { runOn } from '../../src/system/prepare/system.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
+import { scratch } from '../support/scratch.ts';
 import { userProject } from '../support/user-project.ts';
 
 const root = new URL('../fixtures/boot/', import.meta.url);
@@ -95,6 +97,23 @@ it('boot tries each kind of operation, or else says who listens and connects whe
     { host: 'n1', listens: ['127.0.0.1:7000'] },
     { host: 'setup', failedConnections: { 'n1:7000': expect.any(Number) } },
   ]);
+});
+
+it('boot and the verdicts name an invariant for which the nodes report too little', async () => {
+  const program = `import { exposeState } from 'firedrill/probes';
+    exposeState(() => ({ role: 'leader', term: 1, commit_number: 0 }));
+    setInterval(() => {}, 100);`;
+  const folder = pathToFileURL(`${scratch({ 'server.mjs': program })}/`);
+  const definition = {
+    ...BARE,
+    root: folder,
+    services: { n1: new URL('server.mjs', folder) },
+    state: 'exposed',
+  } as const;
+  const words = 'the check "commit_number <= op_number", because no node reports op_number';
+  expect((await bootOnce('app', definition, 0, () => {})).unchecked).toBe(words);
+  const { scope } = await preparePrograms('app', definition);
+  expect([scope!.unchecked, scope!.turnedOff[0], scope!.plain.turnedOff[0]]).toEqual([words, words, words]);
 });
 
 it('takes an indented log line for the last error, and no frame of a stack', () => {

@@ -13,7 +13,7 @@ static std::optional<std::string> call(const std::string &method, const std::str
 
 // Runs in a thread of its own for each request, and returns the result as JSON.
 std::string perform(const Request &request) {
-  // FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
+  // FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
   // Throw NotDone only if the operation certainly has had no effect, and never will.
   // WORKLOAD key-value register log
   if (request["op"] == "get") {

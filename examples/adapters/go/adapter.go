@@ -25,7 +25,7 @@ type request struct {
 
 // perform runs in a goroutine of its own for each request.
 func perform(ctx context.Context, r request) (any, error) {
-	// FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
+	// FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
 	switch r.Op {
 	// WORKLOAD key-value register log
 	case "get":

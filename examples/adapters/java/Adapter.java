@@ -13,7 +13,7 @@ import java.util.Map;
 public class Adapter {
     /** Runs in several threads at once. Returns null, a string, a number, a boolean, or lists and maps of these. */
     static Object perform(Map<String, String> request) throws Exception {
-        // FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
+        // FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
         switch (request.get("op")) {
             // WORKLOAD key-value register log
             case "get":

@@ -11,6 +11,7 @@ async function call(method, path, { node, value, signal }) {
 }
 
 // WORKLOAD key-value register log
+// A store of keys needs put and get. A log needs append and read instead, so delete the other two.
 export async function put(request) {
   await call('PUT', `/kv/${request.key}`, request);
 }
@@ -52,3 +53,12 @@ export async function transact(request) {
   return request.steps.map(({ op }, at) => (op === 'read' ? lines[at].split(' ').filter(Boolean) : null));
 }
 // WORKLOAD any
+
+// With state: 'adapter' in the config, faults aim at the leader, and the terms and commit numbers are checked.
+// export async function state(request) {
+//   const { role, term, commit, length } = JSON.parse(await call('GET', '/status', request));
+//   return { role, term, commit_number: commit, op_number: length };
+// }
+
+// With dump: true in the workload, the nodes' own copies are compared. Return an object of strings, such as { k1: 'v7' }.
+// export const dump = async (request) => JSON.parse(await call('GET', '/local', request));

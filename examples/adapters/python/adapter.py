@@ -12,7 +12,7 @@ from http.client import HTTPConnection
 
 def perform(request):
     """Runs in a thread of its own for each request."""
-    # FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
+    # FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
     # WORKLOAD key-value register log
     if request["op"] == "get":
         # The value, or None if the key has none.

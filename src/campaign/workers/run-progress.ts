@@ -4,7 +4,7 @@ import { writeSync } from 'node:fs';
 import type { Engine } from '../../engine/engine.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { runTitle } from '../../plan/run-name.ts';
+import { progressTitle } from '../../plan/run-name.ts';
 import { SECOND } from '../../sim/time.ts';
 
 const PREFIX = 'still running ';
@@ -42,7 +42,7 @@ export function hearRunProgress(printed: string): boolean {
 
 /** For a worker that makes several runs before it answers. Each may be too short to report, and together they would seem to hang. */
 export function reportFurtherRun(plan: RunPlan): void {
-  listener?.(`${PREFIX}${runTitle(plan)}, to explain a failure`);
+  listener?.(`${PREFIX}${progressTitle(plan)}, to explain a failure`);
 }
 
 /** For long work that a run waits for, and that has no events of its own. */
@@ -56,15 +56,15 @@ export function announceWait(line: string): void {
 }
 
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
-  const run = plan.faults.length === 0 ? `${plan.system} without faults` : runTitle(plan);
   // Crash points add faults during a run, so the plan does not say how many there will be.
   const fired = nemesis.fired.length;
   const faults = plan.faults.length === 0 ? '' : `, ${fired} ${fired === 1 ? 'fault' : 'faults'} injected`;
   const done = subject.isBooting ? 'not ready yet' : `${countText(acknowledged, 'operation')} acknowledged${faults}`;
   // A scenario may wait for the end of such a fault.
   const labels = plan.alerts === null ? [] : nemesis.activeLabels;
-  const lasting = labels.length === 0 ? '' : `; still in effect: ${labels.join(', ')}`;
-  return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}${lasting}`;
+  const kinds = new Set(plan.faults.filter(({ label }) => labels.includes(label)).map(({ kind }) => kind));
+  const lasting = kinds.size === 0 ? '' : `; active faults: ${[...kinds].join(', ')}`;
+  return `${PREFIX}${progressTitle(plan)}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}${lasting}`;
 }
 
 /** Real time decides only when a line is written, and never reaches the run. */

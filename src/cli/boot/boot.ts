@@ -163,6 +163,7 @@ function summaryLines(name: string, booted: Booted): string[] {
     ...(cost !== null && isShownUp(booted) ? costLines(cost) : []),
     ...shown.flatMap(hostLines),
     ...unknownNameLines(hosts),
+    ...(booted.unchecked !== '' && isShownUp(booted) ? [`Runs will leave out ${booted.unchecked}.`] : []),
     ...leaderLines(booted),
     ...(ending?.problem === '' ? [`The system came back${afterLastRestart(ending.restart!)}.`] : []),
     ...Object.entries(states).map(([node, state]) => `${node} reports ${JSON.stringify(state)}`),

@@ -157,7 +157,7 @@ function limitRows(report: FuzzReport): Part[] {
     bound !== null &&
       (bound.probabilityMax < 1
         ? bound.text
-        : 'too few runs to estimate a failure rate: `fuzz --for 10m` searches for ten minutes'),
+        : `only ${countText(bound.runs, 'independent run')}: it takes 300 to show a failure rate below 1 % (--seeds 1..300)`),
   ];
   return [
     ...row('Checked', hasFailed ? [] : [scope && listText(scope.checks)]),

@@ -22,6 +22,7 @@ import {
   noFailureText,
   outcomesText,
   plainOutcomesText,
+  RANDOM_RUNS_MIN,
   REASONS,
   readBackItems,
   workItems,
@@ -148,13 +149,18 @@ function limitRows({ attestation, scope, model }: EndedGate): Part[] {
     expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
     ...ignoredItems(exercised),
   ];
+  const random = model.groups.reduce((sum, { variant, runs }) => sum + (variant === 'swarm' ? runs : 0), 0);
+  const isShort = scope.hasCluster && attestation.verdict === 'passed' && random < RANDOM_RUNS_MIN;
+  const unsaid = restsOn.filter((sentence) => !scope.leftOut.some((item) => sentence.includes(item)));
   const limits = [
     attestation.dirty && 'the code has uncommitted changes',
     seeds.commit === UNKNOWN_COMMIT && 'the commit is unknown (use --commit NAME)',
     !!config?.refusals.length && `the product itself would reject ${config.file}`,
     !!attestation.wideWaivers?.length && 'an accepted failure may hide other bugs',
     ...limitItems(exercised, attestation.firstRunErrors),
-    restsOn.length > 0 && 'the scenarios rest on assumptions that attestation.json lists',
+    isShort &&
+      `${countText(random, 'run')} with random faults, where a release should have at least ${RANDOM_RUNS_MIN}`,
+    unsaid.length > 0 && 'the scenarios rest on assumptions that attestation.json lists',
   ];
   const leftOut = [...scope.leftOut, ...notSimulated, ...races.flatMap((search) => search.leftOut)];
   return [

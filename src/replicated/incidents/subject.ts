@@ -172,7 +172,7 @@ export class ClusterSubject extends ScenarioSubject {
     const workload = this.definition.workload!;
     const isUsualBurst = this.engine.plan.scenario === 'lagging-follower' && workload.burstMax === undefined;
     return [
-      ...gapsOf(this.cluster.states),
+      ...gapsOf(this.definition, this.cluster.states),
       ...(isUsualBurst ? [shortBurstText(burstMaxOf(workload))] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
       ...(loss ? [lossText(loss)] : []),

@@ -3,7 +3,9 @@
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
+import type { Definition } from '../../system/definition/definition.ts';
 import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
+import { uncheckedInvariants } from '../../system/definition/unchecked.ts';
 import type { NodeStates } from '../states.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 
@@ -42,13 +44,13 @@ export const WITHOUT_STATE = [
 ];
 
 /** What a run could not know, because the nodes do not report it. */
-export function gapsOf(states: NodeStates | undefined): string[] {
+export function gapsOf(definition: Definition<unknown>, states: NodeStates | undefined): string[] {
   if (states === undefined) return WITHOUT_STATE;
   const gaps: string[] = [];
   if (!states.has('role'))
     gaps.push('No node reports its role. Faults were aimed as if the node that had last acknowledged a write led.');
-  if (!states.has('commit_number') || !states.has('op_number'))
-    gaps.push('`commit_number <= op_number` was not checked, because the nodes do not report both.');
+  const unchecked = uncheckedInvariants(definition, states.reported);
+  if (unchecked !== '') gaps.push(`The run left out ${unchecked}.`);
   return gaps;
 }
 

@@ -79,7 +79,8 @@ async function modelOf(
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
   const shortfalls = maskedData(shortfallsOf(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack));
   const problems = shortfalls.map(({ text }) => text);
-  const restsOn = { exercised: work, firstRunErrors: firstRun?.errors ?? [] };
+  const lines = [...work.lines, ...(record.spec.unchecked ? [`Left out: ${record.spec.unchecked}`] : [])];
+  const restsOn = { exercised: { ...work, lines }, firstRunErrors: firstRun?.errors ?? [] };
   const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
   const conclusion = conclusionOf(record.spec, summary, work, [...problems, ...owed]);
   const parts = {

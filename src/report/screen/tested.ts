@@ -9,6 +9,9 @@ const present = (items: readonly (string | false | undefined)[]): string[] => it
 
 type Outcomes = Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'>;
 
+/** The smallest search that `init` writes into the policy of a cluster. */
+export const RANDOM_RUNS_MIN = 40;
+
 /** The reasons for which a run is inconclusive, in words. */
 export const REASONS: Readonly<Record<string, string>> = {
   vacuous: 'had too little work or too few faults',

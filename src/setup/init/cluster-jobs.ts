@@ -3,6 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../containers/kubernetes/tools.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Answers } from './answers.ts';
+import { buildFolders } from './build-files.ts';
 import { ciFiles } from './templates.ts';
 import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
 
@@ -40,6 +41,12 @@ function handOverProblems(script: string): string[] {
   return problems;
 }
 
+function noToolchainNote(): string {
+  const folders = buildFolders().filter((folder) => folder !== '.');
+  const seen = folders.length === 0 ? '' : ` There are build files in ${folders.join(', ')}.`;
+  return `No toolchain was found at the root or in ${BUILD_SCRIPT}, so the CI jobs install none.${seen} If CI must build your programs, put the commands into that script, delete the jobs and run init again.`;
+}
+
 /** The files of the jobs, and what the user must still arrange for them. */
 export function clusterJobs(
   { services, workload }: SystemDefinition,
@@ -51,6 +58,7 @@ export function clusterJobs(
   const script = textOf(BUILD_SCRIPT).replace(/^\s*#.*/gm, '');
   const lines = programs.flatMap(({ command, image }) => (Array.isArray(command) && !image ? command.join(' ') : []));
   const { runtimes: steps, compilers } = toolchainSteps(isGithub, [script, ...lines].join('\n'));
+  const lacksToolchain = answers.ci !== 'none' && lines.length > 0 && steps.length + compilers.length === 0;
   const hasImages = programs.some(({ image }) => image);
   // GitHub's runners have Docker, helm and kustomize.
   if (!isGithub && hasImages) steps.push(aptStep(isGithub, ['skopeo']));
@@ -69,5 +77,9 @@ export function clusterJobs(
     for (const tool of new Set(script.match(/\b(docker|gradle)(?= )/g)))
       missing.push(`${BUILD_SCRIPT} runs ${tool}, which the image of the GitLab jobs lacks. Add it to the jobs.`);
   }
-  return { texts: ciFiles(answers, { steps, compilers, hasImages }), missing };
+  return {
+    texts: ciFiles(answers, { steps, compilers, hasImages }),
+    missing,
+    notes: lacksToolchain ? [noToolchainNote()] : [],
+  };
 }

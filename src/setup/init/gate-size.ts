@@ -4,10 +4,10 @@ import { readConfig } from '../../campaign/config.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { systemOf } from '../../explore/seeds.ts';
 import { countText } from '../../plan/count-text.ts';
+import { RANDOM_RUNS_MIN } from '../../report/screen/tested.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { POLICY } from './templates.ts';
 
-const RUNS_MIN = 40;
 /** CI may have far fewer cores than this machine. */
 const RUNS_MAX = 300;
 const AIM_MS = 300_000;
@@ -25,7 +25,7 @@ export async function measuredRunMs(config: string): Promise<number> {
 /** `runMs` is undefined if the cluster does not run yet. */
 export function gateSize(runMs: number | undefined, jobs: number): { readonly runs: number; readonly note: string } {
   const fitting = runMs === undefined ? 0 : 10 * Math.floor((AIM_MS * jobs) / runMs / 10);
-  const runs = Math.min(RUNS_MAX, Math.max(RUNS_MIN, fitting));
+  const runs = Math.min(RUNS_MAX, Math.max(RANDOM_RUNS_MIN, fitting));
   const note = [
     `The policy demands four standard scenarios once each, and ${countText(runs, 'run')} with random faults.`,
     runMs === undefined ? 'No run could be timed yet.' : timeText(runs, runMs, Math.min(jobs, windowFor(runs))),

@@ -6,26 +6,13 @@ import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { ciOf, type InitOptions } from './answers.ts';
+import { usualBuild } from './build-files.ts';
 import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
 import { Files, mayWrite } from './files.ts';
 import { firstRun } from './first-run.ts';
 import { gateSize, measuredRunMs } from './gate-size.ts';
 import { toolingOf } from './project.ts';
 import { CONFIG, commandOf, example, POLICY } from './templates.ts';
-
-/** The usual build command of a project that has this file. The first match counts. */
-const BUILDS = [
-  ['Makefile', 'make'],
-  ['go.mod', 'go build -o . ./...'],
-  ['Cargo.toml', 'cargo build --release'],
-  ['pom.xml', 'mvn --batch-mode -DskipTests package'],
-  ['gradlew', './gradlew assemble'],
-  ['build.gradle', 'gradle assemble'],
-  ['build.gradle.kts', 'gradle assemble'],
-  ['CMakeLists.txt', 'cmake -B build -DCMAKE_BUILD_TYPE=RelWithDebInfo && cmake --build build'],
-  ['meson.build', 'meson setup build && meson compile -C build'],
-  ['configure.ac', 'autoreconf --install && ./configure && make'],
-] as const;
 
 const INCIDENTS = `scenarios:
   names: [quorum-loss, clock-skew, torn-writes, disk-full]
@@ -49,15 +36,6 @@ function policyOf({ workload, clients, journeys }: SystemDefinition): string {
 
 const sized = (policy: string, runs: number): string =>
   policy.replace('seeds: 300', `runs: ${runs}`).replace('seeds: 5', 'seeds: 1');
-
-/** The project's usual build command, if it has one. Go puts its binaries where `programs` are. */
-export function usualBuild(programs: readonly string[]): string[] {
-  const build = BUILDS.find(([sign]) => existsSync(sign))?.[1];
-  if (build === undefined) return [];
-  const line = programs.some((path) => /^(\.\/)?bin\//.test(path)) ? build.replace('-o . ', '-o bin/ ') : build;
-  // `set -e` ignores a failure before `&&`, and the tests would then run on an old binary.
-  return line.split(' && ');
-}
 
 export function buildScript(lines: readonly string[]): string {
   const about = `# CI runs this once, to build the programs that the config names into this folder.\n# Packages that they need go into ${INSTALL_SCRIPT}, which every job runs if it exists.`;
@@ -117,7 +95,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     firstRun: verdict,
     writes: [],
     missing,
-    notes: [...run.notes, ...(isDear && written.includes(POLICY) ? [size.note] : [])],
+    notes: [...run.notes, ...jobs.notes, ...(isDear && written.includes(POLICY) ? [size.note] : [])],
     next,
   };
 }

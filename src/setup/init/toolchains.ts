@@ -1,6 +1,7 @@
 /** Which compilers and runtimes a project needs, and the steps with which a CI job installs them. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { buildFile } from './build-files.ts';
 import { isFile } from './project.ts';
 
 export type Toolchain = 'go' | 'rust' | 'java' | 'cpp' | 'python';
@@ -26,7 +27,7 @@ const COMMANDS: Readonly<Record<Toolchain, RegExp>> = {
   go: /\bgo (-C \S+ )?(build|install)\b/,
   rust: /\bcargo /,
   java: /\b(javac?|mvnw?|gradlew?) /,
-  cpp: /(^|\s)(c?make|meson|g?cc|[cg]\+\+)\s/,
+  cpp: /(^|\s)(c?make|meson|g?cc|[cg]\+\+)[\s)]/,
   python: /\bpython[\d.]* /,
 };
 
@@ -45,7 +46,7 @@ export function toolchainsOf(commands = ''): Toolchain[] {
 
 /** From 1.21 on, Go fetches a newer toolchain when go.mod asks for one. So the job keeps working when that file changes. */
 function goVersion(): string {
-  const [, minor, patch = '0'] = /^go 1\.(\d+)(?:\.(\d+))?/m.exec(SIGNS.go.map(textOf).join('\n')) ?? [];
+  const [, minor, patch = '0'] = /^go 1\.(\d+)(?:\.(\d+))?/m.exec(SIGNS.go.map(buildFile).map(textOf).join('\n')) ?? [];
   return Number(minor) >= 21 ? `1.${minor}.${patch}` : USUAL_GO;
 }
 
@@ -53,7 +54,7 @@ function goVersion(): string {
 function javaVersion(): string {
   const setting =
     /(?:compiler\.(?:release|source)>|<release>|java\.version>|LanguageVersion\.of\(|jvmToolchain\(|VERSION_)(\d+)/;
-  const version = setting.exec(SIGNS.java.map(textOf).join('\n'))?.[1];
+  const version = setting.exec(SIGNS.java.map(buildFile).map(textOf).join('\n'))?.[1];
   return version === undefined ? USUAL_JAVA : String(Math.max(11, Number(version)));
 }
 
@@ -63,7 +64,7 @@ export function aptStep(isGithub: boolean, packages: readonly string[]): string 
 }
 
 function goSteps(isGithub: boolean): CiStep[] {
-  const file = SIGNS.go.find(isFile);
+  const file = SIGNS.go.map(buildFile).find(isFile);
   if (isGithub)
     return [{ uses: 'actions/setup-go@v6', inputs: file ? { 'go-version-file': file } : { 'go-version': USUAL_GO } }];
   return [
@@ -90,7 +91,7 @@ function javaSteps(isGithub: boolean): CiStep[] {
     return [{ uses: 'actions/setup-java@v5', inputs: { distribution: 'temurin', 'java-version': version } }];
   const archive = `https://api.adoptium.net/v3/binary/latest/${version}/ga/linux/x64/jdk/hotspot/normal/eclipse`;
   return [
-    ...(isFile('pom.xml') ? [aptStep(isGithub, ['maven'])] : []),
+    ...(isFile(buildFile('pom.xml')) ? [aptStep(isGithub, ['maven'])] : []),
     `mkdir -p /opt/jdk && curl -fsSL ${archive} | tar -xz --strip-components=1 -C /opt/jdk`,
     'export JAVA_HOME=/opt/jdk PATH="/opt/jdk/bin:$PATH"',
   ];
@@ -98,8 +99,8 @@ function javaSteps(isGithub: boolean): CiStep[] {
 
 function cppSteps(isGithub: boolean): CiStep[] {
   const packages = ['build-essential', 'cmake', 'pkg-config'];
-  if (isFile('meson.build')) packages.push('meson');
-  if (isFile('configure.ac')) packages.push('autoconf', 'automake', 'libtool');
+  if (isFile(buildFile('meson.build'))) packages.push('meson');
+  if (isFile(buildFile('configure.ac'))) packages.push('autoconf', 'automake', 'libtool');
   return [aptStep(isGithub, packages)];
 }
 

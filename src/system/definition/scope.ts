@@ -3,6 +3,7 @@ import type { Scope } from '../../engine/system.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from './definition.ts';
 import type { SystemDefinition } from './programs.ts';
+import { uncheckedInvariants } from './unchecked.ts';
 
 type Row = readonly [words: string, holds: unknown, plain?: string];
 
@@ -11,8 +12,12 @@ const holding = (rows: readonly Row[]): string[] => rows.flatMap(([words, holds]
 const plainly = (rows: readonly Row[]): string[] =>
   rows.flatMap(([words, holds, plain = words]) => (holds ? plain : []));
 
-/** `exposed` has the hosts that each kind of fault can hit, if a run without faults has shown that. */
-export function scopeOf(definition: SystemDefinition, exposed?: Readonly<Record<string, readonly number[]>>): Scope {
+/** `exposed` has the hosts that each kind of fault can hit, and `reported` the fields of the nodes' states. A run without faults shows both. */
+export function scopeOf(
+  definition: SystemDefinition,
+  exposed?: Readonly<Record<string, readonly number[]>>,
+  reported?: readonly string[],
+): Scope {
   const { workload, clients, journeys, auditors, state, properties = {}, faults = USUAL_FAULTS } = definition;
   const hasClient = workload !== undefined || countOf(clients) + countOf(journeys) + countOf(auditors) > 0;
   const lacks = (kind: string): boolean => !faults.some((each) => each === kind);
@@ -31,7 +36,9 @@ export function scopeOf(definition: SystemDefinition, exposed?: Readonly<Record<
     ['services that stay down', definition.failOnCrash === 'none', 'that no service stays down'],
     ['crashes', definition.failOnCrash !== 'none', 'that nothing crashes by itself'],
   ];
+  const unchecked = uncheckedInvariants(definition, reported);
   const turnedOff: Row[] = [
+    [unchecked, unchecked !== ''],
     ['random power losses', lacks('host.power-loss')],
     [
       `${missing.length} of the ${USUAL_FAULTS.length} usual kinds of faults`,
@@ -40,7 +47,7 @@ export function scopeOf(definition: SystemDefinition, exposed?: Readonly<Record<
     ],
     ['disk errors', workload && DISK_ERRORS.every(lacks), 'injected disk errors, which are off by default'],
     [
-      `${THREAD_SLEEP}, because no thread came to a place where it can sleep safely`,
+      `${THREAD_SLEEP}, which found no safe place: in Go, C, C++ or Rust, add libraries to "packages"`,
       !lacks(THREAD_SLEEP) && exposed?.[THREAD_SLEEP]?.length === 0,
     ],
     ['the last restart (finalRestart)', definition.finalRestart === false],
@@ -53,6 +60,7 @@ export function scopeOf(definition: SystemDefinition, exposed?: Readonly<Record<
     hasClient,
     ...(workload && { workload: workload.kind }),
     isInMemory: definition.finalRestart === false,
+    unchecked,
     checks: holding(checks),
     turnedOff: holding(turnedOff),
     plain: { checks: plainly(checks), turnedOff: plainly(turnedOff) },

@@ -152,7 +152,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
       realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
-      scope: scopeOf(definition, learned.baseline.exposed),
+      scope: scopeOf(definition, learned.baseline.exposed, learned.reported),
       binaries: binariesFor(definition, hosts, system.firstRun !== undefined),
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: {

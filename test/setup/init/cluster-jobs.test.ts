@@ -1,13 +1,14 @@
 import { execSync, spawnSync } from 'node:child_process';
-import { chmodSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import type { InitOptions } from '../../../src/setup/init/answers.ts';
+import { usualBuild } from '../../../src/setup/init/build-files.ts';
 import { clusterJobs } from '../../../src/setup/init/cluster-jobs.ts';
 import { gateSize } from '../../../src/setup/init/gate-size.ts';
 import { lacksNodeCode } from '../../../src/setup/init/languages.ts';
-import { buildScript, usualBuild } from '../../../src/setup/init/linux-project.ts';
+import { buildScript } from '../../../src/setup/init/linux-project.ts';
 import { toolingOf } from '../../../src/setup/init/project.ts';
 import { ciFiles } from '../../../src/setup/init/templates.ts';
 import { scratch } from '../../support/scratch.ts';
@@ -145,4 +146,25 @@ it.each([
 ])('a package in %s decides whether the folder lacks Node code', (folder, lacksCode) => {
   enter({ 'package.json': '{}', [`${folder}/api/package.json`]: '{}', [`${folder}/api/src/main.js`]: '' });
   expect(lacksNodeCode({} as InitOptions)).toBe(lacksCode);
+});
+
+it.each([
+  ['kv/go.mod', '(cd ./kv && go build -o ../bin/ ./...)', 'go-version-file: "kv/go.mod"'],
+  ['src/my log/Cargo.toml', "(cd './src/my log' && cargo build --release)", 'rustup'],
+  ['server/Makefile', '(cd ./server && make)', 'build-essential'],
+])('the jobs build the subfolder of %s', (file, line, step) => {
+  enter({ [file]: '', 'docs/Makefile': '', 'node_modules/a/Makefile': '', 'firedrill-adapter/Cargo.toml': '' });
+  expect(usualBuild(['./bin/kv'])).toEqual([line]);
+  writeFileSync('firedrill.build.sh', buildScript([line]));
+  expect(jobs('github')[0]).toContain(step);
+});
+
+it('init says that it has found no toolchain, and does not choose among subfolders', () => {
+  enter({ 'a/go.mod': '', 'b/Cargo.toml': '' });
+  const notes = () =>
+    clusterJobs({ services: { n1: { command: ['kv'] } } }, { ci: 'github', tooling: toolingOf('npm') }).notes;
+  expect(usualBuild([])).toEqual([]);
+  expect(notes().join()).toMatch(/No toolchain was found.* build files in a, b\./);
+  writeFileSync('firedrill.build.sh', 'go -C a build');
+  expect(notes()).toEqual([]);
 });

@@ -12,7 +12,7 @@ fn perform(request: &Value) -> Result<Option<Value>, Error> {
     // WORKLOAD key-value register log
     let key = text(&request["key"]);
     // WORKLOAD any
-    // FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
+    // FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
     Ok(match request["op"].as_str() {
         // WORKLOAD key-value register log
         // The value, or null if the key has none.

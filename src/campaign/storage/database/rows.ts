@@ -32,6 +32,8 @@ export interface CampaignSpec {
   readonly profile: string;
   /** What the run without faults has shown, where the campaign generates plans of a user's system. */
   readonly firstRun?: { readonly errors: readonly string[]; readonly noWork: string };
+  /** The invariants for which the nodes report too little, with the reason. */
+  readonly unchecked?: string;
   /** Of a user's system: the commit of its project, and the variables that its config has read. */
   readonly project?: {
     readonly commit: string;
