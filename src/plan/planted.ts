@@ -35,9 +35,9 @@ export const withPlanted = (plan: RunPlan, bug: string): RunPlan => ({
 /** What sets the run of a planted bug apart, as in "with the canary no-sync". It is '' for any other run. */
 export function canaryWords(plan: Pick<RunPlan, 'settings'>): string {
   const bug = plantedIn(plan);
-  if (bug === '' || bug === ONE_SYNC) return '';
+  if (bug === '') return '';
   if (bug === ONLY_RESTART) return 'as the control of the canary old-disks';
-  return bug.startsWith(ONE_SYNC) ? 'with one sync turned off' : `with the canary ${bug}`;
+  return bug in BUILT_IN_CANARIES ? `with the canary ${bug}` : 'in a test of its syncs';
 }
 
 export function plantedText(bug: string): string {
