@@ -108,7 +108,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     writeFileSync(join(project, env.POLICY), sweep(policy.replace('seeds: 300', 'seeds: 40'), policy));
     for (const name of ['github-nightly.yml', 'github-gate.yml']) {
       const script = withSeeds(scripts(yaml(name) as Workflow)[0]!, sweep('1..10', '1..100'));
-      expect(run(script, env, 1)).toContain('charged twice');
+      expect(run(script, env, 1)).toMatch(/charged\s+twice/);
     }
   });
 
