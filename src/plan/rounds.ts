@@ -45,6 +45,7 @@ const WORDS = {
     kill: 'is killed as it catches up',
     'crash-points': 'fails at file calls as it catches up',
     election: 'finds the leader gone',
+    'brief-leaders': 'meets two short-lived leaders',
   },
   restart: { no: '', yes: 'restarts' },
   proof: { converge: '', lead: 'must lead', quorum: 'is needed for the quorum' },

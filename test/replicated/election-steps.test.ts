@@ -19,9 +19,9 @@ function marksOfVoter({ writes }) {
 }
 
 it('a stored and answered request counts as a vote', () => {
-  expect(marksOfVoter({ writes: true })).toEqual([ELECTION_STEPS.replies, ELECTION_STEPS.votes]);
+  expect(marksOfVoter({ writes: true })).toEqual([ELECTION_STEPS.votes]);
 });
 
-it('the answer of a voter that stores nothing is marked once', () => {
-  expect(marksOfVoter({ writes: false })).toEqual([ELECTION_STEPS.replies]);
+it('the answer of a node that stores nothing is no vote', () => {
+  expect(marksOfVoter({ writes: false })).toEqual([]);
 });

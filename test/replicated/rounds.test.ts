@@ -64,7 +64,7 @@ describe('the levels', () => {
     const sum = new RoundSum();
     sum.add(runWith([PLAIN], { verdict: 'inconclusive' }));
     sum.add(runWith([{ who: 'leader', away: 'kill', writes: 'many' }]));
-    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 925 }, triples: { tested: 1 } });
+    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 966 }, triples: { tested: 1 } });
   });
 
   it('that have no alternative make no pairs', () => {

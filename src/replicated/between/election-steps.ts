@@ -11,9 +11,6 @@ import { hasData } from '../ending/wire.ts';
 export const ELECTION_STEPS = {
   /** A node that does not lead has broken a silence, and an answer is on its way to it. */
   getsAnswer: 'rare:gets-answer',
-  /** A node begins to answer a request of a possible candidate, whether it has written or not. The second mark is that candidate's. */
-  replies: 'rare:replies',
-  getsReply: 'rare:gets-reply',
   /** It writes to a file, without a candidate having asked it. */
   stands: 'rare:stands',
   /** It has written to a file at a candidate's request, and has answered. The last mark is that candidate's. */
@@ -89,10 +86,6 @@ export class ElectionSteps {
     from.talkedUs = world.nowUs;
     if (from.request?.from !== to) return;
     if (this.isRecent(to.askedUs)) nemesis.onMark(ELECTION_STEPS.getsAnswer, to.machine.id);
-    if (!from.request.isAnswered) {
-      nemesis.onMark(ELECTION_STEPS.getsReply, to.machine.id);
-      nemesis.onMark(ELECTION_STEPS.replies, from.machine.id);
-    }
     from.request.isAnswered = true;
     this.countVote(from);
   }

@@ -114,7 +114,8 @@ function tailOf({ params, draw, definition }: Round): number {
   // A lock without a lease may stay taken for good after a request that was given up.
   if (definition.workload!.kind === 'lock') return 0;
   // In an election, a tail matters if it makes the longest log.
-  if (params.who === 'short-tail') return params.back === 'election' ? SHORT_TAILS.at(-1)! : draw.pick(SHORT_TAILS);
+  const meetsElection = params.back === 'election' || params.back === 'brief-leaders';
+  if (params.who === 'short-tail') return meetsElection ? SHORT_TAILS.at(-1)! : draw.pick(SHORT_TAILS);
   return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
 }
 

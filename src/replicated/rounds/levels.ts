@@ -77,7 +77,13 @@ export function possibleLevels(definition: Definition<unknown>, observed: Observ
     writes: { many: canBurst },
     link: { slow: kinds.includes(DELAY), reset: kinds.includes(RESET) },
     traffic: { reads: hasData },
-    back: { cut: canCut, kill: canKill, 'crash-points': hasCrashPoints, election: hasLeader && canCut },
+    back: {
+      cut: canCut,
+      kill: canKill,
+      'crash-points': hasCrashPoints,
+      election: hasLeader && canCut,
+      'brief-leaders': hasLeader && canCut && canKill && kinds.includes(DELAY),
+    },
     restart: { yes: canKill || kinds.includes(POWER_LOSS) },
     proof: { lead: hasLeader && (hasTransfer || canCut), quorum: canCut },
   };

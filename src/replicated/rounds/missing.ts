@@ -1,9 +1,11 @@
 /** The second step of a round: the others go on without the node. A level counts only if the node is still away after it. */
+import { PLAIN } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { burstMaxOf } from '../load.ts';
 import { act, canAct, canSpareVoter, learners, outsiders, tidyingActions } from './actions.ts';
+import { keepsTail } from './brief-leaders.ts';
 import { type Absence, isAway } from './leaving.ts';
 import { keepReading, write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
@@ -14,6 +16,10 @@ const HASTE = 4;
 export function* miss(round: Round, absence: Absence): Waiting {
   const { who, leader, members } = round.params;
   const { node } = absence;
+  if (keepsTail(round)) {
+    for (const name of ['leader', 'members', 'writes'] as const) round.reach(name, round.params[name] === PLAIN[name]);
+    return;
+  }
   yield* takeOver(round, absence);
   round.reach('leader', leader === 'same' || ((yield* changeLeader(round)) && isAway(round, absence)));
   if (who === 'removed') {

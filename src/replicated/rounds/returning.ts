@@ -3,6 +3,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { hasData } from '../ending/wire.ts';
 import { admit, outsiders } from './actions.ts';
+import { loseFirstLeader, loseSecondLeader } from './brief-leaders.ts';
 import { elect, loseLeader } from './election.ts';
 import { type Absence, isAway } from './leaving.ts';
 import { DELAY, RESET } from './levels.ts';
@@ -35,6 +36,7 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
     yield* admit(round, node);
   }
   const lost = back === 'election' ? yield* loseLeader(round) : undefined;
+  const first = back === 'brief-leaders' ? yield* loseFirstLeader(round) : undefined;
   round.end(...earlier);
   round.absent.clear();
   round.clients.isWorking = traffic === 'usual';
@@ -42,8 +44,8 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
   round.reach('link', lags && hasLink);
   round.reach('traffic', lags && (traffic !== 'reads' || reading.reads > 0));
   const isThere = catchUpTest(round, node, committed);
-  const isDisturbed =
-    lost === undefined ? yield* disturb(round, node, isThere) : yield* elect(round, lost, node, reading);
+  const ofLeaders = lost ? elect(round, lost, node, reading) : first && loseSecondLeader(round, first);
+  const isDisturbed = yield* ofLeaders ?? disturb(round, node, isThere);
   round.reach('back', lags && (back === 'clean' || isDisturbed));
   const hasCaughtUp = yield* catchUp(round, isThere);
   reading.isOver = true;

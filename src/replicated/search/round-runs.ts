@@ -16,6 +16,8 @@ import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
 
 const STRATEGY = 'returns';
+/** These ways take any node away at once. A leader with a tail is cut off anyway. */
+const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
 
 /**
  * The three hard ways to repair a log: cut its tail off, replace it by a snapshot, or both. Many levels undo these, as when
@@ -24,13 +26,14 @@ const STRATEGY = 'returns';
 const REPAIRS: readonly Partial<Choices>[] = [
   // Further writes would soon bring a snapshot, which covers the repaired part of the log.
   { who: ['short-tail'], writes: ['few'], request: ['in-flight'], members: ['same'], traffic: ['idle', 'reads'] },
-  { who: ['follower'], writes: ['many'], request: ['in-flight'] },
+  { who: ['follower'], writes: ['many'], request: ['in-flight'], away: [...AT_ONCE, 'deaf'] },
   { who: ['long-tail'], writes: ['many'], link: ['reset'] },
 ];
 const IN_REPAIRS: Partial<Choices> = {
-  away: ['cut', 'pause', 'kill'],
+  away: [...AT_ONCE, 'network', 'slow'],
   action: ['none'],
   leader: ['same'],
+  back: ['clean', 'cut', 'kill', 'crash-points', 'election'],
   restart: ['yes'],
 };
 const ROUNDS = 2 * REPAIRS.length;

@@ -19,7 +19,7 @@ import {
   within,
 } from './round.ts';
 
-const { getsAnswer, stands, votes, getsVote, replies, getsReply } = ELECTION_STEPS;
+const { getsAnswer, stands, votes, getsVote } = ELECTION_STEPS;
 
 /** The steps of an election show only while the clients are idle. Returns when their last writes are over. */
 function silence(script: Script, repertoire: Repertoire, start: Trigger): Moment {
@@ -35,25 +35,13 @@ function hideWinner(script: Script, repertoire: Repertoire, after: string, kind:
   return won;
 }
 
-/** The same for voters that write nothing before they answer. A handshake or a pre-vote may come before the vote. */
-const hideGuessedWinner: typeof hideWinner = (script, repertoire, after, kind) => {
-  const others = repertoire.voterCount - 2;
-  const earlier = others * script.draw.pick([0, 0, 1, 1, 2]);
-  const won = next(getsReply, after, 0, earlier + (repertoire.voterCount >> 1));
-  script.cut(won, REACHER, within(repertoire, PAUSE_US_MAX), 'out');
-  for (let nth = 1; nth <= others; nth++)
-    restart(script, repertoire, kind, next(replies, after, 5 * MS, earlier + nth), REACHER);
-  return won;
-};
-
 /** The old leader misses an election, and then holds it again with voters that have lost power. */
-const repeatedElection = (hide: typeof hideWinner): CheckedRound =>
-  roundWith([POWER_LOSS], (script, repertoire, start) => {
-    const old = script.cut(silence(script, repertoire, start), LEADER, repertoire.moves.longestUs);
-    script.end([old], hide(script, repertoire, old, POWER_LOSS));
-    restart(script, repertoire, POWER_LOSS, endOf(old), REACHER);
-    return endOf(old, PAUSE_US_MAX);
-  });
+const REPEATED_ELECTION = roundWith([POWER_LOSS], (script, repertoire, start) => {
+  const old = script.cut(silence(script, repertoire, start), LEADER, repertoire.moves.longestUs);
+  script.end([old], hideWinner(script, repertoire, old, POWER_LOSS));
+  restart(script, repertoire, POWER_LOSS, endOf(old), REACHER);
+  return endOf(old, PAUSE_US_MAX);
+});
 
 /** The first candidate sleeps while a second one wins. It goes on when the voters have restarted. */
 const TWO_CANDIDATES = roundWith([KILL, PAUSE], (script, repertoire, start) => {
@@ -93,8 +81,9 @@ const BEHIND_FIREWALL = roundWith([], (script, { moves }, start) => {
 });
 
 export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
-  // It shows something only if the old leader is the first to stand again, so a plan has it several times.
-  ...[hideWinner, hideWinner, hideGuessedWinner, hideGuessedWinner].map(repeatedElection),
+  // It shows something only if the old leader is the first to stand again, so a plan has it twice.
+  REPEATED_ELECTION,
+  REPEATED_ELECTION,
   TWO_CANDIDATES,
   LOST_CANDIDATE,
   LATE_ANSWERS,
