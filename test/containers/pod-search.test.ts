@@ -9,6 +9,7 @@ import type { DefinedSystem } from '../../src/library/firedrill.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { FIXTURES, layerOf, workFolder, writeLayout } from './kit.ts';
 import { claim, mount, service, statefulSet, textOf } from './manifests.ts';
@@ -88,6 +89,16 @@ it('its correction passes, although every pod has moved', { timeout }, async () 
     const addresses = subject.servers.map((host) => subject.world.machines[host]!.address).sort();
     expect([result.verdict, ...addresses]).toEqual(['passed', '10.0.0.100', '10.0.0.101', '10.0.0.102']);
   }
+});
+
+it('rounds shut pods down, and the store passes the checks after them', { timeout, ...REPETITION }, async () => {
+  const words = 'fuzz --strategy returns --runs 1 --seed 1 --jobs 1 --json'.split(' ');
+  const folder = projectOf({});
+  writeFileSync(join(folder, 'firedrill.config.mjs'), CONFIG.replace('faults: [', "faults: ['net.partition', "));
+  const { code, out } = await inProcess(folder, ...words);
+  const { levels } = JSON.parse(out).exercised.rounds;
+  expect(levels.find(({ level }) => level === 'shutdown').rounds).toBeGreaterThan(0);
+  expect(code).toBe(0);
 });
 
 it('a store on an emptyDir loses its data', { timeout }, async () => {

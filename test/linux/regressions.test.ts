@@ -16,6 +16,15 @@ function benchmark(words: string): string[] {
   return stdout.split('\n');
 }
 
+function storeWith(bug: string): string {
+  const cwd = userProject();
+  cpSync(STORE, cwd, { recursive: true });
+  execFileSync('sh', ['firedrill.build.sh'], { cwd });
+  vi.stubEnv('BUG', bug);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  return cwd;
+}
+
 describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   needs();
 
@@ -51,17 +60,22 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ['sync-error-ignored', /fsync of \S+ fails: EIO; the lines below show what the node does next/],
     ...sweep([], [['truncation-leaves-segments', /opens its files, whose last writes were these\n.*\.wal/]]),
   ])('explains %s by what had happened to the files', async (bug, step) => {
-    const cwd = userProject();
-    cpSync(STORE, cwd, { recursive: true });
-    execFileSync('sh', ['firedrill.build.sh'], { cwd });
-    vi.stubEnv('BUG', bug);
-    onTestFinished(() => void vi.unstubAllEnvs());
+    const cwd = storeWith(bug);
     const fails = async (seed: string) =>
       (await inProcess(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1')).code === 1;
     let hasFailed = false;
     for (const seed of ['2', '1', '3', '4']) hasFailed ||= await fails(seed);
     expect(hasFailed).toBe(true);
     expect((await inProcess(cwd, 'replay', '--verbose')).out).toMatch(step);
+  });
+
+  it.each([
+    ['commit-of-old-term', 1],
+    ['', 0],
+  ])('loses a leader in the middle of committing its old tail, with BUG=%s', async (bug, code) => {
+    const cwd = storeWith(bug);
+    const words = ['run', 'witnesses/w-commit-of-old-term.yaml', '--seed', '1', '--jobs', '1'];
+    expect((await inProcess(cwd, ...words)).code).toBe(code);
   });
 
   it('splits an even number of voters into halves', REPETITION, () => {

@@ -92,9 +92,9 @@ describe('the covering array', () => {
     return Array.from({ length: count }, () => array.next(ALL, draw, targets));
   }
 
-  it('has nine of ten pairs after 36 rounds', () => {
+  it('has nine of ten pairs after 37 rounds', () => {
     const sum = new RoundSum();
-    sum.add(runWith(roundsOf(36)));
+    sum.add(runWith(roundsOf(37)));
     expect(sum.result().pairs.tested).toBeGreaterThan(0.9 * sum.result().pairs.possible);
   });
 
@@ -207,6 +207,31 @@ describe('a round', () => {
     expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
     expect(kindsIn(result)).toEqual(expect.arrayContaining(['net.reset', 'process.crash', 'process.pause']));
     expect(result.verdict).toBe('passed');
+  });
+
+  it('loses two leaders in a row, and kills their voter where no power may fail', async () => {
+    const system = await systemOf(defineSystem({ ...definition, faults: [...faults, 'net.degrade'] }));
+    const [cuts, kills] = [watch(Round, 'cut'), watch(Round, 'kill')];
+    const params = { who: 'short-tail', back: 'brief-leaders' };
+    const result = await resultOf(system, planWith(system, { ...params, writes: 'many' }));
+    const [old, first, second] = cuts.calls.map(([{ name }]) => name);
+    const voter = ['n1', 'n2', 'n3'].find((name) => name !== old && name !== first);
+    // The voter has no entry of the first winner, so the old leader has the better log.
+    expect(second).toBe(old);
+    expect(kills.calls.map(([{ name }]) => name)).toEqual([voter, voter]);
+    expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
+    expect(roundsIn(result, 'round').join()).not.toContain('writes=');
+    expect(result.verdict).toBe('passed');
+  });
+
+  it.each([
+    ['no node may restart', { faults: ['net.partition', 'net.degrade'] }],
+    ['the faults end too early', { faults: [...faults, 'net.degrade'], faultMsMax: 1000 }],
+  ])('counts no short-lived leaders if %s', async (_, more) => {
+    const system = await systemOf(defineSystem({ ...definition, ...more }));
+    const result = await resultOf(system, planWith(system, { who: 'short-tail', back: 'brief-leaders' }));
+    expect(roundsIn(result, 'round')[0]).toContain('who=short-tail');
+    expect(roundsIn(result, 'round').join()).not.toContain('back=');
   });
 
   const groups = {

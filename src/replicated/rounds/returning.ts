@@ -36,7 +36,7 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
     yield* admit(round, node);
   }
   const lost = back === 'election' ? yield* loseLeader(round) : undefined;
-  const first = back === 'brief-leaders' ? yield* loseFirstLeader(round) : undefined;
+  const first = back === 'brief-leaders' ? yield* loseFirstLeader(round, isOutside ? [] : [absence.keeper]) : undefined;
   round.end(...earlier);
   round.absent.clear();
   round.clients.isWorking = traffic === 'usual';
