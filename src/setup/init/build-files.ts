@@ -18,12 +18,15 @@ const BUILDS = [
 ] as const;
 
 /** Build files in these folders are rarely those of the server. */
-const OTHER_CODE = ['**/{node_modules,firedrill-adapter,vendor,third_party,examples,docs,test,tests}'];
+const OTHER_CODE = ['**/{node_modules,firedrill-adapter,vendor,third_party,examples,doc,docs,test,tests}'];
+/** pip builds the native parts of such a project by itself. */
+const PYTHON_PACKAGE = ['pyproject.toml', 'setup.py'];
 
 /** The root if it has a build file, or else the highest subfolders that have one. */
 export function buildFolders(): string[] {
   const names = BUILDS.map(([name]) => name);
   if (names.some((name) => existsSync(name))) return ['.'];
+  if (PYTHON_PACKAGE.some((name) => existsSync(name))) return [];
   for (const depth of ['*', '*/*']) {
     const files = globSync(`${depth}/{${names.join()}}`, { exclude: OTHER_CODE });
     if (files.length > 0) return [...new Set(files.map((file) => dirname(file)))].sort();

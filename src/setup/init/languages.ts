@@ -10,7 +10,7 @@ import { buildScript } from './linux-project.ts';
 import { isFile, Package, toolingOf } from './project.ts';
 import { mainFileOf, serviceOf } from './scripts.ts';
 import { commandOf, quoted } from './templates.ts';
-import { OWN_PYTHON, SYSTEM_PYTHON, textOf, toolchainsOf } from './toolchains.ts';
+import { OWN_PYTHON, rootToolchain, SYSTEM_PYTHON, textOf } from './toolchains.ts';
 
 type Language = NonNullable<InitOptions['language']>;
 type Kind = NonNullable<InitOptions['workload']>;
@@ -101,7 +101,7 @@ function hasSources(endings: string): boolean {
 export function languageOf(options: InitOptions): Language | undefined {
   if (options.language !== undefined || options.entry !== undefined || options.package !== undefined)
     return options.language;
-  const found = toolchainsOf()[0] ?? (isFile('Makefile') && hasSources('c,cc,cpp,cxx') ? 'cpp' : undefined);
+  const found = rootToolchain() ?? (isFile('Makefile') && hasSources('c,cc,cpp,cxx') ? 'cpp' : undefined);
   return found === undefined || hasNodeService() ? undefined : found;
 }
 

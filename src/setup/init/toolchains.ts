@@ -12,7 +12,7 @@ export type CiStep = string | { readonly uses: string; readonly inputs: Readonly
 export const SYSTEM_PYTHON = '/usr/bin/python3';
 export const OWN_PYTHON = '.venv/bin/python';
 
-/** One of these files is at the root of such a project. */
+/** One of these files is at the root of such a project, or in the folder that is built. */
 const SIGNS: Readonly<Record<Toolchain, readonly string[]>> = {
   go: ['go.mod', 'go.work'],
   rust: ['Cargo.toml'],
@@ -39,9 +39,11 @@ const USUAL_HELM = 'v4.2.0';
 
 export const textOf = (path: string): string => (isFile(path) ? readFileSync(path, 'utf8') : '');
 
+export const rootToolchain = (): Toolchain | undefined => TOOLCHAINS.find((name) => SIGNS[name].some(isFile));
+
 /** The toolchains that the project's files show, and those that these lines of commands use. */
-export function toolchainsOf(commands = ''): Toolchain[] {
-  return TOOLCHAINS.filter((name) => SIGNS[name].some(isFile) || COMMANDS[name].test(commands));
+function toolchainsOf(commands: string): Toolchain[] {
+  return TOOLCHAINS.filter((name) => SIGNS[name].map(buildFile).some(isFile) || COMMANDS[name].test(commands));
 }
 
 /** From 1.21 on, Go fetches a newer toolchain when go.mod asks for one. So the job keeps working when that file changes. */

@@ -159,6 +159,17 @@ it.each([
   expect(jobs('github')[0]).toContain(step);
 });
 
+it('a Makefile in a subfolder does not hide the toolchain beside it', () => {
+  enter({ 'server/Makefile': '', 'server/go.mod': '' });
+  writeFileSync('firedrill.build.sh', buildScript(usualBuild([])));
+  expect(jobs('github')[0]).toContain('go-version-file: "server/go.mod"');
+});
+
+it('no subfolder of a Python package is built', () => {
+  enter({ 'pyproject.toml': '', 'manual/Makefile': '' });
+  expect(usualBuild([])).toEqual([]);
+});
+
 it('init says that it has found no toolchain, and does not choose among subfolders', () => {
   enter({ 'a/go.mod': '', 'b/Cargo.toml': '' });
   const notes = () =>
