@@ -181,6 +181,8 @@ describe('a bundle', () => {
     const other = join(folder, 'other.json');
     writeFileSync(other, '[1]');
     expect(() => readBundle(other)).toThrow(/\(version: none\)/);
+    writeFileSync(other, '{ "version": 1, "faults": [] }');
+    expect(() => readBundle(other)).toThrow(/this is a plan/);
     expect(() => readBundle(folder)).toThrow(/it is a folder/);
   });
 

@@ -122,6 +122,12 @@ export function readIntact(path: string): {
   const wrong = (at: string, problem: string, remedy: string) => located.error([{ path: pathOf(at), problem, remedy }]);
   const { checksum, ...content } = isRecord(value) ? value : {};
   const alone = 'save the plan alone and use firedrill run --plan FILE';
+  if (checksum === undefined && 'faults' in content)
+    throw wrong(
+      '',
+      'this is a plan, and not a bundle',
+      'use firedrill run --plan FILE, which writes a bundle if it fails',
+    );
   if (content['version'] !== BUNDLE_VERSION) {
     const problem = `this is not a bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(content['version']) ?? 'none'})`;
     throw wrong('', problem, 'name a file that `firedrill run` wrote, or replay it with the firedrill that wrote it');
