@@ -7,6 +7,7 @@ import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import { conclusionOf } from '../records/campaign-conclusion.ts';
 import type { CampaignSummary, OddRun } from '../records/campaign-summary.ts';
 import type { Exercised } from '../report/exercised.ts';
+import type { LoggedLine } from '../report/model.ts';
 import { subjectOf } from '../report/subject.ts';
 import type { FurtherWork, Shrinkage } from '../runner/handed-over.ts';
 import type { ScenarioEntry } from '../scenarios/selection/scenario-source.ts';
@@ -66,7 +67,7 @@ export interface FuzzReport {
   } & Omit<CampaignRecord['spec'], 'campaignSeed'>;
   readonly summary: CampaignSummary;
   readonly features: number;
-  readonly exercised?: Exercised;
+  readonly exercised?: Exercised & { readonly loggedErrors?: readonly LoggedLine[] };
   /** Bundles of passed runs of this session in which a crash was excused. Absent if there are none. */
   readonly excusedBundles?: readonly string[];
   /** Present if the search for races has run in this session. */

@@ -81,6 +81,8 @@ export interface Attestation {
   readonly corpus?: readonly string[];
   /** The work of all runs, and the errors of the runs without faults. Absent in attestations of 0.2.0 and earlier. */
   readonly exercised?: Exercised;
+  /** Harm in runs that passed, which the config does not promise to avoid. */
+  readonly noticed?: readonly string[];
   readonly firstRunErrors?: readonly string[];
   /** What the search for races has tried, for each system with journeys. */
   readonly races?: readonly (RaceSearch & { readonly system: string })[];

@@ -20,6 +20,7 @@ import { againOf, type ReportContext } from '../report/assemble/context.ts';
 import { withLoggedErrors } from '../report/assemble/logged-errors.ts';
 import { runOfResult } from '../report/assemble/run.ts';
 import type { ReportDetail, ReportRun } from '../report/model.ts';
+import { noticedIn, noticedText } from '../report/screen/noticed.ts';
 import { checksEndMs, explainBundled } from '../runner/explained.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import { keepsWrites } from './durability.ts';
@@ -191,13 +192,14 @@ export class GateLedger {
   }
 
   /** What the verdict rests on. */
-  restsOn(): Pick<Attestation, 'exercised' | 'firstRunErrors'> {
+  restsOn(): Pick<Attestation, 'exercised' | 'firstRunErrors' | 'noticed'> {
     const ids = this.systemIds;
     const errorsOf = (id: string) =>
       (systemOf(id).firstRun?.errors ?? []).map((line) => (ids.length > 1 ? `${id}: ${line}` : line));
     const { reports, engine } = this.context;
-    const { loggedErrors: _inTheLines, ...exercised } = withLoggedErrors(this.totals, reports, engine.versions);
-    return { exercised, firstRunErrors: ids.flatMap(errorsOf) };
+    const { loggedErrors, ...exercised } = withLoggedErrors(this.totals, reports, engine.versions);
+    const noticed = noticedIn(loggedErrors).map(noticedText);
+    return { exercised, firstRunErrors: ids.flatMap(errorsOf), ...(noticed.length > 0 && { noticed }) };
   }
 
   attested(): Pick<Attestation, 'plans' | 'suppressed' | 'baseline' | 'runsBySystem' | 'restsOn'> {

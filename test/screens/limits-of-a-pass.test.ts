@@ -1,5 +1,6 @@
 import Database from 'better-sqlite3';
 import { expect, it } from 'vitest';
+import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import { gateText } from '../../src/cli/gate/text.ts';
 import { withPlanted } from '../../src/plan/planted.ts';
 import { progressTitle } from '../../src/plan/run-name.ts';
@@ -7,7 +8,7 @@ import { runWords } from '../../src/report/failure.ts';
 import { uncheckedInvariants } from '../../src/system/definition/unchecked.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { samplePlan } from '../support/sample-plan.ts';
-import { enterRecords, storedGate } from './records.ts';
+import { enterRecords, readJson, storedGate } from './records.ts';
 
 const CLUSTER = { services: { n1: {}, n2: {} }, workload: { kind: 'log', adapter: {} }, state: 'adapter' } as const;
 const UNCHECKED = uncheckedInvariants(CLUSTER, ['role', 'term', 'commit_number']);
@@ -30,6 +31,25 @@ it('a gate names an unchecked invariant, and points to the attestation only for 
   expect(screen([])).toContain('Left out  the check "commit_number <= op_number", because no node reports op_number');
   expect(screen([`kv: The run left out ${UNCHECKED}.`])).toBe(screen([]));
   expect(screen(['kv: The command aws is a stand-in.'])).toContain('attestation.json');
+});
+
+it('a night that passes lists the harm that it has noticed, with a bundle', () => {
+  enterRecords();
+  const report = readJson('night-passed/fuzz.json');
+  const loggedErrors = [
+    { kind: 'error line', line: 'peer is gone', runs: 1, bundle: 'logged/peer.json' },
+    { kind: 'observation', line: 'slow writes', runs: 2, bundle: 'logged/slow.json' },
+  ];
+  expect(fuzzText({ ...report, exercised: { ...report.exercised, loggedErrors } }, { colour: false })).toContain(
+    '\nNoticed in runs that passed:\n  2 runs had slow writes\n    logged/slow.json\nNext',
+  );
+});
+
+it('a gate that passes has that harm among its caveats', () => {
+  enterRecords();
+  const gate = storedGate('gate-passed');
+  const attestation = { ...gate.attestation, noticed: ['2 runs had slow writes'] };
+  expect(gateText({ ...gate, attestation }, { colour: false })).toContain('Caveats   2 runs had slow writes');
 });
 
 it('the summary of a campaign names it without the config', async () => {

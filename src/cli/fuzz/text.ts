@@ -17,6 +17,7 @@ import { countText, listText } from '../../report/explain/words.ts';
 import { type FailureDocument, failureOf, runWords, unexplained } from '../../report/failure.ts';
 import { painter } from '../../report/paint.ts';
 import type { ShownFailure } from '../../report/screen/block.ts';
+import { noticedParts } from '../../report/screen/noticed.ts';
 import { type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import {
@@ -164,6 +165,7 @@ function limitRows(report: FuzzReport): Part[] {
     ...row('Left out', hasFailed ? [] : [...(scope?.turnedOff ?? []), ...(races?.leftOut ?? [])], { rank: 'limit' }),
     ...row('Ignored', ignored, { rank: 'limit' }),
     ...row('Caveats', limits, { rank: 'limit' }),
+    ...(hasFailed ? [] : noticedParts(exercised?.loggedErrors)),
   ];
 }
 

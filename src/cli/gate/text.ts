@@ -157,6 +157,7 @@ function limitRows({ attestation, scope, model }: EndedGate): Part[] {
     seeds.commit === UNKNOWN_COMMIT && 'the commit is unknown (use --commit NAME)',
     !!config?.refusals.length && `the product itself would reject ${config.file}`,
     !!attestation.wideWaivers?.length && 'an accepted failure may hide other bugs',
+    ...(attestation.noticed ?? []),
     ...limitItems(exercised, attestation.firstRunErrors),
     isShort &&
       `${countText(random, 'run')} with random faults, where a release should have at least ${RANDOM_RUNS_MIN}`,
