@@ -44,6 +44,19 @@ describe('behind an accepted crash', () => {
   });
 });
 
+it.each(['fuzz --seeds 1', 'gate --commit a --policy ../firedrill.gate.yaml'])(
+  '%s reads the corpus beside a config in another folder',
+  async (line) => {
+    const policy = { 'firedrill.gate.yaml': 'version: 1\nname: x\ndrawn: {runs: 1}\n' };
+    const project = projectOf(lightKvStore(root, 'sound'), policy);
+    for (const name of ['corpus', 'below']) mkdirSync(join(project, name));
+    writeFileSync(join(project, 'corpus/broken.json'), '{');
+    const config = readdirSync(project).find((name) => name.startsWith('firedrill.config'));
+    const ended = await inProcess(join(project, 'below'), ...line.split(' '), '--config', `../${config}`);
+    expect(ended).toMatchObject({ code: 64, err: expect.stringContaining('broken.json') });
+  },
+);
+
 it('shards in folders of their own make every retest, find the canary, and give an attestation that holds', {
   timeout: 900_000,
 }, async () => {

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { ownCommit } from '../../campaign/commit.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { readCorpus } from '../../campaign/known-failures/corpus.ts';
+import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
@@ -48,7 +48,7 @@ export async function fuzz(
 ): Promise<number> {
   const engine = { ...given, watchdogMs: Math.min(given.watchdogMs, WATCHDOG_MS_MAX) };
   // Read first: an entry that is broken is told before anything runs.
-  const kept = readCorpus(options.corpus ?? 'corpus', options.corpus === null);
+  const kept = readCorpus(options.corpus ?? usualCorpus(), options.corpus === null);
   const accepted = await Accepted.read(activeConfig()?.file);
   const context = { options, out, engine, kept, accepted };
   let workers: CampaignEngine | undefined;

@@ -5,7 +5,7 @@ import { completeSystem } from '../../campaign/config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { owedRuns } from '../../campaign/known-failures/accepted-later.ts';
 import { waiverNote, waiverOfRow, wasAccepted } from '../../campaign/known-failures/accepted-runs.ts';
-import { readCorpus } from '../../campaign/known-failures/corpus.ts';
+import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
 import { Symptoms, symptomOfRow } from '../../campaign/known-failures/symptoms.ts';
 import { seenText, Triage } from '../../campaign/known-failures/triage.ts';
 import { shrunkPath } from '../../campaign/storage/bundle-form.ts';
@@ -192,7 +192,7 @@ function triaged(
   notes: ReadonlyMap<string, string>,
 ): ReportSignature[] {
   // A folder called corpus may hold anything, which must not cost the report.
-  const corpus = unlessUserError(() => readCorpus('corpus', true), []);
+  const corpus = unlessUserError(() => readCorpus(usualCorpus(), true), []);
   const seen = new Map(
     new Triage(store, id, corpus, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
   );
