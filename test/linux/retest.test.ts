@@ -131,7 +131,7 @@ it('replay, corpus run and the gate give the same answers', { ...REPETITION, tim
   const commands = [`replay ${bundle}`, 'corpus run --jobs 1', 'gate --commit a --jobs 1 --verbose'];
   install('edited');
   for (const command of commands)
-    expect(run(command), command).toMatchObject({ code: 1, out: expect.stringMatching(/fail/) });
+    expect(run(command), command).toMatchObject({ code: 1, out: expect.stringMatching(/FAILED|it failed with/) });
   install('fixed');
   for (const command of commands)
     expect(run(command), command).toMatchObject({ code: 0, out: expect.stringContaining('of 4 failed before') });
