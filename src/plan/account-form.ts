@@ -11,6 +11,7 @@ const brief = z.object({
   steps: z.array(briefStep),
   otherFaults: z.number(),
   faults: lines.optional(),
+  unfitNotes: lines.optional(),
 });
 const tested = z.object({ faults: z.array(z.unknown()) });
 

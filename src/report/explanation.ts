@@ -33,6 +33,8 @@ export interface Brief {
   readonly otherFaults: number;
   /** A sentence for each of the faults that remain or were last in force, where its kind describes itself. */
   readonly faults?: readonly string[];
+  /** The notes of the long form that do not hold for these steps. */
+  readonly unfitNotes?: readonly string[];
 }
 
 export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text' | 'source'> {

@@ -152,9 +152,10 @@ export function explain(
   ].join(' ');
   const chain = system.hasWorkload ? system.narrator?.chain?.(run, possible) : undefined;
   const brief = chain && briefOf(run, chain, possible, sentence, check?.needed);
+  const hiddenFaults = faultNotes(moments, chosen, run);
   return {
     headline: [headline, ...(hasCause ? [] : (brief?.facts ?? []))].join(' '),
-    ...(brief && { brief }),
+    ...(brief && { brief: { ...brief, unfitNotes: hiddenFaults } }),
     ...(check?.faults && {
       tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
     }),
@@ -166,7 +167,7 @@ export function explain(
       ...weaknessNotes(system, run),
       ...((check?.needed?.size ?? 0) > 1 ? [NEEDED_NOTE] : []),
       ...settingNotes(run),
-      ...faultNotes(moments, chosen, run),
+      ...hiddenFaults,
       ...(dropped.length === 0 ? [] : [`The same failure also comes without ${briefList(dropped, run)}.`]),
       ...(check?.notes ?? []),
     ],

@@ -105,7 +105,7 @@ function Card({ signature, failure, number, runs, isOpen }: Numbered & { runs: n
 export function Facts({ failure: { facts, faults = [] } }: { failure: ListedFailure }) {
   return (
     <>
-      {[...facts, ...faults].map((fact) => (
+      {[...facts, ...faults.map((fault) => `Fault: ${fault}`)].map((fact) => (
         <p key={fact} class="fact">
           {fact}
         </p>

@@ -54,3 +54,13 @@ it('opens with the facts and the marked step, in which escape sequences stay tex
   expect(text).toMatch(/^lost\?\[2J.*1 of 3 disks.*raft\.c:322.*<- before the sync/s);
   expect(text).toMatch(/^[\n -~]*$/);
 });
+
+it('counts the faults that its own steps leave out, and not those of the long form', () => {
+  const step = { atUs: 1, actor: 'n2', kind: 'fault', text: 'is cut off' };
+  const ofLongForm = 'Not shown: 3 other faults, the last being net.partition.';
+  const brief = { symptom: 'lost', facts: [], steps: [step], otherFaults: 2, unfitNotes: [ofLongForm] };
+  const text = screen({ headline: '', steps: [], notes: [ofLongForm, 'This run had ext4.'], brief });
+  expect(text).toContain('Not shown: 2 other faults.');
+  expect(text).toContain('This run had ext4.');
+  expect(text).not.toContain('net.partition');
+});

@@ -1,3 +1,4 @@
+import { countText } from '../../../plan/count-text.ts';
 import { operationOf } from '../../clients/older-files.ts';
 import { type BriefStep, type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
 import { cellText, type Line, line, type Tone } from '../line.ts';
@@ -24,6 +25,14 @@ export function shownSteps({ brief, steps }: Explanation): readonly ShownStep[] 
   });
 }
 
+/** The short form has other steps than the long one, so it leaves out other faults. */
+function shownNotes({ brief, notes }: Explanation): readonly string[] {
+  if (brief?.unfitNotes === undefined || brief.steps.length === 0) return notes;
+  const { unfitNotes, otherFaults } = brief;
+  const hidden = otherFaults > 0 ? [`Not shown: ${countText(otherFaults, 'other fault')}.`] : [];
+  return [...hidden, ...notes.filter((note) => !unfitNotes.includes(note))];
+}
+
 /** The explanation over the whole screen. Where it does not fit, some steps are cut to one line, but never the chosen one. */
 export function stepsLines(
   explanation: Explanation,
@@ -32,7 +41,8 @@ export function stepsLines(
   width: number,
   { contradiction = [], otherBuild = '' }: Partial<RecordingFacts> = {},
 ): Line[] {
-  const { brief, headline, notes } = explanation;
+  const { brief, headline } = explanation;
+  const notes = shownNotes(explanation);
   const steps = shownSteps(explanation);
   const timeWidth = Math.max(...steps.map(({ atUs }) => secondsText(atUs).length));
   const indent = ' '.repeat(timeWidth + 7);
@@ -52,7 +62,7 @@ export function stepsLines(
   const top = [
     ...wrapped(cellText(otherBuild), width).map((text) => line(text, 'warn')),
     ...wrapped(cellText(brief?.symptom ?? headline), width).map((text) => line(text, 'title')),
-    ...[...(brief?.facts ?? []), ...(brief?.faults ?? [])]
+    ...[...(brief?.facts ?? []), ...(brief?.faults ?? []).map((fault) => `Fault: ${fault}`)]
       .flatMap((fact) => wrapped(cellText(fact), width))
       .map((text) => line(text)),
     line(''),
