@@ -24,7 +24,7 @@ afterEach(() => register());
 type Failure = (site: string, nth: number, plan: RunPlan) => string | false;
 
 /** A crash at the second pass of the site `old`, and a later build that has these sites and passes each 20 times. */
-async function retested(sites: Sites, failure: Failure, more: Partial<Runner> = {}) {
+async function retested(sites: Sites, failure: Failure, more: Partial<Runner> = {}, ofHit: Partial<FaultPlan> = {}) {
   const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
   register(system);
   const { result: sample } = await runOn(system, { ...system.draw(1), faults: [] }, { recording: false });
@@ -35,6 +35,7 @@ async function retested(sites: Sites, failure: Failure, more: Partial<Runner> = 
     target: { kind: 'hosts', hosts: [0] },
     durationUs: 0,
     params: { site: 'old', nth: 2, when: 'before' },
+    ...ofHit,
   };
   const plan = { ...sample.plan, faults: [hit] };
   const sought = { property: CRASH };
@@ -123,4 +124,12 @@ it('bisect is not sure of a good commit whose retest was inconclusive', () => {
   const doubted = certaintyOf([bad, { ...good, doubt: 'inconclusive: why' }]);
   expect(doubted.isSure).toBe(false);
   expect(certaintyLines(doubted)).toContain('g was taken as good, but its retest is inconclusive: why.');
+});
+
+it.each([1, 3, 8])('a retest finds a bug whose lost change has moved from place 2 to place %i', async (place) => {
+  const params = { site: 'old', nth: 2, when: 'before', state: 'one-lost', change: 2 };
+  const failure: Failure = (_site, nth, { faults }) =>
+    nth === 2 && faults.find(isAtSite).params.change === place && CRASH;
+  const result = await retested(FORMER, failure, {}, { kind: 'host.power-loss-in-call', params });
+  expect(retestText(result)).toContain('it still fails');
 });

@@ -22,6 +22,8 @@ export interface Neighbour {
   readonly stored: string;
   readonly site: string;
   readonly nth: number;
+  /** Which unsynced change a power loss takes, if that is not the stored one. */
+  readonly change?: number;
   /** Its place among the neighbours at this site, the nearest first. */
   readonly rank: number;
   readonly id: string;
@@ -39,6 +41,11 @@ function passesAround(nth: number, last: number): number[] {
   const offsets = [...Array(2 * PASSES_MAX).keys()].map((at) => (at % 2 === 1 ? (at + 1) / 2 : -at / 2));
   const passes = offsets.map((offset) => middle + offset).filter((pass) => pass >= 1 && pass <= last);
   return passes.slice(0, PASSES_MAX);
+}
+
+/** A power loss names the change that it takes by its place among the unsynced ones, which an added write moves. */
+function otherChanges({ params }: FaultPlan): number[] {
+  return params['state'] === 'one-lost' ? passesAround(Number(params['change'] ?? 1), Infinity).slice(1) : [];
 }
 
 export class Neighbours {
@@ -93,9 +100,9 @@ export class Neighbours {
 
   /** A site whose nearest passes have not all had their runs, or at one of whose passes every run has failed in another way. */
   get unchecked(): string | undefined {
-    const attemptsAt = ({ site, nth }: Neighbour): Attempt[] =>
+    const attemptsAt = ({ site, nth, change }: Neighbour): Attempt[] =>
       this.all
-        .filter((each) => each.site === site && each.nth === nth)
+        .filter((each) => each.site === site && each.nth === nth && each.change === change)
         .flatMap(({ id }) => this.attempts.get(id) ?? []);
     const isHidden = (attempts: readonly Attempt[]): boolean =>
       attempts.length >= ATTEMPTS_MAX && attempts.every((each) => each === 'failed');
@@ -104,13 +111,14 @@ export class Neighbours {
     return found && this.sites[found.site];
   }
 
-  planAt({ stored, site, nth }: Neighbour): RunPlan {
-    const offset = nth - passOfHit(this.hits.find((hit) => siteOfHit(hit) === stored)!);
-    const faults = this.plan.faults.map((fault) =>
-      siteOfHit(fault) === stored
-        ? { ...fault, params: { ...fault.params, site, nth: Math.max(1, passOfHit(fault) + offset) } }
-        : fault,
-    );
+  planAt({ stored, site, nth, change }: Neighbour): RunPlan {
+    const last = this.hits.find((hit) => siteOfHit(hit) === stored)!;
+    const offset = nth - passOfHit(last);
+    const faults = this.plan.faults.map((fault) => {
+      if (siteOfHit(fault) !== stored) return fault;
+      const params = { ...fault.params, site, nth: Math.max(1, passOfHit(fault) + offset) };
+      return { ...fault, params: fault === last && change !== undefined ? { ...params, change } : params };
+    });
     return atMovedSites({ ...this.plan, faults }, this.moved);
   }
 
@@ -126,10 +134,16 @@ export class Neighbours {
     const isUsual = site === (this.moved.get(stored) ?? stored);
     const around = passesAround(passOfHit(hit), this.passes.get(site) ?? 1);
     const passes = around.filter((nth) => !isUsual || nth !== passOfHit(hit));
-    const runs = Math.max(passes.length, this.runsEach * Math.min(passes.length, CALLS_USUAL));
+    const atPasses = passes.map((nth) => ({ stored, site, nth }));
+    const atChanges = otherChanges(hit).map((change) => ({ stored, site, nth: around[0] ?? 1, change }));
+    return [...this.runsAt(atPasses), ...this.runsAt(atChanges)];
+  }
+
+  private runsAt(places: readonly Omit<Neighbour, 'rank' | 'id'>[]): Neighbour[] {
+    const runs = Math.max(places.length, this.runsEach * Math.min(places.length, CALLS_USUAL));
     return [...Array(runs).keys()].map((rank) => {
-      const nth = passes[rank % passes.length]!;
-      return { stored, site, nth, rank, id: `${stored} ${site} ${nth} ${Math.floor(rank / passes.length)}` };
+      const place = places[rank % places.length]!;
+      return { ...place, rank, id: `${Object.values(place).join(' ')} ${Math.floor(rank / places.length)}` };
     });
   }
 }
