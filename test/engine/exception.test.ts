@@ -37,3 +37,16 @@ it('a crash of the world or of a property inside a handler is no verdict', () =>
   expect(() => runDrawn(engine)).toThrow(SyntaxError);
   expect([...judged.findings, ...engine.findings]).toEqual([]);
 });
+
+it('the place of the code does not decide whose crash it is', () => {
+  // Both errors are made here, so their stacks have no frame of firedrill.
+  const [ours, theirs] = [new Error('of a checker'), new Error('of the process')];
+  const onApply = () => {
+    throw ours;
+  };
+  const judged = honestSimulation(goldenPlan(1), { observer: { id: 'broken', onApply } }).engine;
+  expect(() => runDrawn(judged)).toThrow(ours);
+  const engine = throwing(() => theirs);
+  runDrawn(engine);
+  expect(engine.findings[0]?.args['error']).toBe('Error: of the process');
+});

@@ -1,6 +1,5 @@
 /**
  * Links our modules to each other without Node's loader, which takes most of a millisecond for each of a thousand files.
- * A bundle would be as fast, but the file names in a stack decide whether an exception is a verdict (`engine/no-exception.ts`).
  * Our modules have no import cycles, so each can run to its end before its importer begins.
  */
 import { dirname } from 'node:path';

@@ -9,6 +9,7 @@ import type { Decisions } from '../../../sim/decisions.ts';
 import type { StopCause } from '../../../sim/host/journal.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { MemoryBudget } from '../../../sim/memory.ts';
+import { markErrorsOf } from '../../../sim/own-errors.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
 import type { Prepare } from '../../storage/prepare.ts';
@@ -301,3 +302,5 @@ class Relay {
     this.set?.onUnknown(...args);
   }
 }
+
+markErrorsOf(Relay, ['onApply', 'onInstall', 'onCheckpoint', 'onInvoke', 'onReturn', 'onEvicted', 'onUnknown']);

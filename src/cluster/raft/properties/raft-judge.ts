@@ -1,4 +1,5 @@
 import type { Report } from '../../../engine/property.ts';
+import { markErrorsOf } from '../../../sim/own-errors.ts';
 import type { Entry, Membership } from '../entry.ts';
 import type { LogView, RaftObserver, Sent } from '../observe.ts';
 import { Candidacies } from './candidacies.ts';
@@ -149,3 +150,20 @@ export class RaftJudge implements RaftObserver {
     if (entry.index === base.index + entries.length) this.logs.onCaughtUp(host, entry.index, membership);
   }
 }
+
+markErrorsOf(RaftJudge, [
+  'onStart',
+  'onInstall',
+  'onSend',
+  'onReadBegin',
+  'onReadConfirm',
+  'onVote',
+  'onCandidate',
+  'onLeader',
+  'onResign',
+  'onAppend',
+  'onSynced',
+  'onTermSynced',
+  'onCut',
+  'onCommit',
+]);

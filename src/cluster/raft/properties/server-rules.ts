@@ -1,4 +1,5 @@
 import type { Report } from '../../../engine/property.ts';
+import { markErrorsOf } from '../../../sim/own-errors.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Received, Sent, ServerView, StepObserver } from '../observe.ts';
 import { Reign } from './reign.ts';
@@ -231,6 +232,19 @@ export class ServerRules implements StepObserver {
     this.report('INV-AVAIL', site, { replica, term });
   }
 }
+
+markErrorsOf(ServerRules, [
+  'onStart',
+  'onReceive',
+  'onTimeout',
+  'onSynced',
+  'onSend',
+  'onHandled',
+  'onRead',
+  'onReadEnd',
+  'onHandOver',
+  'onSnapshot',
+]);
 
 function isOfLeader(kind: string): boolean {
   return kind === 'append-entries' || kind === 'heartbeat' || kind === 'install-snapshot' || kind === 'timeout-now';

@@ -1,5 +1,6 @@
 import { HealthyMajorities } from '../../../engine/checkers/healthy-majorities.ts';
 import type { Engine } from '../../../engine/engine.ts';
+import { markErrorsOf } from '../../../sim/own-errors.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
 
@@ -94,3 +95,5 @@ export class Served {
     return !network.isCut(one, other) && !network.isCut(other, one);
   }
 }
+
+markErrorsOf(Served, ['restart', 'onWriteFailed']);

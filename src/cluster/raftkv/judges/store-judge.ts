@@ -1,4 +1,5 @@
 import type { Report } from '../../../engine/property.ts';
+import { markErrorsOf } from '../../../sim/own-errors.ts';
 import type { World } from '../../../sim/world.ts';
 import type { Item } from '../cluster.ts';
 import type { Call, Origin, Result, StoreObserver, StoreView } from '../observe.ts';
@@ -188,3 +189,5 @@ export class StoreJudge implements StoreObserver {
     this.world.trace.note(this.world.nowUs, host, text, { type: 'key-answer', key, hasWritten });
   }
 }
+
+markErrorsOf(StoreJudge, ['onCommitted', 'onOpened', 'onReplaced', 'onSnapshot', 'onApplied', 'onCall', 'onAnswer']);

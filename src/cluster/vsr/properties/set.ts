@@ -1,4 +1,5 @@
 import type { Message, Tap } from '../../../sim/api.ts';
+import { markErrorsOf } from '../../../sim/own-errors.ts';
 import type { Prepare } from '../../storage/prepare.ts';
 import type { VsrKind, VsrMessage } from '../message.ts';
 import type { ClientObserver, ReplicaObservation, VsrObserver } from '../observe.ts';
@@ -155,6 +156,8 @@ export class PropertySet implements Tap, VsrObserver, ClientObserver, Projection
     for (const property of this.ends) property.onEnd();
   }
 }
+
+markErrorsOf(PropertySet, ['onProjection']);
 
 function listening<K extends keyof Property>(properties: readonly Property[], hook: K): Hook<K>[] {
   return properties.filter((property): property is Hook<K> => property[hook] !== undefined);

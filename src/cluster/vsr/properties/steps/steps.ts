@@ -1,4 +1,5 @@
 import type { DiskOp } from '../../../../sim/api.ts';
+import { markErrorsOf } from '../../../../sim/own-errors.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { VsrMessage } from '../../message.ts';
 import { PREPARES_FILE } from '../durability/disk-image.ts';
@@ -304,6 +305,8 @@ export class Steps implements Property {
     if (timer !== null) fail('INV-AVAILABLE', 'no-timer-pending', { timer });
   }
 }
+
+markErrorsOf(Steps, ['onBoot', 'onReceive', 'afterMessage', 'onTimer', 'afterTimer', 'onDisk', 'afterDisk']);
 
 /** A long stretch of plain replication repeats itself, so it is only sampled. */
 function isSkipped(life: Life): boolean {
