@@ -38,7 +38,9 @@ function outside(module) {
 async function inside(module, first = 0) {
   const clients = { tests: { command: [...PYTHON, 'runner.py', module, `${first}`], env: ENV } };
   const definition = { root: ROOT, services: { idle: { command: ['sleep', 'infinity'] } }, clients, timeoutMs: 36e6 };
-  const { subject } = await runBaseline(runnableOf(await partsFor('cpython', definition, SQLITE)));
+  const { subject } = await runBaseline(
+    runnableOf(await partsFor('cpython', definition, { embedded: SQLITE, beginChecks: null })),
+  );
   const text = subject.evidence.logs(1).join('\n');
   if (linesIn(text).length === 0 && !text.includes('@ end')) throw new Error(text);
   return text.includes('@ end') ? text : `${text}\n${await inside(module, Number(linesIn(text).at(-1)[1]) + 1)}`;

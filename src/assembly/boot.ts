@@ -11,9 +11,11 @@ import { requireLoadableAdapter } from '../replicated/adapters/load-check.ts';
 import { onFittingRuntime } from '../replicated/adapters/runtime.ts';
 import { clusterOf } from '../replicated/cluster.ts';
 import { REPLICATION } from '../replicated/replication.ts';
+import { wholeParts } from '../replicated/whole-parts.ts';
 import { cut } from '../report/explain/words.ts';
 import { findingText } from '../report/findings.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
+import { WEB_PARTS } from '../system/checks/web-parts.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { declareSecretsOf } from '../system/definition/secrets.ts';
@@ -29,7 +31,6 @@ import type { ProgramsSubject } from '../system/run/programs-subject.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import { type Cost, CostMeter, jvmNotesIn } from './boot-cost.ts';
 import { findLeaderGauge, type LeaderGauge } from './boot-leader.ts';
-import { wholeParts } from './prepare.ts';
 
 const LOOK_US = 50 * MS;
 const TRY_US = 500 * MS;
@@ -202,7 +203,7 @@ function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us
 type Print = (atUs: Us, host: string, line: string) => void;
 
 async function attempt(name: string, definition: SystemDefinition, forUs: Us, print: Print): Promise<Booted> {
-  const parts = await wholeParts(name, definition, false);
+  const parts = await wholeParts(name, definition, false, WEB_PARTS);
   await requireLoadableAdapter(parts);
   let booted: Booted | undefined;
   const runnable = runnableOf(parts, REPLICATION);

@@ -8,11 +8,12 @@ import type { JourneyRun } from '../races/journeys/run.ts';
 import { type JourneySubject, journeyBuilder } from '../races/journeys/subject.ts';
 import { readJourneys } from '../races/journeys/system.ts';
 import { REPLICATION } from '../replicated/replication.ts';
+import { wholeParts } from '../replicated/whole-parts.ts';
+import { WEB_PARTS } from '../system/checks/web-parts.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { type Parts, runnableOf } from '../system/prepare/prepare.ts';
 import { type Builder, runBaseline } from '../system/prepare/system.ts';
 import { pathOf } from '../system/programs/images.ts';
-import { wholeParts } from './prepare.ts';
 
 interface PlayedJourney {
   readonly journey: Journey;
@@ -35,7 +36,7 @@ export interface OpenSystem {
 /** The definition's own clients, auditors, checks and journeys take no part. */
 export async function openSystem(definition: SystemDefinition): Promise<OpenSystem> {
   const { clients: _, auditors: _auditors, atEnd: _atEnd, checks: _checks, strikes: _strikes, ...rest } = definition;
-  const parts = await wholeParts(definition.name ?? 'app', { ...rest, clientFaults: [] }, true);
+  const parts = await wholeParts(definition.name ?? 'app', { ...rest, clientFaults: [] }, true, WEB_PARTS);
   return {
     play: (journey) => play(parts, journey),
     drive: (action, journey = parseJourney('requests.http', 'GET http://localhost/')) => drive(parts, journey, action),

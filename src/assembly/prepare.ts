@@ -4,63 +4,22 @@ import { z } from 'zod';
 import { type KnownSystem, knownSystem, tellWorkersOf } from '../campaign/workers/known-systems.ts';
 import type { System } from '../engine/system.ts';
 import type { BaselineUse } from '../engine/systems/defined.ts';
-import { programOfAdapter, withDriver } from '../replicated/adapters/placement.ts';
 import { onFittingRuntime } from '../replicated/adapters/runtime.ts';
 import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../replicated/replication.ts';
-import { operationsForm } from '../runbooks/form.ts';
+import { OF_JOURNEYS, wholeParts } from '../replicated/whole-parts.ts';
 import { withScenarios } from '../runbooks/system.ts';
-import { clusterRules } from '../system/definition/cluster-form.ts';
+import { WEB_PARTS } from '../system/checks/web-parts.ts';
 import { checkForm } from '../system/definition/form.ts';
-import { partsOf, withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
-import { withInstances } from '../system/definition/instances.ts';
-import { RACES, userHostsOf, withUserHosts } from '../system/definition/journeys.ts';
+import { partsOf } from '../system/definition/hosts.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
-import { ENTRY, PROGRAM, programsForm } from '../system/definition/programs-form.ts';
 import { declareSecretsOf } from '../system/definition/secrets.ts';
 import { requireUsedSettings } from '../system/definition/settings.ts';
-import { STARTUP_KEYS, withStartup } from '../system/definition/startup-form.ts';
-import {
-  NOTHING_LEARNED,
-  type Parts,
-  partsFor,
-  runnableOf,
-  systemOf,
-  withProcessRules,
-} from '../system/prepare/prepare.ts';
-import { withGeneralFaults } from '../system/prepare/servers.ts';
+import { withStartup } from '../system/definition/startup-form.ts';
+import { NOTHING_LEARNED, type Parts, runnableOf, systemOf, withProcessRules } from '../system/prepare/prepare.ts';
 import { definitionWithout, orFallingBack } from '../system/programs/fallbacks.ts';
-import { SQLITE } from '../system/sqlite/prepare.ts';
 import { baselineOf } from './kept-baseline.ts';
 import { canSkipFirstRun, hasRealAdapter, withRealAdapter } from './known.ts';
-
-const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
-const FORM = programsForm({
-  ...OF_JOURNEYS,
-  ...STARTUP_KEYS,
-  races: RACES,
-  operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)),
-});
-
-function withWorkload(given: SystemDefinition): SystemDefinition {
-  if (given?.workload === undefined) return given;
-  checkForm('defineSystem', FORM, { ...withGeneralFaults(given), outside: undefined });
-  return { ...withWorkloadHosts(given, programOfAdapter(given)), shareBoots: false };
-}
-
-/** The parts of a definition with the hosts of its workload, or with `hasUsers` those of a journey's users. */
-export function wholeParts(name: string, given: SystemDefinition, hasUsers: boolean): Promise<Parts> {
-  const whole = withInstances(hasUsers ? withUserHosts(given) : withWorkload(given));
-  return partsFor(name, whole, SQLITE, {
-    check(general) {
-      // The form asks for a program on each host, and those of the users have none.
-      const users = hasUsers && Object.fromEntries(userHostsOf(given).map((host) => [host, 'none']));
-      checkForm('defineSystem', FORM, users ? { ...general, clients: { ...general.clients, ...users } } : general);
-      checkForm('defineSystem', clusterRules(true), given);
-    },
-    place: (host, own) => (workloadHostsOf(whole).includes(host) ? [withDriver(own[0]!, host, given)] : own),
-  });
-}
 
 /** A system that is `known` makes no run without faults, and so can only run given plans. */
 export function preparePrograms(
@@ -95,7 +54,7 @@ async function systemOfParts(parts: Parts, use: BaselineUse): Promise<System> {
 async function prepare(name: string, given: SystemDefinition, use: BaselineUse): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = given?.journeys?.length ? new (await import('./journeys.ts')).Journeys(given) : undefined;
-  const parts = await wholeParts(name, given, journeys !== undefined);
+  const parts = await wholeParts(name, given, journeys !== undefined, WEB_PARTS);
   requireUsedSettings(given, parts.hosts.flat());
   const { definition, programs } = parts;
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));

@@ -4,10 +4,10 @@ import type { Closable } from '../kernel/calls.ts';
 import { addressOn } from '../kernel/packet.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Kernel } from '../supervisor/kernel.ts';
-import { latin1 } from '../system/checks/exchanges.ts';
 import type { StatusAnswer, StatusRequest } from '../system/definition/cluster.ts';
 import { readExposition } from '../system/http/exposition.ts';
 import { bytesOf, responseIn } from '../system/http/wire.ts';
+import { latin1 } from '../system/work/exchanges.ts';
 
 /** A server may export a gauge only after it has first set it, so this is no error of the config. */
 export class MissingSample extends Error {}

@@ -24,7 +24,7 @@ const SERVERS = {
 } as const;
 
 /** A system whose programs are compiled and whose servers run. */
-export interface Prepared extends Pick<RunParts, 'definition' | 'servers' | 'embedded'> {
+export interface Prepared extends Pick<RunParts, 'definition' | 'servers' | 'embedded' | 'beginChecks'> {
   /** By the name of a host, also those of `load`. */
   readonly programs: ReadonlyMap<string, readonly Compiled[]>;
   /** By the name of a service's host and then by tag, the first release included. */

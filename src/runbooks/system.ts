@@ -42,14 +42,14 @@ export interface Incidents {
 }
 
 /** What preparing the system has made, and its ways to make more. */
-export interface Made extends Pick<Prepared, 'programs' | 'servers' | 'embedded'> {
+export interface Made extends Pick<Prepared, 'programs' | 'servers' | 'embedded' | 'beginChecks'> {
   readonly replication: Replication;
   readonly incidents: Incidents | undefined;
   compiled(program: AnyProgram): Promise<Compiled>;
 }
 
 async function preparedOf(definition: SystemDefinition, made: Made): Promise<Prepared> {
-  const { servers, embedded, compiled } = made;
+  const { servers, embedded, beginChecks, compiled } = made;
   const { load = {}, tools = [] } = definition.operations ?? {};
   const programs = new Map(made.programs);
   for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programsOf(part)[0]!)]);
@@ -59,7 +59,7 @@ async function preparedOf(definition: SystemDefinition, made: Made): Promise<Pre
     return error as UserError;
   };
   const real = tools.length === 0 ? undefined : await compiled({ command: [tools[0]!], tools }).catch(keepProblem);
-  return { definition, programs, releases, servers, embedded, tools: real };
+  return { definition, programs, releases, servers, embedded, beginChecks, tools: real };
 }
 
 function faultsOf(

@@ -1,7 +1,7 @@
 import type { Packet } from '../kernel/packet.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
-import { type Exchange, Exchanges } from '../system/checks/exchanges.ts';
+import { type Exchange, Exchanges } from '../system/work/exchanges.ts';
 
 /** For so long no request may have failed or waited when a system counts as recovered. */
 const CALM_US = 15 * SECOND;

@@ -1,9 +1,9 @@
 import type { Address, Closable } from '../../kernel/calls.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
-import { latin1 } from '../../system/checks/exchanges.ts';
 import { type Header, type HttpRequest, type HttpResponse, headerOf, noAnswer } from '../../system/http/messages.ts';
 import { bytesOf, responseIn } from '../../system/http/wire.ts';
+import { latin1 } from '../../system/work/exchanges.ts';
 import { cookieHeader, pairOf, withCookies } from './cookies.ts';
 
 /** Longer than the built-in checks wait, so that they see a request that is never answered. */

@@ -4,7 +4,7 @@ import { isChart, isKustomization } from '../../containers/kubernetes/tools.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Answers } from './answers.ts';
 import { buildFolders } from './build-files.ts';
-import { ciFiles } from './templates.ts';
+import { ciFiles } from './ci-files.ts';
 import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
 
 export const BUILD_SCRIPT = 'firedrill.build.sh';

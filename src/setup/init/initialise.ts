@@ -8,6 +8,7 @@ import { definitionOf } from '../../system/definition/defined.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
 import { type Boot, boot, Systems, serviceHostOf } from './boot.ts';
+import { ciFiles, example } from './ci-files.ts';
 import { composeFileOf, initialiseCompose } from './compose-project.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
@@ -20,7 +21,7 @@ import { neededChanges } from './repairs/rules.ts';
 import { settle } from './settle.ts';
 import { companionsOf, configText, definitionFor, firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
-import { CLIENT, CONFIG, ciFiles, clientText, commandOf, example, JOURNEY, POLICY, testFile } from './templates.ts';
+import { CLIENT, CONFIG, clientText, commandOf, JOURNEY, POLICY, testFile } from './templates.ts';
 
 export interface InitReport {
   readonly found: Readonly<Record<string, string>>;

@@ -7,12 +7,13 @@ import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { ciOf, type InitOptions } from './answers.ts';
 import { usualBuild } from './build-files.ts';
+import { example } from './ci-files.ts';
 import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
 import { Files, mayWrite } from './files.ts';
 import { firstRun } from './first-run.ts';
 import { gateSize, measuredRunMs } from './gate-size.ts';
 import { toolingOf } from './project.ts';
-import { CONFIG, commandOf, example, POLICY } from './templates.ts';
+import { CONFIG, commandOf, POLICY } from './templates.ts';
 
 const INCIDENTS = `scenarios:
   names: [quorum-loss, clock-skew, torn-writes, disk-full]

@@ -1,12 +1,10 @@
 /** The built-in checks. docs/guides/checks.md says what each one does and assumes. */
-import type { Engine } from '../../engine/engine.ts';
-import type { SessionState } from '../../servers/server.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Checks } from '../definition/checks.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import type { Exchange, Exchanges } from './exchanges.ts';
+import type { Checked, ServiceChecks } from '../run/parts.ts';
+import type { Exchange } from '../work/exchanges.ts';
 import { Repetition } from './repeat.ts';
 
 type Name = 'requestsAnswered' | 'requestsRecover' | 'transactionsEnd' | 'connectionsBounded' | 'databasesIntact';
@@ -38,17 +36,7 @@ export class Baseline {
   readonly locks = new Set<string>();
 }
 
-/** What the checks see of a run. */
-export interface Checked {
-  readonly engine: Engine;
-  readonly exchanges: Exchanges;
-  readonly services: readonly number[];
-  kernel(host: number): Kernel | undefined;
-  sessions(): readonly (SessionState & { readonly server: string; readonly isEmbedded?: true })[];
-  waitFor(isOver: () => boolean, untilUs: Us): void;
-}
-
-export class BuiltInChecks {
+export class BuiltInChecks implements ServiceChecks {
   private readonly run: Checked;
   private readonly options: Checks;
   private readonly baseline: Baseline;

@@ -1,6 +1,6 @@
 import type { Closable } from '../../kernel/calls.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
-import { type Exchange, latin1, statusIn } from './exchanges.ts';
+import { type Exchange, latin1, statusIn } from '../work/exchanges.ts';
 
 /** A client's request, sent once more from the client's host on a connection of its own. */
 export class Repetition {

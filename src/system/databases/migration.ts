@@ -40,7 +40,7 @@ interface CachedMigration<Effect> {
 }
 
 async function attempt(definition: SystemDefinition) {
-  const parts = await partsFor('migration', definition, SQLITE);
+  const parts = await partsFor('migration', definition, { embedded: SQLITE, beginChecks: null });
   const runnable = runnableOf(parts);
   return withReadings(sourcesOf(parts.programs[1]![0]!.image), async () => {
     const run = await runBaseline(runnable);
@@ -72,7 +72,7 @@ export async function runMigration<Effect>(
     },
   };
   declareSecretsOf('migration', definition);
-  const probe = (await partsFor('migration', definition, SQLITE)).programs[1]![0]!;
+  const probe = (await partsFor('migration', definition, { embedded: SQLITE, beginChecks: null })).programs[1]![0]!;
   // Whoever debugs a migration wants it to run.
   const key = repeatable && !isDebugged() && keyOfRun([probe], [repeatable.state, host, shared]);
   const cached = key ? readCached<CachedMigration<Effect>>('migrations', key) : undefined;

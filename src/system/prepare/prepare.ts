@@ -33,7 +33,7 @@ import { launchesOf } from '../programs/launches.ts';
 import { SystemFiles } from '../programs/real-files.ts';
 import { watchdog } from '../programs/runaway.ts';
 import { DeployedSubject } from '../run/deployed-subject.ts';
-import type { EmbeddedDatabase } from '../run/parts.ts';
+import type { WebParts } from '../run/parts.ts';
 import type { ProgramsSubject } from '../run/programs-subject.ts';
 import type { Replication } from '../run/replication.ts';
 import { withColdReplays } from './cold-replays.ts';
@@ -74,12 +74,7 @@ const NO_ADDITIONS: Additions = {
 };
 
 /** Checks a definition, compiles its programs and starts its servers. */
-export async function partsFor(
-  name: string,
-  whole: SystemDefinition,
-  embedded: EmbeddedDatabase,
-  additions = NO_ADDITIONS,
-) {
+export async function partsFor(name: string, whole: SystemDefinition, web: WebParts, additions = NO_ADDITIONS) {
   const outside =
     whole?.outside === undefined ? undefined : new (await import('../run/outside.ts')).OutsideHosts(whole);
   const definition = outside?.definition ?? whole;
@@ -94,7 +89,7 @@ export async function partsFor(
     const own = { given: givenFiles(program, container?.placeOf), image };
     const upgrade = await images.ofUpgrade(program);
     for (const each of [image, upgrade]) realFiles.include(each?.commands);
-    const databases = await embedded.filesOf(program, own, definition);
+    const databases = await web.embedded.filesOf(program, own, definition);
     return { ...program, ...own, ...(argv && { command: argv }), defined: program, upgrade, databases };
   };
   const programs = await Promise.all(
@@ -106,7 +101,7 @@ export async function partsFor(
   const hosts: readonly (readonly Compiled[])[] = outside?.served(programs) ?? programs;
   const servers = await prepareServers(definition);
   await online;
-  return { name, definition, general, outside, images, realFiles, compiled, programs, hosts, servers, embedded };
+  return { name, definition, general, outside, images, realFiles, compiled, programs, hosts, servers, ...web };
 }
 
 export interface LearnedOfPrograms extends Learned {

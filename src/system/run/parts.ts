@@ -1,12 +1,14 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { SessionState } from '../../servers/server.ts';
+import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
+import type { Installation, Kernel } from '../../supervisor/kernel.ts';
 import type { RunContext } from '../../supervisor/unit.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import type { Queries } from '../definition/servers.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import type { GivenFile } from '../programs/files.ts';
+import type { Exchanges } from '../work/exchanges.ts';
 import type { OutsideHosts } from './outside.ts';
 import type { PlacedServer, RunningServers } from './servers.ts';
 
@@ -31,10 +33,35 @@ export interface EmbeddedDatabase {
   beginRun(around: Surroundings, key: object): EmbeddedRun;
 }
 
-export interface RunParts {
+/** What the built-in checks see of a run. */
+export interface Checked {
+  readonly engine: Engine;
+  readonly exchanges: Exchanges;
+  readonly services: readonly number[];
+  kernel(host: number): Kernel | undefined;
+  sessions(): readonly (SessionState & { readonly server: string; readonly isEmbedded?: true })[];
+  waitFor(isOver: () => boolean, untilUs: Us): void;
+}
+
+/** The built-in checks of a web service in one run. src/system/checks implements them. */
+export interface ServiceChecks {
+  feedRepeatedFaults(left: () => number): void;
+  healed(): void;
+  /** This and `afterRestart` return false when the run cannot go on. */
+  atRest(): boolean;
+  afterRestart(damaged: EmbeddedRun['damaged']): boolean;
+}
+
+/** What only web services need. A higher layer provides it, so that a run knows none of its code. */
+export interface WebParts {
+  readonly embedded: EmbeddedDatabase;
+  /** Runs with the same key share what the first of them has learned. firedrill's own small systems have no checks. */
+  readonly beginChecks: ((run: Checked, definition: SystemDefinition, key: object) => ServiceChecks) | null;
+}
+
+export interface RunParts extends WebParts {
   readonly definition: SystemDefinition;
   readonly hosts: readonly (readonly Compiled[])[];
   readonly servers: readonly PlacedServer[];
   readonly outside: OutsideHosts | undefined;
-  readonly embedded: EmbeddedDatabase;
 }

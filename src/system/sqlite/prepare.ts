@@ -121,7 +121,9 @@ async function migrated(client: Program, index: number, outer: SystemDefinition)
     // With a seed of its own, no run generates a migrated row's UUID again.
     [FIRST_SEED]: mixString(index, MIGRATION) >>> 0,
   };
-  const { subject, result } = await runBaseline(runnableOf(await partsFor(MIGRATION, definition, SQLITE)));
+  const { subject, result } = await runBaseline(
+    runnableOf(await partsFor(MIGRATION, definition, { embedded: SQLITE, beginChecks: null })),
+  );
   const { disk, id } = subject.evidence.machine(MIGRATION);
   const remedy = 'correct `sqlite.migrate`; the program must end by itself';
   if (result.verdict !== 'passed')

@@ -2,7 +2,7 @@
 import type { Packet } from '../../kernel/packet.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { type Exchange, Exchanges } from '../checks/exchanges.ts';
+import { type Exchange, Exchanges } from './exchanges.ts';
 
 /** The simulated TLS is one line before the plain bytes. */
 const TLS_LINE = /^FIREDRILL-TLS .*\n/;

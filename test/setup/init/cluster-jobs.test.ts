@@ -5,12 +5,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import type { InitOptions } from '../../../src/setup/init/answers.ts';
 import { usualBuild } from '../../../src/setup/init/build-files.ts';
+import { ciFiles } from '../../../src/setup/init/ci-files.ts';
 import { clusterJobs } from '../../../src/setup/init/cluster-jobs.ts';
 import { gateSize } from '../../../src/setup/init/gate-size.ts';
 import { lacksNodeCode } from '../../../src/setup/init/languages.ts';
 import { buildScript } from '../../../src/setup/init/linux-project.ts';
 import { toolingOf } from '../../../src/setup/init/project.ts';
-import { ciFiles } from '../../../src/setup/init/templates.ts';
 import { scratch } from '../../support/scratch.ts';
 
 function enter(files: Record<string, string>, below = '.'): void {

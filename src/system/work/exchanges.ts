@@ -2,6 +2,7 @@ import type { Packet } from '../../kernel/packet.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { ClientRequest } from '../definition/checks.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
 
 /** A longer request is not kept, and so never repeated. */
 const REQUEST_BYTES_MAX = 256 * 1024;
@@ -147,3 +148,11 @@ const isEnd = ({ kind }: Packet): boolean => kind === 'fin' || kind === 'reset';
 /** The same in both directions. There are at most 64 hosts. */
 const keyOf = ({ connection }: Packet, from: number, to: number): number =>
   (connection * 64 + Math.max(from, to)) * 64 + Math.min(from, to);
+
+/** Begins to read the clients' requests. Undefined where nobody would read them. */
+export function watchExchanges(world: World, definition: SystemDefinition, services: number): Exchanges | undefined {
+  if (!definition.checks && definition.atEnd === undefined) return undefined;
+  const exchanges = new Exchanges(world, services);
+  world.network.taps.unshift(exchanges);
+  return exchanges;
+}
