@@ -1,16 +1,20 @@
 /** What somebody needs beside a bundle to get the user's system as it was: the commit, and the variables of the config. */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { isHarmless, LEFT_OUT } from '../plan/secrets/harmless.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { isSecretSetting, secretsWithin } from '../plan/secrets/names.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { activeConfig } from './active-config.ts';
 import { type Commit, commitAround } from './commit.ts';
 
-type Variables = Readonly<Record<string, string>>;
+/** A value that is left out is null. */
+type Variables = Readonly<Record<string, string | null>>;
 
 export interface Project extends Commit {
-  readonly variables: Variables;
+  readonly variables: Readonly<Record<string, string>>;
+  /** The names of further variables that were set, whose values are left out. */
+  readonly hiddenVariables?: readonly string[];
 }
 
 /** `env.NAME`, a name in quotes as in `env['NAME']` or `setting('NAME')`, and `{ NAME } = process.env`. */
@@ -43,46 +47,75 @@ function namesReadBy(config: string): string[] {
   return [...names].filter((name) => !AMBIENT.test(name)).sort();
 }
 
-function isShown(name: string, value: string): boolean {
-  const isSecret =
-    isSecretSetting(name, value) || secretsWithin(value, true).length > 0 || masked(`='${value}'`) !== `='${value}'`;
-  return !isSecret && value.length <= VALUE_LENGTH_MAX && !/\p{Cc}/u.test(value);
+const isSecret = (name: string, value: string): boolean =>
+  isSecretSetting(name, value) || secretsWithin(value, true).length > 0 || masked(`='${value}'`) !== `='${value}'`;
+
+/** The path of a file is no secret, and often chooses the binary. */
+function shown(name: string, value: string): string | null {
+  const isPlain = value.length <= VALUE_LENGTH_MAX && !/\p{Cc}/u.test(value) && !isSecret(name, value);
+  return value === '' || (isPlain && (isHarmless(value, name) || existsSync(value))) ? value : null;
 }
 
-/** The variables that are set and that a config reads, without secrets. */
+/** The variables that are set and that a config reads. Only harmless ones have their values. */
 export function variablesOf(config = activeConfig()?.file): Variables {
   if (config === undefined) return {};
   const path = resolve(config);
   if (!namesByConfig.has(path)) namesByConfig.set(path, namesReadBy(path));
   const set = namesByConfig.get(path)!.filter((name) => Object.hasOwn(process.env, name));
-  return Object.fromEntries(
-    set.map((name) => [name, process.env[name]!] as const).filter(([name, value]) => isShown(name, value)),
-  );
+  return Object.fromEntries(set.map((name) => [name, shown(name, process.env[name]!)]));
 }
 
 /** The commit is asked for once, because a long campaign keeps the code with which it began. */
 export function projectOf(config = activeConfig()?.file): Project {
   const folder = resolve(dirname(config ?? '.'));
   if (!commits.has(folder)) commits.set(folder, commitAround(folder));
-  return { ...commits.get(folder)!, variables: variablesOf(config) };
+  const all = Object.entries(variablesOf(config));
+  const variables = Object.fromEntries(all.flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
+  const hiddenVariables = all.flatMap(([name, value]) => (value === null ? name : []));
+  return { ...commits.get(folder)!, variables, ...(hiddenVariables.length > 0 && { hiddenVariables }) };
 }
 
-/** They may come from a file, and end up in a shell. */
-function assignments(variables: Variables): string[] {
-  return Object.entries(variables).flatMap(([name, value]) =>
-    /^[a-z_]\w*$/i.test(name) ? `${name}=${shellWord(`${value}`)}` : [],
-  );
+/** The variables with which a stored run was made; undefined if they were not stored. */
+export function storedVariables(project: Project | undefined): Variables | undefined {
+  if (!project?.variables) return undefined;
+  const hidden = [project.hiddenVariables ?? []].flat().map((name) => [`${name}`, null] as const);
+  const all = [...Object.entries(project.variables), ...hidden];
+  return Object.fromEntries(all.sort(([one], [other]) => (one < other ? -1 : 1)));
 }
+
+/** They may come from a file, and end up in a shell. Earlier releases stored more values, so the rule is applied again. */
+function assignments(variables: Variables, inPlaceOf: (name: string) => string): string[] {
+  return Object.entries(variables).flatMap(([name, stored]) => {
+    if (!/^[a-z_]\w*$/i.test(name)) return [];
+    const value = stored === null ? null : shown(name, `${stored}`);
+    return `${name}=${value === null ? inPlaceOf(name) : shellWord(value)}`;
+  });
+}
+
+/** The shell takes the reader's own value, or stops and names the variable. */
+const readersValue = (name: string): string => `"\${${name}:?}"`;
 
 /** The beginning of a command that is printed for people to type. */
 export function firedrill(variables = variablesOf()): string {
-  return [...assignments(variables), 'npx firedrill'].join(' ');
+  return [...assignments(variables, readersValue), 'npx firedrill'].join(' ');
+}
+
+function isUnchanged(name: string, stored: string | null | undefined): boolean {
+  const now = process.env[name];
+  if (now === undefined) return stored === undefined;
+  // Earlier releases did not store the name of a secret.
+  return stored === undefined ? isSecret(name, now) : stored === null || stored === now;
 }
 
 /** Says how the config's variables differ from those with which a bundle was written; undefined if they do not. */
 export function variablesChange(project: Project | undefined): string | undefined {
-  if (!project?.variables || activeConfig() === undefined) return undefined;
-  const before = assignments(project.variables).join(' ') || 'no variable';
-  const now = assignments(variablesOf()).join(' ') || 'no variable';
-  return before === now ? undefined : `the config had ${before} when the bundle was written, and has ${now} now`;
+  const stored = storedVariables(project);
+  if (stored === undefined || activeConfig() === undefined) return undefined;
+  const present = variablesOf();
+  const changed = Object.keys({ ...stored, ...present }).filter((name) => !isUnchanged(name, stored[name]));
+  if (changed.length === 0) return undefined;
+  const listed = (variables: Variables): string => assignments(variables, () => LEFT_OUT).join(' ') || 'no variable';
+  const [before, now] = [listed(stored), listed(present)];
+  if (before === now) return `the config had another value of ${changed.join(' and ')} when the bundle was written`;
+  return `the config had ${before} when the bundle was written, and has ${now} now`;
 }

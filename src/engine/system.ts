@@ -29,7 +29,7 @@ export interface HostEntry {
   readonly isSpare?: boolean;
 }
 
-/** How a program of a user's service is started, without its secrets. */
+/** How a program of a user's service is started, with only the harmless values. */
 export interface Launch {
   readonly host: string;
   readonly words: readonly string[];

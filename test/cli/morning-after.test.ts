@@ -47,17 +47,19 @@ it('a summary has the commit, the headline, what is new and a command that works
   expect(first).toMatch(/^new: .*the lock is stale.*n1/m);
   const replay = /replay: (.*\.json)/.exec(first)![1]!;
   expect(shell(replay)).toContain('reproduced: hash');
-  expect(shell(replay.replace("BUG='a b' ", ''))).toContain("the config had BUG='a b'");
+  expect(shell(replay.replace("BUG='a b' ", ''))).toContain("the config had API_KEY=<left out> BUG='a b'");
+  expect(shell(`unset API_KEY; exec 2>&1; ${replay}`)).toMatch(/^sh: .*API_KEY: parameter/);
   shell(FUZZ);
 
   const path = `reports/runs/${readdirSync(join(cwd, 'reports/runs'))[0]}`;
   const { project, account } = JSON.parse(read(path));
-  expect(project).toEqual({ commit, dirty: false, variables: { BUG: 'a b' } });
+  expect(project).toEqual({ commit, dirty: false, variables: { BUG: 'a b' }, hiddenVariables: ['API_KEY'] });
   expect(account.output.n1.join()).toMatch(/started with <secret:API_KEY>.*stale lock/);
 
   writeFileSync(join(cwd, 'failures'), '');
   const summary = shell('BUG=other npx firedrill report reports/campaigns.db --format markdown');
-  for (const part of [commit, replay, 'known from campaign 1', 'INV-']) expect(summary).toContain(part);
+  const inMarkdown = replay.replace(/[_{}]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  for (const part of [commit, inMarkdown, 'known from campaign 1', 'INV-']) expect(summary).toContain(part);
   expect(shell(`BUG=other npx firedrill report ${path} --format markdown`)).toMatch(/^# .*the lock is stale/m);
   expect(read('failures')).toBe('');
   expect(first + summary + read(path)).not.toContain(env.API_KEY);
@@ -90,5 +92,9 @@ it('a printed command has the variables of the config and its own files, but no 
   const set = { SIZE: '3', MODE: "it's", OTHER: 'x', DB_PASSWORD: 'q', PEER: 'amqp://app:guest@n2' };
   for (const [name, value] of Object.entries(set)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect(commandWith(variablesOf(join(folder, 'firedrill.config.mjs')))).toBe("MODE='it'\\''s' SIZE=3 npx firedrill");
+  expect(commandWith(variablesOf(join(folder, 'firedrill.config.mjs')))).toBe(
+    `DB_PASSWORD="\${DB_PASSWORD:?}" MODE='it'\\''s' PEER="\${PEER:?}" SIZE=3 npx firedrill`,
+  );
+  // An earlier release has stored this value.
+  expect(commandWith({ CRED: 'opensesame', BUG: 'no-fsync' })).toBe(`CRED="\${CRED:?}" BUG=no-fsync npx firedrill`);
 });

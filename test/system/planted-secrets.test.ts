@@ -1,9 +1,12 @@
-/** A secret in each place of a definition is printed in many forms, and must be in no file and no line of any command. */
+/**
+ * A secret in each place of a definition is printed in many forms, and must be in no file and no line of any command.
+ * Nor must a value under a neutral name, which no program prints.
+ */
 
 import { chmodSync, globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { unpackRuns } from '../../src/gate/records.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -23,14 +26,22 @@ const PLACES = [
   'client',
   'setup',
   'release',
+  'pem',
+  'lines',
 ];
 const SECRETS = Object.fromEntries(PLACES.map((place, at) => [place, `q${at}Zx7${place.toUpperCase()}k9Wm3vT5`]));
+
+/** No rule takes these for secrets: they are small letters, and `motto` says nothing. */
+const NEUTRAL = 'shell variable url option joined dash bare script setting file client setup release operator'.split(
+  ' ',
+);
+const MOTTOS = Object.fromEntries(NEUTRAL.map((place, at) => [place, `qz${'abcdefghijklmn'[at]}xwvkj${place}`]));
 
 const SERVER = `import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 const all = Object.values(JSON.parse(readFileSync('all', 'utf8')));
 for (const secret of all) {
   const bytes = Buffer.from(secret);
-  console.log('ERROR ' + [secret, bytes.toString('base64'), bytes.toString('hex')].join(' '));
+  console.log('ERROR ' + [secret, bytes.toString('base64'), bytes.toString('hex'), ...bytes].join(' '));
   console.log('TypeError: ' + '.'.repeat(140) + secret);
   console.log(JSON.stringify({ level: 'error', msg: '.'.repeat(170) + secret }));
 }
@@ -59,25 +70,32 @@ const configOf = (
   fails: string,
 ): string => `import { defineSystem } from 'firedrill/node';
 const all = ${JSON.stringify(SECRETS)};
-const idle = (TOKEN) => ({ entry: new URL('./idle.js', import.meta.url), env: { TOKEN } });
+const motto = ${JSON.stringify({ ...MOTTOS, shell: undefined })};
+const idle = (TOKEN, MOTTO) => ({ entry: new URL('./idle.js', import.meta.url), env: { TOKEN, MOTTO }, args: [MOTTO] });
 const n1 = {
   ${PROGRAMS[runtime]},
-  env: { FAILS: '${fails}', DB_PASSWORD: all.variable, STORE: 'postgres://me:' + all.address + '@db/app' },
+  env: { FAILS: '${fails}', DB_PASSWORD: all.variable, STORE: 'postgres://me:' + all.address + '@db/app',
+    GREETING: process.env.GREETING, MOTTO: motto.variable, JOIN: 'https://peer/' + motto.url, CHOSEN: '{{motto}}' },
   files: {
     '.env': 'API_KEY=' + all.dotenv,
     'app.yaml': 'password: ' + all.yaml,
     'app.conf': new URL('./app.conf', import.meta.url),
     'db-password': all.alone + '\\n',
+    identity: ['-----BEGIN', 'PRIVATE KEY-----\\n' + all.pem + '\\n-----END', 'PRIVATE KEY-----'].join(' '),
+    'secrets/peers': '# one for each peer\\n' + all.lines + '\\n',
+    'more.conf': 'motto ' + motto.file,
     all: JSON.stringify(all),
     list: Object.values(all).join('\\n') + '\\n',
   },
 };
-(n1.command ?? (n1.args = [])).push('--token', all.option, '--api-key=' + all.joined);
+(n1.command ?? (n1.args = [])).push('--token', all.option, '--api-key=' + all.joined,
+  '--motto', motto.option, '--motto=' + motto.joined, '-' + motto.dash, motto.bare, '-c', 'exec peer --motto ' + motto.script);
 export default defineSystem({
   services: { n1 },
-  clients: { client: idle(all.client) },
-  setup: idle(all.setup),
-  operations: { releases: { v2: { env: { TOKEN: all.release } } } },
+  clients: { client: idle(all.client, motto.client) },
+  setup: idle(all.setup, motto.setup),
+  operations: { releases: { v2: { env: { TOKEN: all.release, MOTTO: motto.release } } }, env: { MOTTO: motto.operator } },
+  settings: { motto: [motto.setting] },
   faults: [],
   strikes: [{ fault: 'process.crash', host: 'n1', atMs: 50 }],
   durationMs: 500,
@@ -87,10 +105,16 @@ export default defineSystem({
 });`;
 
 function placesIn(text: string): string[] {
-  const formsOf = (start: Buffer) => [start.toString(), start.toString('base64'), start.toString('hex')];
-  return PLACES.filter((place) =>
-    formsOf(Buffer.from(SECRETS[place]!.slice(0, 9))).some((form) => text.includes(form)),
-  );
+  const has = (value: string): boolean => {
+    const start = Buffer.from(value.slice(0, 9));
+    return [start.toString(), start.toString('base64'), start.toString('hex'), start.join(' ')].some((form) =>
+      text.includes(form),
+    );
+  };
+  return [
+    ...PLACES.filter((place) => has(SECRETS[place]!)),
+    ...NEUTRAL.filter((place) => has(MOTTOS[place]!)).map((place) => `neutral ${place}`),
+  ];
 }
 
 /** The commands that write files. `init` and `record` have a test of their own, and `replay --export` and `--core` do not mask. */
@@ -111,6 +135,7 @@ function furtherLines(bundle: string, runtime: string, fails: string): string[] 
     'report --format html --out reports/campaign.html',
     `corpus add ${bundle} --note known --runs 2 --jobs 1`,
     'corpus run --jobs 1',
+    'fuzz --seeds 1 --jobs 1 --shard 1/1 --reports reports/shard',
     'gate --commit a --jobs 1',
     `accept ${bundle} --reason known --force`,
   ];
@@ -139,6 +164,7 @@ function check(runtime: keyof typeof PROGRAMS, fails: string): void {
     'firedrill.gate.yaml': 'version: 1\nname: g\ndrawn: { seeds: 1 }\nfaults: none\n',
   };
   const cwd = userProject(inputs);
+  vi.stubEnv('GREETING', MOTTOS['shell']);
   chmodSync(join(cwd, 'server.sh'), 0o755);
   const outputs = new Map<string, string>();
   const run = (line: string): void => {
@@ -170,7 +196,8 @@ function check(runtime: keyof typeof PROGRAMS, fails: string): void {
     expect([placesIn(text), text.includes('<secret:')]).toEqual([[], true]);
   }
   for (const line of sweep([], furtherLines(bundle!, runtime, fails))) run(line);
-  expect(placesIn(inputs['firedrill.config.js'])).toEqual(PLACES);
+  if (fails) expect([...outputs.values()].join()).toContain(`GREETING="\${GREETING:?}" npx firedrill`);
+  expect(placesIn(inputs['firedrill.config.js'] + MOTTOS['shell'])).toHaveLength(PLACES.length + NEUTRAL.length);
 }
 
 describe.each(CASES.slice(0, sweep(3, 4)))('%s, failing: %j', (runtime, fails) => {

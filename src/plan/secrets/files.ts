@@ -1,9 +1,12 @@
 /**
  * Secrets in the files that programs read or are given. Those that a pattern knows are masked everywhere. Any other value
- * may be a secret too, so it stays out of what firedrill quotes of a program's messages and writes.
+ * may be a secret too, so it stays out of what firedrill quotes of a program's messages and writes. So do the values of
+ * variables and arguments.
  */
-import { declareSecret, isPublic, MASK, masked } from './masking.ts';
+import { isHarmless, LEFT_OUT, VALUE_LENGTH_MIN } from './harmless.ts';
+import { declarePrivateKeys, declareSecret, isPublic, MASK, masked } from './masking.ts';
 import { isSecretName, namesCredential } from './names.ts';
+import { declareSecretFile } from './secret-files.ts';
 import { asSettings, declareSettings } from './settings.ts';
 
 export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
@@ -18,9 +21,6 @@ const DISTRIBUTED = [
   /\/(package(-lock)?\.json|nsswitch\.conf|openssl\.cnf|java\.security|mime\.types|locale\.alias|os-release)$/,
   /^\/etc\/(passwd|group|services|protocols|login\.defs|pam\.d\/.*|java-.*)$/,
 ];
-/** A shorter value is in too many messages by chance. */
-const VALUE_LENGTH_MIN = 6;
-const LEFT_OUT = '<left out>';
 
 /** By their first letters. A config may have loaded another copy of firedrill than the command did. */
 const shared = globalThis as unknown as Record<symbol, Map<string, Set<string>> | undefined>;
@@ -33,8 +33,12 @@ export const mayHoldSecrets = (path: string, size: number): boolean =>
 
 /** `path` is that of the simulation. */
 export function declareFile(path: string, bytes: Uint8Array): void {
-  if (!mayHoldSecrets(path, bytes.length) || bytes.includes(0)) return;
-  const text = new TextDecoder().decode(bytes).trim();
+  if (!mayHoldSecrets(path, bytes.length)) return;
+  if (!bytes.includes(0)) declareText(path, new TextDecoder().decode(bytes).trim());
+  declareSecretFile(path, bytes);
+}
+
+function declareText(path: string, text: string): void {
   const [name = '', folder = ''] = path
     .replace(/\.txt$/, '')
     .split('/')
@@ -44,11 +48,19 @@ export function declareFile(path: string, bytes: Uint8Array): void {
     declareSecret(name, text);
   else if (!text.includes('\n') && !name.includes('.') && namesCredential(name)) declareSecret(name, text);
   declareSettings(name, text);
-  const settings = isOneValue ? text : asSettings(text);
-  for (const value of [...valuesIn(settings), ...(isOneValue ? [text] : [])]) {
-    const start = value.slice(0, VALUE_LENGTH_MIN);
-    if (start.length === VALUE_LENGTH_MIN) values.set(start, (values.get(start) ?? new Set<string>()).add(value));
-  }
+  declarePrivateKeys(name, text);
+  for (const value of isOneValue ? [...valuesIn(text), text] : valuesIn(asSettings(text))) remember(value);
+}
+
+/** For the value of a variable or an argument. */
+export function declareValue(name: string, value: string): void {
+  if (isHarmless(value, name)) return;
+  for (const each of [value, ...valuesIn(value)]) if (!isHarmless(each)) remember(each);
+}
+
+function remember(value: string): void {
+  const start = value.slice(0, VALUE_LENGTH_MIN);
+  if (start.length === VALUE_LENGTH_MIN) values.set(start, (values.get(start) ?? new Set<string>()).add(value));
 }
 
 /** All words but the names of settings, and the parts of words such as `user:password@host`. */
@@ -104,9 +116,6 @@ export function withoutFileValues(data: string): string {
 /** A line of settings with its name, and with only those values that are too short or too usual to be a secret. */
 export function outlineOf(line: string): string {
   const [name = ''] = /^[\s"{-]*[A-Za-z_][A-Za-z_.-]*\d?(?="?\s*[=:{]\s|"?[=:][^=]|:$| +\S)/.exec(line) ?? [];
-  const isHarmless = (word: string): boolean =>
-    word.length < VALUE_LENGTH_MIN ||
-    isPublic(word.replace(/^\w+:\/\/|(:\d{1,5})+$/g, '')) ||
-    /^(always|everysec|(en|dis)abled|\d+(\.\d+){3}(:\d+)?|\d{1,5}0*[a-z]{0,3})$/i.test(word);
-  return name + line.slice(name.length).replace(/[^\s"'=,[\]]+/g, (word) => (isHarmless(word) ? word : LEFT_OUT));
+  const shown = (word: string): string => (isHarmless(word, name) ? word : LEFT_OUT);
+  return name + line.slice(name.length).replace(/[^\s"'=,[\]]+/g, shown);
 }

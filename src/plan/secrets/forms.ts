@@ -48,8 +48,12 @@ export const decodingsOf = (value: string): string[] => [
   value.replaceAll("''", "'").replace(/&#(\d\d);/g, (_, code) => String.fromCharCode(code)),
 ];
 
-export function formsOf(name: string, value: string): Form[] {
-  const bytes = bytesOf(value);
+/** Between bytes, as Node, Go, Rust, Python and OpenSSL print them. */
+const BYTE_GAPS = [' ', ',', ', ', ', 0x', ' 0x', ':', '\\x', '\\\\x'];
+
+/** `raw` is given for a secret that is no text. */
+export function formsOf(name: string, value: string, raw: Uint8Array = new TextEncoder().encode(value)): Form[] {
+  const bytes = Array.from(raw, (byte) => String.fromCharCode(byte));
   // Inside a longer text, as in `user:password`, base64 depends on the offset, and shares its ends with the neighbours.
   const inner = [0, 1, 2].map((offset) =>
     btoa(' '.repeat(offset) + bytes.join('')).slice(
@@ -59,13 +63,16 @@ export function formsOf(name: string, value: string): Form[] {
   );
   const base64 = [btoa(bytes.join('')), ...inner];
   const urlSafe = base64.map((text) => text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''));
-  // Databases show bytes in hexadecimal. Node prints a buffer with spaces, and as decimal numbers in JSON.
+  // Databases show bytes in hexadecimal.
   const hex = bytes.map(hexOf);
-  const dumps = [hex.join(''), hex.join('').toUpperCase(), hex.join(' '), new TextEncoder().encode(value).join()];
-  const encoded = [...base64, ...urlSafe, ...dumps].filter(({ length }) => length >= 7);
+  const [joined, spaced] = [hex.join(''), hex.join(' ')];
+  const dumps = new Set([spaced, spaced.toUpperCase(), raw.join(' ')]);
+  const encoded = [...base64, ...urlSafe, joined, joined.toUpperCase(), ...dumps].filter(({ length }) => length >= 7);
   const texts = [...new Set([value, ...encoded])];
   const spellings = new Map([...new Set(texts.join())].map((letter) => [letter, spellingsOf(letter)]));
-  return texts.map((text) => ({ name, text, letters: [...text].map((letter) => spellings.get(letter)!) }));
+  const lettersOf = (text: string): Form['letters'] =>
+    [...text].map((letter) => (letter === ' ' && dumps.has(text) ? BYTE_GAPS : spellings.get(letter)!));
+  return texts.map((text) => ({ name, text, letters: lettersOf(text) }));
 }
 
 /** A regular expression for the first characters of a form. */
@@ -73,7 +80,7 @@ export function startOf({ letters }: Form): string {
   const literal = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
   return letters
     .slice(0, LENGTH_MIN)
-    .map((spellings) => `(?:${spellings.map(literal).join('|')})`)
+    .map((spellings) => (spellings.length === 1 ? literal(spellings[0]!) : `(?:${spellings.map(literal).join('|')})`))
     .join('');
 }
 

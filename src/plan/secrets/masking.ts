@@ -3,7 +3,7 @@
  * its hash does not change. Its findings and its trace are masked as they leave it, before any format packs or escapes them.
  */
 import { decodingsOf, endOf, type Form, formsOf, LENGTH_MIN, startOf } from './forms.ts';
-import { isSecretSetting, secretsWithin } from './names.ts';
+import { isSecretSetting, privateKeyLines, secretsWithin } from './names.ts';
 
 interface Known {
   /** By value. A public name has no forms. */
@@ -39,6 +39,21 @@ export function declareSecret(name: string, whole: string): void {
   }
 }
 
+/** For a key that is no text. A program can print it only in an encoding. */
+export function declareSecretBytes(name: string, whole: Uint8Array): void {
+  const bytes = whole.subarray(0, LENGTH_MAX);
+  const hex = Buffer.from(bytes).toString('hex');
+  // A file of zeros would mask every long number.
+  if (new Set(bytes).size < 2 * LENGTH_MIN || known.forms.has(hex)) return;
+  known.forms.set(hex, formsOf(labelOf(name), hex, bytes));
+  known.starts = undefined;
+}
+
+/** A private key is a secret under any name. */
+export function declarePrivateKeys(name: string, text: string): void {
+  for (const line of privateKeyLines(text)) declareSecret(name, line);
+}
+
 /** For a word or a number that logs are full of, as in `token: 3000`. It is masked only behind the name of a credential. */
 export function declareShortSecret(name: string, text: string): void {
   if (text.length < LENGTH_MIN || USUAL.test(text) || known.forms.has(text)) return;
@@ -57,6 +72,7 @@ export function declareVariable(name: string, value: string): void {
   const text = /(user(name|info)?|login)$/i.test(name) ? `user=${value}` : value;
   for (const secret of isSecretSetting(name, value) && !isAddress ? [value] : secretsWithin(text, true))
     declareSecret(name, secret);
+  declarePrivateKeys(name, value);
 }
 
 /** Commands and file names need the names of a system and its hosts, even if a password is the same word. */
@@ -113,10 +129,12 @@ function overlaps(piece: string, secret: string): boolean {
 
 function longestAt(text: string, from: number): { name: string; end: number } {
   let longest = { name: '', end: -1 };
-  for (const form of [...known.forms.values()].flat()) {
-    if (!form.letters[0]!.some((spelling) => text.startsWith(spelling, from))) continue;
-    const end = endOf(form, text, from);
-    if (end > longest.end) longest = { name: form.name, end };
+  for (const forms of known.forms.values()) {
+    for (const form of forms) {
+      if (!form.letters[0]!.some((spelling) => text.startsWith(spelling, from))) continue;
+      const end = endOf(form, text, from);
+      if (end > longest.end) longest = { name: form.name, end };
+    }
   }
   return longest;
 }

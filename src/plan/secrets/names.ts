@@ -58,6 +58,17 @@ const VALUE = /"((?:[^"\\]|\\.|"")*)"|'((?:[^'\\]|\\.|'')*)'|\{((?:[^}]|\}\})*)\
 /** Between semicolons, a value may have spaces. */
 const VALUE_IN_LIST = /([^;"'{\n][^;\n]*)/dy;
 
+/** Libraries name the header too, but without a key after it. */
+export const KEY_TEXT = /-----BEGIN [A-Z ]*(PRIVATE KEY|NKEY SEED)[A-Z ]*-----+(\\[rn]|\s)+[\w+/=:, -]{16}/;
+
+/** The lines of all private keys in a text, in which the breaks may be escaped. */
+export function privateKeyLines(text: string): string[] {
+  return [...text.matchAll(new RegExp(KEY_TEXT, 'g'))].flatMap(({ index }) => {
+    const [, body = ''] = /^-+BEGIN[A-Z ]+-+(.*?)(?:-----|$)/s.exec(text.slice(index)) ?? [];
+    return body.split(/\\+[rn]|\s/).filter((line) => /^[A-Za-z\d+/]{6,}=*$/.test(line));
+  });
+}
+
 export const snake = (key: string): string =>
   key
     .replace(/([a-z\d])([A-Z])/g, '$1_$2')

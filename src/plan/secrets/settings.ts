@@ -23,8 +23,10 @@ const SHORT_WORD = /^([A-Za-z][a-z]{0,4}|[A-Z]{1,5}|[\d.]{1,5}[a-z]{0,2})$/;
 export const asSettings = (text: string): string =>
   text.replace(/^[ \t]*#.*/gm, '').replace(/^([ \t]*[\w.-]+) +(?=[^\s=]\S*$)/gm, '$1=');
 
+export const isScript = (file: string, text: string): boolean => SCRIPT.test(file) || text.startsWith('#!');
+
 /** Such a value says where the secret is. */
-const isReference = (value: string): boolean =>
+export const isReference = (value: string): boolean =>
   PLACEHOLDER.test(value) || PATH.test(value) || namesCredential(VARIABLE.exec(value)?.[1] ?? '');
 
 function looksGenerated(name: string, value: string): boolean {
@@ -67,12 +69,8 @@ function settingsIn(file: string, text: string, isScript: boolean): Setting[] {
 }
 
 /** The masks get the name of the file. */
-export function declareSettings(
-  file: string,
-  text: string,
-  isScript = SCRIPT.test(file) || text.startsWith('#!'),
-): void {
-  for (const setting of settingsIn(file, text.replaceAll('\r\n', '\n'), isScript)) {
+export function declareSettings(file: string, text: string, isCode = isScript(file, text)): void {
+  for (const setting of settingsIn(file, text.replaceAll('\r\n', '\n'), isCode)) {
     const value = setting.value.replace(DEFAULT_OF_VARIABLE, '$1').replace(PEM_LINE, '').trim();
     if (!isSecret({ ...setting, value })) continue;
     // A program's output is masked line by line.

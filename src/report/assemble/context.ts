@@ -1,5 +1,5 @@
 import { ownCommit } from '../../campaign/commit.ts';
-import { firedrill, type Project, projectOf } from '../../campaign/project.ts';
+import { firedrill, type Project, projectOf, storedVariables } from '../../campaign/project.ts';
 import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
@@ -51,7 +51,7 @@ export function withProject(context: ReportContext, project: Project | undefined
   const { commit, dirty } = project ?? ownCommit();
   return {
     ...context,
-    firedrill: firedrill(project?.variables),
+    firedrill: firedrill(storedVariables(project)),
     origin: (source) => ({ ...context.origin(source), commit, dirty }),
   };
 }

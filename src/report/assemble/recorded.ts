@@ -1,7 +1,7 @@
 /** The report of a bundle's recording. It needs neither the system nor its scenarios. */
 
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
-import { firedrill } from '../../campaign/project.ts';
+import { firedrill, storedVariables } from '../../campaign/project.ts';
 import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -23,7 +23,7 @@ function contextOf(bundle: BundleContent, scenario: SavedScenario | undefined): 
     source: { plan: () => plan },
     entries: new Map(entry && [[plan.scenario, entry]]),
     pages: { page: () => scenario?.page ?? null },
-    firedrill: firedrill(project?.variables),
+    firedrill: firedrill(storedVariables(project)),
     origin: (source) => ({ firedrill: bundle.firedrill, node, commit, dirty, source }),
   };
 }

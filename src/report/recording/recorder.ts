@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
 import type { CommandRecord } from '../../plan/result.ts';
+import { withoutFileValues } from '../../plan/secrets/files.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
@@ -121,7 +122,7 @@ export class Recorder implements Watcher {
   commandBegins(onHost: string, argv: readonly string[]): void {
     this.close();
     this.acted = true;
-    this.shows('note', `[${onHost}] + ${argv.join(' ')}`);
+    this.shows('note', `[${onHost}] + ${withoutFileValues(argv.join(' '))}`);
   }
 
   commandPrints(text: string): void {

@@ -3,8 +3,9 @@
 import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
-import { declarePublic, declareVariable } from '../../plan/secrets/masking.ts';
+import { declareFile, declareValue, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
+import { generatedIn, optionAndValue } from '../../plan/secrets/harmless.ts';
+import { declarePublic, declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
 import { isSecretName, isSecretSetting } from '../../plan/secrets/names.ts';
 import { asSettings, declareSettings } from '../../plan/secrets/settings.ts';
 import { parseDotenv } from './dotenv.ts';
@@ -29,7 +30,31 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
   // A config may pass a variable of the real environment on under another name, or inside a longer text.
   for (const [key, value = ''] of Object.entries(process.env))
     if (value.length >= 8 && variables.some(([, text]) => text.includes(value))) declareVariable(key, value);
+  for (const [key, value] of givenValuesIn(definition, '', 0)) {
+    declareValue(key, value.replace(/\{\{\w+\}\}/g, ''));
+    // Many servers log their options, so what looks like a key is masked in logs too.
+    for (const word of generatedIn(value)) declareSecret(key, word);
+  }
+  for (const [path, content] of Object.entries(Object(definition?.operations?.files)))
+    if (typeof content === 'string') declareFile(path, Buffer.from(content));
 }
+
+/** Every text that programs get from the definition, apart from files, by the name of its variable, option or key. */
+function givenValuesIn(part: unknown, key: string, depth: number, isGiven = false): Variable[] {
+  if (typeof part === 'string') return isGiven ? [[key, part]] : [];
+  if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part) || depth > DEPTH_MAX) return [];
+  if (Array.isArray(part) && COMMAND_KEY.test(key)) {
+    // The executable is named in every report.
+    const words = part.map(String).slice(key === 'args' || String(part[0]).startsWith('-') ? 0 : 1);
+    return optionsIn(words, key).map(([name], at) => [name, optionAndValue(words[at]!)[1]]);
+  }
+  return Object.entries(part).flatMap(([name, value]) =>
+    givenValuesIn(value, Array.isArray(part) ? key : name, depth + 1, isGiven || isGivenKey(name, depth)),
+  );
+}
+
+const isGivenKey = (name: string, depth: number): boolean =>
+  /^(env|headers|body|password)$/.test(name) || (depth === 0 && name === 'settings');
 
 /** A whole project may be mounted, so the search is bounded and leaves out its dependencies. */
 function filesBelow(folder: string, depth: number): string[] {

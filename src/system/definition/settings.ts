@@ -1,6 +1,8 @@
 /** Settings for which a definition lists several values. A plan records the one that its seed chose. */
 import { isUtf8 } from 'node:buffer';
+import { hash } from 'node:crypto';
 import type { RunPlan } from '../../plan/plan.ts';
+import { isHarmless } from '../../plan/secrets/harmless.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { stream } from '../../sim/random.ts';
 import type { Definition } from './definition.ts';
@@ -10,9 +12,41 @@ export const CHOSEN = 'chosen.';
 
 type Values = readonly (string | number)[];
 
-function choose(definition: object, pick: (values: Values, name: string) => string | number): Record<string, string> {
-  const listed = Object.entries<Values>(Reflect.get(definition, 'settings') ?? {});
-  return Object.fromEntries(listed.map(([name, values]) => [CHOSEN + name, String(pick(values, name))]));
+const REFERENCE = /^<value \d+, ([\da-f]{4})>$/;
+/** Enough to tell the values of a list apart, and too little to confirm a guess. */
+const digestOf = (value: string | number): string => hash('sha256', `${value}`).slice(0, 4);
+
+const listsOf = (definition: object): Record<string, Values> => Reflect.get(definition, 'settings') ?? {};
+
+/** Plans are published, so a plan only refers to a value that may be a secret. */
+function plannedValues(definition: object): [name: string, values: string[]][] {
+  return Object.entries(listsOf(definition)).map(([name, values]) => [
+    name,
+    values.map((value) =>
+      typeof value === 'number' || isHarmless(value, name)
+        ? String(value)
+        : `<value ${values.indexOf(value) + 1}, ${digestOf(value)}>`,
+    ),
+  ]);
+}
+
+/** The digest finds the value even after the list was reordered. */
+function realValue(definition: object, name: string, planned: string): string {
+  const [, digest] = REFERENCE.exec(planned) ?? [];
+  if (digest === undefined) return planned;
+  const listed = listsOf(definition)[name] ?? [];
+  const found = [listed[Number.parseInt(planned.slice('<value '.length), 10) - 1], ...listed].find(
+    (value) => value !== undefined && digestOf(value) === digest,
+  );
+  if (found !== undefined) return String(found);
+  throw new UserError(
+    `the plan has ${planned} for the setting ${name}, and the config no longer lists that value`,
+    'list it under `settings` again; a value that changes, such as a password, belongs in `env`',
+  );
+}
+
+function choose(definition: object, pick: (values: string[], name: string) => string): Record<string, string> {
+  return Object.fromEntries(plannedValues(definition).map(([name, values]) => [CHOSEN + name, pick(values, name)]));
 }
 
 export const firstSettings = (definition: object): Record<string, string> => choose(definition, ([first]) => first!);
@@ -25,9 +59,9 @@ export interface Choice {
 
 /** Each value of each setting that has several. */
 export function choicesOf(definition: object): Choice[] {
-  return Object.entries<Values>(Reflect.get(definition, 'settings') ?? {})
+  return plannedValues(definition)
     .filter(([, values]) => new Set(values).size > 1)
-    .flatMap(([name, values]) => values.map((value) => ({ setting: CHOSEN + name, value: String(value) })));
+    .flatMap(([name, values]) => values.map((value) => ({ setting: CHOSEN + name, value })));
 }
 
 /** What holds where a plan says nothing: the first values, all clients and short values. */
@@ -40,12 +74,7 @@ export function withChosenSettings(plan: RunPlan, definition: Definition<unknown
   return Object.keys(chosen).length === 0 ? plan : { ...plan, settings: { ...chosen, ...plan.settings } };
 }
 
-/** Replaces each `{{name}}` of a listed setting. Other braces stay, because a program may have templates of its own. */
-function filled(text: string, values: Readonly<Record<string, string | number>>): string {
-  return text.replace(/\{\{(\w+)\}\}/g, (whole, name) => String(values[CHOSEN + name] ?? whole));
-}
-
-/** `texts` is a list of arguments, a table of variables or the content of a file. */
+/** Replaces each `{{name}}` of a listed setting. `texts` is a list of arguments, a table of variables or the content of a file. */
 export function withSettings<Texts extends object>(
   texts: Texts,
   definition: Definition<unknown>,
@@ -53,10 +82,15 @@ export function withSettings<Texts extends object>(
 ): Texts {
   if (!('settings' in definition)) return texts;
   const values = { ...usualSettings(definition), ...plan.settings };
+  // Other braces stay, because a program may have templates of its own.
+  const filled = (text: string): string =>
+    text.replace(/\{\{(\w+)\}\}/g, (whole, name) =>
+      realValue(definition, name, String(values[CHOSEN + name] ?? whole)),
+    );
   if (texts instanceof Uint8Array)
-    return isUtf8(texts) ? (Buffer.from(filled(Buffer.from(texts).toString(), values)) as Texts) : texts;
-  if (Array.isArray(texts)) return texts.map((text) => filled(text, values)) as Texts;
-  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, filled(text, values)])) as Texts;
+    return isUtf8(texts) ? (Buffer.from(filled(Buffer.from(texts).toString())) as Texts) : texts;
+  if (Array.isArray(texts)) return texts.map((text) => filled(text)) as Texts;
+  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, filled(text)])) as Texts;
 }
 
 /** A misspelt setting would vary nothing, and yet be recorded in every plan. */

@@ -43,7 +43,7 @@ export function accountOf(
 ): Account | undefined {
   if (!explanation) return undefined;
   const { result } = recorded;
-  const listings = listingsOf(system, recorded, outlineOf);
+  const listings = listingsOf(system, recorded);
   const lineOf = ({ atUs, text }: Printed): string => `${secondsText(atUs)}  ${cut(masked(text), OUTPUT_LENGTH_MAX)}`;
   const output = Object.fromEntries(
     logsOf(system, recorded).map(({ name, lines }) => [name, lines.slice(-OUTPUT_LINES_MAX).map(lineOf)]),
@@ -67,12 +67,8 @@ function logsOf(system: System, { result: { plan }, records }: Recorded): { name
   });
 }
 
-/** Undefined for a built-in model, which has no programs. `shown` gets each line of a file of settings. */
-export function listingsOf(
-  system: System,
-  recorded: Recorded,
-  shown = (line: string): string => line,
-): ReportListing[] | undefined {
+/** Undefined for a built-in model, which has no programs. */
+export function listingsOf(system: System, recorded: Recorded): ReportListing[] | undefined {
   const launches = system.launches?.(recorded.result.plan);
   if (launches === undefined) return undefined;
   const logs = logsOf(system, recorded);
@@ -91,7 +87,7 @@ export function listingsOf(
     { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
     { title: 'Binaries and machine', lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')) },
     { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
-    ...fileListings(launches).map(({ title, lines }) => ({ title, lines: lines.map(shown) })),
+    ...fileListings(launches).map(({ title, lines }) => ({ title, lines: lines.map(outlineOf) })),
     ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recovery)),
   ].filter(({ lines }) => lines.length > 0);
 }

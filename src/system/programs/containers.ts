@@ -14,6 +14,7 @@ import { start } from '../../linux/start.ts';
 import type { Commands, ContainerFacts, Launch, Surroundings } from '../../linux/surroundings.ts';
 import { signalName } from '../../linux/tasks/signals.ts';
 import { cacheFolder } from '../../node/cache-folder.ts';
+import { declareFile } from '../../plan/secrets/files.ts';
 import { declareVariable } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Volume } from '../definition/image-programs.ts';
@@ -87,6 +88,8 @@ export async function treeOf(program: AnyProgram, root: string, context?: PodCon
     asOnKubernetes(mountOf(each, root), context),
   );
   for (const variable of Object.entries(defaults.env)) declareVariable(...variable);
+  for (const { target, contents = {} } of volumes)
+    for (const [name, { data }] of Object.entries(contents)) declareFile(`${target}/${name}`, Buffer.from(data));
   for (const { source } of mounted) if (source !== undefined) declareSecretsAt(source);
   return new ImageTree(image, mounted, workingDir);
 }

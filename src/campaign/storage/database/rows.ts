@@ -39,6 +39,7 @@ export interface CampaignSpec {
     readonly commit: string;
     readonly dirty: boolean;
     readonly variables: Readonly<Record<string, string>>;
+    readonly hiddenVariables?: readonly string[];
   };
 }
 

@@ -1,7 +1,8 @@
 /** Decides which of the files that a run has read may enter a pack. CI publishes packs, so a doubt keeps a file out. */
 import { attempt } from '../../../plan/attempt.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
-import { secretSpans } from '../../../plan/secrets/names.ts';
+import { KEY_TEXT, secretSpans } from '../../../plan/secrets/names.ts';
+import { KEY_NAME } from '../../../plan/secrets/secret-files.ts';
 import { zipMembers } from './zip.ts';
 
 /** Packages put their files here. The settings of Java, OpenSSL and the loader are theirs too, although they lie in /etc. */
@@ -14,10 +15,7 @@ const OWN_SETTINGS =
 const OF_RUNTIME =
   /\/lib\/(modules|classlist|tzdb\.dat|jvm\.cfg|time\/zoneinfo\.zip|python3[\d.]*\/.*\.pyc?)$|\/conf\/(security\/(java\.security|policy\/.*)|(logging|net)\.properties)$|\.jsa$/;
 const [ELF, ZIP, CLASS, SCRIPT] = ['\x7fELF', 'PK\x03\x04', '\xca\xfe\xba\xbe', '#!'];
-const KEY_NAME =
-  /\.(key|p8|p12|pfx|jks|jceks|keystore|keytab|kdbx|ppk|nk|creds)$|(^|\/)(id_(rsa|dsa|ecdsa|ed25519)|\.env(\.[^/]*)?|\.netrc|\.pgpass)$/i;
-/** Libraries name the header too, but without a key after it. */
-const KEY_TEXT = /-----BEGIN [A-Z ]*(PRIVATE KEY|NKEY SEED)[A-Z ]*-----+(\\[rn]|\s)+[\w+/=:, -]{16}/;
+const DOTENV = /(^|\/)\.env(\.[^/]*)?$/i;
 /** The beginning of a private key in DER, as PKCS #8 and PKCS #1 have it, and of Java's two stores of keys. */
 const KEY_BYTES = /^(30(82....|81..|..)0201(00|01)(30|02|04)|cececece|feedfeed)/;
 const [STEP_BYTES, OVERLAP_BYTES] = [16 << 20, 32 << 10];
@@ -37,7 +35,8 @@ function hasSecretText(bytes: Buffer): boolean {
 
 function holdsSecret(name: string, bytes: Buffer, depth = 0): boolean {
   const isTrustStore = /(^|\/)cacerts$/.test(name);
-  if (KEY_NAME.test(name) || (!isTrustStore && KEY_BYTES.test(bytes.toString('hex', 0, 12)))) return true;
+  if (KEY_NAME.test(name) || DOTENV.test(name)) return true;
+  if (!isTrustStore && KEY_BYTES.test(bytes.toString('hex', 0, 12))) return true;
   if (!beginsWith(bytes, ZIP)) return hasSecretText(bytes);
   const anyMember = (): boolean => {
     for (const [member, read] of zipMembers(bytes)) if (holdsSecret(member, read(), depth + 1)) return true;

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { KubernetesProject } from '../../../containers/kubernetes/project.ts';
 import { declareFile } from '../../../plan/secrets/files.ts';
 import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
+import { declareSecretLines } from '../../../plan/secrets/secret-files.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { settingsIn } from '../secrets.ts';
 
@@ -25,6 +26,7 @@ export function declareSecretsIn({ entries }: KubernetesProject): void {
     for (const [key, bytes] of Object.entries(data)) {
       const text = bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
       if (title.startsWith('Secret ')) for (const each of [text, ...encodingsOf(bytes)]) declareSecret(key, each);
+      if (title.startsWith('Secret ') && isUtf8(bytes)) declareSecretLines(key, text);
       const settings = settingsIn(key, text);
       for (const variable of settings.length > 0 ? settings : [[key, text] as const]) declareVariable(...variable);
       declareFile(key, bytes);

@@ -1,0 +1,75 @@
+/**
+ * The one rule for values that firedrill itself shows: those of settings, variables and arguments. No rule can recognise
+ * every secret, so a value is left out unless it is known to be harmless.
+ */
+import { isPublic } from './masking.ts';
+import { snake } from './names.ts';
+
+export const LEFT_OUT = '<left out>';
+/** A shorter value is in too many messages by chance. */
+export const VALUE_LENGTH_MIN = 6;
+
+/** The usual words of servers' options and paths. Nobody makes a password of these alone. */
+const WORDS = new Set(
+  `ack acks addr address advertise after agent all always and any api app append apply async at auto backup batch before
+  bin bind boot bootstrap broker buffer cache cert certs cfg check client clients cluster commit committed compact conf
+  config controller count crt data db debug default dev development dir direct disable disk early election enable entries error
+  etc etcd everysec exec existing expect fast fdatasync file flush follower format fsync full group grpc heartbeat home
+  host http https id index infinity info ini init initial interval jar java join js json kafka key kv late latest leader
+  learner lease level lib linearizable listen local lock log logged logs main master max member members memory meta
+  metrics min mjs mnt mode name nats never new no node nodes not off old on only opt path peer peers pem periodic
+  plaintext port primary production properties queue quorum raft read reads register replica replicas restart restore
+  retry rpc run safe serializable serve server service sh single size skip sleep slow snap snapshot sock srv stale
+  standalone start state stderr stdout storage store strict svc sync tcp term timeout tls tmp toml trace ts txt udp
+  unsafe url urls usr var verbose verified vote voter wait wal warn warning with without worker write writes xml yaml
+  yes yml zookeeper`.split(/\s+/),
+);
+/** Such a name chooses among behaviours, whose names are plain words. */
+const SWITCH = /(^|_)(bugs?|env|format|kind|level|mode|policy|profile|role|state|strategy|type|variant|workload)$/;
+const PLAIN_WORDS = /^[a-z]{1,14}([-_,][a-z]{1,14}){0,4}$/;
+const IP_ADDRESS = /^\d{1,3}(\.\d{1,3}){3}$/;
+/** A host with its ports, and with what may stand before it in a list of peers. */
+const ADDRESS = /(?:\b\d@)?(?<![\w.-])([\w.-]*)((?::\d{1,5}\b){0,2})/g;
+
+const isNumber = (text: string): boolean =>
+  /^\d{1,5}0*[a-z]{0,3}$/i.test(text) || (/^\d{1,12}$/.test(text) && Number(text) % 1_024 === 0);
+
+const isKnownWord = (word: string): boolean => WORDS.has(word.toLowerCase()) || isPublic(word);
+
+/** The parts of a name such as `raft-log.db` that are not known. */
+function unknownIn(name: string): string {
+  if (IP_ADDRESS.test(name) || isPublic(name)) return '';
+  const parts = name.split('.').flatMap((label) => (isPublic(label) ? [] : label.split(/[-_](?!\d$)/)));
+  return parts.filter((part) => !isKnownWord(part) && !isKnownWord(part.replace(/[-_]?\d$/, ''))).join('');
+}
+
+/** Whether too little of the value is unknown for a secret. Hosts, addresses, round numbers and the usual words are known. */
+export function isHarmless(value: string, name = ''): boolean {
+  if (value.length < VALUE_LENGTH_MIN || isNumber(value)) return true;
+  if (SWITCH.test(snake(name)) && PLAIN_WORDS.test(value)) return true;
+  const unknown = value.replace(ADDRESS, (whole, host: string) => (unknownIn(host) === '' ? '' : whole));
+  const rest = unknown.replace(/[\w.-]+/g, unknownIn).replace(/[ /:,=]/g, '');
+  return rest.length < VALUE_LENGTH_MIN;
+}
+
+/** The name of an option or of a variable at the beginning of a word. After one dash, a value may follow the first letter. */
+const OPTION =
+  /^(--[a-z]+([A-Z][a-z]+|[-_.][a-z]+)*\d?(=|$)|(-D?[a-z][a-z._-]*|[A-Z][A-Z_]*)=(?=[^=])|-X(m[xsn]|ss)|-XX:[+-]?[A-Za-z]+(=|$))/;
+
+/** A word of a command line as the name of its option, which may be '', and the rest. */
+export function optionAndValue(word: string): [option: string, value: string] {
+  const [option = ''] = OPTION.exec(word) ?? [];
+  return [option, word.slice(option.length)];
+}
+
+/** The words of a value that look randomly generated: they change between digits, capitals and small letters all the time. */
+export function generatedIn(value: string): string[] {
+  // A bundle lists the paths of its files, and a temporary folder has a random name.
+  const withoutPaths = value.replace(/(?<![^\s=,"'])(file:\/\/|\.{0,2})\/\S*/g, '');
+  return (withoutPaths.match(/[A-Za-z\d+_-]{12,}/g) ?? []).filter((word) => {
+    const pieces = word.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
+    return (
+      /\d.*[A-Z]|[A-Z].*\d/.test(word) && !/^[A-Z\d]+([_-][A-Z\d]+)+$/.test(word) && pieces.length * 2.5 >= word.length
+    );
+  });
+}

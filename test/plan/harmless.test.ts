@@ -1,0 +1,116 @@
+/** Which values firedrill shows, and which files it takes for secrets as a whole. */
+import { generateKeyPairSync } from 'node:crypto';
+import fc from 'fast-check';
+import { beforeEach, expect, it } from 'vitest';
+import type { RunPlan } from '../../src/plan/plan.ts';
+import { declareFile, forgetFileValues, withoutFileValues } from '../../src/plan/secrets/files.ts';
+import { isHarmless } from '../../src/plan/secrets/harmless.ts';
+import { declarePublic, declareSecret, forgetSecrets, masked } from '../../src/plan/secrets/masking.ts';
+import type { SystemDefinition } from '../../src/system/definition/programs.ts';
+import { declareSecretsOf } from '../../src/system/definition/secrets.ts';
+import { firstSettings, withSettings } from '../../src/system/definition/settings.ts';
+import { launchesOf } from '../../src/system/programs/launches.ts';
+
+beforeEach(() => {
+  forgetSecrets();
+  forgetFileValues();
+  declarePublic(['n1', 'n2', 'ledger-0']);
+});
+
+function commandLine(...command: string[]): string {
+  const definition = { services: { n1: { command } } };
+  const program = { command, given: [['/app/ledger.cfg', new Uint8Array()]] };
+  return launchesOf(definition, [[program as never]], {} as RunPlan)[0]!.words.join(' ');
+}
+
+it.each([
+  './ledgerd --data-dir /var/lib/etcd --initial-cluster n1=http://n1:2380,n2=http://n2:2380 --quota=67108864',
+  'java -Xmx512m -XX:+UseSerialGC -Dlog.level=debug -raft-addr 0.0.0.0:7000 ledger.cfg --compaction-mode revision',
+  'kv --voters 1@n1:9093,2@n2:9093 --peer ledger-0.default.svc.cluster.local:7000 --timeout 1500ms --replSet rs0',
+])('shows %s', (line) => {
+  expect(commandLine(...line.split(' '))).toBe(line);
+});
+
+it.each([
+  [['--join', 'admin:opensesame@n2:7000'], '--join <left out>'],
+  [
+    ['--motto', 'my dog has fleas', 'blue-fish-tree', '4111-1111-1111', '48213377'],
+    `--motto${' <left out>'.repeat(4)}`,
+  ],
+  [['-popensesame', 'T1BFTg==', 'OPENSESAME=', 'a!b@c#d$'], '<left out> <left out> <left out> <left out>'],
+  [['--password', '-ab', '--password', '--Ab1'], '--password <secret:password> --password <secret:password>'],
+  [['-c', "MOTTO=opensesame exec ./kv --motto 'my dog has fleas'"], '-c MOTTO=<left out> exec ./kv --motto <left out>'],
+])('leaves the values of %j out', (words, expected) => {
+  expect(commandLine('kv', ...words)).toBe(`kv ${expected}`);
+});
+
+it('takes no random value for harmless, whatever surrounds it', () => {
+  const value = fc.noBias(fc.stringMatching(/^[a-z][A-Za-z\d]{9,20}$/));
+  const around = fc.constantFrom('', 'n1:', '@n1:7000', 'http://', '/data/', '=', ',', '.', '-', ' ', '://n1', ':80');
+  fc.assert(
+    fc.property(around, value, around, (...parts) => !isHarmless(parts.join(''))),
+    { seed: 1, numRuns: 2_000 },
+  );
+  expect(isHarmless('opensesame://n1')).toBe(false);
+});
+
+it("leaves given values out of a program's messages, and masks those that look generated in logs too", () => {
+  const env = { MOTTO: 'opensesame', PEER: 'n2/q7Zr4Tn5Vb2Xc9', BUG: 'charge', CLASS: 'Log4jContextSelector' };
+  const pod = { name: 'a', livenessProbe: { port: 80, headers: [['X-Motto', 'inaheader']] } };
+  const args = ['--greeting=inanoption', '/tmp/test-aB3dE9fG1hI2/data'];
+  declareSecretsOf('kv', { services: { n1: { image: 'a.tar', env, args, pod } } } as SystemDefinition);
+  expect(withoutFileValues('opensesame inaheader greeting inanoption charge')).toBe(
+    '<left out> <left out> greeting <left out> charge',
+  );
+  expect(masked(`q7Zr4Tn5Vb2Xc9 ${env.CLASS} ${args[1]}`)).toBe(`<secret:PEER> ${env.CLASS} ${args[1]}`);
+});
+
+it('a plan refers to a setting that may be a secret, and an older plan has the value', () => {
+  const listing = (...motto: string[]) => ({ services: {}, settings: { motto, size: [1_234_567] } });
+  const settings = firstSettings(listing('opensesame', 'off'));
+  expect(settings).toEqual({ 'chosen.motto': expect.stringMatching(/^<value 1, \w{4}>$/), 'chosen.size': '1234567' });
+  const filled = (definition: SystemDefinition, planned = settings) =>
+    withSettings(['{{motto}}'], definition, { settings: planned } as RunPlan);
+  expect(filled(listing('off', 'opensesame'))).toEqual(['opensesame']);
+  expect(filled(listing('off'), { 'chosen.motto': 'opensesame' })).toEqual(['opensesame']);
+  expect(() => filled(listing('anotherword'))).toThrow('no longer lists that value');
+});
+
+const PEM = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' });
+
+it.each([
+  ['/app/identity', `${PEM}`],
+  ['/app/account.json', JSON.stringify({ data: PEM })],
+])('masks the private key in %s, line by line and escaped', (path, text) => {
+  declareFile(path, Buffer.from(text));
+  const lines = `${PEM}`.trim().split('\n').slice(1, -1);
+  for (const line of lines) expect(masked(`got ${line}`)).toMatch(/^got <secret:[\w.]+>$/);
+  expect(masked(JSON.stringify(PEM))).toMatch(/^"[-A-Z ]+(\\n<secret:[\w.]+>)+\\n[-A-Z ]+\\n"$/);
+});
+
+it.each([
+  ['/app/secrets/peers', '# rotated every year\nfirstword\n#secondword\n', ['firstword', '#secondword']],
+  ['/app/passwords.txt', 'ann:firstword\r\nbob secondword\r\n', ['firstword', 'secondword']],
+  ['/app/keyfile', 'firstword\nsecondword=\n', ['firstword', 'secondword=']],
+  [
+    '/app/credentials.yaml',
+    'peer: "first word here"\nlist:\n  - secondword\nca: /etc/mine/ca.pem',
+    ['first word here', 'secondword'],
+  ],
+])('masks each value in %s', (path, text, values) => {
+  declareFile(path, Buffer.from(text));
+  for (const value of values) expect(masked(`got ${value}`)).toMatch(/^got <secret:[\w.]+>$/);
+  expect(masked('rotated every year /etc/mine/ca.pem')).not.toContain('<secret');
+});
+
+it('masks bytes as Go, Rust and Python print them, also those of a binary key', () => {
+  const key = Buffer.from('00f1e2d3c4b5a69788796a5b4c3d2e1f', 'hex');
+  declareFile('/app/gossip.key', key);
+  declareSecret('gossip.key', 'Zq7-madeUp');
+  for (const bytes of [key, Buffer.from('Zq7-madeUp')]) {
+    const hex = bytes.toString('hex').match(/../g)!;
+    const dumps = [bytes.join(' '), bytes.join(', '), hex.join(', '), hex.join(', 0x'), hex.join('\\x')];
+    for (const dump of [...dumps, hex.join(' ').toUpperCase(), bytes.toString('base64')])
+      expect(masked(`[${dump}]`)).toBe('[<secret:gossip.key>]');
+  }
+});
