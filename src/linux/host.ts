@@ -62,8 +62,9 @@ export class LinuxHost implements TcpTable, UnixTable {
   running: Thread | undefined;
   /** Whether the kernel is carrying out what that thread has submitted earlier, so that its stack says nothing. */
   isInBackground = false;
-  /** Whoever knows which code is the user's own replaces this. */
+  /** Whoever knows which code is the user's own replaces these. The first is for the trace. */
   runningStack: () => CodeStack = () => [];
+  crashStack: () => CodeStack = () => [];
   /** A thread is about to get a signal that usually means a crash. With `exitCode`, its process is about to end badly. */
   onTrouble: ((thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly incarnation: number;

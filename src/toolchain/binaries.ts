@@ -62,7 +62,7 @@ export function versionOf(binary: string): string {
   }
 }
 
-function searchedFolders({ folders = [] }: Wanted): string[] {
+export function searchedFolders({ folders = [] }: Wanted): string[] {
   const { PATH = '', CONDA_PREFIX } = process.env;
   const newestFirst = (pattern: string): string[] =>
     globSync(pattern).sort((left, right) => right.localeCompare(left, 'en', { numeric: true }));

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { chmodSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UserError } from '../plan/user-error.ts';
-import { findBinary, type Wanted } from './binaries.ts';
+import { findBinary, searchedFolders, type Wanted } from './binaries.ts';
 import { keepCached, restoreCached } from './cached.ts';
 import { watchSpace } from './space.ts';
 
@@ -37,15 +37,18 @@ function compile(paths: readonly string[], library: string, options: readonly st
   const compiler = findBinary(COMPILER);
   const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE', '-o', library];
   const scripts = paths.flatMap((path) => (path.endsWith('.lds') ? ['-T', path] : []));
+  // GCC looks for its assembler and linker in PATH, which need not have the folder in which it was found.
+  const PATH = [...searchedFolders(COMPILER), dirname(compiler)].join(delimiter);
   try {
     execFileSync(compiler, [...flags, ...paths.filter((path) => path.endsWith('.c')), ...scripts, ...options], {
       stdio: 'pipe',
+      env: { ...process.env, PATH },
     });
   } catch (error) {
     const lines = String(Object(error).stderr ?? error).split('\n');
     throw new UserError(
       `${compiler} cannot compile ${basename(paths[0]!)}:\n${lines.slice(0, 5).join('\n')}`,
-      "install the C library's headers (on Debian: libc6-dev), or name another compiler in FIREDRILL_CC",
+      "install binutils and the C library's headers (on Debian: libc6-dev), or name another compiler in FIREDRILL_CC",
     );
   }
 }

@@ -2,8 +2,9 @@
 import { posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import { offsetName, shortName } from '../../plan/own-code.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
 import type { CrashScene } from '../surroundings.ts';
+import { binaryAt } from '../symbols/binaries.ts';
+import { ignoreUnreadable } from '../symbols/elf.ts';
 import { demangled } from '../symbols/source-frames.ts';
 import type { Process, Thread } from '../tasks/tasks.ts';
 import { crashedStackOf, type StackFrame } from './stacks.ts';
@@ -15,9 +16,17 @@ const OF_SCRIPTS =
 /** Every abort passes through these, and a bad pointer that they get is their caller's bug. */
 const RUNTIME = /^(lib(c|pthread|stdc\+\+|c\+\+(abi)?|gcc_s|[atl]san|ubsan)|ld)[.-]/;
 
+/** A user's own program may have such a name too. Those of a distribution are outside the project, and have no debug information. */
+function isPartOfScript({ executable, code }: Process): boolean {
+  if (!OF_SCRIPTS.test(posix.basename(executable))) return false;
+  const mapping = code.find(({ path }) => path === executable);
+  const binary = mapping && binaryAt(mapping.real);
+  if (binary === undefined || binary.launcher !== undefined) return true;
+  return !executable.startsWith(`${HOME}/`) && !binary.isGo && !binary.elf.sections.has('.debug_info');
+}
+
 /** The name under which a process was started, or '' if it is part of a script. */
-export const programOf = ({ executable, startedAs }: Process): string =>
-  OF_SCRIPTS.test(posix.basename(executable)) ? '' : startedAs;
+export const programOf = (process: Process): string => (isPartOfScript(process) ? '' : process.startedAs);
 
 function fileOf(process: Process, { code: { path } }: StackFrame): string {
   return path === process.executable ? programOf(process) : posix.basename(path).replace(/(?<=\.so\.\d+)\.[.\d]+$/, '');
@@ -52,6 +61,6 @@ export function sceneOf(thread: Thread, signal: string): CrashScene {
     return { ...bare, ...placeOf(thread) };
   } catch (error) {
     // A crash must still be reported where a binary cannot be read.
-    return ignoreUserError(error) ?? bare;
+    return ignoreUnreadable(error) ?? bare;
   }
 }

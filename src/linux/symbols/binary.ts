@@ -1,10 +1,12 @@
 import { lastAtMost } from '../tracing/breakpoints.ts';
-import { CallFrames, type FrameRule } from './call-frames.ts';
+import { CallFrames } from './call-frames.ts';
 import type { CodeMap } from './code-map.ts';
 import { lockPlaces } from './decoding.ts';
 import { damaged, Elf, type Routine } from './elf.ts';
+import type { FrameRule } from './frame-rules.ts';
 import { mapGo, outsideStandardLibrary } from './go-code.ts';
 import { GoTable } from './go-table.ts';
+import { type Launcher, launcherOf } from './launchers.ts';
 import { mapNative } from './native-code.ts';
 import { goSleepAddresses, nativeSleepAddresses, type SleepAddresses } from './sleep-places.ts';
 
@@ -19,6 +21,7 @@ export class Binary {
   private functions: { go: GoTable | undefined; routines: readonly Routine[]; starts: number[] } | undefined;
   private otherRoutines: readonly Routine[] | undefined;
   private frames: CallFrames | undefined;
+  private launches: { readonly as: Launcher | undefined } | undefined;
   private readonly rules = new Map<number, FrameRule | undefined>();
 
   constructor(path: string, key: string) {
@@ -34,14 +37,22 @@ export class Binary {
     return this.isGo || this.elf.sections.has('.symtab');
   }
 
-  /** Without patterns, the code of the user's own packages. */
-  map(patterns: readonly string[] | undefined): CodeMap {
+  /** Undefined unless it is a known interpreter or wrapper. */
+  get launcher(): Launcher | undefined {
+    this.launches ??= { as: launcherOf(this.elf) };
+    return this.launches.as;
+  }
+
+  /** The user's own code, and the code that the patterns name. A library of the system has only the latter. */
+  map(patterns: readonly string[] = [], isOfSystem = false): CodeMap {
     const { go, routines } = this.table();
-    const map = this.checked(() => (go ? mapGo(this.elf, go, patterns) : mapNative(this.elf, routines, patterns)));
+    const choice = { patterns, hasOwn: !isOfSystem };
+    const map = this.checked(() => (go ? mapGo(this.elf, go, choice) : mapNative(this.elf, routines, choice)));
     if (this.isGo && routines.length === 0)
       return { ...map, lack: 'has a table of functions that is damaged, or from an unknown release of Go' };
     if (map.functions.length > 0 || routines.length === 0) return map;
-    const lack = patterns ? `has no function in ${patterns.join(', ')}` : 'has only functions that look like libraries';
+    const lack =
+      patterns.length > 0 ? `has no function in ${patterns.join(', ')}` : 'has only functions that look like libraries';
     return { ...map, lack: `${lack}; name its code under \`packages\` of the service` };
   }
 

@@ -28,8 +28,17 @@ export interface Listing {
 /** The package of a frame of the user's own code, or undefined for any other frame. */
 export type PackageOf = (frame: Frame) => string | undefined;
 
+/** Which code of a binary counts. */
+export interface CodeChoice {
+  /** Whether the code that looks like the user's own does. */
+  readonly hasOwn: boolean;
+  /** The service's `packages`, which add to that. */
+  readonly patterns: readonly string[];
+}
+
 /** A pattern matches the beginning of a function's name, or whole names in its file's path. `*` stands for any text. */
 export function matcherOf(patterns: readonly string[]): (frame: Frame) => boolean {
+  if (patterns.length === 0) return () => false;
   const any = patterns.map((each) => each.replace(/[^\w*]/g, '\\$&').replaceAll('*', '.*')).join('|');
   const [ofName, ofFile] = [new RegExp(`^<?(${any})((?<!\\w)|(?!\\w))`), new RegExp(`(^|/)(${any})($|[/@]|-\\d)`)];
   return ({ name, file }) => ofName.test(name) || ofFile.test(file);

@@ -31,7 +31,7 @@ export class Cursor {
     return length === 0 ? 1 : this.bytes.readUIntLE(this.at - length, Math.min(length, 6));
   }
 
-  /** A number in LEB128. No attribute that is used here is negative. */
+  /** A number in unsigned LEB128. */
   varying(): number {
     let value = 0;
     for (let factor = 1; ; factor *= 128) {
@@ -39,6 +39,13 @@ export class Cursor {
       value += (byte & 127) * factor;
       if (byte < 128) return value;
     }
+  }
+
+  /** A number in signed LEB128. */
+  signed(): number {
+    const from = this.at;
+    const value = this.varying();
+    return this.bytes[this.at - 1]! & 64 ? value - 128 ** (this.at - from) : value;
   }
 }
 

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
+import { type CodeChoice, type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
 import { instructionsOf, withJumpTargets } from './decoding.ts';
 import type { Elf } from './elf.ts';
 import type { GoTable } from './go-table.ts';
@@ -44,8 +44,9 @@ export function outsideStandardLibrary(elf: Elf, table: GoTable): (name: string)
   };
 }
 
-export function mapGo(elf: Elf, table: GoTable, patterns: readonly string[] | undefined): CodeMap {
-  const matches = matcherOf(patterns ?? ['main.', ...['.', '/'].map((end) => repositoryOf(elf, table) + end)]);
+export function mapGo(elf: Elf, table: GoTable, { hasOwn, patterns }: CodeChoice): CodeMap {
+  const own = hasOwn ? ['main.', ...['.', '/'].map((end) => repositoryOf(elf, table) + end)] : [];
+  const [matches, isListed] = [matcherOf([...own, ...patterns]), matcherOf(patterns)];
   const isChosen = (name: string): boolean => matches({ name, file: '', line: 0 }) && !WRAPPER.test(name);
   const goRoot = folderOf(table, 'runtime.main').replace(/runtime\/$/, '');
   // A closure of a library takes the name of the function into which it is inlined.
@@ -53,7 +54,8 @@ export function mapGo(elf: Elf, table: GoTable, patterns: readonly string[] | un
     goRoot !== '' && file.startsWith(goRoot) && !file.startsWith(goRoot + packageIn(name));
   const builder = new CodeMapBuilder((frame) => {
     const { name, file } = frame;
-    const isLeftOut = !file.endsWith('.go') || isOfLibrary(frame) || (!patterns && GENERATED_OR_VENDORED.test(file));
+    const isForeign = GENERATED_OR_VENDORED.test(file) && !isListed({ name, file: '', line: 0 });
+    const isLeftOut = !file.endsWith('.go') || isOfLibrary(frame) || isForeign;
     return isChosen(name) && !isLeftOut ? packageIn(name) : undefined;
   });
   for (const routine of table.routines) {

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { shortFile } from '../../plan/own-code.ts';
 import { lastAtMost } from '../tracing/breakpoints.ts';
 import { binutil, UnreadableDwarf } from './binutils.ts';
-import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
+import { type CodeChoice, type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
 import { instructionsOf } from './decoding.ts';
 import type { Elf, Routine } from './elf.ts';
 import { demangled, framesAt, LIBRARY_NAME } from './source-frames.ts';
@@ -15,6 +15,9 @@ const GENERATED = /^(core::ptr::)?drop_in_place|::_::/;
 /** binutils would need minutes for more. */
 const LINE_TABLE_BYTES_MAX = 24 << 20;
 const WITHOUT_LINES = 'so lines are unknown, and a function that also ran inlined may be listed as not reached';
+const ONLY_LISTED = 'has debug information only for libraries, so only the code under `packages` counts';
+
+const isInOwnFile = ({ name, file }: Frame): boolean => !LIBRARY_FILE.test(file) && !GENERATED.test(name);
 
 /** For each function, the addresses of the line table with their files' names, and one of them for each file that has code there. */
 function rowsIn(elf: Elf, routines: readonly Routine[]) {
@@ -67,14 +70,10 @@ function ownNames(names: readonly string[]): (frame: Frame) => boolean {
   return matcherOf(crates.flatMap((word) => [`${word}::`, `${word}_*::`]));
 }
 
-function mapSymbols(
-  elf: Elf,
-  routines: readonly Routine[],
-  patterns: readonly string[] | undefined,
-  lack: string,
-): CodeMap {
+function mapSymbols(elf: Elf, routines: readonly Routine[], { hasOwn, patterns }: CodeChoice, lack: string): CodeMap {
   const names = demangled(routines.map(({ name }) => name));
-  const isOwn = patterns ? matcherOf(patterns) : ownNames([...names.values()]);
+  const [isListed, looksOwn] = [matcherOf(patterns), ownNames([...names.values()])];
+  const isOwn = (frame: Frame): boolean => isListed(frame) || (hasOwn && looksOwn(frame));
   const builder = new CodeMapBuilder((frame) =>
     isOwn(frame) ? (/\w+(::[a-z_\d]+)?(?=::)/.exec(frame.name)?.[0] ?? basename(elf.path)) : undefined,
   );
@@ -85,23 +84,23 @@ function mapSymbols(
   return builder.finish(lack);
 }
 
-export function mapNative(elf: Elf, routines: readonly Routine[], patterns: readonly string[] | undefined): CodeMap {
+export function mapNative(elf: Elf, routines: readonly Routine[], choice: CodeChoice): CodeMap {
   if (routines.length === 0)
     return new CodeMapBuilder(() => undefined).finish('has no symbols; use a build with -g that is not stripped');
   const bytes = elf.sections.get('.debug_line')?.size ?? 0;
   if (bytes > LINE_TABLE_BYTES_MAX)
-    return mapSymbols(elf, routines, patterns, `has more than 24 MiB of line tables, ${WITHOUT_LINES}`);
-  const isOwn = patterns
-    ? matcherOf(patterns)
-    : ({ name, file }: Frame) => !LIBRARY_FILE.test(file) && !GENERATED.test(name);
+    return mapSymbols(elf, routines, choice, `has more than 24 MiB of line tables, ${WITHOUT_LINES}`);
+  const isListed = matcherOf(choice.patterns);
+  const isOwn = (frame: Frame): boolean => isListed(frame) || (choice.hasOwn && isInOwnFile(frame));
   try {
     const map = bytes > 0 ? mapLines(elf, routines, isOwn) : undefined;
-    if (map !== undefined && map.functions.length > 0) return map;
+    if (map !== undefined && map.functions.length > 0)
+      return !choice.hasOwn || map.functions.some(isInOwnFile) ? map : { ...map, lack: ONLY_LISTED };
   } catch (error) {
     if (!(error instanceof UnreadableDwarf)) throw error;
     const lack = `has debug information that is damaged or too new for binutils (${error.message}), ${WITHOUT_LINES}`;
-    return mapSymbols(elf, routines, patterns, lack);
+    return mapSymbols(elf, routines, choice, lack);
   }
   const remedy = "build it with -g, or with debug = 1 in Cargo's profile";
-  return mapSymbols(elf, routines, patterns, `has no debug information for its own code, ${WITHOUT_LINES}; ${remedy}`);
+  return mapSymbols(elf, routines, choice, `has no debug information for its own code, ${WITHOUT_LINES}; ${remedy}`);
 }

@@ -28,9 +28,12 @@ class JvmCoverage {
   static Pattern chosen;
   static boolean wantsAll = true;
 
-  /** The arguments are a pattern of class names and the main class or JAR. The input names a file on each line. */
+  /**
+   * The arguments are a pattern of class names, the main class or JAR, and the alternatives that add packages to its project.
+   * The input names a file on each line.
+   */
   public static void main(String[] args) throws IOException {
-    chosen = Pattern.compile(args[0] + (args[1].isEmpty() ? "" : projectOf(args[1])));
+    chosen = Pattern.compile(args[0] + (args[1].isEmpty() ? "" : "(" + projectOf(args[1]) + args[2] + ")"));
     var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String file; (file = input.readLine()) != null; ) {
       if (file.endsWith(".exec")) readRun(new File(file));

@@ -1,9 +1,9 @@
 /** The functions that have led to a system call, by names that stay the same when the program is built again. */
 import { basename } from 'node:path';
 import { type StackFrame, stackOf } from '../../linux/debugging/stacks.ts';
+import { ignoreUnreadable } from '../../linux/symbols/elf.ts';
 import type { Thread } from '../../linux/tasks/tasks.ts';
 import { shortName } from '../../plan/own-code.ts';
-import { isUserError } from '../../plan/user-error.ts';
 import { ownBinaryIn } from './own-binary.ts';
 
 const C_LIBRARY = /^(libc|libpthread|libstdc\+\+|libc\+\+|ld-musl)[.-]/;
@@ -68,8 +68,7 @@ export class CallerNames {
     try {
       return thread.process.code.some((code) => ownBinaryIn(thread, code)) ? this.read(thread) : UNKNOWN_CALLERS;
     } catch (error) {
-      // A program whose symbols cannot be read must still run.
-      if (!isUserError(error)) throw error;
+      ignoreUnreadable(error);
       this.isBroken = true;
       return UNKNOWN_CALLERS;
     }
@@ -101,7 +100,7 @@ export class CallerNames {
       return functions.slice(0, -1).map(({ name }) => shortName(name));
     } catch (error) {
       // The symbols still name the sites where the lines cannot be read.
-      if (!isUserError(error)) throw error;
+      ignoreUnreadable(error);
       this.readsInlined = false;
       return [];
     }

@@ -42,9 +42,9 @@ const anyOf = (wildcards: readonly string[]): string =>
     .join('|');
 
 /** A class that the agent leaves alone would look untested. */
-function classPattern({ includes = '*', excludes = '', packages }: Jvm): string {
+function classPattern({ includes = '*', excludes = '' }: Jvm): string {
   const [included, excluded] = [includes, excludes].map((each) => anyOf(each.replaceAll('/', '.').split(':')));
-  return `(?=(${included})$)(?!(${excluded})$)${packages ? `(${anyOf(packages)})\\b` : ''}`;
+  return `(?=(${included})$)(?!(${excluded})$)`;
 }
 
 /** A row has a class, a method, a source file and lines. Line 0 stands for the method itself. */
@@ -109,7 +109,8 @@ export class JvmClasses implements UserBinary {
   /** All methods, and then for each run those in which it has reached more. */
   private analyse(execFiles: readonly string[]): ReturnType<typeof methodIn>[][] {
     const { java, main, packages, includes } = this.jvm;
-    const args = [...JAVA_OPTIONS, '-cp', this.cli!, PROGRAM, classPattern(this.jvm), packages || includes ? '' : main];
+    const chosen = [includes && !packages ? '' : main, packages ? `|(${anyOf(packages)})\\b` : ''];
+    const args = [...JAVA_OPTIONS, '-cp', this.cli!, PROGRAM, classPattern(this.jvm), ...chosen];
     const input = [...this.files, ...execFiles].join('\n');
     // The user's variables could start the agent in this JVM too.
     const options = {

@@ -2,36 +2,39 @@
 
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { CodeFile } from '../../linux/surroundings.ts';
 import { binaryAt } from '../../linux/symbols/binaries.ts';
 import type { Binary } from '../../linux/symbols/binary.ts';
 import type { CodeMap } from '../../linux/symbols/code-map.ts';
+import { ignoreUnreadable } from '../../linux/symbols/elf.ts';
+import type { Launcher } from '../../linux/symbols/launchers.ts';
 import { type Lack, type Layout, layoutOf, type VariableQuery } from '../../linux/symbols/variables.ts';
 import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
 import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
 import { readCached, writeCached } from '../../node/cache-file.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import type { Definition } from '../definition/definition.ts';
 import { classesOf } from './jacoco.ts';
 import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
-const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
-/** The entrypoints of images start a server through these. */
-const WRAPPER = /^(gosu|su-exec|tini|tini-static|dumb-init)$/;
 const LIBRARY = /\.so[.\d]*$/;
 const READERS = new URL('../../linux/symbols/', import.meta.url);
 
 const shownPathOf = ({ path, real, isInImage }: CodeFile): string => (isInImage ? path : real);
+const isOfSystem = ({ path }: CodeFile): boolean => LIBRARY.test(path) && !path.startsWith(`${HOME}/`);
+/** An interpreter's library has the same symbols, and `packages` may name its code. */
+const launcherIn = ({ path, real }: CodeFile): Launcher | undefined =>
+  LIBRARY.test(path) ? undefined : binaryAt(real)?.launcher;
 
 export class OwnBinary implements UserBinary {
   readonly binary: Binary;
   readonly path: string;
   readonly key: string;
   private readonly packages: CodeFile['packages'];
+  private readonly isOfSystem: boolean;
   private readonly layouts = new Map<string, Layout | Lack>();
   private map: CodeMap | undefined;
   private locks: Float64Array | undefined;
@@ -43,10 +46,11 @@ export class OwnBinary implements UserBinary {
     // Shards and the workers of a queue have their own copies of the file.
     this.key = JSON.stringify([hash('sha256', readFileSync(file.real)), file.packages]);
     this.packages = file.packages;
+    this.isOfSystem = isOfSystem(file);
   }
 
   code(): CodeMap {
-    this.map ??= this.cached('code-maps', () => this.binary.map(this.packages));
+    this.map ??= this.cached('code-maps', () => this.binary.map(this.packages, this.isOfSystem));
     return this.map;
   }
 
@@ -73,7 +77,7 @@ export class OwnBinary implements UserBinary {
     try {
       this.sleeps ??= this.cached('sleep-places', () => sleepPlacesOf(this));
     } catch (error) {
-      if (!isUserError(error)) throw error;
+      ignoreUnreadable(error);
       // The other faults need no symbols, so the program must still run.
       this.sleeps = { places: [], lack: `cannot be read, because ${(error as Error).message}` };
     }
@@ -93,7 +97,7 @@ export class OwnBinary implements UserBinary {
   private cached<Value>(kind: string, read: () => Value, query = ''): Value {
     // Another build of firedrill may read binaries differently.
     const build = readdirSync(READERS).map((name) => statSync(new URL(name, READERS)).ctimeMs);
-    const key = `${Math.max(...build)} ${JSON.stringify([this.binary.key, this.packages])}${query}`;
+    const key = `${Math.max(...build)} ${JSON.stringify([this.binary.key, this.packages, this.isOfSystem])}${query}`;
     const known = readCached<Value>(kind, key);
     if (known !== undefined) return known;
     const value = read();
@@ -107,11 +111,10 @@ const known = new Map<string, OwnBinary>();
 /** Undefined for a file without symbols, an interpreter, and a library without any of the user's code. */
 function ownBinary(file: CodeFile): OwnBinary | undefined {
   const { path, real, packages } = file;
-  if (INTERPRETER.test(basename(path)) || WRAPPER.test(basename(path))) return undefined;
-  if (LIBRARY.test(path) && !path.startsWith(`${HOME}/`) && packages === undefined) return undefined;
+  if (isOfSystem(file) && packages === undefined) return undefined;
   const binary = binaryAt(real);
-  if (!binary?.hasSymbols) return undefined;
-  const key = JSON.stringify([binary.key, packages]);
+  if (!binary?.hasSymbols || launcherIn(file) !== undefined) return undefined;
+  const key = JSON.stringify([binary.key, packages, isOfSystem(file)]);
   if (!known.has(key)) known.set(key, new OwnBinary(binary, file));
   const own = known.get(key)!;
   return LIBRARY.test(path) && own.code().functions.length === 0 ? undefined : own;
@@ -127,9 +130,9 @@ export function ownBinaryIn({ process }: Thread, code: CodeMapping): OwnBinary |
 }
 
 function lackOf(files: readonly CodeFile[]): string {
-  if (files.some(({ path }) => basename(path) === 'java'))
+  if (files.some((file) => launcherIn(file) === 'java'))
     return 'runs on the JVM, whose coverage needs -javaagent:jacocoagent.jar=output=tcpserver in the command';
-  if (binaryAt(files[0]!.real) === undefined || INTERPRETER.test(basename(files[0]!.path)))
+  if (binaryAt(files[0]!.real) === undefined || launcherIn(files[0]!) !== undefined)
     return 'is a script or an interpreter, and has started no binary with symbols';
   return 'has no symbols; use a build with -g that is not stripped';
 }
@@ -138,7 +141,7 @@ function lackOf(files: readonly CodeFile[]): string {
 function binariesOf(images: readonly Image[]): UserBinary[] {
   const programs = images.flatMap(({ commands }) => commands ?? []);
   const all = programs.flatMap((program): UserBinary[] => {
-    const files = program.code().filter(({ path }) => !WRAPPER.test(basename(path)));
+    const files = program.code().filter((file) => launcherIn(file) !== 'wrapper');
     const own = [...classesOf(program, programs), ...files.flatMap((file) => ownBinary(file) ?? [])];
     if (own.length > 0 || files.length === 0 || program.argv === undefined) return own;
     return [withoutCode(shownPathOf(files[0]!), lackOf(files))];

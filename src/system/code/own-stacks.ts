@@ -1,9 +1,10 @@
 /** The user's own functions on the stacks of a Linux program. Only recorded runs and crashes ask for them. */
 import { goroutineStacks, type StackFrame, stackOf } from '../../linux/debugging/stacks.ts';
+import { ignoreUnreadable } from '../../linux/symbols/elf.ts';
 import type { Process, Thread } from '../../linux/tasks/tasks.ts';
 import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
 import { shortFile, shortName } from '../../plan/own-code.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import type { CodeStack, Waiter } from '../../sim/events.ts';
 import { ownBinaryIn } from './own-binary.ts';
 
@@ -28,6 +29,12 @@ function waitsForLock(thread: Thread, { code, binary, address }: StackFrame): bo
 
 export class OwnStacks {
   private isBroken = false;
+  private readonly ignore: (error: unknown) => void;
+
+  /** A trace can do without stacks if a tool is missing. The stack of a crash is a part of its name, so it cannot. */
+  constructor(use: 'trace' | 'crash') {
+    this.ignore = use === 'trace' ? ignoreUserError : ignoreUnreadable;
+  }
 
   of(thread: Thread): CodeStack {
     return this.read(thread, () => ownFrames(thread, stackOf(thread)));
@@ -54,7 +61,7 @@ export class OwnStacks {
     try {
       return items();
     } catch (error) {
-      if (!isUserError(error)) throw error;
+      this.ignore(error);
       this.isBroken = true;
       thread.process.job.launch.note(`has no stacks in this trace, because ${(error as Error).message}`);
       return [];

@@ -21,7 +21,8 @@ export class CodeWatcher {
   onTrouble: ((host: number, thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly engine: Engine;
   private readonly failpoints: Failpoints;
-  private readonly stacks = new OwnStacks();
+  private readonly stacks = new OwnStacks('trace');
+  private readonly crashStacks = new OwnStacks('crash');
   private readonly hosts = new Map<number, LinuxHost>();
   private readonly holds: Holds[] = [];
 
@@ -38,6 +39,7 @@ export class CodeWatcher {
     this.hosts.set(id, host);
     host.onTrouble = (...trouble) => this.onTrouble?.(id, ...trouble);
     host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.of(host.running) : []);
+    host.crashStack = () => (host.running?.hasEnded === false ? this.crashStacks.of(host.running) : []);
     if (id < this.engine.plan.cluster.replicaCount) host.onCode.push((thread, code) => this.onCode(id, thread, code));
   }
 

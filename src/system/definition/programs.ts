@@ -58,7 +58,7 @@ export interface Program {
   readonly cores?: number;
   /** With false, its Linux programs find no io_uring and must fall back. The default is true. */
   readonly ioUring?: boolean;
-  /** The packages, crates or source folders of its binaries that coverage, stacks and `call` know. The default is your own. */
+  /** Packages, crates or source folders that coverage, stacks and `call` know in addition to your own code. */
   readonly packages?: readonly string[];
 }
 

@@ -44,7 +44,7 @@ it.each(MODES)('a hang of a stripped %s shows its goroutines', async (mode) => {
   expect(text).toContain(`2 wait for a lock in main.cross (go/ledger.go:${lineOf('go/ledger.go', '// deadlock')})`);
 });
 
-it('the own packages are the default, and a pattern chooses others', () => {
+it('the own packages are the default, and a pattern adds others', () => {
   const packagesOf = (patterns?: string[]) =>
     new Set(
       binaryAt(join(root, 'exe'))!
@@ -52,7 +52,7 @@ it('the own packages are the default, and a pattern chooses others', () => {
         .functions.map((each) => each.package),
     );
   expect(packagesOf()).toEqual(new Set(['main']));
-  expect(packagesOf(['os', 'tim*'])).toEqual(new Set(['os', 'time']));
+  expect(packagesOf(['os', 'tim*'])).toEqual(new Set(['main', 'os', 'time']));
 });
 
 it('a jump into the middle of a line, as to a defer after an inlined lock, meets a breakpoint', () => {

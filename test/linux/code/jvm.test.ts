@@ -56,9 +56,9 @@ it('a gate has the coverage of a JVM that never exits in order', { timeout: 600_
 
 const CHOICES: [Partial<Jvm>, string[]][] = [
   [{ excludes: '*$Snapshot' }, [MAIN]],
-  [{ packages: ['org.library'] }, ['org.library.Library']],
+  [{ packages: ['org.library'] }, [MAIN, `${MAIN}$Snapshot`, 'org.library.Library']],
   [{ includes: 'org/*:*.Ledge?' }, [MAIN, 'org.library.Library']],
-  [{ packages: ['org.lib'] }, []],
+  [{ packages: ['org.lib'] }, [MAIN, `${MAIN}$Snapshot`]],
 ];
 
 it.each(CHOICES.slice(0, sweep(1, CHOICES.length)))('%j chooses classes in a JAR file', (choice, expected) => {
