@@ -27,6 +27,8 @@ export interface Chain {
   readonly symptom?: string | undefined;
   /** Sentences that this one run proves, the most important one first. */
   readonly facts: readonly string[];
+  /** What to change in the config if the failure is a false alarm. It comes before the facts, so that no screen cuts it. */
+  readonly hint?: string;
   readonly links: readonly Link[];
   /** The last step. Later links are left out. */
   readonly end: Link;

@@ -2,12 +2,13 @@ import type { Engine } from '../engine/engine.ts';
 import type { Finding } from '../plan/result.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { type NodeState, READY } from '../system/definition/cluster.ts';
+import { BALLOT_HINT, standingOf, termText } from '../system/definition/terms.ts';
 import { propertyHint } from './switches.ts';
 
 /** The invariants of a replicated log on the states of its nodes, however those were read. */
 export class StateInvariants {
-  /** By term. */
-  readonly leaders = new Map<number, string>();
+  /** By term or ballot. */
+  readonly leaders = new Map<string, { readonly name: string; readonly term: number }>();
   private readonly engine: Engine;
   private readonly properties: Readonly<Record<string, unknown>>;
 
@@ -36,15 +37,23 @@ export class StateInvariants {
     if (is < was) this.fail(node, READY.term, { was, is });
   }
 
-  checkLeader(node: Machine, { role, term }: NodeState): void {
-    if (role !== 'leader' || term === undefined) return;
-    const other = this.leaders.get(term) ?? node.name;
-    if (other !== node.name) this.fail(node, READY.oneLeader, { term, other });
-    this.leaders.set(term, node.name);
+  checkLeader(node: Machine, state: NodeState): void {
+    const { term, ballot } = standingOf(state);
+    if (state.role !== 'leader' || term === undefined) return;
+    const key = termText({ term, ballot });
+    const other = this.leaders.get(key)?.name ?? node.name;
+    if (other !== node.name)
+      this.fail(node, READY.oneLeader, ballot === undefined ? { term, other, hint: BALLOT_HINT } : { ballot, other });
+    this.leaders.set(key, { name: node.name, term });
   }
 
-  fail({ name }: Machine, property: string, args: Finding['args']): void {
-    if (this.properties[property] !== false)
-      this.engine.report('INV-ALWAYS', property, { on: name, ...args, ...propertyHint(property) });
+  isOn(property: string): boolean {
+    return this.properties[property] !== false;
+  }
+
+  /** `hint` comes before the one that every invariant has. */
+  fail({ name }: Machine, property: string, { hint, ...args }: Finding['args']): void {
+    const hints = [hint ?? [], propertyHint(property).hint].flat();
+    if (this.isOn(property)) this.engine.report('INV-ALWAYS', property, { on: name, ...args, hint: hints.join('; ') });
   }
 }

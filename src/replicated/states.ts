@@ -8,6 +8,7 @@ import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { NODE_ROLES, READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
+import { isSameTerm, standingOf, termText } from '../system/definition/terms.ts';
 import { noteElection, noteState } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
@@ -21,15 +22,19 @@ const STATE = z
     voters: z.array(z.string()),
     learners: z.array(z.string()),
     term: z.int(),
+    ballot: z.strictObject({ number: z.int(), node: z.union([z.string(), z.number()]) }),
     commit_number: z.int(),
     op_number: z.int(),
     extra: z.record(z.string(), z.unknown()),
   })
   .partial()
   .refine((state) => Object.values(state).some((value) => value !== undefined), 'all fields are undefined')
+  .refine(({ term, ballot }) => !ballot || (term ?? ballot.number) === ballot.number, 'ballot takes the place of term')
   .nullable();
 
 const REMEDY = 'return { role, term, commit_number, op_number }, or null while the node cannot say';
+const BALLOT_REMEDY =
+  'return ballot: { number, node } in place of term, with the id or the name of the node that made it';
 const ROLE_REMEDY =
   "translate each role of your server to one of these, such as 'follower' for any voter that does not lead";
 
@@ -93,7 +98,7 @@ export class NodeStates {
   get heads(): Screen['heads'] {
     const headOf = (field: keyof NodeState, head: string): string => (this.has(field) ? head : '');
     return {
-      term: headOf('term', 'term'),
+      term: headOf('term', this.has('ballot') ? 'ballot' : 'term'),
       opNumber: headOf('op_number', 'op'),
       commitNumber: headOf('commit_number', 'commit'),
     };
@@ -110,7 +115,7 @@ export class NodeStates {
     const before = latest?.life === life ? latest.state : {};
     this.invariants.checkBound(node, state);
     this.invariants.checkRise(node, state, before);
-    if (before.role !== 'leader' || before.term !== state.term) this.invariants.checkLeader(node, state);
+    if (before.role !== 'leader' || !isSameTerm(before, state)) this.invariants.checkLeader(node, state);
     this.show(node, life, state);
   }
 
@@ -123,7 +128,7 @@ export class NodeStates {
     this.members.onState(node, state, before?.life === life);
     this.takeElection(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);
-    if (before?.life !== life || before.state.role !== state.role || before.state.term !== state.term)
+    if (before?.life !== life || before.state.role !== state.role || !isSameTerm(before.state, state))
       sightingsOf(this.engine)?.states(node.id, this.standings());
   }
 
@@ -131,7 +136,7 @@ export class NodeStates {
   private takeLists(node: Machine, { voters, learners = [] }: NodeState): void {
     if (voters === undefined || voters.length === 0 || node.id !== this.leader) return;
     const term = this.current.get(node.name)!.term ?? Infinity;
-    if ([...this.invariants.leaders.keys()].some((each) => each > term)) return;
+    if ([...this.invariants.leaders.values()].some((each) => each.term > term)) return;
     const names = this.nodes.map(({ name }) => name);
     const unknown = voters.find((name) => !names.includes(name));
     if (unknown === undefined) this.members.onLists(voters, learners);
@@ -171,10 +176,11 @@ export class NodeStates {
 
   /** How a node shows that it follows the leader: it has got further than `committed`, or it only says so. */
   followsBeyond({ name }: Machine, committed: number): 'committed' | 'claims' | undefined {
-    const { role, term, commit_number } = this.current.get(name) ?? {};
+    const state = this.current.get(name);
+    const { role, commit_number } = state ?? {};
     if (commit_number !== undefined) return commit_number > committed ? 'committed' : undefined;
     const leader = this.engine.world.machines[this.leader];
-    const isInTerm = leader !== undefined && term === this.current.get(leader.name)!.term;
+    const isInTerm = leader !== undefined && isSameTerm(state, this.current.get(leader.name));
     return isInTerm && (role === 'follower' || name === leader.name) ? 'claims' : undefined;
   }
 
@@ -195,12 +201,14 @@ export class NodeStates {
     const leader = this.engine.world.machines[this.leader];
     if (leader === undefined && nodes.some(({ name }) => this.current.get(name)!.role !== undefined))
       return 'no node leads';
-    const newest = leader && this.current.get(leader.name)!.term;
+    const newest = leader && this.current.get(leader.name)!;
     for (const node of nodes) {
       const { name } = node;
-      const { role, term = newest, commit_number = committed } = this.current.get(name)!;
+      const state = this.current.get(name)!;
+      const { role, term, commit_number = committed } = state;
       if (role === 'leader' && name !== leader?.name) return `both ${leader?.name} and ${name} lead`;
-      if (newest !== undefined && term !== newest) return `${name} is in term ${term}, and the leader in ${newest}`;
+      if (newest?.term !== undefined && term !== undefined && !isSameTerm(state, newest))
+        return `${name} is in ${termText(standingOf(state))}, and the leader in ${standingOf(newest).ballot ?? newest.term}`;
       if (commit_number < committed) return `${name} has committed ${commit_number} of ${committed}`;
       if (role === 'removed' || role === 'spare') return `${name} is a member, but reports the role ${role}`;
       const votes = !this.members.isPassive(node) && !this.members.isLearner(node);
@@ -230,7 +238,8 @@ export class NodeStates {
     try {
       const state = read();
       const { data, error } = STATE.safeParse(state);
-      if (error === undefined) return data as NodeState | null;
+      if (error === undefined) return (data?.ballot ? { ...data, term: data.ballot.number } : data) as NodeState | null;
+      if (error.issues.some(({ path }) => path[0] === 'ballot')) remedy = BALLOT_REMEDY;
       if (error.issues.every(({ path }) => path[0] === 'role')) remedy = ROLE_REMEDY;
       problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
       problem += `; the state was ${masked(inspect(state, { breakLength: Infinity, maxArrayLength: 10 }))}`;
@@ -250,10 +259,9 @@ export class NodeStates {
   }
 
   private takeElection(node: Machine, state: NodeState, before: NodeState): void {
-    const { role, term } = state;
-    if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return;
+    if (state.role !== 'leader' || (before.role === 'leader' && isSameTerm(before, state))) return;
     this.elected = [node, ...this.elected.filter((each) => each !== node)];
-    noteElection(this.engine.world, node.id, term, this.members.voters);
+    noteElection(this.engine.world, node.id, state, this.members.voters);
     this.engine.world.mark(MOMENTS.election, node.id);
   }
 }

@@ -25,7 +25,7 @@ export interface Explanation {
 export interface Brief {
   /** What failed, in one sentence. */
   readonly symptom: string;
-  /** At most three sentences about this run, the most important one first. */
+  /** At most three sentences about this run, the most important one first. A hint may come before them. */
   readonly facts: readonly string[];
   /** At most {@link STEPS_MAX}, in the order of time. The last one is the symptom. */
   readonly steps: readonly BriefStep[];

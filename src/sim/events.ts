@@ -157,12 +157,19 @@ export type NoteEvent =
       readonly type: 'state';
       readonly role: string | undefined;
       readonly term: number | undefined;
+      /** In words, if the node reports one. `term` is then its number. */
+      readonly ballot?: string | undefined;
       readonly commit: number | undefined;
       readonly op: number | undefined;
       readonly voters: readonly string[] | undefined;
     }
   /** The node reports that it leads. `voters` are the hosts that firedrill knows to vote. */
-  | { readonly type: 'election'; readonly term: number | undefined; readonly voters: readonly number[] }
+  | {
+      readonly type: 'election';
+      readonly term: number | undefined;
+      readonly ballot?: string | undefined;
+      readonly voters: readonly number[];
+    }
   /** A power loss has taken a change that was never synced. */
   | { readonly type: 'loss'; readonly undone: Undone }
   /** firedrill begins a phase of its checks. With `healing` it ends all faults. */

@@ -186,7 +186,19 @@ it.each<[string, Parameters<typeof ticking>[0]]>([
   expect(await endings(ticking(state, { properties: { [name]: false } }), 1)).toEqual(['passed']);
 });
 
+it('two nodes may lead with the same number of a ballot, but not with the same ballot', async () => {
+  const leading = (second: string) =>
+    ticking((id, ticks) => ({
+      ballot: { number: 1, node: ticks > 3 ? second : 'a' },
+      role: (id === 0 ? ticks === 1 : ticks > 3) ? 'leader' : 'follower',
+    }));
+  expect(await endings(leading('b'), 1)).toEqual(['passed']);
+  expect(await endings(leading('a'), 1)).toEqual(['one leader in a term']);
+});
+
 it.each([
+  [ticking(() => ({ ballot: [1, 2] }) as Json), /ballot: .*expected object.*ballot: \{ number, node \}/s],
+  [ticking(() => ({ term: 2, ballot: { number: 1, node: 1 } })), /ballot takes the place of term/],
   [ticking(() => ({ term: '1' }) as Json), /state of [ab] .*term: .*expected number.*the state was \{ term: '1' \}/],
   [ticking(() => ({ commit: 1 }) as Json), /Unrecognized key: "commit"/],
   [ticking(() => (undefined as Json).term), /TypeError.* at cluster.test.ts:\d+/],

@@ -1,12 +1,15 @@
 /**
  * The invariants on terms and votes. A node may forget a ballot that nobody has heard of, and messages are opaque. A ballot in
- * memory during a send proves little, because another thread may be sending an older message while it is being synced.
- * So it counts as sent only if it had settled before the send, or if the state of another node depends on it.
+ * memory during a send proves nothing, because the message may be a keep-alive, or an older one while the ballot is being synced.
+ * So a ballot is demanded only if the state of another node depends on it.
  */
 import type { Machine } from '../../sim/host/machine.ts';
-import type { Us } from '../../sim/time.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import { type NodeState, READY } from '../../system/definition/cluster.ts';
 import type { StateInvariants } from '../state-invariants.ts';
+
+/** No batch of syncs takes so long. A node may still put off a sync until it has to say its term, so this is no proof. */
+const SUSPECT_US: Us = SECOND;
 
 export interface Ballot {
   readonly term: number;
@@ -17,87 +20,158 @@ export interface Ballot {
   readonly life: number;
 }
 
-type SentBallot = Ballot & { readonly sentUs: Us };
+/** One process has had a term, or a vote in a term. */
+interface Holding extends Omit<Ballot, 'role'> {
+  readonly node: Machine;
+  /** Its first message to a peer since then. The ballot may have waited in a queue, so later changes do not matter. */
+  sentUs?: Us;
+  /** What the node had after a restart that lost this. */
+  lostTo?: Ballot;
+}
 
 interface Holder {
-  /** Whether it was a candidate when it first had the ballot, so that it has voted for itself. */
+  /** Whether it has been a candidate or leader with the ballot, so that the ballot may have come from it. */
   readonly hasStood: boolean;
-  /** Its first message to a peer while it had the ballot. */
-  sent?: SentBallot;
+  readonly latest: Holding;
+  readonly sent: Holding | undefined;
+}
+
+interface Voter {
+  highestTerm: number;
+  readonly firstLife: number;
+  settled?: Ballot;
+  /** Its last settled ballot that had a vote. */
+  voted?: Ballot;
+  readonly unsent: Holding[];
+  readonly sent: Holding[];
+  /** The last ballot with which it went on sending for longer than any batch. */
+  suspect?: Ballot;
+}
+
+/** The invariant that `now` breaks if the node had sent `before`. */
+function lossOf(before: Omit<Ballot, 'role'>, now: Ballot): string | undefined {
+  if (now.life <= before.life || now.term > before.term) return undefined;
+  if (now.term < before.term) return READY.keepsTerm;
+  return before.vote !== '' && now.vote !== before.vote ? READY.keepsVote : undefined;
 }
 
 export class Ballots {
-  private readonly invariants: Pick<StateInvariants, 'fail'>;
+  private readonly invariants: Pick<StateInvariants, 'fail' | 'isOn'>;
+  /** Notes that a node has lost a ballot which it may have sent. */
+  private readonly doubt: (property: string) => void;
   private readonly mayForget: (node: Machine) => boolean;
-  private readonly settled = new Map<Machine, Ballot>();
-  private readonly sent = new Map<Machine, SentBallot>();
-  /** Each node's last settled ballot that had a vote. */
-  private readonly voted = new Map<Machine, Ballot>();
-  /** By term and vote. */
+  private readonly voters = new Map<Machine, Voter>();
+  /** By term and vote. Under the vote '' are all that have had the term. */
   private readonly holders = new Map<string, Map<Machine, Holder>>();
+  /** In each list, at least one node has sent the ballot. So they must not all lose it. */
+  private readonly demands: (readonly Holding[])[] = [];
 
-  constructor(invariants: Ballots['invariants'], mayForget: Ballots['mayForget']) {
+  constructor(invariants: Ballots['invariants'], mayForget: Ballots['mayForget'], doubt: Ballots['doubt']) {
     this.invariants = invariants;
+    this.doubt = doubt;
     this.mayForget = mayForget;
   }
 
   /** For any reading, also one in the middle of an update. */
-  onSeen(node: Machine, ballot: Ballot): void {
-    const holders = this.holdersOf(ballot);
-    if (!holders.has(node)) holders.set(node, { hasStood: ballot.role === 'candidate' });
+  onSeen(node: Machine, { term, vote, role, life }: Ballot): void {
+    const voter = this.voters.get(node) ?? { highestTerm: term, firstLife: life, unsent: [], sent: [] };
+    this.voters.set(node, voter);
+    voter.highestTerm = Math.max(voter.highestTerm, term);
+    for (const each of new Set(['', vote])) {
+      const holders = this.holdersOf(term, each);
+      const known = holders.get(node);
+      const hasStood = known?.hasStood === true || role === 'candidate' || role === 'leader';
+      if (known?.latest.life === life) holders.set(node, { ...known, hasStood });
+      else {
+        const latest = { node, term, vote: each, life };
+        holders.set(node, { hasStood, latest, sent: known && lastSent(known) });
+        voter.unsent.push(latest);
+      }
+    }
   }
 
-  /** `isSettled` says that the node has had every chance to store the ballot. */
-  onSend(node: Machine, ballot: Ballot, sentUs: Us, isSettled: boolean): void {
-    const holder = this.holdersOf(ballot).get(node)!;
-    if (holder.sent?.life !== ballot.life) holder.sent = { ...ballot, sentUs };
-    if (isSettled) this.noteSent(node, holder.sent);
+  /** `storableUs` is the time for which the node could have stored its present ballot. */
+  onSend(node: Machine, ballot: Ballot, sentUs: Us, storableUs: Us): void {
+    const voter = this.voters.get(node)!;
+    if (storableUs >= SUSPECT_US) voter.suspect = ballot;
+    for (const holding of voter.unsent.splice(0)) {
+      if (holding.life !== ballot.life) continue;
+      holding.sentUs = sentUs;
+      voter.sent.push(holding);
+    }
   }
 
   onSettled(node: Machine, ballot: Ballot): void {
     const { term, vote, life } = ballot;
     // The node may not have loaded its state yet.
     if (term <= 0) return;
-    this.settled.set(node, ballot);
-    this.checkRestart(node);
-    if (vote === '') return;
-    const before = this.voted.get(node);
-    if (before?.life === life && before.term === term && before.vote !== vote)
-      this.invariants.fail(node, READY.oneVote, { term, was: before.vote, is: vote });
-    this.voted.set(node, ballot);
-    this.creditSender(node, ballot);
+    const voter = this.voters.get(node)!;
+    const { settled, voted } = voter;
+    voter.settled = ballot;
+    if (voted?.life === life && voted.term === term && vote !== '' && voted.vote !== vote)
+      this.invariants.fail(node, READY.oneVote, { term, was: voted.vote, is: vote });
+    if (vote !== '') voter.voted = ballot;
+    // The first state after a restart may come from the node's own disk.
+    const isLearnt = settled?.life === life ? settled.term < term : life === voter.firstLife;
+    if (vote !== '') this.demand(this.sendersOfVote(node, ballot));
+    if (isLearnt && ballot.role !== undefined) this.demand(this.candidatesBehind(node, term, ''));
+    this.checkRestart(node, voter, ballot);
   }
 
-  /** A voter has heard from its candidate, and a leader from a voter. If only one node fits, that node has sent its ballot. */
-  private creditSender(node: Machine, ballot: Ballot): void {
-    const holders = this.holdersOf(ballot);
-    const isLeader = ballot.role === 'leader';
-    if (!isLeader && holders.get(node)!.hasStood) return;
-    const fitting = [...holders].filter(([other, { hasStood }]) => other !== node && hasStood !== isLeader);
-    if (fitting.length !== 1) return;
-    const [sender, { sent }] = fitting[0]!;
-    if (sent !== undefined) this.noteSent(sender, sent);
+  /** A leader has heard from a voter, and a voter from its candidate. */
+  private sendersOfVote(node: Machine, { term, vote, role }: Ballot): Holder[] {
+    if (role !== undefined && role !== 'leader') return this.candidatesBehind(node, term, vote);
+    const holders = this.holdersOf(term, vote);
+    // Without roles it is unknown which of them has heard from the other.
+    if (role === undefined) return holders.size > 1 ? [...holders.values()] : [];
+    // A node that has gone on to a later term may have voted between two readings.
+    const mayHaveMissed = [...this.voters].some(
+      ([other, { highestTerm }]) => highestTerm > term && !holders.has(other),
+    );
+    return mayHaveMissed ? [] : [...holders].flatMap(([other, holder]) => (other === node ? [] : holder));
   }
 
-  private noteSent(node: Machine, ballot: SentBallot): void {
-    const { term = -Infinity, vote } = this.sent.get(node) ?? {};
-    if (ballot.term < term || (ballot.term === term && (vote !== '' || ballot.vote === ''))) return;
-    this.sent.set(node, ballot);
-    // Its message may arrive after its restart.
-    this.checkRestart(node);
+  private candidatesBehind(node: Machine, term: number, vote: string): Holder[] {
+    const holders = this.holdersOf(term, vote);
+    return holders.get(node)!.hasStood ? [] : [...holders.values()].filter(({ hasStood }) => hasStood);
   }
 
-  private checkRestart(node: Machine): void {
-    const [sent, now] = [this.sent.get(node), this.settled.get(node)];
-    if (sent === undefined || now === undefined || now.life <= sent.life || this.mayForget(node)) return;
-    const { term, vote, sentUs } = sent;
-    if (now.term < term) this.invariants.fail(node, READY.keepsTerm, { was: term, is: now.term, sentUs });
-    else if (now.term === term && vote !== '' && now.vote !== vote)
-      this.invariants.fail(node, READY.keepsVote, { term, was: vote, is: now.vote || 'none', sentUs });
+  private demand(holders: readonly Holder[]): void {
+    const senders = holders.flatMap((holder) => lastSent(holder) ?? []);
+    if (senders.length === 0) return;
+    this.demands.push(senders);
+    // A message may arrive after the restart of its sender.
+    this.check(senders);
   }
 
-  private holdersOf({ term, vote }: Ballot): Map<Machine, Holder> {
+  private checkRestart(node: Machine, { sent, suspect }: Voter, now: Ballot): void {
+    if (this.mayForget(node)) return;
+    const doubted = suspect && lossOf(suspect, now);
+    if (doubted !== undefined && this.invariants.isOn(doubted)) this.doubt(doubted);
+    const lost = sent.filter((holding) => holding.lostTo === undefined && lossOf(holding, now) !== undefined);
+    for (const holding of lost) holding.lostTo = now;
+    if (lost.length > 0) this.demands.findLast((senders) => this.check(senders));
+  }
+
+  /** Fails the run if all of them have lost the ballot, and returns whether it has. */
+  private check(senders: readonly Holding[]): boolean {
+    if (!senders.every(({ lostTo }) => lostTo !== undefined)) return false;
+    const [holding] = senders;
+    const { node, term, vote, sentUs, lostTo } = holding as Required<Holding>;
+    const property = lossOf(holding!, lostTo)!;
+    const change =
+      property === READY.keepsTerm ? { was: term, is: lostTo.term } : { term, was: vote, is: lostTo.vote || 'none' };
+    this.invariants.fail(node, property, { ...change, sentUs });
+    return this.invariants.isOn(property);
+  }
+
+  private holdersOf(term: number, vote: string): Map<Machine, Holder> {
     const key = `${term} ${vote}`;
     return this.holders.get(key) ?? this.holders.set(key, new Map()).get(key)!;
   }
+}
+
+/** Of the last process that has had the ballot and has sent anything. */
+function lastSent({ latest, sent }: Holder): Holding | undefined {
+  return latest.sentUs === undefined ? sent : latest;
 }

@@ -9,6 +9,8 @@ type OpenState = { -readonly [Key in keyof NodeState]: NodeState[Key] };
 export interface Integer {
   /** It is rounded beyond 2 ** 53. */
   readonly value: number;
+  /** Whether it is -1, or the largest number of an unsigned type. */
+  readonly hasAllBits: boolean;
   /** Ids may need all 64 bits. */
   exact(): bigint;
 }
@@ -17,8 +19,17 @@ const NUMBERS = ['term', 'commit_number', 'op_number'] as const;
 
 const isPath = (word: string): boolean => !/^([+-]|\d+)$/.test(word);
 
-export function pathsIn({ role, vote, term, commit_number, op_number, extra = {} }: StateVariables): string[] {
-  const sums = [role, vote, term, commit_number, op_number, ...Object.values(extra)].flat();
+export function pathsIn({ role, vote, term, ballot, commit_number, op_number, extra = {} }: StateVariables): string[] {
+  const sums = [
+    role,
+    vote,
+    term,
+    ballot?.number,
+    ballot?.node,
+    commit_number,
+    op_number,
+    ...Object.values(extra),
+  ].flat();
   return [...new Set(sums.flatMap((sum) => sum?.split(' ').filter(isPath) ?? []))];
 }
 
@@ -35,6 +46,9 @@ function sumOf(sum: string, integers: ReadonlyMap<string, Integer>): Integer {
     get value(): number {
       return Number(exact());
     },
+    get hasAllBits(): boolean {
+      return exact() === -1n;
+    },
   };
 }
 
@@ -46,20 +60,23 @@ function largestOf(sums: readonly Integer[]): number {
 
 /** The formulas are parsed once for a process, because its state changes thousands of times in a run. */
 export class Formulas {
+  readonly votedFor: Integer | undefined;
   private readonly variables: StateVariables;
   private readonly role: readonly Integer[] | undefined;
-  private readonly votedFor: Integer | undefined;
+  private readonly ballotNode: Integer | undefined;
   private readonly numbers: readonly { field: (typeof NUMBERS)[number]; sums: readonly Integer[] }[];
   private readonly extra: readonly { name: string; sums: readonly Integer[] }[];
   private readonly plainTerm: Integer | undefined;
   private readonly plainCommit: Integer | undefined;
 
-  constructor(variables: StateVariables, integers: ReadonlyMap<string, Integer>) {
-    const { role, vote, extra = {} } = variables;
+  constructor(given: StateVariables, integers: ReadonlyMap<string, Integer>) {
+    const variables = given.ballot ? { ...given, term: given.ballot.number } : given;
+    const { role, vote, ballot, extra = {} } = variables;
     const sumsOf = (formula: Formula): Integer[] => [formula].flat().map((sum) => sumOf(sum, integers));
     this.variables = variables;
     this.role = role === undefined ? undefined : sumsOf(role);
     this.votedFor = vote === undefined ? undefined : sumOf(vote, integers);
+    this.ballotNode = ballot && sumOf(ballot.node, integers);
     this.numbers = NUMBERS.flatMap((field) => (variables[field] ? { field, sums: sumsOf(variables[field]) } : []));
     this.extra = Object.entries(extra).map(([name, formula]) => ({ name, sums: sumsOf(formula) }));
     this.plainTerm = integers.get(String(variables.term));
@@ -83,16 +100,14 @@ export class Formulas {
         return new UserError(`${field} is ${value}`, 'name a counter that stays below 2 ** 53');
       state[field] = value;
     }
+    if (this.ballotNode !== undefined) {
+      const { value } = this.ballotNode;
+      const node = Number.isSafeInteger(value) ? value : String(BigInt.asUintN(64, this.ballotNode.exact()));
+      state.ballot = { number: state.term!, node };
+    }
     if (this.extra.length > 0)
       state.extra = Object.fromEntries(this.extra.map(({ name, sums }) => [name, largestOf(sums)]));
     return state;
-  }
-
-  /** The id for which the node has voted, or ''. */
-  vote(): string {
-    const id = this.votedFor?.value ?? -1;
-    if (id === -1 || id === (this.variables.noVote ?? 0)) return '';
-    return String(id >= 0 && Number.isSafeInteger(id) ? id : BigInt.asUintN(64, this.votedFor!.exact()));
   }
 
   /** The rising counters that are one variable each. No thread can be halfway through storing such a value. */

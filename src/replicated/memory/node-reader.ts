@@ -2,10 +2,12 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { NodeState, StateInMemory } from '../../system/definition/cluster.ts';
+import { isSameTerm } from '../../system/definition/terms.ts';
 import type { NodeStates } from '../states.ts';
 import type { Ballot, Ballots } from './ballots.ts';
 import { Formulas } from './formulas.ts';
 import type { Location } from './locator.ts';
+import type { VoteReader } from './no-vote.ts';
 import type { Preset } from './presets.ts';
 import { isInEventLoop, Settling } from './rest.ts';
 import { VariableReader } from './variable-reader.ts';
@@ -18,6 +20,7 @@ export interface Reading {
   readonly source: StateInMemory;
   readonly states: NodeStates;
   readonly ballots: Ballots;
+  readonly votes: VoteReader;
 }
 
 interface Sample {
@@ -29,7 +32,7 @@ interface Sample {
 
 const hasSameStanding = (one?: Sample, other?: Sample): boolean =>
   one?.state.role === other?.state.role &&
-  one?.state.term === other?.state.term &&
+  isSameTerm(one?.state, other?.state) &&
   one?.ballot.vote === other?.ballot.vote;
 
 const hasSameLog = (one?: Sample, other?: Sample): boolean =>
@@ -52,8 +55,8 @@ export class NodeReader {
   private usedNs = -1;
   private sample: Sample | undefined;
   private atMessage: Sample | undefined;
-  /** The present ballot was sent after it had settled, so further messages prove no more. */
-  private isBallotSent = false;
+  /** The first message to a peer since the present ballot has settled. */
+  private firstSentUs: Us | undefined;
   private shown: NodeState | undefined;
   private settledStanding: NodeState = {};
   private settledLog: NodeState = {};
@@ -88,9 +91,9 @@ export class NodeReader {
 
   onSendToPeer(nowUs: Us, couldStore: boolean): void {
     const { sample, standing, node } = this;
-    if (sample === undefined || this.isBallotSent) return;
-    this.shared.ballots.onSend(node, sample.ballot, nowUs, couldStore && standing.isSettled);
-    this.isBallotSent = standing.isSettled;
+    if (sample === undefined) return;
+    if (couldStore && standing.isSettled) this.firstSentUs ??= nowUs;
+    this.shared.ballots.onSend(node, sample.ballot, nowUs, nowUs - (this.firstSentUs ?? nowUs));
   }
 
   beginRest(nowUs: Us): void {
@@ -132,7 +135,7 @@ export class NodeReader {
     if (state === undefined) this.shared.states.lose(node, 'its state is null, or a pointer on the way to it is');
     else if (state !== shown) {
       // A leader that steps down may store the new term before its new role. That is no election.
-      const mayStepDown = shown?.role === 'leader' && state.role === 'leader' && state.term !== shown.term;
+      const mayStepDown = shown?.role === 'leader' && state.role === 'leader' && !isSameTerm(state, shown);
       if (mayStepDown && !this.standing.isSettled) return;
       this.shared.states.show(node, this.life, state);
     }
@@ -152,19 +155,20 @@ export class NodeReader {
     if (!hasSameLog(before, this.sample)) this.log.restart();
     if (hasSameStanding(before, this.sample)) return;
     this.standing.restart();
-    this.isBallotSent = false;
+    this.firstSentUs = undefined;
     if (this.sample !== undefined) this.shared.ballots.onSeen(this.node, this.sample.ballot);
   }
 
   private sampleOf(addresses: string): Sample | undefined {
-    const { variables, source, states } = this.shared;
+    const { variables, source, states, votes } = this.shared;
     const named = this.formulas.state();
     if (named instanceof UserError) this.mistake = named;
     if (named instanceof UserError || named === null) return undefined;
     const given = variables.complete?.(named) ?? named;
     const state = source.read ? states.validated(this.node, () => source.read!(given, this.node.name)) : given;
     if (state === null || state instanceof Error) return undefined;
-    const ballot = { term: state.term ?? 0, vote: this.formulas.vote(), role: state.role, life: this.life };
+    const vote = votes.idIn(this.formulas.votedFor, state);
+    const ballot = { term: state.term ?? 0, vote, role: state.role, life: this.life };
     return { state, ballot, addresses, counters: this.formulas.plainCountersOf(state) };
   }
 }

@@ -38,6 +38,11 @@ class SlotInteger implements Integer {
     return this.isSigned || low >= 0 ? low : Number(BigInt.asUintN(8 * length, BigInt(low)));
   }
 
+  get hasAllBits(): boolean {
+    const { length, low, high } = this.slot;
+    return low === -1 && (length < 8 || high === -1);
+  }
+
   exact(): bigint {
     const { length, low, high } = this.slot;
     return length === 8 ? (BigInt(high) << 32n) + BigInt(low >>> 0) : BigInt(this.value);

@@ -15,6 +15,7 @@ import { SleepingNodes } from '../sleeping-nodes.ts';
 import { Ballots } from './ballots.ts';
 import { pathsIn } from './formulas.ts';
 import { Locator } from './locator.ts';
+import { VoteReader } from './no-vote.ts';
 import { NodeReader, type Reading } from './node-reader.ts';
 import { PRESETS } from './presets.ts';
 import { waitsFreely } from './rest.ts';
@@ -24,6 +25,11 @@ const NEVER_SETTLED = loggedMark(
   'observation',
   "no node's state in memory has settled, so the invariants that compare variables were not all checked",
 );
+const unprovenLoss = (property: string): string =>
+  loggedMark(
+    'observation',
+    `"${property}" is in doubt: a node lost what it had held for over a second, and no peer's state proved that it had been sent`,
+  );
 
 export class MemoryWatch {
   private readonly engine: Engine;
@@ -59,7 +65,9 @@ export class MemoryWatch {
     this.sleeping = new SleepingNodes(engine);
     this.nodes = new Map(members.quorumGroup.map((node) => [node.id, node]));
     this.locator = new Locator(query, (host, lack) => this.reject(host, lack));
-    this.shared = { variables, source, states, ballots: new Ballots(states.invariants, mayForget) };
+    const doubt = (property: string): void => void engine.world.marks.set(unprovenLoss(property), 1);
+    const ballots = new Ballots(states.invariants, mayForget, doubt);
+    this.shared = { variables, source, states, ballots, votes: new VoteReader(variables.noVote) };
   }
 
   /** To be called before any program starts. */

@@ -115,13 +115,14 @@ export function briefOf(
     .filter(isFault)
     .filter(({ fault, place }) => fault.kind === ROUND && run.records[place]!.atUs <= end.atUs);
   const caveats = caveatsOf(run);
+  const hints = chain.hint === undefined ? [] : [`Hint: ${chain.hint}.`];
   const proved = moments.flatMap(({ loss, cause }) =>
     loss && cause ? `The failure went away in a run whose power losses spared ${loss.kind}.` : [],
   );
   return {
     ...(rounds.length > 0 && { faults: [storyOf(rounds.at(-1)!.fault.params)] }),
     symptom: (chain.symptom ?? sentence).replace(/(?<![.?!])$/, '.'),
-    facts: [...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
+    facts: [...hints, ...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
     steps: [...shown, [end]].map((same) => stepOf(run, same)),
     otherFaults: faults.filter(
       (fault) => !needed?.has(fault.plannedAs) && !shown.flat().some((link) => link.fault === fault),

@@ -25,7 +25,10 @@ export interface NodeState {
   /** The host names of all voters. If the leader lists them, its lists say who is a member. */
   readonly voters?: readonly string[];
   readonly learners?: readonly string[];
+  /** It must belong to one leader. */
   readonly term?: number;
+  /** In place of `term`, where two nodes may lead with the same number, as in Paxos. Your own properties get its number as `term`. */
+  readonly ballot?: { readonly number: number; readonly node: string | number };
   /** The position of the last committed entry. */
   readonly commit_number?: number;
   /** The position of the last entry in its log. */
@@ -70,9 +73,11 @@ export interface StateVariables {
   /** The role for each value of that variable. With null the node's state is not known. */
   readonly roles?: Readonly<Record<number, NonNullable<NodeState['role']> | null>>;
   readonly term?: string | readonly string[];
+  /** In place of `term`. */
+  readonly ballot?: { readonly number: string; readonly node: string };
   /** The id of the node for which it has voted in its term. */
   readonly vote?: string;
-  /** The value of `vote` before it has voted. The default is 0. */
+  /** The value of `vote` before it has voted, besides that with all bits set. The default is 0, unless a node has that id. */
   readonly noVote?: number;
   readonly commit_number?: string | readonly string[];
   readonly op_number?: string | readonly string[];

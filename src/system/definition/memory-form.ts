@@ -25,6 +25,7 @@ const VARIABLES = z
     role: sum,
     roles: formBy((value) => (Array.isArray(value) ? z.array(role) : z.record(z.string().regex(/^-?\d+$/), role))),
     term: largest,
+    ballot: z.strictObject({ number: sum, node: sum }),
     vote: sum,
     noVote: z.int(),
     commit_number: largest,
@@ -34,10 +35,11 @@ const VARIABLES = z
   })
   .partial()
   .refine(
-    (each) => each.role ?? each.term ?? each.commit_number ?? each.op_number,
-    'expected `role`, `term`, `commit_number` or `op_number`',
+    (each) => each.role ?? each.term ?? each.ballot ?? each.commit_number ?? each.op_number,
+    'expected `role`, `term`, `ballot`, `commit_number` or `op_number`',
   )
   .refine((each) => (each.role === undefined) === (each.roles === undefined), '`role` and `roles` need each other')
+  .refine(({ ballot, term }) => ballot === undefined || term === undefined, '`ballot` takes the place of `term`')
   .refine(({ vote, term }) => vote === undefined || term !== undefined, '`vote` needs `term`');
 
 export const STATE_IN_MEMORY = z.strictObject({

@@ -13,6 +13,7 @@ import { mixString } from '../../sim/mix.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import type { NodeState } from '../definition/cluster.ts';
+import { type Standing, standingOf, termText } from '../definition/terms.ts';
 
 const READS = /^(get|read|list|committed|dump|watch|poll)$/;
 
@@ -74,28 +75,34 @@ export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boole
   client.traceLine('workload', attemptText(attempt) + (error === undefined ? '' : `: ${error}`), event);
 }
 
-function stateText({ role, term, commit_number, op_number }: NodeState): string {
-  const numbers = Object.entries({ term, commit_number, op_number }).filter(([, value]) => value !== undefined);
-  return [...(role ? [role] : []), ...numbers.map((pair) => pair.join(' '))].join(', ');
+function stateText(state: NodeState): string {
+  const { role, commit_number, op_number } = state;
+  const numbers = Object.entries({ commit_number, op_number }).filter(([, value]) => value !== undefined);
+  return [role, termText(standingOf(state)), ...numbers.map((pair) => pair.join(' '))].filter(Boolean).join(', ');
 }
 
 export function noteState({ trace, nowUs }: World, host: number, state: NodeState, before: NodeState): void {
   if (!trace.recording) return;
-  const { role, term, commit_number: commit, op_number: op, voters } = state;
+  const { role, commit_number: commit, op_number: op, voters } = state;
   const text = stateText(state);
   if (text !== stateText(before))
-    trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, term, commit, op, voters });
+    trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, ...standingOf(state), commit, op, voters });
 }
 
-const leadsText = (term: number | undefined): string => `leads${term === undefined ? '' : ` in term ${term}`}`;
+const leadsText = (standing: Standing): string => `leads${termText(standing, ' in ')}`;
 
 export function noteElection(
   { trace, nowUs }: World,
   host: number,
-  term: number | undefined,
+  state: NodeState,
   voters: readonly Machine[],
 ): void {
-  trace.note(nowUs, host, `node: ${leadsText(term)}`, { type: 'election', term, voters: voters.map(({ id }) => id) });
+  const standing = standingOf(state);
+  trace.note(nowUs, host, `node: ${leadsText(standing)}`, {
+    type: 'election',
+    ...standing,
+    voters: voters.map(({ id }) => id),
+  });
 }
 
 export function noteLastRestart({ trace, nowUs }: World, losesPower: boolean): void {
@@ -174,7 +181,7 @@ export function notedMoments(run: FailedRun): Moment[] {
   const last = Math.max(...operations.map(({ place }) => place));
   const proof = operations.map((moment) => ({ ...moment, isDecisive: moment.place === last }));
   const ofNodes = eventsOf(run, 'node', 'election').map(({ place, host, event }): Moment => {
-    const text = event.type === 'election' ? leadsText(event.term) : event.words;
+    const text = event.type === 'election' ? leadsText(event) : event.words;
     return { place, host, text, kind: 'event', weight: 7, topic: `${host} ${text}` };
   });
   return [...courseMoments(run), ...proof, ...ofNodes];

@@ -196,6 +196,17 @@ it('two leaders have the change of members, and the nodes that each has heard', 
   expect(explained('INV-ALWAYS', 'one leader in a term', { on: 'n3', term: 2 }, rows)).toMatchSnapshot();
 });
 
+it('two leaders with one ballot are shown with it, and get no hint at ballots', () => {
+  const election = { type: 'election', term: 2, ballot: '(2, n1)', voters: [N1, N2, N3] } as const;
+  const rows: Row[] = [
+    [2_000, N1, election],
+    [2_050, N2, { ...election, ballot: '(2, n2)' }],
+    [2_100, N3, election],
+  ];
+  const text = explained('INV-ALWAYS', 'one leader in a term', { on: 'n3', ballot: '(2, n1)' }, rows);
+  expect(text).toMatch(/^n1 and n3 both led in ballot \(2, n1\)\.\nNo node stopped.*n3: leads in ballot \(2, n1\)/s);
+});
+
 it('a node that stays behind has what the leader still sends', () => {
   const rows = [
     ...leads(100, N1, 1),

@@ -33,8 +33,9 @@ export function replicaLines(run: Recording, state: Float64Array, host: number, 
 }
 
 /** A system without a log of its own, such as a user's service, names none of them. */
-function numbersOf({ parts }: Recording['layout']): (typeof NUMBERS)[number][] {
-  return NUMBERS.filter(([name]) => parts.heads[name] !== '');
+function numbersOf({ parts }: Recording['layout']): (readonly [(typeof NUMBERS)[number][0], number])[] {
+  const named = NUMBERS.filter(([name]) => parts.heads[name] !== '');
+  return named.map(([name, cells]) => [name, parts.heads[name] === 'ballot' ? 'ballot'.length : cells]);
 }
 
 function shortNumbers(layout: Recording['layout'], textOf: (name: (typeof NUMBERS)[number][0]) => string): string {

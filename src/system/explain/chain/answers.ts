@@ -4,6 +4,7 @@ import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { durationText } from '../../../report/duration.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import type { OperationEvent } from '../../../sim/events.ts';
+import { termText } from '../../definition/terms.ts';
 import { contradictionOf, courseMoments, notesOfFinding } from '../notes.ts';
 import { namedHosts } from '../restart.ts';
 import { lifeIn } from '../value-life.ts';
@@ -25,15 +26,15 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
   const name = scene.names(host);
   const elections = scene.all('election').filter((each) => wonUs(scene, each) <= answeredUs);
   const newest = elections.toSorted((one, other) => (one.event.term ?? 0) - (other.event.term ?? 0)).at(-1);
-  const { role, term, commit } = scene.stateOf(host, answeredUs) ?? {};
+  const { role, term, ballot, commit } = scene.stateOf(host, answeredUs) ?? {};
   const facts: string[] = [];
   if (newest !== undefined) {
     const age = durationText(answeredUs - wonUs(scene, newest));
-    const as = `${role ?? 'a node'}${term === undefined ? '' : ` of term ${term}`}`;
+    const as = `${role ?? 'a node'}${termText({ term, ballot }, ' of ')}`;
     if (newest.host === host) facts.push(`${name} answered ${age} after it had reported its own election.`);
     else if (role !== undefined)
       facts.push(
-        `${name} answered as ${as}, ${age} after ${scene.names(newest.host)} was seen to lead${newest.event.term === undefined ? '' : ` in term ${newest.event.term}`}.`,
+        `${name} answered as ${as}, ${age} after ${scene.names(newest.host)} was seen to lead${termText(newest.event, ' in ')}.`,
       );
   }
   if (scene.nodes.length > 1 && scene.heardBy(host, wrong.callUs, answeredUs).length === 0)

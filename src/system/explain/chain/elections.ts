@@ -3,6 +3,7 @@ import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { kindOfLine } from '../../../plan/line-kinds.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { termText } from '../../definition/terms.ts';
 import { BECOMES_LEADER, COUNTS_VOTES, GRANTS_VOTE } from '../printed-words.ts';
 import { holds } from './calls.ts';
 import { messageIn, printLink } from './printed.ts';
@@ -30,7 +31,7 @@ export function electionLink(scene: Scene, election: Election, rank: number): Li
     ...(op === undefined ? [] : [`log up to ${op}`]),
     ...(commit === undefined ? [] : [`commit ${commit}`]),
   ];
-  const text = `leads${event.term === undefined ? '' : ` in term ${event.term}`} (${numbers.join(', ')})`;
+  const text = `leads${termText(event, ' in ')} (${numbers.join(', ')})`;
   const afterFaultOn = scene.all('election').findLast((each) => each.place < election.place)?.host;
   return { atUs, place, host, text, rank, afterFaultOn };
 }
@@ -66,13 +67,14 @@ function olderLogFacts(scene: Scene, election: Election, former: Election | unde
   const atUs = wonUs(scene, election) - 1;
   const states = scene.on(election.host, 0, atUs, 'state').map(({ event }) => event);
   const { op, commit = Infinity } = states.at(-1) ?? {};
-  const { term = Infinity } = states[states.findLastIndex((state) => state.op !== op) + 1] ?? {};
+  const since = states[states.findLastIndex((state) => state.op !== op) + 1];
+  const term = since?.term ?? Infinity;
   const committed =
     scene.on(former.host, 0, atUs, 'state').findLast(({ event }) => event.term === formerTerm)?.event.commit ?? 0;
   if (op === undefined || term >= formerTerm || committed <= commit) return [];
   const [winner, before] = [scene.names(election.host), scene.names(former.host)];
   return [
-    `${winner} won with a log that had ended at ${op} since term ${term}, and ${before} had committed ${committed} in term ${formerTerm}.`,
+    `${winner} won with a log that had ended at ${op} since ${termText(since!)}, and ${before} had committed ${committed} in ${termText(former.event)}.`,
   ];
 }
 

@@ -4,6 +4,7 @@ import { type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { termText } from '../../definition/terms.ts';
 import { callLink, fileName, kindOfName } from './calls.ts';
 import { lastTransfer, printLink } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
@@ -20,6 +21,7 @@ interface WrittenValue {
 interface Tail {
   readonly host: number;
   readonly term: number;
+  readonly ballot: string | undefined;
   readonly values: readonly WrittenValue[];
 }
 
@@ -50,7 +52,11 @@ function writtenValues(scene: Scene, toUs: number): WrittenValue[] {
 function tailsOf(scene: Scene, host: number, written: readonly WrittenValue[]): Tail[] {
   const lone = written.filter((each) => !each.isAcknowledged && each.writes.every((write) => write.host === host));
   const byTerm = Map.groupBy(lone, ({ writes }) => scene.on(host, 0, writes[0]!.atUs, 'election').at(-1)?.event.term);
-  return [...byTerm].flatMap(([term, values]) => (term === undefined ? [] : { host, term, values }));
+  const ballotIn = (term: number): string | undefined =>
+    scene.on(host, 0, Infinity, 'election').find(({ event }) => event.term === term)?.event.ballot;
+  return [...byTerm].flatMap(([term, values]) =>
+    term === undefined ? [] : { host, term, ballot: ballotIn(term), values },
+  );
 }
 
 /** The first report of a later term with a commit number that the node has never had. */
@@ -59,7 +65,7 @@ function advanceOf(scene: Scene, { host, term }: Tail, toUs: number): Link | und
   for (const { atUs, place, event } of scene.on(host, 0, toUs, 'state')) {
     const { commit = 0, term: now = 0 } = event;
     if (now > term && commit > highest) {
-      const text = `reports commit ${commit} in term ${now} (before: ${highest})`;
+      const text = `reports commit ${commit} in ${termText(event)} (before: ${highest})`;
       return { atUs, place, host, text, rank: RANK.evidence };
     }
     highest = Math.max(highest, commit);
@@ -84,7 +90,7 @@ function transferLines(scene: Scene, { host, atUs }: Write): Link[] {
 
 /** Undefined while the node has not rejoined, because nothing has yet told it to drop the tail. */
 function storyOf(scene: Scene, tail: Tail, written: readonly WrittenValue[], toUs: number): StaleTail | undefined {
-  const { host, term, values } = tail;
+  const { host, values } = tail;
   const newer = written.slice(written.indexOf(values[0]!)).filter(({ writes }) => writes[0]!.host !== host);
   const [received] = newer
     .flatMap(({ writes }) => writes.find((write) => write.host === host) ?? [])
@@ -114,7 +120,7 @@ function storyOf(scene: Scene, tail: Tail, written: readonly WrittenValue[], toU
   return {
     hasSurvived: survivor !== undefined,
     facts: [
-      `${name}, the leader of term ${term}, alone had written ${value}${more}, never acknowledged.`,
+      `${name}, the leader of ${termText(tail)}, alone had written ${value}${more}, never acknowledged.`,
       arrivalFact(name, first, received, advance),
       ...(again ? [`After that ${name} still had ${value}, and wrote it to a file again.`] : []),
     ],

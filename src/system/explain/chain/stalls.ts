@@ -7,6 +7,7 @@ import { countText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { READY } from '../../definition/cluster.ts';
+import { termText } from '../../definition/terms.ts';
 import { outageBegin } from '../outage.ts';
 import { FAILS } from '../printed-words.ts';
 import { namedHosts } from '../restart.ts';
@@ -94,9 +95,12 @@ function lastMoveText(scene: Scene, host: number, commit: number): string {
 }
 
 function stateText(scene: Scene, host: number): string {
-  const { role, term, commit, op } = scene.stateOf(host, Infinity) ?? {};
-  const numbers = Object.entries({ term, 'log up to': op, commit }).filter(([, value]) => value !== undefined);
-  return [...(role ? [role] : []), ...numbers.map((pair) => pair.join(' '))].join(', ') || 'no state';
+  const { role, term, ballot, commit, op } = scene.stateOf(host, Infinity) ?? {};
+  const numbers = Object.entries({ 'log up to': op, commit }).filter(([, value]) => value !== undefined);
+  return (
+    [role, termText({ term, ballot }), ...numbers.map((pair) => pair.join(' '))].filter(Boolean).join(', ') ||
+    'no state'
+  );
 }
 
 const leaderAtEnd = (scene: Scene): number | undefined =>

@@ -4,6 +4,7 @@ import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { READY } from '../../definition/cluster.ts';
+import { BALLOT_HINT, termText } from '../../definition/terms.ts';
 import { callLink } from './calls.ts';
 import { electionLink, electionsUntil, voteLinks, wonUs } from './elections.ts';
 import { lossLinks } from './files.ts';
@@ -35,10 +36,10 @@ function beforeRestart(scene: Scene, host: number, fromUs: number, toUs: number)
 }
 
 function ofTwoLeaders(scene: Scene): Chain | undefined {
-  const { term } = scene.run.finding.args;
+  const { term, ballot } = scene.run.finding.args;
   const both = scene
     .all('election')
-    .filter(({ event }) => event.term === term)
+    .filter(({ event }) => (ballot === undefined ? event.term === term : event.ballot === ballot))
     .slice(-2)
     .sort((one, other) => wonUs(scene, one) - wonUs(scene, other));
   if (both.length < 2) return undefined;
@@ -59,7 +60,8 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
       ? both.flatMap((each) => voteLinks(scene, each, RANK.evidence, 'count'))
       : [...votes, ...beforeRestart(scene, voter, votes[0]?.atUs ?? sinceUs, toUs)];
   return {
-    symptom: `${scene.names(...leaders)} both led in term ${term}`,
+    symptom: `${scene.names(...leaders)} both led in ${termText(both[0]!.event)}`,
+    ...(ballot === undefined && { hint: BALLOT_HINT }),
     facts: [`${scene.names(...restarted) || 'No node'} stopped during the two elections.`, ...reaches],
     links: [{ ...first!, afterFaultOn: undefined }, ...lead],
     end: { ...second!, mark: 'the second leader' },
