@@ -81,7 +81,7 @@ export function runSystem(
   if (engine.failed && engine.findings.length > 0) for (const check of engine.lastChecks) check();
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
-    result: result(plan, engine, ending, options.coverage ?? false),
+    result: result(plan, engine, { ...ending, vacuous: engine.doubt || ending.vacuous }, options.coverage ?? false),
     records: engine.world.trace.records,
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,

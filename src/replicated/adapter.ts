@@ -16,6 +16,9 @@ export interface Adapter {
   /** Whether an error means that the operation certainly had no effect, and never will. */
   // biome-ignore lint/suspicious/noExplicitAny: each client library has errors of its own
   notDone?(error: any): boolean;
+  /** Whether an error means that the system gave an answer that it must never give. That fails the run. */
+  // biome-ignore lint/suspicious/noExplicitAny: each client library has errors of its own
+  wrong?(error: any): boolean;
   /** With `state: 'adapter'`, returns what this very node says about itself, or null while it cannot say. */
   state?(request: Request): Promise<NodeState | null>;
   /** Operations such as a snapshot or a membership change. The fault `action.NAME` runs one. */
@@ -94,4 +97,6 @@ export interface Call {
   ok(output?: unknown): void;
   /** The operation certainly had no effect, and never will. */
   notDone(reason?: string): void;
+  /** The system gave an answer that it must never give. That fails the run. */
+  wrong(reason: string): void;
 }

@@ -7,7 +7,7 @@ import { stallErrorOf } from './stall-errors.ts';
 interface Demanded {
   readonly nodes: readonly Machine[];
   readonly clients: WorkloadClients | undefined;
-  readonly mayBeUnavailable: boolean;
+  excusesStall(finding: string, hosts: readonly number[]): boolean;
 }
 
 /** Waits for a cluster to make progress, and reports it if none comes. */
@@ -46,19 +46,23 @@ export class Demands {
   /** Wrong data is the graver finding, so it is looked for first. */
   stall(site: string, args: Readonly<Record<string, number | string>>, anyClientWillDo = false): void {
     const { engine, evidence } = this.run;
-    const { clients, nodes, mayBeUnavailable } = this.cluster;
+    const { clients, nodes } = this.cluster;
     clients?.check();
     if (engine.running) this.checkAdapter?.(anyClientWillDo);
-    if (!engine.running || mayBeUnavailable) return;
-    const logs = nodes.map(({ id }) => evidence.logs(id));
+    const hosts = nodes.map(({ id }) => id);
+    if (!engine.running || this.cluster.excusesStall(`the check ${site} failed`, hosts)) return;
+    const logs = hosts.map((host) => evidence.logs(host));
     const own = logs[nodes.findIndex(({ name }) => name === args['on'])];
     engine.report('INV-RECOVERS', site, { ...args, ...stallErrorOf(site, logs, own) });
   }
 
-  /** Returns false if the time is over while the run goes on. */
+  /** Returns false if the time is over while the run goes on. That time begins anew after each crash of a node. */
   wait(isOver: () => boolean, forUs: Us = this.run.engine.subject.restUsMax): boolean {
-    const { engine, waitFor } = this.run;
+    const { engine, evidence, waitFor } = this.run;
+    const { putOff } = evidence.exits;
     waitFor(isOver, engine.world.nowUs + forUs);
+    while (engine.running && engine.world.nowUs < putOff.restartedUs + forUs && !isOver())
+      waitFor(isOver, putOff.restartedUs + forUs);
     return !engine.running || isOver();
   }
 }

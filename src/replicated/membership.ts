@@ -6,6 +6,7 @@ import type { Kernel } from '../supervisor/kernel.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, PROMOTE, REMOVE } from '../system/definition/hosts.ts';
+import type { Change } from './absences.ts';
 import { type Listing, MemberChanges } from './member-changes.ts';
 
 type Standing = 'voter' | 'learner' | 'spare' | 'removed';
@@ -32,6 +33,8 @@ interface Entry {
   mustStay: boolean;
   /** It was added after its process had ended for good, and cannot take part before its next start. */
   awaitsStart: boolean;
+  /** The latest action that may have added or removed it. */
+  change?: Change | undefined;
 }
 
 const isInside = (standing: Standing | undefined): boolean => standing === 'voter' || standing === 'learner';
@@ -134,6 +137,10 @@ export class Membership {
     return this.entries.get(node)!.mayBeRenewed === true;
   }
 
+  latestChangeOf(node: Machine): Change | undefined {
+    return this.entries.get(node)?.change;
+  }
+
   isPassive({ name }: Machine): boolean {
     return this.definition.passive?.includes(name) === true;
   }
@@ -176,7 +183,9 @@ export class Membership {
     this.hasActed = true;
     this.changes?.onBegin(name, this.listedVoters);
     if (entry !== undefined && name !== ADD) entry.mustStay = false;
-    if (entry !== undefined && (name === ADD || name === REMOVE)) entry.mayBeRenewed = true;
+    if (entry === undefined || (name !== ADD && name !== REMOVE)) return;
+    entry.mayBeRenewed = true;
+    entry.change = { name, before: entry.change };
   }
 
   onActionEnd(outcome: Attempt['outcome']): void {
@@ -184,6 +193,7 @@ export class Membership {
     const entry = this.entries.get(node);
     this.action = undefined;
     this.changes?.onEnd(name, node.name, outcome);
+    if (entry?.change?.name === name && outcome !== 'unknown') this.learnEffect(entry, name, outcome === 'ok');
     if (entry === undefined || outcome === 'not-done') return;
     if (name === REMOVE && outcome === 'ok') this.remove(entry);
     else if (name === REMOVE) entry.isInDoubt = isInside(entry.standing);
@@ -229,6 +239,7 @@ export class Membership {
     const entry = this.entries.get(node)!;
     const isCredible = evidence === 'claims' && (entry.isInDoubt || entry.wasReportedOut);
     if (!this.hasLists && evidence !== 'committed' && !isCredible) return;
+    if (entry.isInDoubt) this.learnEffect(entry, REMOVE, false);
     entry.standing = entry.reported ?? 'voter';
     entry.isHeldOut = false;
     entry.isInDoubt = false;
@@ -269,6 +280,13 @@ export class Membership {
     return this.action?.node === node || (isHeldOut && wasActedOn);
   }
 
+  private learnEffect(entry: Entry, name: string, hadEffect: boolean): void {
+    const { change } = entry;
+    if (change?.name !== name || change.hadEffect !== undefined) return;
+    change.hadEffect = hadEffect;
+    if (!hadEffect) entry.change = change.before;
+  }
+
   private remove(entry: Entry): void {
     if (entry.standing !== 'spare') entry.standing = 'removed';
     entry.isHeldOut = true;
@@ -306,6 +324,7 @@ export class Membership {
     if (entry.mustStay || hasForgotten || !isInside(entry.standing)) return;
     entry.standing = isFirst ? 'spare' : standing;
     entry.isHeldOut = entry.isInDoubt;
+    this.learnEffect(entry, REMOVE, true);
     entry.isInDoubt = false;
   }
 }

@@ -25,10 +25,10 @@ export interface DriverSettings {
   readonly stateEveryMs: number | undefined;
 }
 
-/** How the last order ended. `malformed` says that the adapter itself is wrong. */
+/** How the last order ended. `wrong` says that the system's answer is wrong, and `malformed` that the adapter itself is. */
 export type Result =
   | { readonly outcome: 'ok'; readonly output: unknown }
-  | { readonly outcome: 'not-done' | 'unknown' | 'malformed'; readonly error: string };
+  | { readonly outcome: 'not-done' | 'unknown' | 'wrong' | 'malformed'; readonly error: string };
 
 /** Node's own error follows this if the import of an adapter fails. Drivers import only types, so a test keeps their copy equal. */
 export const NOT_LOADED = 'cannot be loaded: ';

@@ -18,6 +18,7 @@ import { MemoryWatch } from './memory/watch.ts';
 import type { Result } from './messages.ts';
 import { SleepingNodes } from './sleeping-nodes.ts';
 import { askForStatus } from './status-requests.ts';
+import { isOfSystem, reportWrongAnswer } from './wrong-answers.ts';
 
 const PATIENCE_US = 2 * SECOND;
 
@@ -68,6 +69,10 @@ export class ClusterPrograms {
     const nodes = this.cluster.members.quorumGroup;
     const asked = JSON.parse(question);
     if (asked.unlessFaulted && this.engine.nemesis.fired.length > 0) return undefined;
+    if ('replyType' in asked && isOfSystem(this.engine, asked.hasWorked)) {
+      const problem = `${this.engine.world.machines[host]!.name} ${asked.rejected}`;
+      return reportWrongAnswer(this.engine, { op: asked.replyType, problem });
+    }
     if ('rejected' in asked) return this.rejectNode(host, asked.rejected);
     if ('service' in asked)
       return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
@@ -97,6 +102,10 @@ export class ClusterPrograms {
   /** `life` is that of the node when the adapter was asked for its state. */
   private takeResult(node: Machine, life: number, result: Result): void {
     if (result.outcome === 'malformed') this.cluster.clients!.reject(result.error);
+    if (result.outcome === 'wrong') {
+      const problem = `the adapter calls the state of ${node.name} wrong`;
+      reportWrongAnswer(this.engine, { op: 'state', problem, reason: result.error });
+    }
     if (life !== this.lifeOf(node) || !node.isUp) return;
     if (result.outcome === 'ok') this.take(node, () => result.output);
     else if (!node.paused) this.cluster.states!.lose(node, result.error);

@@ -188,7 +188,7 @@ export class ScenarioSubject extends DeployedSubject {
   ): void {
     this.log(host, site === '' ? error : `${error} (${site})`);
     if (this.mayCrash(host) && code !== ACCIDENT && this.crashes.isPartOfIncident(host, unit)) {
-      this.crashes.count(IN_RUNBOOK, error);
+      this.crashes.excuse(host, IN_RUNBOOK, error);
       return;
     }
     const isRepeated = this.clients.includes(host) && unit.lives > 1;

@@ -250,7 +250,7 @@ export class LinuxProgram implements Running {
     // Many programs pass SIGTERM on in their exit code.
     else if (unit.isService && (!this.wasSignalled || isSeparate))
       around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
-    else if (unit.isService && ending.signal === '') around.crashes.exitedOnSignal(exit);
+    else if (unit.isService && ending.signal === '') around.crashes.exitedOnSignal(machine.id, exit);
   }
 
   private fold(kind: number, value: number): void {

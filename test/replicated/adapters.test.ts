@@ -50,6 +50,7 @@ describe('an adapter that is a Linux program', () => {
   it.each([
     [`say '"error":"lost","notDone":false'`, 'passed'],
     [`say '"error":"refused","notDone":true'`, 'rejected write'],
+    [`say '"error":"the reply is for another key","wrong":true'`, 'wrong answer'],
     [`all=; say '"result":null,"error":null'`, 'lost'],
     // The answer comes after its timeout and after later answers, so it does not count.
     [`(sleep 0.6; say '"error":"late","notDone":true') & true`, 'passed'],
@@ -63,6 +64,7 @@ describe('an adapter that is a Linux program', () => {
     [`say '"result":null,"err":"x"'`, /unknown key `err`: \{"id":\d+,"result":null,"err":"x"\}/],
     [`say '"error":{}'`, /needs a string as `error`/],
     [`say '"notDone":false'`, /neither `result` nor `error`/],
+    [`say '"result":null,"wrong":true'`, /has `wrong` without an `error`/],
     [`say '"result":null'; say '"result":null'`, /not that of an open request/],
     [`say '"unsupported":true'`, /has no function add/],
     ['echo oops >&2; exit 3', /ends with exit code 3, after printing:\s+oops/],

@@ -20,6 +20,11 @@ struct NotDone : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// Thrown when the store gave an answer that it must never give. That fails the run.
+struct WrongAnswer : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 struct Request {
   std::string line;
 
@@ -73,6 +78,8 @@ inline std::string outcome_of(const Request &request) {
     return "\"unsupported\":true";
   } catch (const NotDone &error) {
     return "\"notDone\":true,\"error\":" + json_string(error.what());
+  } catch (const WrongAnswer &error) {
+    return "\"wrong\":true,\"error\":" + json_string(error.what());
   } catch (const std::exception &error) {
     return "\"error\":" + json_string(error.what());
   }

@@ -15,6 +15,9 @@ import (
 
 var errUnsupported = errors.New("the adapter has no such operation")
 
+// Wrap this with %w if the store gave an answer that it must never give. That fails the run.
+var errWrongAnswer = errors.New("wrong answer")
+
 func answer(r request) map[string]any {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(r.TimeoutMs)*time.Millisecond)
 	defer cancel()
@@ -24,6 +27,8 @@ func answer(r request) map[string]any {
 		return map[string]any{"id": r.ID, "result": result}
 	case errors.Is(err, errUnsupported):
 		return map[string]any{"id": r.ID, "unsupported": true}
+	case errors.Is(err, errWrongAnswer):
+		return map[string]any{"id": r.ID, "error": err.Error(), "wrong": true}
 	}
 	return map[string]any{"id": r.ID, "error": err.Error(), "notDone": notDone(err)}
 }

@@ -54,6 +54,9 @@ export async function transact(request) {
 }
 // WORKLOAD any
 
+// An error for which this returns true fails the run. Throw one if the store gives an answer that it must never give.
+// export const wrong = (error) => error instanceof SyntaxError;
+
 // With state: 'adapter' in the config, faults aim at the leader, and the terms and commit numbers are checked.
 // export async function state(request) {
 //   const { role, term, commit, length } = JSON.parse(await call('GET', '/status', request));

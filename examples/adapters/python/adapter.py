@@ -51,6 +51,10 @@ def perform(request):
     raise NotImplementedError
 
 
+class WrongAnswer(Exception):
+    """Raise this if the store gave an answer that it must never give. That fails the run."""
+
+
 def not_done(error):
     # FILL IN: the errors after which an operation certainly has had no effect, and never will. If in doubt, say False.
     return isinstance(error, ConnectionRefusedError)
@@ -79,6 +83,8 @@ def answer(request):
         outcome = {"result": perform(request)}
     except NotImplementedError:
         outcome = {"unsupported": True}
+    except WrongAnswer as error:
+        outcome = {"error": str(error), "wrong": True}
     except Exception as error:
         outcome = {"error": f"{type(error).__name__}: {error}", "notDone": not_done(error)}
     line = json.dumps({"id": request["id"], **outcome}, default=lambda value: {"notJson": repr(value)})

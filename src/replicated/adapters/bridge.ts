@@ -14,10 +14,13 @@ interface Answer {
   readonly result?: unknown;
   readonly error?: string | null;
   readonly notDone?: boolean | null;
+  readonly wrong?: boolean | null;
   readonly unsupported?: boolean | null;
 }
 
-const TYPES = new Map(Object.entries({ id: 'number', error: 'string', notDone: 'boolean', unsupported: 'boolean' }));
+const TYPES = new Map(
+  Object.entries({ id: 'number', error: 'string', notDone: 'boolean', wrong: 'boolean', unsupported: 'boolean' }),
+);
 
 /** The answer, or what is wrong with the line. A misspelt key must not turn a failure into a success. */
 function answerIn(line: string): Answer | string {
@@ -35,17 +38,19 @@ function answerIn(line: string): Answer | string {
   }
   if (typeof answer.error === 'string' || answer.unsupported) return answer;
   if (answer.notDone) return 'has `notDone` without an `error`';
+  if (answer.wrong) return 'has `wrong` without an `error`';
   return 'result' in answer ? answer : 'has neither `result` nor `error`';
 }
 
-function resultOf({ result, error, notDone, unsupported }: Answer, { input }: Operation): Result {
+function resultOf({ result, error, notDone, wrong, unsupported }: Answer, { input }: Operation): Result {
   if (unsupported)
     return {
       outcome: 'malformed',
       error: `has no function ${input.op === 'action' ? `actions.${input.name}` : input.op}`,
     };
   if (typeof error !== 'string') return { outcome: 'ok', output: result };
-  return { outcome: notDone ? 'not-done' : 'unknown', error: error || 'the answer has an empty `error`' };
+  const outcome = wrong ? 'wrong' : notDone ? 'not-done' : 'unknown';
+  return { outcome, error: error || 'the answer has an empty `error`' };
 }
 
 /** Returns the function that sends a line to the program. */

@@ -45,6 +45,7 @@ export async function loadFunctions(file: string, reject: (problem: string) => v
       return { outcome: 'ok', output: asJson(await holder[name]({ ...input, node, signal })) };
     } catch (error) {
       if (error instanceof ReferenceError) return malformed(`throws ${errorText(error)}`);
+      if (await adapter.wrong?.(error)) return { outcome: 'wrong', error: errorText(error) };
       return { outcome: (await adapter.notDone?.(error)) ? 'not-done' : 'unknown', error: errorText(error) };
     }
   }
@@ -57,7 +58,7 @@ export async function loadFunctions(file: string, reject: (problem: string) => v
         controller.abort();
       }, operation.timeoutMs);
       call(operation, controller.signal)
-        .then(resolve, (error) => resolve(malformed(`has a notDone that throws ${errorText(error)}`)))
+        .then(resolve, (error) => resolve(malformed(`has a notDone or wrong that throws ${errorText(error)}`)))
         .finally(() => clearTimeout(timer));
     });
 }

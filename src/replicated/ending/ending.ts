@@ -1,6 +1,6 @@
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
 import { plantedIn } from '../../plan/planted.ts';
-import { marksOfReadBack } from '../../plan/read-back.ts';
+import { EXCUSES, marksOfReadBack } from '../../plan/read-back.ts';
 import { LAST_RESTARTS } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -129,6 +129,7 @@ export class Ending {
 
   private checkEverything(context: CheckContext, data: Check, trustedFromUs: Us, isLast: boolean): void {
     const { engine } = this.run;
+    const { excuses } = this.run.evidence;
     const { clients } = context.reader;
     const { watchers, script } = clients;
     watchers?.replayAll();
@@ -143,7 +144,13 @@ export class Ending {
     ]);
     clients.check(isLast);
     if (!isLast || !engine.running) return;
-    for (const mark of marksOfReadBack(results.readBack(data.nodes))) engine.world.marks.set(mark, 1);
+    const readBack = results.readBack(data.nodes);
+    for (const mark of marksOfReadBack(readBack)) engine.world.marks.set(mark, 1);
+    for (const { node, item, excuse } of readBack.excused) {
+      const scope = excuses.waited([engine.world.machine(node)!.id], engine.world.nowUs - context.sinceUs);
+      const cover = { ...scope, evidence: `${node} ${EXCUSES[excuse]}` };
+      excuses.coverOf({ ...scope, finding: `${node} has not proved its ${item}` }, [cover]);
+    }
   }
 
   private runChecks(checks: readonly Check[]): FinalChecks {

@@ -67,12 +67,13 @@ export class FinalChecks {
 
   /** Retries a check until it has ended for one node. The others then have their whole time again. */
   private retry(check: Check): void {
-    const { engine, waitFor } = this.run;
+    const { engine, evidence, waitFor } = this.run;
     const { world } = engine;
     const outcomes = this.outcomes.get(check)!;
-    const untilUs = world.nowUs + engine.subject.restUsMax + (check.extraMs ?? 0) * MS;
+    const [fromUs, forUs] = [world.nowUs, engine.subject.restUsMax + (check.extraMs ?? 0) * MS];
     const pendingAtFirst = this.pending(check).length;
     for (let round = 1; engine.running; round++) {
+      const untilUs = Math.max(fromUs, evidence.exits.putOff.restartedUs) + forUs;
       const isLast = world.nowUs >= untilUs;
       for (const [node, outcome] of check.attempt(this.pending(check), isLast)) outcomes.set(node, outcome);
       const pending = this.pending(check);

@@ -55,7 +55,8 @@ export class QuorumChecks {
     if (this.mayHaveQuorum()) this.lostUs = Infinity;
     else if (this.lostUs === Infinity) this.onLoss();
     if (nemesis.firstFiredUs < 0 || areHeldBack || !this.hasHealthyQuorum()) this.excusedUs = world.nowUs;
-    if (world.nowUs - this.excusedUs > this.outageUsMax)
+    const { restartedUs } = this.cluster.evidence.exits.putOff;
+    if (world.nowUs - Math.max(this.excusedUs, restartedUs) > this.outageUsMax)
       this.report(QUORUM_SERVES, 'no-write', {
         waitedUs: this.outageUsMax,
         last: lastError,

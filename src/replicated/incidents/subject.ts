@@ -216,7 +216,9 @@ export class ClusterSubject extends ScenarioSubject {
     const { engine, world, health, cluster } = this;
     const { plan, nemesis } = engine;
     const limitUs = (): Us => (nemesis.firstFiredUs < 0 ? this.bootUs + this.restUsMax : plan.mttrUs || this.restUsMax);
-    const isStuck = (): boolean => world.nowUs - Math.max(health.calmFromUs, this.pods.excusedUntilUs) > limitUs();
+    const { putOff } = this.evidence.exits;
+    const isStuck = (): boolean =>
+      world.nowUs - Math.max(health.calmFromUs, this.pods.excusedUntilUs, putOff.restartedUs) > limitUs();
     const isOver = (): boolean =>
       health.isHealthy && nemesis.due.every((label) => isOptional(label) || nemesis.fired.includes(label));
     const latestUs =

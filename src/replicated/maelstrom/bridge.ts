@@ -19,6 +19,8 @@ const child = spawn(file!, args, { stdio: ['pipe', 'pipe', 'inherit'] });
 /** What has arrived before the node answered `init`; null afterwards. */
 let early: string[] | null = [];
 let delivered = 0;
+/** The types of the replies that have been well formed. */
+const working = new Set<string>();
 
 const reject = (problem: string): void => probes.ask(JSON.stringify({ rejected: problem }));
 const send = openWire((line) => (early === null ? deliver(line) : early.push(line)));
@@ -47,7 +49,10 @@ function callService({ src, dest, body }: Envelope): void {
 
 function reply({ dest, body }: Envelope, line: string): void {
   const lack = lackOf(body);
-  if (lack !== '') reject(`sent a reply that lacks ${lack}: ${line.slice(0, 200)}`);
+  if (lack === '') working.add(body.type);
+  const rejected = `sent a reply that lacks ${lack}: ${line.slice(0, 200)}`;
+  if (lack !== '')
+    probes.ask(JSON.stringify({ rejected, replyType: `${body.type}`, hasWorked: working.has(body.type) }));
   else if (dest !== INITIALISER) send(dest, line);
   else if (early !== null && body.type !== 'init_ok') reject(`answered init with ${line.slice(0, 200)}`);
   else {

@@ -33,6 +33,7 @@ export function driverOf(adapter: ProtocolAdapter, host: Machine, world: World, 
       input: structuredClone(order.input),
       ok: (output) => end({ outcome: 'ok', output }),
       notDone: (error = 'not done') => end({ outcome: 'not-done', error }),
+      wrong: (error) => end({ outcome: 'wrong', error: String(error) }),
     });
   };
   return {

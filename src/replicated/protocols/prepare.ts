@@ -9,6 +9,7 @@ import { clusterKeys, clusterRules } from '../../system/definition/cluster-form.
 import { callable, checkForm, formOf } from '../../system/definition/form.ts';
 import { partsOf, withWorkloadHosts } from '../../system/definition/hosts.ts';
 import { type Builder, learnedFrom, runBaseline, systemFrom } from '../../system/prepare/system.ts';
+import { mannerOfCrash } from '../../system/run/crashes.ts';
 import { UserSubject } from '../../system/run/subject.ts';
 import type { Cluster } from '../cluster.ts';
 import { REPLICATION } from '../replication.ts';
@@ -40,11 +41,14 @@ class ProtocolSubject extends UserSubject {
   override start(): void {
     this.world.onException = ({ id, name }, error) => {
       if (error instanceof SimulatorBug) throw error;
-      if (this.cluster.isExcused(id)) return this.machine(id).traceLine(name, `crashes: ${error}`, { type: 'crash' });
       const at = /\n +at .*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1] ?? name;
       const { clients } = this.cluster;
       if (clients?.on(id)) return clients.reject(`throws ${error} at ${at}`);
-      this.engine.report('INV-NO-EXCEPTION', `crash at ${at}`, { on: name, error: String(error) });
+      const args = { on: name, error: String(error) };
+      const crash = { host: id, site: `crash at ${at}`, args, manner: mannerOfCrash('', args.error) };
+      if (this.evidence.exits.excuseByAbsence(crash, this.cluster.absenceOf(id)))
+        this.machine(id).traceLine(name, `crashes: ${error}`, { type: 'crash' });
+      else this.evidence.exits.addCrash(crash);
     };
     replaceAmbient();
     super.start();

@@ -12,7 +12,9 @@ import type { Kernel } from '../../supervisor/kernel.ts';
 import type { CrashJudge, Unit } from '../../supervisor/unit.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { AFTER_SIGNAL, Disturbances, type Lookups, WITHOUT_PEER } from './disturbances.ts';
-import type { Exits } from './exits.ts';
+import type { Evidence } from './evidence.ts';
+import type { Excuses } from './excuses.ts';
+import { type Absence, type End, type Exits, ON_EXCUSED_NODE } from './exits.ts';
 import { LoggedErrors } from './logged-errors.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
@@ -29,8 +31,12 @@ const EXCUSED_LINES_MAX = 50;
 /** Stands before a fact in the place of a `code`, for a message that is listed under `logLines.givesUp`. */
 const GAVE_UP = 'gave-up:';
 
-export const ON_EXCUSED_NODE = 'on a damaged or removed node';
 export const IN_RUNBOOK = 'in the incident of a runbook';
+
+const NODE_ACCIDENT = /^(Type|Reference)Error\b/;
+
+export const mannerOfCrash = (code: string, error: string): End['manner'] =>
+  code === ACCIDENT || NODE_ACCIDENT.test(error) ? 'accident' : 'fatal';
 
 const firstMatch = (patterns: readonly RegExp[] | undefined, line: string): RegExp | undefined =>
   patterns?.find((pattern) => line.search(pattern) >= 0);
@@ -46,21 +52,22 @@ export class Crashes implements CrashJudge {
   private logged: LoggedErrors | undefined;
   private readonly engine: Engine;
   private readonly failOnCrash: NonNullable<SystemDefinition['failOnCrash']>;
-  private readonly isExcused: (host: number) => boolean;
+  private readonly excuses: Excuses;
+  private readonly absenceOf: (host: number) => Absence | undefined;
 
-  /** `isExcused` says whether a host is damaged or no member at this moment. */
   constructor(
     engine: Engine,
     definition: SystemDefinition,
     lookups: Lookups,
-    exits: Exits,
-    isExcused: Crashes['isExcused'],
+    { exits, excuses }: Evidence,
+    absenceOf: Crashes['absenceOf'],
   ) {
     this.exits = exits;
     this.logLines = definition.logLines;
     this.engine = engine;
     this.failOnCrash = definition.failOnCrash ?? 'unexpected';
-    this.isExcused = isExcused;
+    this.excuses = excuses;
+    this.absenceOf = absenceOf;
     this.disturbances = new Disturbances(engine, lookups);
   }
 
@@ -110,7 +117,20 @@ export class Crashes implements CrashJudge {
     return code === LACKS_PEER && world.nowUs < calmFromUs + COMES_BACK_US ? WITHOUT_PEER : '';
   }
 
-  count(excuse: string, printed: string): void {
+  /** Lets an end pass because of a fact about its own host, which covers nothing else. */
+  excuse(host: number, fact: string, printed: string): void {
+    const scope = this.excuses.now(host);
+    const finding = `${this.engine.world.machines[host]!.name} ended with ${printed}`;
+    if (this.excuses.coverOf({ ...scope, finding }, [{ ...scope, evidence: fact }])) this.count(fact, printed);
+  }
+
+  /** Returns false if the node counts as a member, so that its end must be reported. */
+  excuseByAbsence(end: End): boolean {
+    const onExcused = (): void => this.count(ON_EXCUSED_NODE, String(end.args['error']));
+    return this.exits.excuseByAbsence(end, this.absenceOf(end.host), onExcused);
+  }
+
+  private count(excuse: string, printed: string): void {
     const { marks } = this.engine.world;
     const line = excusedLineOf(masked(printed));
     const name = `${excuse}: ${line || '(no output)'}`;
@@ -127,11 +147,11 @@ export class Crashes implements CrashJudge {
     if (this.logLines === undefined) return;
     const [plain, error] = [withoutColours(line), readableLine(line)];
     if (firstMatch(this.logLines.restart, plain) ?? firstMatch(this.logLines.restart, error))
-      kernel?.restartSoon(() => this.count('by logLines.restart', error));
+      kernel?.restartSoon(() => this.excuse(host, 'by logLines.restart', error));
     const pattern = firstMatch(this.logLines.fatal, plain) ?? firstMatch(this.logLines.fatal, error);
     if (pattern === undefined || this.isHarmless(plain) || this.isHarmless(error)) return;
     const on = this.engine.world.machines[host]!.name;
-    this.exits.addCrash(`fatal-line: ${pattern.source}`, { on, line: error });
+    this.exits.addCrash({ host, site: `fatal-line: ${pattern.source}`, args: { on, line: error } });
   }
 
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args'] = {}): void {
@@ -141,15 +161,18 @@ export class Crashes implements CrashJudge {
     const excuse = this.excuseOfExit(host, unit, exit, startedUs);
     const { code, error, printed, program } = exit;
     const site = `fatal-exit: ${program || unit.image.name}`;
-    const args = { on: world.machines[host]!.name, code, error, exitedUs: world.nowUs };
-    if (excuse !== '') this.count(excuse, error);
-    else
-      this.exits.addUnexplained(site, {
-        ...args,
-        ...this.hintAt(host, exit, startedUs),
-        ...origin,
-        ...formerArgs({ site, error }, { site: `fatal-exit: ${unit.image.name}`, error: printed }),
-      });
+    const args = {
+      on: world.machines[host]!.name,
+      code,
+      error,
+      exitedUs: world.nowUs,
+      ...this.hintAt(host, exit, startedUs),
+      ...origin,
+      ...formerArgs({ site, error }, { site: `fatal-exit: ${unit.image.name}`, error: printed }),
+    };
+    const manner = exit.isFatal || exit.excuse === ACCIDENT ? mannerOfCrash(exit.excuse, error) : 'orderly';
+    if (excuse !== '') this.excuse(host, excuse, error);
+    else if (!this.excuseByAbsence({ host, site, args, manner })) this.exits.addUnexplained(site, args);
     this.exits.note(host, error, { ...origin, ...formerArgs({ lastWords: error }, { lastWords: printed }) });
   }
 
@@ -160,9 +183,9 @@ export class Crashes implements CrashJudge {
     return fact === '' ? {} : { hint: `it came ${fact}; if that is intended, list its message under logLines.givesUp` };
   }
 
-  exitedOnSignal({ code, error }: Exit): void {
+  exitedOnSignal(host: number, { code, error }: Exit): void {
     // From 128 on, the code only passes the signal on.
-    if (code < 128) this.count(AFTER_SIGNAL, error);
+    if (code < 128) this.excuse(host, AFTER_SIGNAL, error);
   }
 
   /** How long a service that has failed must stay up. */
@@ -181,7 +204,8 @@ export class Crashes implements CrashJudge {
       this.excuseOf(this.credible(host, exit.excuse, line, startedUs), line, unit);
     const excuse = excuseBy(error) || excuseBy(printed);
     if (excuse !== '') return excuse;
-    if (this.isExcused(host)) return ON_EXCUSED_NODE;
+    // The summary names a certain absence rather than a fault.
+    if (this.absenceOf(host)?.isTrue()) return '';
     if (this.failOnCrash === 'any' || exit.excuse === ACCIDENT) return '';
     if (this.engine.plan.operator !== null && this.isPartOfIncident(host, unit)) return IN_RUNBOOK;
     // A fatal error may be a broken invariant, which shows most often right after a fault. Only the user can tell.

@@ -102,10 +102,7 @@ export class DeployedSubject extends ProgramsSubject {
 
   protected pendingPods(hosts: readonly number[]): string {
     const isSpare = (host: number): boolean => this.definition.spares?.includes(this.machine(host).name) === true;
-    return this.pods.pending(
-      hosts,
-      (host) => this.servers.includes(host) && !this.cluster?.isExcused(host) && !isSpare(host),
-    );
+    return this.pods.pending(hosts, (host) => this.servers.includes(host) && !this.mayBeDown(host) && !isSpare(host));
   }
 
   protected override boot(machine: Machine): Kernel {

@@ -16,6 +16,7 @@ import type { Definition, Fail, Outcome, World } from '../definition/definition.
 import { lastErrorIn } from '../explain/last-error.ts';
 import { noteAnomaly } from '../explain/notes.ts';
 import { sightingsOf } from '../faults/sightings.ts';
+import { Excuses } from './excuses.ts';
 import { Exits } from './exits.ts';
 import { Exposure } from './exposure.ts';
 
@@ -33,6 +34,7 @@ export class Evidence {
   readonly attempts: Attempt<unknown>[] = [];
   readonly nodes = new Map<string, NodeState>();
   readonly exposure = new Exposure();
+  readonly excuses: Excuses;
   readonly exits: Exits;
   isUndecided = false;
   /** Why the run cannot go on, and has no verdict. */
@@ -47,7 +49,8 @@ export class Evidence {
 
   constructor(engine: Engine) {
     this.engine = engine;
-    this.exits = new Exits(engine);
+    this.excuses = new Excuses(engine);
+    this.exits = new Exits(engine, this.excuses);
     engine.lastLines = () => this.lastLines();
   }
 

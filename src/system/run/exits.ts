@@ -5,29 +5,52 @@ import { messageOf } from '../../plan/messages.ts';
 import type { Finding } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import type { Us } from '../../sim/time.ts';
+import type { Excuses } from './excuses.ts';
+import { type Crash, PutOffCrashes } from './put-off-crashes.ts';
 
 type Args = Finding['args'];
 
 /** A finding may have only the beginning of a long line. */
 const COMPARED_LENGTH = 100;
 
-/** A service that has crashed so often may never get further. */
-const PUT_OFF_MAX = 8;
-/** A crash explains why a cluster does not serve. */
-const ABOUT_PROGRESS = ['INV-RECOVERS', 'INV-QUORUM-SERVES'];
+export const ON_EXCUSED_NODE = 'on a damaged or removed node';
+
+/** A node is damaged or no member, as far as the run knows at the moment at which its program ends. */
+export interface Absence {
+  /** An action is adding it, or may have done so. */
+  readonly isJoining?: boolean;
+  /** The run may learn that only later, or never. */
+  isTrue(): boolean | undefined;
+}
+
+/** The end of a program, which no fault explains. */
+export interface End extends Pick<Finding, 'site' | 'args'> {
+  readonly host: number;
+  /** An orderly exit has no fatal error. An accident is a programming error, which no program has on purpose. */
+  readonly manner: 'orderly' | 'fatal' | 'accident';
+}
 
 const kindOf = (line: unknown): string => messageOf(masked(String(line)));
 
+const kindOfEnd = ({ site, args }: Pick<Finding, 'site' | 'args'>): string =>
+  JSON.stringify([site, args['code'], args['crashStack'], kindOf(args['error']), kindOf(args['linesAround'])]);
+
 export class Exits {
+  readonly putOff: PutOffCrashes;
+  private readonly excuses: Excuses;
   private readonly engine: Engine;
   private readonly latest = new Map<number, { readonly atUs: Us; readonly args: Args }>();
   /** The first of each kind. */
   private readonly unexplained = new Map<string, Pick<Finding, 'site' | 'args'>>();
-  /** The crashes that will be reported at the end. */
-  private readonly putOff: Pick<Finding, 'site' | 'args'>[] = [];
+  /** The hosts and kinds of the ends that an absence has excused. */
+  private readonly whileAbsent = new Set<string>();
+  /** The decisions that wait until the run has learned what it can about an absence. */
+  private readonly deferred: (() => void)[] = [];
 
-  constructor(engine: Engine) {
+  constructor(engine: Engine, excuses: Excuses) {
     this.engine = engine;
+    this.excuses = excuses;
+    this.putOff = new PutOffCrashes(engine, excuses);
     engine.lastChecks.push(() => this.report());
   }
 
@@ -38,22 +61,45 @@ export class Exits {
 
   addUnexplained(site: string, args: Args): void {
     this.noteFatal(args);
-    const kind = JSON.stringify([
-      site,
-      args['code'],
-      args['crashStack'],
-      kindOf(args['error']),
-      kindOf(args['linesAround']),
-    ]);
+    const kind = kindOfEnd({ site, args });
     if (!this.unexplained.has(kind)) this.unexplained.set(kind, { site, args });
   }
 
   /** Reports a crash or a fatal line. That ends the run, unless its plan is made to see what such a failure hides. */
-  addCrash(site: string, args: Args): void {
+  addCrash(crash: Crash): void {
     const { engine, putOff } = this;
-    this.noteFatal(args);
-    putOff.push({ site, args });
-    if (!engine.plan.settings?.[SPARES_CRASH] || putOff.length >= PUT_OFF_MAX) this.reportCrashes();
+    this.noteFatal(crash.args);
+    if (!engine.plan.settings?.[SPARES_CRASH]) engine.report('INV-NO-EXCEPTION', crash.site, crash.args);
+    else if (!putOff.add(crash, kindOfEnd({ ...crash, args: { error: crash.args['line'] ?? '', ...crash.args } })))
+      putOff.report();
+  }
+
+  /**
+   * Lets the absence of a node excuse the end of its program. Returns false if the caller must report that end.
+   * An absence ends with the request to add the node, except for an end on purpose that it already had while it was outside.
+   */
+  excuseByAbsence(end: End, absence: Absence | undefined, onExcused?: () => void): boolean {
+    if (absence === undefined) return false;
+    const { host, site, args, manner } = end;
+    const isOrderly = manner === 'orderly';
+    const kind = `${host} ${kindOfEnd(end)}`;
+    const isNewcomer = absence.isJoining === true && (manner === 'accident' || !this.whileAbsent.has(kind));
+    if (isNewcomer && !isOrderly) return false;
+    if (!isNewcomer) this.whileAbsent.add(kind);
+    const scope = this.excuses.now(host);
+    const decide = (): void => {
+      const isTrue = absence.isTrue();
+      // An orderly exit is a usual answer to the request to remove a node.
+      const isCertain = absence.isJoining ? !isNewcomer : isTrue === true || isOrderly;
+      const doubt = isCertain ? undefined : `whether ${args['on']} was a member then`;
+      const cover = isTrue === false ? undefined : { ...scope, evidence: ON_EXCUSED_NODE, doubt };
+      if (this.excuses.coverOf({ ...scope, finding: `${args['on']} ended with ${args['error']}` }, [cover]))
+        onExcused?.();
+      else this.addUnexplained(site, args);
+    };
+    if (absence.isJoining || absence.isTrue() !== undefined) decide();
+    else this.deferred.push(decide);
+    return true;
   }
 
   /** For a finding about a service that does not come back: how it has ended last. */
@@ -69,11 +115,8 @@ export class Exits {
    */
   report(): boolean {
     const { engine } = this;
-    if (this.putOff.length > 0) {
-      const others = engine.findings.filter(({ property }) => !ABOUT_PROGRESS.includes(property));
-      engine.findings.splice(0, Infinity, ...others);
-      this.reportCrashes();
-    }
+    for (const decide of this.deferred.splice(0)) decide();
+    this.putOff.report();
     const told = engine.findings
       .filter(({ property }) => property === 'INV-RECOVERS')
       .flatMap(({ args }) => [
@@ -93,9 +136,5 @@ export class Exits {
     const { machines, trace, nowUs } = this.engine.world;
     const host = machines.findIndex(({ name }) => name === on);
     trace.note(nowUs, host, 'has a fatal error that nothing excuses', { type: 'fatal', line: masked(String(line)) });
-  }
-
-  private reportCrashes(): void {
-    for (const { site, args } of this.putOff.splice(0)) this.engine.report('INV-NO-EXCEPTION', site, args);
   }
 }

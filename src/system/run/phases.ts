@@ -99,6 +99,8 @@ export class Phases {
     const isHealed = this.injectAndHeal();
     subject.afterWork();
     if (isHealed && this.checkRecovery()) this.finish();
+    // A run may leave its last checks out, but not the exits that it has seen.
+    if (subject.engine.running) subject.evidence.exits.report();
     if (subject.evidence.mistake !== null) throw subject.evidence.mistake;
     return this.whyInconclusive();
   }
@@ -351,7 +353,7 @@ export class Phases {
     if (isCalledOff()) return false;
     const pending = subject.pending(hosts);
     // A client may wait for a node that rightly refuses to start. What it has seen until then is still checked.
-    if (subject.cluster?.mayBeUnavailable) return engine.running;
+    if (pending !== '' && subject.cluster?.excusesStall(pending, hosts)) return engine.running;
     if (engine.running && pending !== '')
       engine.report('INV-RECOVERS', site, { pending, ...subject.complaintOf(hosts) });
     return engine.running && pending === '';

@@ -36,7 +36,9 @@ export function soughtIn({ expected, failure }: BundleContent): Sought {
 export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
 
 /** No lost write causes the anomalies whose signatures begin so. */
-const NO_LOSSES = ['watch ', 'rejected write'].map((name) => failureSignature('INV-WORKLOAD', name));
+const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer'].map((name) =>
+  failureSignature('INV-WORKLOAD', name),
+);
 
 /** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
 function mayBeLoss({ property, signature = '', circumstance }: Sought): boolean {
