@@ -47,8 +47,6 @@ firedrill-build:
   # Raise this to use more machines.
   parallel: 3
   timeout: 3h
-  # The merge gives the verdict, and refuses a missing shard.
-  allow_failure: true
   after_script:
     - &firedrill-fit |
       bytes=$(tar -cz --exclude binaries.tar.gz --exclude images.tar reports | wc -c)
@@ -69,15 +67,33 @@ firedrill-nightly-shard:
     policy: pull
   script:
     - seed=$(echo "$CI_PIPELINE_ID" | cksum | cut -d ' ' -f 1)
-    - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX"
-    # If RACE makes your config choose a build with a race detector, this line searches that build on the first shard.
-    # - test "$CI_NODE_INDEX" != 1 || RACE=1 npx firedrill fuzz --config firedrill.config.ts --for 10m --reports reports/shards/1/race
+    # Only the merge can say whether too many runs were inconclusive, which is exit code 2.
+    - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX" || test $? = 2
+
+# If RACE makes your config choose a build with a race detector, set FIREDRILL_RACE to "on". This job then searches that build.
+firedrill-nightly-race:
+  extends: .firedrill
+  needs: [firedrill-build]
+  variables:
+    FIREDRILL_RACE: "off"
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $FIREDRILL_RACE == "on"
+  script:
+    - RACE=1 npx firedrill fuzz --config firedrill.config.ts --for 10m --reports reports/race
+  after_script:
+    - *firedrill-fit
+  artifacts:
+    when: always
+    paths:
+      - reports/race/
 
 firedrill-nightly:
   extends: .firedrill
   needs: [firedrill-build, firedrill-nightly-shard]
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
+      # The verdict and the reports matter most when a shard has failed.
+      when: always
   cache:
     key: firedrill-campaigns
     paths:
@@ -119,6 +135,7 @@ firedrill-gate:
   needs: [firedrill-build, firedrill-gate-shard]
   rules:
     - if: $CI_COMMIT_TAG
+      when: always
   script:
     - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --merge reports/shards --reports reports/gate
   after_script:

@@ -64,6 +64,8 @@ export class CiRunner {
     const names = Object.keys(all).filter((name) => !name.startsWith('.'));
     return names.filter((name) => {
       const job = jobOf(name);
+      const isOptional = job.rules[0].if.includes('$FIREDRILL_RACE == "on"');
+      if (isOptional && { ...job.variables, ...this.variables }.FIREDRILL_RACE !== 'on') return false;
       const ends = (job.parallel ? SHARDS : [0]).map((shard) => {
         const folder = this.checkout();
         const env = { ...job.variables, CI_NODE_INDEX: shard, CI_NODE_TOTAL: SHARDS.length };

@@ -63,6 +63,23 @@ it('the jobs after the build get its Node and the digest of one image', () => {
   }
 });
 
+it.each([1, 3, 70])('on GitLab, each search that exits with %i fails the pipeline', (code) => {
+  enter({ 'go.mod': '' });
+  const all = parse(jobs('gitlab')[0]!);
+  const jobOf = (name: string): typeof all => ({ ...(all[name].extends && jobOf(all[name].extends)), ...all[name] });
+  const failing = Object.keys(all).filter((name) => {
+    const { script = [], allow_failure } = jobOf(name);
+    const lines = script.filter((line: string) => line.includes('npx firedrill'));
+    const { status } = spawnSync('sh', ['-e', '-c', [`npx() { return ${code}; }`, ...lines].join('\n')]);
+    return status !== 0 && allow_failure === undefined;
+  });
+  const names = ['nightly-shard', 'nightly-race', 'nightly', 'gate-shard', 'gate'];
+  expect(failing).toEqual(names.map((name) => `firedrill-${name}`));
+  // A merge must write its reports after a shard has failed.
+  for (const name of ['firedrill-nightly', 'firedrill-gate']) expect(all[name].rules[0].when).toBe('always');
+  expect(jobs('github').join()).not.toContain('continue-on-error');
+});
+
 it('one job builds, and all install the runtime', () => {
   enter({ 'go.mod': '', 'pom.xml': '' });
   for (const text of jobs('github'))

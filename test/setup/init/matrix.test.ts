@@ -54,7 +54,12 @@ it(
 it('on GitLab, both merges fail for a bug, and keep their bundles if the pack is too large', REPETITION, () => {
   const variables = { SKIPS: '8', CI_COMMIT_SHA: 'abc', CI_PIPELINE_ID: '7', ARTIFACT_MB: '0' };
   const runner = new CiRunner(initialised('gitlab'), variables);
-  expect(runner.gitlab('firedrill.gitlab-ci.yml'), runner.log).toEqual(['firedrill-nightly', 'firedrill-gate']);
+  expect(runner.gitlab('firedrill.gitlab-ci.yml'), runner.log).toEqual([
+    'firedrill-nightly-shard',
+    'firedrill-nightly',
+    'firedrill-gate-shard',
+    'firedrill-gate',
+  ]);
   for (const folder of ['firedrill-nightly/reports', 'firedrill-gate/reports/gate']) {
     expect([runner.has(`${folder}/summary.md`), runner.has(`${folder}/runs/pack`)], runner.log).toEqual([true, false]);
     expect(globSync(`${folder}/runs/*.recording`, { cwd: runner.artifacts })).not.toEqual([]);
