@@ -1,6 +1,7 @@
 /** Keeps what the run without faults of a Linux cluster has shown, for as long as all that it read is unchanged. */
 import { announceWait } from '../campaign/workers/run-progress.ts';
 import type { RealTree } from '../linux/files/real-tree.ts';
+import type { Commands } from '../linux/surroundings.ts';
 import { readCached, writeCached } from '../node/cache-file.ts';
 import { mayChangeOuterState } from '../node/loading/outer-state.ts';
 import { masked } from '../plan/secrets/masking.ts';
@@ -11,14 +12,8 @@ import { classesOf } from '../system/code/jacoco.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { blamingCertificates } from '../system/prepare/certificates.ts';
 import { type LearnedOfPrograms, learnedOfPrograms, type Parts, runnableOf } from '../system/prepare/prepare.ts';
-import {
-  areUnchanged,
-  keyOfRun,
-  type Reading,
-  type Source,
-  sourcesOf,
-  withReadings,
-} from '../system/programs/readings.ts';
+import { areUnchanged, keyOfRun, type Reading, sourcesOf, withReadings } from '../system/programs/readings.ts';
+import { answerOf, pathIn, questionsTo } from '../system/programs/tree-answers.ts';
 import { isDebugged } from '../system/run/evidence.ts';
 import { CallRecorder, type ConfigCall, isData, repeatsCalls, textsIn, withFunctions } from './config-calls.ts';
 import { canSkipFirstRun } from './known.ts';
@@ -26,11 +21,17 @@ import { canSkipFirstRun } from './known.ts';
 /** A run either teaches something, or shows that the adapter uses something that only the real Node has. */
 type Shown = LearnedOfPrograms | { readonly adapterUses: string };
 
+/** It has the real path too, because the digests of contents are kept by that. */
+type Answer = readonly [question: string, answer: string];
+
+const answerWithPath = (tree: Commands['tree'], question: string): string =>
+  `${answerOf(tree, question)} ${tree.entry(pathIn(question))?.real}`;
+
 interface Kept {
   readonly shown: Shown;
   readonly calls: readonly ConfigCall[];
   readonly readings: readonly Reading[];
-  readonly trees: readonly Pick<RealTree, 'loaded' | 'opened'>[];
+  readonly trees: readonly (Pick<RealTree, 'loaded' | 'opened'> & { readonly answers: readonly Answer[] })[];
   /** By real path, the digests of the files whose contents Linux programs have read. */
   readonly digests: ReadonlyMap<string, string>;
 }
@@ -72,16 +73,16 @@ async function keptOrNew(parts: Parts, settings: unknown): Promise<Shown> {
   const { digestOf, digestsOfRead } = await import('../system/programs/digests.ts');
   const programs = parts.hosts.flat();
   const commands = programs.flatMap(({ image }) => image.commands ?? []);
-  const sources = [
-    // Programs with the same root share their sources.
-    ...new Map(programs.flatMap(({ image }) => sourcesOf(image))),
-    ...commands.map(({ tree }): Source => [tree, ['entry', 'names']]),
-  ];
+  // Programs with the same root share their sources.
+  const sources = [...new Map(programs.flatMap(({ image }) => sourcesOf(image)))];
   const key = keyOfRun(programs, [parts.name, settings]);
   const kept = readCached<Kept>('baselines', key);
   if (
     kept &&
     [...kept.digests].every(([path, digest]) => digestOf(path) === digest) &&
+    commands.every(({ tree }, at) =>
+      kept.trees[at]!.answers.every(([asked, was]) => answerWithPath(tree, asked) === was),
+    ) &&
     areUnchanged(kept.readings, sources) &&
     repeatsCalls(parts.definition, kept.calls)
   ) {
@@ -97,9 +98,14 @@ async function keptOrNew(parts: Parts, settings: unknown): Promise<Shown> {
   const { result, readings } = await withReadings(sources, () => runAnew(parts, recording));
   const { shown, isRepeatable } = result;
   const { calls } = recorder;
-  const trees = commands.map(({ tree: { loaded, opened } }) => ({ loaded, opened }));
+  const trees = commands.map(({ tree }) => ({
+    loaded: tree.loaded,
+    opened: tree.opened,
+    answers: questionsTo(tree).map((asked): Answer => [asked, answerWithPath(tree, asked)]),
+  }));
   const digests = digestsOfRead(trees, beganMs);
-  const texts = [JSON.stringify(shown), ...new Set(textsIn(calls)), ...readings.flatMap(({ args }) => args)];
+  const asked = [...readings.flatMap(({ args }) => args), ...trees.flatMap(({ answers }) => answers.flat())];
+  const texts = [JSON.stringify(shown), ...new Set(textsIn(calls)), ...asked];
   const holdsSecret = texts.some((text) => masked(text) !== text);
   // Only a run shows how a JVM with a coverage agent is started.
   const hasAgent = commands.some((each) => classesOf(each, commands).length > 0);

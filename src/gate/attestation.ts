@@ -28,6 +28,8 @@ export interface Build {
   readonly files?: FilesRead;
   /** `files` also has what programs outside images have looked for. Earlier releases did not record that. */
   readonly hasLookups?: true;
+  /** Its lookups have all that programs can see of a file, such as its mode, also for the files that were read. */
+  readonly hasModes?: true;
 }
 
 /** What a gate tried and found, for a deploy to cite. Its `sha256` covers everything else: a hash, not a signature. */
@@ -50,7 +52,12 @@ export interface Attestation {
   readonly profiles: readonly string[];
   /** `restricted`: faults stay within what the cluster must survive (R1). */
   readonly budget: 'restricted';
-  readonly policy: { readonly file: string; readonly name: string; readonly sha256: string };
+  readonly policy: {
+    readonly file: string;
+    readonly name: string;
+    readonly sha256: string;
+    readonly durability?: 'none';
+  };
   /** The user's configuration, where one was tried instead of the default. */
   readonly config: { readonly file: string; readonly sha256: string; readonly refusals: readonly string[] } | null;
   /** Seeds derive from a commit: the first one, and how many ran of each rehearsal and of each strategy. */

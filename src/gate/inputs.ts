@@ -50,7 +50,12 @@ export async function readGateInputs(
   const acceptedFailures = await Accepted.read(activeConfig()?.file);
   return {
     policy,
-    cited: { file, name: policy.name, sha256: sha256(text) },
+    cited: {
+      file,
+      name: policy.name,
+      sha256: sha256(text),
+      ...(policy.durability === 'none' && { durability: 'none' as const }),
+    },
     config,
     source,
     acceptedFailures,

@@ -1,5 +1,6 @@
 /** The beginning of the name of each part of a build that is the digest of a key of the definition. */
 export const KEY_PART = 'the key ';
+export const isKey = (name: string): boolean => name.startsWith(KEY_PART);
 
 /** Likewise for what the cluster adds to a pod, and for each part of the manifests that runs do without. */
 export const POD_PART = 'the limits, policies and groups of the pod ';
@@ -8,6 +9,9 @@ export const NOT_SIMULATED = 'not simulated: ';
 /** Among the files of a build, these follow a path that a program has only asked about, and a folder that it has listed. */
 export const [LOOKED_FOR, LISTED] = [' (looked for)', ' (listed)'];
 export const isLookup = (name: string): boolean => name.endsWith(LOOKED_FOR) || name.endsWith(LISTED);
+
+/** Joins the parts of the answer to a lookup. Attestations without `hasModes` have only one of them. */
+export const ANSWER_PARTS = '; ';
 
 /** These take the place of a digest. No build matches a file of which the runs have seen two versions. */
 export const [MISSING, CHANGED] = ['missing', 'changed while the gate ran'];

@@ -1,11 +1,9 @@
-/** What programs outside images have learned about real files without reading them. A marker file can turn a sync off. */
-import { hash } from 'node:crypto';
+/** What programs have learned about real files apart from their contents. A marker file or a mode can turn a sync off. */
 import { posix } from 'node:path';
 import { HOME } from '../kernel/calls.ts';
-import type { Project } from '../kernel/overlay.ts';
 import type { Image } from '../node/realm/image.ts';
-import { LISTED, LOOKED_FOR, MISSING } from '../plan/attested-keys.ts';
-import { origins } from '../system/programs/real-files.ts';
+import { ANSWER_PARTS, LISTED, LOOKED_FOR, MISSING } from '../plan/attested-keys.ts';
+import { answerOf, kindWords, listingWords, pathIn, questionsTo } from '../system/programs/tree-answers.ts';
 
 /** A store asks for ever new names in the folder of its data. Beyond so many, the folder's listing stands for them. */
 const ABSENT_NAMES_MAX = 200;
@@ -16,50 +14,60 @@ const OF_KERNEL = /^\/(proc|sys|dev)\//;
 /** The job that runs a gate leaves such files in the project's folder. */
 const OUTPUT = /\.(log|out|err|txt|json|xml|md|html|gz|zip)$/;
 
-type Files = Pick<Project, 'at' | 'names'>;
-
 /** The tree of Linux programs has the project too. */
-const filesOf = ({ commands, project }: Image): Files => (commands && origins.get(commands.tree)?.files) ?? project;
+const exists = ({ commands, project }: Image, path: string): boolean =>
+  (commands ? commands.tree.entry(path) : project.at(path)) !== null;
 
-/** The names under which a build has these lookups. The paths that were `read` have digests already. */
+const mayBeOutput = ({ project }: Image, path: string): boolean =>
+  posix.dirname(path) === HOME && (OUTPUT.test(path) || project.at(path)?.isFolder === true);
+
+/** The questions of its programs that a build records. `read` has the paths whose contents it records. */
 export function lookupsOf(image: Image, read: ReadonlySet<string>): string[] {
   const { commands, project } = image;
-  if (commands?.container) return [];
-  const files = filesOf(image);
-  const sources = [commands && origins.get(commands.tree), commands?.argv ? undefined : project];
-  const pathsOf = (use: 'looked' | 'listed'): string[] =>
-    sources
-      .flatMap((each) => [...(each?.[use].keys() ?? [])])
-      .filter((path) => !OF_PACKAGES.test(path) && !OF_KERNEL.test(path));
-  const listed = new Set(pathsOf('listed'));
-  const asked = new Set(pathsOf('looked').flatMap((path) => (read.has(path) ? [] : firstAbsent(files, path))));
+  // Those are the mounted paths. The digest of the image covers the others.
+  if (commands?.container) return [...read].map((path) => path + LOOKED_FOR);
+  const ofNode = commands?.argv
+    ? []
+    : [
+        ...[...project.looked].map((path) => path + LOOKED_FOR),
+        ...[...project.listed].map((folder) => folder + LISTED),
+      ];
+  const questions = [...(commands ? questionsTo(commands.tree) : []), ...ofNode];
+  const pathsOf = (use: string): string[] =>
+    questions
+      .flatMap((question) => (question.endsWith(use) ? pathIn(question) : []))
+      .filter((path) => (commands && read.has(path)) || !(OF_PACKAGES.test(path) || OF_KERNEL.test(path)));
+  const listed = new Set(pathsOf(LISTED));
+  const asked = new Set(pathsOf(LOOKED_FOR).map((path) => firstAbsent(image, path)));
+  // A listing asks about each name in its folder.
+  const isCounted = (path: string): boolean => read.has(path) || !(listed.has(HOME) && mayBeOutput(image, path));
   const looked = [...Map.groupBy(asked, (path) => posix.dirname(path))].flatMap(([folder, paths]) => {
-    const absent = paths.filter((path) => files.at(path) === null);
-    if (absent.length <= ABSENT_NAMES_MAX) return listed.has(folder) ? absent : paths;
-    listed.add(folder);
+    const present = paths.filter((path) => exists(image, path) && isCounted(path));
+    const absent = paths.filter((path) => !exists(image, path));
     // A program looks for its markers before it has made many files.
-    return absent.slice(0, ABSENT_NAMES_MAX);
+    if (absent.length > ABSENT_NAMES_MAX) listed.add(folder);
+    return [...present, ...absent.slice(0, ABSENT_NAMES_MAX)];
   });
   return [...looked.map((path) => path + LOOKED_FOR), ...[...listed].map((folder) => folder + LISTED)];
 }
 
 /** A missing folder stands for all paths below it. */
-function firstAbsent(files: Files, path: string): string {
+function firstAbsent(image: Image, path: string): string {
   const folder = posix.dirname(path);
-  return folder !== '/' && files.at(path) === null && files.at(folder) === null ? firstAbsent(files, folder) : path;
+  return folder !== '/' && !exists(image, path) && !exists(image, folder) ? firstAbsent(image, folder) : path;
 }
 
 /** The present answer to one of those lookups. */
 export function answerTo(image: Image, lookup: string): string {
-  const files = filesOf(image);
-  const isListing = lookup.endsWith(LISTED);
-  const path = lookup.slice(0, -(isListing ? LISTED : LOOKED_FOR).length);
-  const found = files.at(path);
-  if (found === null) return MISSING;
-  if (found.link !== undefined) return `link to ${found.link}`;
-  if (!found.isFolder) return `file of ${found.size} bytes`;
-  if (!isListing) return 'folder';
-  const mayBeOutput = (name: string): boolean => OUTPUT.test(name) || files.at(`${HOME}/${name}`)?.isFolder === true;
-  const names = files.names(path).filter((name) => path !== HOME || !mayBeOutput(name));
-  return `sha256:${hash('sha256', JSON.stringify(names))}`;
+  const { commands, project } = image;
+  const path = pathIn(lookup);
+  const isCounted = (name: string): boolean => !mayBeOutput(image, `${path}/${name}`);
+  if (commands && commands.tree.entry(path)?.target === undefined) return answerOf(commands.tree, lookup, isCounted);
+  // Node programs see what a link in the project leads to, as Linux programs did in earlier releases.
+  const found = commands?.container ? null : project.at(path);
+  const isListed = found?.isFolder && lookup.endsWith(LISTED);
+  const followed =
+    found && (isListed ? listingWords(project.names(path).filter(isCounted)) : kindWords(found.isFolder, found.size));
+  const link = commands ? answerOf(commands.tree, lookup) : found && found.target !== path && `link to ${found.target}`;
+  return [link || [], followed ?? []].flat().join(ANSWER_PARTS) || MISSING;
 }

@@ -79,8 +79,8 @@ export class ImageTree {
   readonly mounts: readonly Mount[];
   /** The folders that a container has even if its image lacks them. */
   private readonly made: readonly string[];
-  private readonly entries = new Map<string, Entry | null>();
-  private readonly listings = new Map<string, readonly string[]>();
+  readonly entries = new Map<string, Entry | null>();
+  readonly listings = new Map<string, readonly string[]>();
 
   constructor(image: ContainerImage, mounts: readonly Mount[], workingDir: string) {
     const inImage = (path: string): string => resolveLinks(path, (each) => image.files.get(each)?.target);

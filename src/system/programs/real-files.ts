@@ -2,7 +2,6 @@
 
 import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
-import type { Project } from '../../kernel/overlay.ts';
 import { declareRealFile } from '../../linux/files/opened-files.ts';
 import type { Commands } from '../../linux/surroundings.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
@@ -12,7 +11,6 @@ type Use = FileUse[1];
 
 /** How the files of a program outside an image were found. */
 interface Origin extends Pick<SeenTree, 'root' | 'commands'> {
-  readonly files: Project;
   readonly looked: ReadonlyMap<string, unknown>;
   readonly listed: ReadonlyMap<string, unknown>;
 }

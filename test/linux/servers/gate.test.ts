@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { entryText } from '../../../src/campaign/known-failures/corpus.ts';
@@ -110,6 +110,53 @@ it('an attestation covers the values of settings, the steps of the setup, and a 
   ]);
 });
 
+it('an attestation covers the mode of a tool that only a recovery starts, unless an earlier release wrote it', async () => {
+  const projectWith = (mode: number) => {
+    const folder = userProject({
+      'tools/repair': '#!/bin/sh\n',
+      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'firedrill.config.js': `${SHARED}
+        const a = { command: ['sh', '-c', '[ -e once ] && tools/repair; : >once; exec sleep 999'] };
+        export default defineSystem({ ...shared, services: { a }, strikes });`,
+    });
+    chmodSync(join(folder, 'tools/repair'), mode);
+    return folder;
+  };
+  const folder = projectWith(0o755);
+  await gateIn(folder);
+  const path = join(folder, 'reports/attestation.json');
+  const problemsWith = async (mode: number) =>
+    JSON.parse((await inProject(projectWith(mode), 'gate', '--verify', path, '--json')).out).problems;
+  expect(await problemsWith(0o755)).toEqual([]);
+  expect(await problemsWith(0o644)).toEqual([expect.stringMatching(/tools\/repair .*mode 755.*mode 644/)]);
+  const { sha256: _, ...earlier } = JSON.parse(
+    readFileSync(path, 'utf8').replace(/; mode \d+|,\s*"hasModes": true/g, ''),
+  );
+  writeFileSync(path, JSON.stringify({ ...earlier, sha256: sha256(JSON.stringify(earlier)) }));
+  expect(await problemsWith(0o644)).toEqual([]);
+});
+
+it('an attestation does not hold if the run without faults fails a check', async () => {
+  const projectWith = (limit: string) =>
+    userProject({
+      limit,
+      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'firedrill.config.js': `import { readFileSync } from 'node:fs';${SHARED}
+        const limit = readFileSync(new URL('limit', import.meta.url), 'utf8');
+        const atEnd = () => { if (limit === 'low') throw new Error('above the limit'); };
+        export default defineSystem({ ...shared, services: { a: { command: ['sleep', '999'] } }, strikes, atEnd });`,
+    });
+  const folder = projectWith('high');
+  expect((await gateIn(folder)).code).toBe(0);
+  const { code, out } = await inProject(
+    projectWith('low'),
+    'gate',
+    '--verify',
+    join(folder, 'reports/attestation.json'),
+  );
+  expect([code, out]).toEqual([1, expect.stringContaining('app: the run without faults fails: ')]);
+});
+
 const LOOKING = {
   'look.sh':
     '[ -e once ] && { [ -e conf/fast ]; [ -e safe ]; [ -d no/such ]; echo flags/* *; }; : >once; exec sleep 999',
@@ -152,6 +199,7 @@ describe.each([
       'app: /app/conf/fast (looked for) on a: new',
       'app: /app/flags (listed) on a: changed',
       'app: /app/no (looked for) on a: new',
+      'app: /app/safe (looked for) on a: missing',
     ]);
     const path = join(folder, 'reports/attestation.json');
     const { sha256: _, ...attestation } = JSON.parse(readFileSync(path, 'utf8'));
