@@ -187,6 +187,8 @@ interface OwnScenarios {
   readonly notices: readonly string[];
   /** What the runs of this process have read in a release. The files in `also` are added with their present digests. */
   filesRead(release: string, also?: FilesRead): FilesRead;
+  /** The executables and libraries of a release. */
+  binariesIn(release: string): readonly UserBinary[];
   /** The tags of the releases that any of its services has. */
   readonly releases: readonly string[];
   readonly startWallMs: number;

@@ -56,7 +56,8 @@ export async function retestCorpus(
     if (!isInShard(number, records.shard)) continue;
     checkPlanNames(entry.plan, `${name}: plan`);
     announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
-    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, isAccepted });
+    const release = entry.plan.system === upgrade?.system.id ? upgrade.to : undefined;
+    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, isAccepted, release });
     const wasAlone = isAlone;
     const first = await attempt();
     // Time that went to the gate's other runs must not cost the verdict.

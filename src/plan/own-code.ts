@@ -41,6 +41,8 @@ export interface UserBinary {
   code(): OwnCode;
   /** Only for machine code. `lack` says why a whole binary has no places. */
   sleepPlaces?(): { readonly places: readonly PlaceName[]; readonly lack?: string };
+  /** Only for machine code: the own functions that these call directly, or have inlined. */
+  calleesOf?(names: readonly string[]): string[];
   /** Only for a JVM, which has no breakpoints: the places that each of JaCoCo's files adds to those before it. */
   placesIn?(execFiles: readonly string[]): number[][];
 }

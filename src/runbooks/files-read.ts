@@ -19,9 +19,13 @@ function digestIn({ project, commands }: Image, path: string): string {
 }
 
 /** By the name of a host, or of a further program on it. */
-function imagesOf({ programs, releases }: Prepared, tag: string): [name: string, image: Image][] {
-  return [...programs].flatMap(([host, own]) =>
-    own.flatMap((program, at): [string, Image][] => {
+export function imagesOf(
+  { programs, releases }: Prepared,
+  tag: string,
+  hosts = [...programs.keys()],
+): [name: string, image: Image][] {
+  return hosts.flatMap((host) =>
+    (programs.get(host) ?? []).flatMap((program, at): [string, Image][] => {
       const { image, upgrade } = (at === 0 && releases.get(host)?.get(tag)) || program;
       const name = at === 0 ? host : `${host} (program ${at + 1})`;
       return upgrade === null

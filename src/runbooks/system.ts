@@ -9,6 +9,7 @@ import type { FaultKind } from '../faults/kind.ts';
 import { readText } from '../plan/input/text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
+import { binariesOf } from '../system/code/own-binary.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
 import { keyDigestsOf } from '../system/definition/identity.ts';
@@ -22,7 +23,7 @@ import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
 import { pathOf } from '../system/programs/images.ts';
 import type { Replication } from '../system/run/replication.ts';
-import { fileReaderOf } from './files-read.ts';
+import { fileReaderOf, imagesOf } from './files-read.ts';
 import { checkOperations, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from './oncall/fault-kinds.ts';
 import { digestsOf, imageDigestsOf, onItsRelease, releasesOf, withFirstRelease } from './releases.ts';
@@ -118,6 +119,8 @@ export async function withScenarios(system: System, definition: SystemDefinition
       }),
       notices: podNoticesOf(definition),
       filesRead: fileReaderOf(prepared),
+      binariesIn: (tag) =>
+        binariesOf(imagesOf(prepared, tag, Object.keys(definition.services)).map(([, image]) => image)),
       releases: [...new Set([...prepared.releases.values()].flatMap((byTag) => [...byTag.keys()]))],
       startWallMs: startMsOf(definition),
       ...incidents?.describe(prepared),

@@ -72,6 +72,11 @@ describe('a retest finds a bug that an edit has kept', () => {
     ['in a helper, although the old site is still there', { ...FORMER, b: split.b }, crashAt('b', 2, 1)],
     ['in a caller that had a site before', { caller: FORMER.caller }, crashAt('caller', 3, 3)],
     ['after all functions were renamed', { a: 'write of data in store < handle' }, crashAt('a', 2, 2)],
+    [
+      'in a new site that has no function of the old one',
+      { ...FORMER, b: 'write of data in flush < loop' },
+      crashAt('b', 1, 1),
+    ],
     ['if it now needs repeated faults', FORMER, (_site, _nth, { faults }) => faults.length > 3 && CRASH],
   ])('%s', async (_, sites, failure) => {
     const tested = await retested(sites, failure);

@@ -76,6 +76,7 @@ function stepOf(
       bundle: resolve(options.bundle),
       system: plan.system,
       runsMax: options.runs ?? RUNS_DEFAULT,
+      mayExceedRuns: options.runs === undefined,
       forMs: options.forMs,
       testedFile: join(folder, 'tested.json'),
     };

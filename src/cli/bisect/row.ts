@@ -17,7 +17,7 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
     ),
     value('config', 'module that exports your own systems (default: firedrill.config.* of the project)'),
     value('copy', 'files and folders of your checkout that each commit gets before its build, with commas between'),
-    value('runs', 'the most runs of your own system at each commit (default: 30)'),
+    value('runs', 'the most runs of your own system at each commit (default: 30, and more if the trigger has moved)'),
     value('for', 'the limit of real time for the runs of your own system at each commit (default: 15m)'),
     JSON_FLAG,
   ],

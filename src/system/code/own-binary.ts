@@ -17,6 +17,7 @@ import type { Image } from '../../node/realm/image.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Definition } from '../definition/definition.ts';
+import { calleesIn } from './callees.ts';
 import { classesOf } from './jacoco.ts';
 import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
@@ -66,6 +67,10 @@ export class OwnBinary implements UserBinary {
     const { places, placeAt, addresses, functions } = this.code();
     const place = places[placeAt[lastAtMost(addresses, address)] ?? -1] ?? [];
     return place.map(([index, line]) => ({ name: functions[index]!.name, file: functions[index]!.file, line }));
+  }
+
+  calleesOf(names: readonly string[]): string[] {
+    return calleesIn(this.binary.elf, this.code(), names);
   }
 
   lockPlaces(): Float64Array {
@@ -138,7 +143,7 @@ function lackOf(files: readonly CodeFile[]): string {
 }
 
 /** What these programs have loaded so far. A command without any own binary is listed with what it lacks. */
-function binariesOf(images: readonly Image[]): UserBinary[] {
+export function binariesOf(images: readonly Image[]): UserBinary[] {
   const programs = images.flatMap(({ commands }) => commands ?? []);
   const all = programs.flatMap((program): UserBinary[] => {
     const files = program.code().filter((file) => launcherIn(file) !== 'wrapper');

@@ -22,6 +22,7 @@ export interface UsersStep {
   readonly bundle: string;
   readonly system: string;
   readonly runsMax: number;
+  readonly mayExceedRuns?: boolean;
   readonly forMs?: number | undefined;
   /** Each step adds its commit to this file. The first is the bad revision. */
   readonly testedFile: string;
@@ -52,7 +53,8 @@ async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<O
   // An older commit lacks the entries that were accepted since.
   const accepted = await Accepted.read(resolve(step.project.repository, step.project.config));
   const isAccepted = (failure: KeyedFailure): boolean => accepted.waiverOf(failure) !== undefined;
-  const runner = { ...oneByOne(runPlan), runs: step.runsMax, forMs: step.forMs, isAccepted };
+  const { runsMax, mayExceedRuns, forMs } = step;
+  const runner = { ...oneByOne(runPlan), runs: runsMax, mayExceedRuns, forMs, isAccepted };
   const endsAtMs = endOf(runner);
   const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
   const { answer, runs, passed, nearby, others, failure } = tested;

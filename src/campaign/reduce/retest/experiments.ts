@@ -6,8 +6,9 @@ import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate } from './chance.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
-import { atMovedSites } from './moved-sites.ts';
 import { type Neighbour, Neighbours } from './neighbours.ts';
+import { Outline } from './outline.ts';
+import type { Runner } from './runner.ts';
 import type { Sought } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
@@ -43,10 +44,12 @@ export interface Counts {
   readonly before: Rate | undefined;
   /** The runs that failed in another way, or were lost. */
   readonly others: readonly RunResult[];
-  /** The words of the sites that have taken the place of stored ones. */
+  /** The words of the places that stand in for stored ones which are gone. */
   readonly movedTo: readonly string[];
-  /** The words of a site that may have the bug now, and was not tested enough. */
+  /** The words of a place that may have the bug now, and was not tested enough. */
   readonly unchecked: string | undefined;
+  /** Why the failure's place may be none of those that were tried. */
+  readonly doubt: string | undefined;
 }
 
 /** A run in which no fault took effect is inconclusive anyway. */
@@ -71,6 +74,7 @@ function runsAtCall(measured: Rate | undefined): number {
 export class Experiments {
   private readonly stored: StoredFailure;
   private readonly runsMax: number;
+  private readonly mayExceedRuns: boolean;
   private readonly neighbours: Neighbours;
   /** The plans whose variations take turns, and the numbers of the variations that are left. */
   private readonly stems: readonly RunPlan[];
@@ -82,16 +86,16 @@ export class Experiments {
   private readonly runs = { usual: 0, nearby: 0 };
   private nearbyPassed = 0;
 
-  /** `runsMax` is what the user has given as `--runs`. */
-  constructor(stored: StoredFailure, runsMax: number | undefined) {
+  constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, release }: Runner) {
     const { plan, sought, measured } = stored;
     this.stored = stored;
     this.runsMax = runsMax ?? Infinity;
+    this.mayExceedRuns = mayExceedRuns;
     // Without a measurement nobody knows which rewrite helps, so they take turns.
     this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
     const otherPlans = measured ? [plan, ...rewritten(measured.plan, sought)] : [];
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
-    this.neighbours = new Neighbours(this.stems[0]!, measured?.sites, runsAtCall(measured));
+    this.neighbours = new Neighbours(this.stems[0]!, measured, new Outline(plan, release), runsAtCall(measured));
     // The stored plan comes first, and then the variations that failed before.
     const count = runsMax ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
     this.numbers = [...new Set([0, ...(measured?.failing ?? []), ...Array(count).keys()])].slice(0, count);
@@ -101,6 +105,7 @@ export class Experiments {
   next(count: number): Experiment[] {
     const { usual, nearby } = this.runs;
     if (usual === 0) return [{ number: 0, plan: this.stored.plan }];
+    if (usual + nearby >= this.runsMax) return this.mayExceedRuns ? this.nearby(count, true) : [];
     const variations = this.needsVariations ? this.numbers.slice(0, count).map((each) => this.variation(each)) : [];
     const near = this.nearby(count);
     const next: Experiment[] = [];
@@ -128,21 +133,22 @@ export class Experiments {
   }
 
   get counts(): Counts {
-    const { moved, sites, unchecked } = this.neighbours;
+    const { movedTo, unchecked, doubt } = this.neighbours;
     return {
       runs: this.runs.usual + this.runs.nearby,
       passed: this.passed,
       nearby: this.nearbyPassed,
       before: this.stored.measured,
       others: this.others,
-      movedTo: [...moved.values()].map((id) => sites[id]!),
+      movedTo,
       unchecked,
+      doubt,
     };
   }
 
   /** If a stored site turns up after all, the passes at the one that took its place no longer count. */
   private get passed(): number {
-    const { moved } = this.neighbours;
+    const moved = this.neighbours.movedSites;
     const trigger = triggerOf(this.stored).map((name) => name.replace(/(?<= at ).+/, (id) => moved.get(id) ?? id));
     return this.firedInPasses.filter((fired) => trigger.every((name) => fired.has(name))).length;
   }
@@ -154,15 +160,15 @@ export class Experiments {
   }
 
   private variation(number: number): Experiment {
-    const stem = atMovedSites(this.stems[number % this.stems.length]!, this.neighbours.moved);
+    const stem = this.neighbours.atMovedPlaces(this.stems[number % this.stems.length]!);
     return { number, plan: variationOf(stem, number) };
   }
 
-  private nearby(count: number): Experiment[] {
+  private nearby(count: number, onlyNeeded = false): Experiment[] {
     const { neighbours } = this;
     const all = [
-      ...neighbours.open.slice(0, count).map((neighbour) => ({ neighbour, plan: neighbours.planAt(neighbour) })),
-      ...this.otherPlans.map((plan) => ({ plan: atMovedSites(plan, neighbours.moved) })),
+      ...neighbours.next(count, onlyNeeded).map((neighbour) => ({ neighbour, plan: neighbour.plan })),
+      ...(onlyNeeded ? [] : this.otherPlans).map((plan) => ({ plan: neighbours.atMovedPlaces(plan) })),
     ];
     return all.slice(0, count).map((each, at) => {
       const number = FIRST_NEARBY + this.runs.nearby + at;

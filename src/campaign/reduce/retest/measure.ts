@@ -7,7 +7,9 @@ import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { UserError } from '../../../plan/user-error.ts';
+import { placesOf } from './code-places.ts';
 import { sitesIn } from './moved-sites.ts';
+import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
 import { endOf, type Runner, resultsOf } from './runner.ts';
 import { SOUGHT, type Sought, soughtFinding, soughtOf } from './sought.ts';
@@ -33,6 +35,8 @@ export const MEASUREMENT = z
     failing: z.array(z.int().min(1)),
     /** For a plan with crash points: all sites that its runs have passed. */
     sites: z.record(z.string(), z.string()).optional(),
+    /** For a plan that waits for places in the code. Earlier releases did not store it. */
+    code: FORMER_CODE.optional(),
     plan: z.unknown(),
   })
   .refine(({ runs, failing }) => failing.length <= runs, 'has more failing variations than runs');
@@ -115,6 +119,14 @@ function withoutIdleFaults({ plan, faultsFired }: RunResult): RunPlan {
   return { ...plan, faults };
 }
 
+function codeOf(plan: RunPlan, failed: readonly RunResult[], all: readonly RunResult[]): FormerCode | undefined {
+  if (plan.faults.flatMap(placesOf).length === 0) return undefined;
+  const outline = new Outline(plan);
+  for (const result of all) outline.observe(result);
+  const fired = plan.faults.filter(({ label }) => failed.some(({ faultsFired }) => faultsFired.includes(label)));
+  return outline.kept(fired.flatMap(placesOf));
+}
+
 /** `failed` is a run that has the failure. */
 export async function measure(failed: RunResult, given: Sought, runner: Runner, endsAtMs = endOf(runner)) {
   const sought = soughtOf(soughtFinding(failed, given)!);
@@ -128,9 +140,11 @@ export async function measure(failed: RunResult, given: Sought, runner: Runner, 
   if (runs === 0) throw new UserError('the time ended before a variation of the plan was measured', 'raise --for');
   if (runs < numbers.length && !isEnough(failing.length))
     runner.say?.(`the time ended after ${runs} of them; raise --for to measure all`);
-  const fired = (failing.length === 0 ? [failed] : failing.map((number) => results[number - 1]!)).map(firedIn);
+  const failures = failing.length === 0 ? [failed] : failing.map((number) => results[number - 1]!);
+  const fired = failures.map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
   const sites = plan.faults.some(isAtSite) ? sitesIn([failed, ...results]) : undefined;
-  const measurement: Measurement = { sought, trigger, runs, failing, sites, plan };
+  const code = codeOf(plan, failures, [failed, ...results]);
+  const measurement: Measurement = { sought, trigger, runs, failing, sites, code, plan };
   return { measurement, passed };
 }

@@ -61,7 +61,7 @@ async function acceptedOfProject(): Promise<(failure: KeyedFailure) => boolean> 
 export async function retest(stored: StoredFailure, runner: Runner, own?: RunResult): Promise<Retest> {
   const endsAtMs = endOf(runner);
   const isAccepted = runner.isAccepted ?? (await acceptedOfProject());
-  const experiments = new Experiments(stored, runner.runs);
+  const experiments = new Experiments(stored, runner);
   const open: RunResult[] = [];
   for await (const [experiment, result] of runsOf(experiments, runner, endsAtMs, own)) {
     const isSought = soughtFinding(result, stored.measured?.sought ?? stored.sought) !== undefined;
@@ -77,11 +77,11 @@ export async function retest(stored: StoredFailure, runner: Runner, own?: RunRes
   return { ...counts, answer: answerOf(counts) };
 }
 
-function answerOf({ passed, nearby, others, before, open, unchecked }: Omit<Retest, 'answer'>): Retest['answer'] {
+function answerOf({ passed, nearby, others, before, open, ...left }: Omit<Retest, 'answer'>): Retest['answer'] {
   // Where most runs end in another failure, that one may hide the one that is sought.
   if (open !== undefined || others.length > passed + nearby || others.some(isLost)) return 'unsure';
   if (passed === 0) return 'not-reached';
-  if (unchecked !== undefined) return 'unsure';
+  if (left.unchecked !== undefined || left.doubt !== undefined) return 'unsure';
   if (before === undefined) return 'passes';
   return before.failing.length > 0 && missChance(before, passed) <= MISS_CHANCE_MAX ? 'passes' : 'unsure';
 }
@@ -99,12 +99,12 @@ function countsText({ passed, nearby, before, others, open, movedTo }: Retest): 
     `it reached the trigger in ${countText(passed, 'run')} and failed in none${rate}`,
     ...(nearby === 0 ? [] : [`${countText(nearby, 'run')} with changed faults passed too`]),
     ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
-    ...movedTo.map((words) => `a crash point that is gone was tried at the ${words}`),
+    ...movedTo.map((words) => `a trigger that is gone was tried at the ${words}`),
   ].join('; ');
 }
 
 export function retestText(tested: Retest): string {
-  const { answer, runs, failure, isOutOfTime, open, unchecked } = tested;
+  const { answer, runs, failure, isOutOfTime, open, unchecked, doubt } = tested;
   if (failure !== undefined)
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
   if (isOutOfTime)
@@ -112,7 +112,8 @@ export function retestText(tested: Retest): string {
   if (answer === 'not-reached')
     return `inconclusive: the trigger is no longer reached, since none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
   if (answer === 'passes') return countsText(tested);
-  const left = unchecked === undefined || open !== undefined ? '' : `; too few runs passed at the ${unchecked}`;
+  const reason = unchecked === undefined ? doubt : `too few runs passed at the ${unchecked}`;
+  const left = reason === undefined || open !== undefined ? '' : `; ${reason}`;
   return `inconclusive: ${countsText(tested)}${left}; that does not rule the bug out`;
 }
 

@@ -22,6 +22,10 @@ export interface Runner extends Limits {
   readonly width: number;
   /** The default asks the project's file of accepted failures. */
   readonly isAccepted?: (failure: KeyedFailure) => boolean;
+  /** `runs` is only a default, so the runs without which there is no pass come on top. */
+  readonly mayExceedRuns?: boolean | undefined;
+  /** The release on which `execute` runs the plans, if they do not name it. */
+  readonly release?: string | undefined;
   say?(progress: string): void;
 }
 

@@ -1,0 +1,43 @@
+/** A retest passes only if it has tried every place that the failure may have now. Each kind of trigger lists its own. */
+import type { RunPlan } from '../../../plan/plan.ts';
+import type { RunResult } from '../../../plan/result.ts';
+
+/** One run that must pass. */
+export interface Candidate {
+  readonly id: string;
+  /** The candidates at one place share this, and those at one of its passes share `pass`. */
+  readonly place: string;
+  readonly pass: string;
+  readonly words: string;
+  /** Its position among the candidates at its place, the nearest first. */
+  readonly rank: number;
+  /** Without this run the answer is no pass, even if the user has limited the runs. */
+  readonly isNeeded: boolean;
+  /** The labels of the faults at each place that it tries. One of each list must take effect. */
+  readonly labels: readonly (readonly string[])[];
+  /** `nth` replaces its pass. */
+  plan(nth?: number): RunPlan;
+}
+
+/** Says whether runs have hit a place of the candidates, or have never come to it. Undefined while that is open. */
+export type IsReached = (place: string) => boolean | undefined;
+
+export interface CandidateSource {
+  readonly candidates: readonly Candidate[];
+  /** The words of the places that stand in for stored ones which are gone. */
+  readonly movedTo: readonly string[];
+  /** Why its candidates do not cover all places that the failure may have now. */
+  readonly doubt?: string | undefined;
+  /** Learns about the present build from any run. */
+  observe(result: RunResult): void;
+  atMovedPlaces(plan: RunPlan): RunPlan;
+}
+
+/** Gives the passes their runs in turns. */
+export function inTurns<Pass>(passes: readonly Pass[], runs: number): { pass: Pass; rank: number; turn: number }[] {
+  return Array.from({ length: passes.length === 0 ? 0 : runs }, (_, rank) => ({
+    pass: passes[rank % passes.length]!,
+    rank,
+    turn: Math.floor(rank / passes.length),
+  }));
+}
