@@ -30,7 +30,7 @@ function isRelinked({ hasModes }: Build, was: object, now: object, digest: strin
 function changeOf(was: string | undefined, now: string, path: string): string {
   if (was === undefined || was === MISSING) return 'new';
   if (now === MISSING) return now;
-  return path.endsWith(LOOKED_FOR) ? `changed from "${was}" to "${now}"` : 'changed';
+  return path.endsWith(LOOKED_FOR) ? `changed from ${was} to ${now}` : 'changed';
 }
 
 function differencesFrom(build: Build, system: System): string[] {

@@ -8,7 +8,7 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   [/campaign\/known-failures\/identity\/width/, ['a power loss that undoes nothing', 'not linearizable', 'replicas differ']],
   [/replicated\/circumstances/, ['watch skips', 'watch goes back']],
   [/report\/explain\/needed-hits|plan\/site-words/, ['an error', ' at the ', ', after the ']],
-  [/gate\/builds/, ['the limits, policies and groups of the pod ', 'not simulated: ', 'the key ']],
+  [/gate\/verify|plan\/attested-keys/, ['the limits, policies and groups of the pod ', 'not simulated: ', 'the key ']],
   [/system\/faults\/planted-syncs|servers\/redis\/store|linux\/last-words/, ['sync at ', 'before a command', 'system call ']],
   [/setup\/record\//, ['a text of unknown format', '-- The tables of a MySQL database.', '-- The tables of a SQLite database.']],
   // What users' programs and their runtimes print.
