@@ -90,7 +90,7 @@ function variablesIn(part: unknown, key: string, depth: number): Variable[] {
 }
 
 /** Each value goes by the name of its option, as in `--token VALUE`, `-token VALUE` and `--token=VALUE`. */
-export function optionsIn(words: readonly string[], key: string): Variable[] {
+function optionsIn(words: readonly string[], key: string): Variable[] {
   return words.map((word, at): Variable => {
     const text = /^-[\w.-]+$/.test(words[at - 1] ?? '') && !word.startsWith('-') ? `${words[at - 1]}=${word}` : word;
     const [, name = key, value = word] = /^--?([\w.-]+)=(.*)/s.exec(text) ?? [];
