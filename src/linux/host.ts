@@ -30,12 +30,19 @@ export interface Segment {
   readonly memory: MemoryFile;
 }
 
+/** Told how threads and processes end, before they do. `status` is what `wait` reports. */
+export interface Endings {
+  endThread(thread: Thread, status: number): void;
+  endProcess(process: Process, status: number): void;
+}
+
 /** What the Linux programs of a host share, from the start of its kernel to its end. */
 export class LinuxHost implements TcpTable, UnixTable {
   readonly surroundings: Surroundings;
   readonly addon: Addon;
   readonly clock: FineClock;
   readonly mapped: MappedFiles;
+  readonly strace: Endings;
   readonly busy = new BusyTime();
   readonly unlocked = new WaitQueue();
   /** Notified when a thread begins a wait that no signal ends, such as one for the disk. */
@@ -72,12 +79,13 @@ export class LinuxHost implements TcpTable, UnixTable {
   private ids = 0;
   private draws = 0;
 
-  constructor(surroundings: Surroundings, addon: Addon, enqueue: (thread: Thread) => void) {
+  constructor(surroundings: Surroundings, addon: Addon, strace: Endings, enqueue: (thread: Thread) => void) {
     this.surroundings = surroundings;
     this.addon = addon;
     this.enqueue = enqueue;
     this.clock = new FineClock(surroundings);
     this.mapped = new MappedFiles(addon, surroundings.files.files, surroundings.machine.disk, surroundings.agenda);
+    this.strace = strace;
     this.incarnation = surroundings.machine.incarnation;
     this.pids = PIDS_OF_BOOT * this.incarnation;
   }

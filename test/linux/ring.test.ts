@@ -96,6 +96,16 @@ it('--strace shows the requests', async () => {
   expect(lines).toContain('[1000] IORING_OP_FSYNC(4</app/log>, 0x1, user_data=0x2) <unfinished ...>');
 });
 
+it('--strace gives no result to a request that a kill has prevented', async () => {
+  const kill = { kind: 'process.crash-in-call', durationUs: 0, params: { call: 'fsync', when: 'before', nth: 3 } };
+  const lines = (await callsOf(({ faults }) => [{ ...faults[0]!, ...kill }])).map(({ line }) => line);
+  const before = lines.slice(
+    0,
+    lines.findIndex((line) => line.endsWith('+++ killed by SIGKILL +++')),
+  );
+  expect(before.findLast((line) => line.includes('IORING_OP_FSYNC'))).toMatch(/\) = \?$/);
+});
+
 it('thread.delay holds up requests for the disk', async () => {
   const params = { calls: 'disk', oneIn: 1, delayUsMax: 100_000 };
   const calls = await callsOf(({ faults }) =>

@@ -93,8 +93,11 @@ export async function differenceInReruns(run: (options: RunOptions) => Promise<u
 }
 
 /** The same for a replay and the lines of a recording, which lacks its first `leftOut` calls. */
-export function differingLineOf(recorded: readonly string[], leftOut: number, replayed: readonly string[]): string[] {
-  const rest = replayed.slice(leftOut);
+export function differingLineOf(all: readonly string[], leftOut: number, replayed: readonly string[]): string[] {
+  // The recordings of earlier releases do not show how threads end.
+  const showsEnds = all.some((line) => line.endsWith('+++'));
+  const compared = (lines: readonly string[]) => lines.filter((line) => showsEnds || !/(\+\+\+| = \?)$/.test(line));
+  const [recorded, rest] = [compared(all), compared(replayed).slice(leftOut)];
   const at = (recorded.length < rest.length ? rest : recorded).findIndex((_, index) => recorded[index] !== rest[index]);
   if (at < 0)
     return [

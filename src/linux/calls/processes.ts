@@ -83,8 +83,12 @@ function execveat(caller: Caller, dirfd: number, pathAt: number, argvAt: number,
 }
 
 function exit({ host, thread, process }: Caller, code: number, endsAll: boolean): number {
-  if (endsAll || process.threads.size === 1) endProcess(host, process, (code & 0xff) << 8);
-  else endThread(host, thread);
+  const status = (code & 0xff) << 8;
+  if (endsAll || process.threads.size === 1) endProcess(host, process, status);
+  else {
+    host.strace.endThread(thread, status);
+    endThread(host, thread);
+  }
   return NO_RESULT;
 }
 

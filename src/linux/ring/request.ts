@@ -96,6 +96,6 @@ export class Request implements Closable {
     const { world, machine } = host.surroundings;
     if (process.hasEnded) return;
     world.trace.fold(world.nowUs, RECORD.note, machine.id, thread.tid, FIRST_CALL_NUMBER + this.sqe.opcode, result | 0);
-    if (this.line !== undefined) world.onSystemCall?.(machine.id, this.line(result));
+    if (this.line !== undefined && process.job.isAlive) world.onSystemCall?.(machine.id, this.line(result));
   }
 }

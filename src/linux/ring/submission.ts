@@ -36,8 +36,8 @@ function begin(request: Request, ring: Ring, { target }: Operation, work: Work):
   if (target === 'file') request.file = (filesOf(request, ring).find(sqe.fd) ?? fail('EBADF')).hold();
   if (request.file instanceof Socket) caller.host.busy.socketCalls++;
   const isOnDisk = target === 'path' || request.file instanceof DiskFile;
-  // A request that a power loss cuts short would otherwise leave no line.
-  if (isOnDisk && line !== undefined) world.onSystemCall?.(machine.id, unfinished(line));
+  // A reader must see when a sync has begun, because it covers only earlier writes.
+  if (isOnDisk && line !== undefined && caller.process.job.isAlive) world.onSystemCall?.(machine.id, unfinished(line));
   return isOnDisk || (target === 'file' && sqe.flags & IOSQE.ASYNC) ? inAnyOrder(request, work) : work();
 }
 

@@ -66,6 +66,7 @@ function adopterAbove({ parent }: Process): Process | null {
 export function endProcess(host: LinuxHost, process: Process, status: number): void {
   const { job, parent } = process;
   const signal = status & 0x7f;
+  host.strace.endProcess(process, status);
   if (status !== 0 && host.running?.process === process) host.onTrouble?.(host.running, signal, status >> 8);
   if (signal !== 0) job.fatalSignals.add(signal);
   if (process.pid === job.firstPid) {
@@ -97,9 +98,15 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
   tellParent(process, status);
 }
 
+/** From now on no call of the job takes effect or returns, also not the one that is under way. */
+export function cutOffJob(host: LinuxHost, job: Job): void {
+  job.isAlive = false;
+  for (const process of processesOf(host, job)) host.strace.endProcess(process, SIGNAL.SIGKILL);
+}
+
 /** Ends the real processes. What they have stored through mappings stays in the page cache. */
 export function killJob(host: LinuxHost, job: Job): void {
-  job.isAlive = false;
+  cutOffJob(host, job);
   for (const process of processesOf(host, job)) stopRunning(host, process);
   host.mapped.collectAll();
   host.tidy();

@@ -69,7 +69,7 @@ export class Process {
   code: readonly CodeMapping[];
   readonly aioContexts = new Map<number, AioContext>();
   /** Its unfinished requests of io_uring. */
-  readonly requests = new Set<Closable>();
+  readonly requests = new Set<Closable & { readonly line?: ((result: number) => string) | undefined }>();
   readonly credentials: Credentials;
   folder: string;
   umask: number;
