@@ -36,6 +36,7 @@ export function reviveHosts(engine: Engine, dead: readonly number[] = []): void 
     machine.enabled = true;
     machine.supervisor.policy = 'on-failure';
     machine.supervisor.delayUs = Math.max(machine.supervisor.delayUs, 100_000);
+    if (machine.boot.endsInOutage) continue;
     if (!machine.powered) machine.powerOn(500_000);
     else if (machine.process === null) machine.scheduleStart(100_000);
   }

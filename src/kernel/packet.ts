@@ -66,6 +66,9 @@ export function reversed({ connection, fromPort, toPort, address }: Flow): Flow 
   return { connection, fromPort: toPort, toPort: fromPort, address };
 }
 
+/** Whether the packet with this tag only says that no program is there. */
+export const isRebuff = (tag: number): boolean => tag === TAGS.reset || tag === TAGS.unreachable;
+
 /** What a host answers to a packet that none of its programs waits for. */
 export function rebuff(packet: Packet): Packet | null {
   // Only a connected socket would notice the ICMP message.

@@ -5,6 +5,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { leaveNote } from '../../engine/narrator.ts';
+import { beginOutage } from '../../engine/outage.ts';
 import { type InjectionResult, later, type Strike } from '../../faults/strike.ts';
 import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -99,8 +100,9 @@ export class PowerCut {
     this.describe(cut.late, value);
     for (const node of victims) {
       node.resume(true);
-      node.powerLoss(label, 'mix', copies.disks.get(node.id)?.worstFor(value));
-      if (!cut.late.includes(node)) node.powerOn(BOOT_US);
+      const state = copies.disks.get(node.id)?.worstFor(value);
+      if (cut.late.includes(node)) node.powerLoss(label, 'mix', state);
+      else beginOutage(engine, node, label, { downUs: BOOT_US, state });
     }
     nemesis.onFired(label);
     engine.appoint(world.nowUs + durationUs, () => engine.mend(label));

@@ -1,14 +1,9 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { ChosenState } from '../../sim/disk/journal/chosen-state.ts';
-import { MS, type Us } from '../../sim/time.ts';
+import { beginOutage, type Outage } from '../../engine/outage.ts';
+import { MS } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 
-interface Outage {
-  readonly downUs: Us;
-  readonly state?: ChosenState | undefined;
-}
-
-/** The outage and the boot, as `host.power-loss` has them by default. */
+/** As long as the outage and the boot that `host.power-loss` has by default. */
 const USUAL_OUTAGE: Outage = { downUs: 700 * MS };
 
 /**
@@ -21,9 +16,6 @@ export function killInCall(engine: Engine, kernel: Kernel, powerLoss?: string, o
   engine.appoint(engine.world.nowUs, () => {
     if (powerLoss === undefined) {
       if (machine.process === kernel) machine.stop('oom-kill');
-    } else if (machine.powered) {
-      machine.powerLoss(powerLoss, 'mix', outage.state);
-      machine.powerOn(outage.downUs);
-    }
+    } else if (machine.powered) beginOutage(engine, machine, powerLoss, outage);
   });
 }

@@ -1,7 +1,7 @@
 import type { Chain, Link } from '../../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../../engine/recorded-events.ts';
-import { addressOf } from '../../../kernel/packet.ts';
+import { addressOf, isRebuff } from '../../../kernel/packet.ts';
 import { listText } from '../../../report/explain/words.ts';
 import type { TraceEvent } from '../../../sim/events.ts';
 import { RECORD } from '../../../sim/trace.ts';
@@ -78,11 +78,11 @@ export class Scene {
     return all.sort((one, other) => one.place - other.place).at(-1);
   }
 
-  /** The other nodes of which any packet has reached this one. */
+  /** The other nodes of which any packet has reached this one. A reset comes from a host, even if its node is down. */
   heardBy(host: number, fromUs: number, toUs: number): number[] {
     const senders = new Set<number>();
-    for (const { kind, host: to, a: from, atUs } of this.run.records)
-      if (kind === RECORD.deliver && to === host && atUs >= fromUs && atUs <= toUs) senders.add(from);
+    for (const { kind, host: to, a: from, b: tag, atUs } of this.run.records)
+      if (kind === RECORD.deliver && to === host && atUs >= fromUs && atUs <= toUs && !isRebuff(tag)) senders.add(from);
     return this.nodes.filter((node) => node !== host && senders.has(node));
   }
 
