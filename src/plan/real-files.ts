@@ -20,6 +20,8 @@ export interface SeenTree {
   readonly files: Readonly<Record<string, SeenFile>>;
   readonly links: Readonly<Record<string, string>>;
   readonly folders: readonly string[];
+  /** Of the folders whose mode is not 0755. */
+  readonly folderModes?: Readonly<Record<string, number>> | undefined;
   readonly absent: readonly string[];
   readonly listings: Readonly<Record<string, readonly string[]>>;
 }

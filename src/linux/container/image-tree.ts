@@ -8,6 +8,7 @@ import { systemReason, UserError } from '../../plan/user-error.ts';
 import { PAGE_BYTES } from '../abi.ts';
 import type { Entry } from '../files/open-file.ts';
 import { OpenedFiles } from '../files/opened-files.ts';
+import { shownMode } from '../files/real-tree.ts';
 import { madeUpStatus } from '../files/status.ts';
 
 export interface Mount {
@@ -54,11 +55,11 @@ function readMounted<Value>(real: string, read: () => Value): Value {
 /** Its real owner and time stay out of the run. A link in it is followed inside the container. */
 function mountedEntry(path: string, real: string): Entry | null {
   const found: Stats | undefined = readMounted(real, () => lstatSync(real, { throwIfNoEntry: false }));
-  if (found?.isDirectory()) return { status: madeUpStatus('folder', path, 0o755, PAGE_BYTES) };
+  if (found?.isDirectory()) return { status: madeUpStatus('folder', path, shownMode(found), PAGE_BYTES) };
   if (found?.isSymbolicLink())
     return { status: madeUpStatus('link', path, 0o777, found.size), target: readlinkSync(real) };
   if (!found?.isFile()) return null;
-  return { status: madeUpStatus('file', path, found.mode & 0o100 ? 0o755 : 0o644, found.size), real };
+  return { status: madeUpStatus('file', path, shownMode(found), found.size), real };
 }
 
 /** The kubelet makes the folder of a `subPath`, so a mount of more of the same volume shows it too. */

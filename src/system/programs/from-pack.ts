@@ -46,14 +46,10 @@ class PackedTree implements Replacement {
   }
 
   entry(path: string, own: Entry | null): Entry | null {
-    const { files, links, folders, absent } = this.seen;
-    if (Object.hasOwn(files, path)) return this.file(path, files[path]!, own);
-    // The user's own names are not hidden, because adding a file may be a fix.
-    if (own !== null && !isInstalledAt(path)) return own;
-    let seen = absent.includes(path) ? null : own;
-    if (Object.hasOwn(links, path)) seen = linkAt(path, links[path]!);
-    if (folders.includes(path)) seen = folderAt(path);
-    if (seen?.status.kind !== own?.status.kind || seen?.target !== own?.target) this.replay.replaces = true;
+    const { files } = this.seen;
+    const seen = Object.hasOwn(files, path) ? this.file(path, files[path]!, own) : this.other(path, own);
+    const shapeOf = (entry: Entry | null): string => `${entry?.status.kind} ${entry?.status.mode} ${entry?.target}`;
+    if (shapeOf(seen) !== shapeOf(own)) this.replay.replaces = true;
     return seen;
   }
 
@@ -67,13 +63,25 @@ class PackedTree implements Replacement {
     return seen.toSorted();
   }
 
+  private other(path: string, own: Entry | null): Entry | null {
+    const { links, folders, folderModes, absent } = this.seen;
+    const link = Object.hasOwn(links, path) ? linkAt(path, links[path]!) : undefined;
+    const seen = link ?? (folders.includes(path) ? folderAt(path, folderModes?.[path]) : undefined);
+    if (link && own?.target !== undefined && own.target !== link.target && !isInstalledAt(path))
+      this.replay.changes.set(path, { path, isOwn: true, isMissing: false, isInPack: true });
+    // The user's own names are not hidden, because adding a file may be a fix.
+    if (own !== null && !isInstalledAt(path)) return seen?.status.kind === own.status.kind ? seen : own;
+    return seen ?? (absent.includes(path) ? null : own);
+  }
+
   private file(path: string, { size, mode, timeMs, digest }: SeenFile, own: Entry | null): Entry | null {
     const status = madeUpStatus('file', path, mode, size, timeMs);
     const isOwn = !isInstalledAt(path);
     if (digest === undefined) {
       if (own?.status.size !== size) this.replay.replaces = true;
       // No program has opened it. One that does so now finds no contents, and ends the run.
-      return own !== null && isOwn ? own : { status, real: own?.real ?? resolve(this.replay.pack.folder, 'missing') };
+      const isOther = own !== null && isOwn && (own.real === undefined || own.status.size !== size);
+      return isOther ? own : { status, real: own?.real ?? resolve(this.replay.pack.folder, 'missing') };
     }
     if (own?.real !== undefined && this.digestOf(own.real) === digest) return { status, real: own.real };
     const real = this.replay.pack.fileOf(digest, path);

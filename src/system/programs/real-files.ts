@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
 import { declareRealFile } from '../../linux/files/opened-files.ts';
+import { FOLDER_MODE } from '../../linux/files/real-tree.ts';
 import type { Commands } from '../../linux/surroundings.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
 import type { PodCommands } from './pods.ts';
@@ -59,7 +60,11 @@ class Group {
       }
     }
     const listings = Object.fromEntries([...listed].sort().map((folder) => [folder, tree.names(folder)]));
-    return { ...(container && { image: container.digest }), files, links, folders, absent, listings };
+    const modes = folders
+      .map((folder) => [folder, tree.entry(folder)!.status.mode] as const)
+      .filter(([, mode]) => !container && mode !== FOLDER_MODE);
+    const folderModes = modes.length > 0 && { folderModes: Object.fromEntries(modes) };
+    return { ...(container && { image: container.digest }), files, links, folders, ...folderModes, absent, listings };
   }
 }
 

@@ -17,6 +17,7 @@ const TREE = z.object({
   files: z.record(PATH, FILE),
   links: z.record(PATH, z.string()),
   folders: z.array(PATH),
+  folderModes: z.record(PATH, z.int().nonnegative()).optional(),
   absent: z.array(PATH),
   listings: z.record(PATH, z.array(z.string())),
 });
