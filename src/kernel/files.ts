@@ -81,11 +81,17 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     else if (!isFolder(name) && flags & OPEN.O_DIRECTORY) return 'ENOTDIR';
     else if (this.inode(name).kind === 'link') return 'ELOOP';
     else if (this.inode(name).kind === 'socket') return 'ENXIO';
-    const fd = this.nextFd++;
-    const errors = this.journal.stateAt(name ?? path)?.reportedErrors ?? 0;
-    this.descriptors.set(fd, { name: name ?? path, flags, position: 0, errors });
+    const fd = this.hold(name ?? path, flags);
     if (name !== null && flags & OPEN.O_TRUNC) this.ftruncate(fd, 0);
     return fd;
+  }
+
+  /** Opens whatever is at a path, also a link or a socket. */
+  hold(path: string, flags: number): number {
+    const name = this.nameOf(path) ?? path;
+    const errors = this.journal.stateAt(name)?.reportedErrors ?? 0;
+    this.descriptors.set(this.nextFd, { name, flags, position: 0, errors });
+    return this.nextFd++;
   }
 
   close(fd: number): undefined | string {

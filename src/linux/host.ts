@@ -2,6 +2,7 @@ import type { CodeStack } from '../sim/events.ts';
 import { DOMAIN, mix3, scale } from '../sim/mix.ts';
 import { BusyTime } from './busy-time.ts';
 import { FineClock } from './clock.ts';
+import { Copies } from './files/copies.ts';
 import { Watches } from './files/inotify.ts';
 import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
 import type { Pipe } from './files/pipe.ts';
@@ -43,6 +44,7 @@ export class LinuxHost implements TcpTable, UnixTable {
   readonly clock: FineClock;
   readonly mapped: MappedFiles;
   readonly strace: Endings;
+  readonly copies = new Copies();
   readonly busy = new BusyTime();
   readonly unlocked = new WaitQueue();
   /** Notified when a thread begins a wait that no signal ends, such as one for the disk. */

@@ -4,7 +4,7 @@ import { fail, ints, PAGE_BYTES, SIGNAL, unsupported } from '../abi.ts';
 import { constantName, flagNames } from '../constant-names.ts';
 import { AssertionFile, TERMINAL_QUESTIONS } from '../debugging/assertion-file.ts';
 import { EventFile } from '../files/counters.ts';
-import { FLAG, type OpenFile } from '../files/open-file.ts';
+import { FLAG, type OpenFile, SeekableFile } from '../files/open-file.ts';
 import { Pipe, PipeEnd } from '../files/pipe.ts';
 import { askInterfaces } from '../net/interfaces.ts';
 import { Socket } from '../net/socket.ts';
@@ -25,6 +25,8 @@ const F = {
   SETPIPE_SZ: 1031,
   GETPIPE_SZ: 1032,
 };
+/** The commands that a descriptor of O_PATH takes. */
+const FOR_PATHS = [F.DUPFD, F.DUPFD_CLOEXEC, F.GETFD, F.SETFD, F.GETFL];
 const [FIONREAD, FIONBIO, FIONCLEX, FIOCLEX, FICLONE] = [0x541b, 0x5421, 0x5450, 0x5451, 0x4004_9409];
 const TERMINAL_REQUESTS = 0x54;
 const [SIOCOUTQ, FIOASYNC] = [0x5411, 0x5452];
@@ -61,7 +63,7 @@ function setOwner({ host }: Caller, file: OpenFile, pid: number): number {
 
 function fcntl(caller: Caller, fd: number, command: number, argument: number): SyscallResult {
   const { descriptors } = caller;
-  const file = descriptors.get(fd);
+  const file = FOR_PATHS.includes(command) ? descriptors.getAny(fd) : descriptors.get(fd);
   const value = argument | 0;
   switch (command) {
     case F.DUPFD:
@@ -75,7 +77,8 @@ function fcntl(caller: Caller, fd: number, command: number, argument: number): S
     case F.GETFL:
       return file.flags;
     case F.SETFL:
-      return setFlags(file, CHANGEABLE_FLAGS, value);
+      // A file that is always ready sends no SIGIO, so Linux leaves that flag alone.
+      return setFlags(file, CHANGEABLE_FLAGS & ~(file instanceof SeekableFile ? FLAG.O_ASYNC : 0), value);
     case F.SETOWN:
       return setOwner(caller, file, value);
     case F.SETPIPE_SZ:
@@ -123,14 +126,14 @@ function close_range(caller: Caller, first: number, last: number, flags: number)
 }
 
 function dup3({ descriptors }: Caller, fd: number, to: number, flags: number): number {
-  const file = descriptors.get(fd);
+  const file = descriptors.getAny(fd);
   return fd === to ? fd : descriptors.put(to, file, flags);
 }
 
 export const DESCRIPTOR_CALLS: Calls = {
   close: ['f', ({ descriptors }, fd) => descriptors.close(fd)],
   close_range: ['iix', close_range],
-  dup: ['f', ({ descriptors }, fd) => descriptors.add(descriptors.get(fd), 0)],
+  dup: ['f', ({ descriptors }, fd) => descriptors.add(descriptors.getAny(fd), 0)],
   dup2: ['fi', dup3],
   dup3: ['fix', (caller, fd, to, flags) => (fd === to ? fail('EINVAL') : dup3(caller, fd, to, flags))],
   fcntl: ['fip', fcntl],

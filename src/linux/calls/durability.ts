@@ -7,13 +7,14 @@ import { DiskFile } from '../files/disk-file.ts';
 import { FLAG, SeekableFile } from '../files/open-file.ts';
 import { changeAt } from '../files/opening.ts';
 import { findExisting } from '../files/paths.ts';
+import { onDisk } from '../files/plain-files.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { seekable } from './transfer.ts';
 
 const [FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE] = [1, 2, 0x10];
 const [SYNC_FILE_RANGE_WAIT_BEFORE, SYNC_FILE_RANGE_WRITE, SYNC_FILE_RANGE_WAIT_AFTER] = [1, 2, 4];
-const [POSIX_FADV_WILLNEED, POSIX_FADV_DONTNEED] = [3, 4];
+const [POSIX_FADV_WILLNEED, POSIX_FADV_DONTNEED, POSIX_FADV_NOREUSE] = [3, 4, 5];
 
 /** Acts on a file for which the program has no descriptor. */
 function briefly({ process }: Caller, handle: number, action: (file: DiskFile) => SyscallResult): SyscallResult {
@@ -43,17 +44,19 @@ function sync({ host }: Caller): number {
 
 function syncfs(caller: Caller, fd: number): number {
   const { journal } = caller.process.job.storage.files;
+  const { name } = caller.descriptors.get(fd);
   if (journal.ownDisks.length === 0) return sync(caller);
   caller.host.mapped.collectAll();
-  journal.finishDisk(journal.diskAt(caller.descriptors.get(fd).name));
+  journal.finishDisk(journal.diskAt(name));
   return 0;
 }
 
 function ftruncate({ descriptors }: Caller, fd: number, size: number): SyscallResult {
+  if (size < 0) fail('EINVAL');
   const file = descriptors.get(fd);
   // Some releases of Go's SDK for assertions fall silent if this fails.
   if (file instanceof AssertionFile) return 0;
-  return file instanceof DiskFile && file.isWritable && size >= 0 ? file.truncate(size) : fail('EINVAL');
+  return file instanceof DiskFile && file.isWritable ? file.truncate(size) : fail('EINVAL');
 }
 
 function truncate(caller: Caller, pathAt: number, size: number): SyscallResult {
@@ -65,11 +68,12 @@ function truncate(caller: Caller, pathAt: number, size: number): SyscallResult {
 }
 
 function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): SyscallResult {
-  const file = seekable(descriptors.get(fd));
+  const file = descriptors.get(fd);
   const punches = (mode & FALLOC_FL_PUNCH_HOLE) !== 0;
   if (offset < 0 || length <= 0) fail('EINVAL');
   if (punches && mode !== (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) fail('EOPNOTSUPP');
-  if (!(file instanceof DiskFile) || !file.isWritable) fail('EBADF');
+  if (!file.isWritable) fail('EBADF');
+  if (!(file instanceof DiskFile)) fail(file.status().kind === 'pipe' ? 'ESPIPE' : 'ENODEV');
   if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
     unsupported(`fallocate with ${flagNames('FALLOC_FL_', mode)}`, 'EOPNOTSUPP');
   const clears = punches || (mode & FALLOC_FL_ZERO_RANGE) !== 0;
@@ -78,17 +82,20 @@ function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: nu
 
 /** It commits no metadata and does not flush the device, so by itself it makes nothing durable. */
 function sync_file_range({ descriptors }: Caller, fd: number, offset: number, length: number, flags: number): number {
-  const file = seekable(descriptors.get(fd));
+  const file = descriptors.get(fd);
   const writesAndWaits = SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
   if (offset < 0 || length < 0 || flags & ~(writesAndWaits | SYNC_FILE_RANGE_WAIT_BEFORE)) fail('EINVAL');
-  if (file instanceof DiskFile && (flags & writesAndWaits) === writesAndWaits)
-    file.writeToDevice(offset, length === 0 ? Infinity : offset + length);
+  if (seekable(file).status().kind === 'device') fail('ESPIPE');
+  if ((flags & writesAndWaits) === writesAndWaits)
+    onDisk(file)?.writeToDevice(offset, length === 0 ? Infinity : offset + length);
   return 0;
 }
 
-function fadvise64({ descriptors }: Caller, fd: number, _offset: number, _length: number, advice: number): number {
-  const file = seekable(descriptors.get(fd));
-  if (file instanceof DiskFile && advice === POSIX_FADV_DONTNEED) file.dropCleanPages();
+function fadvise64({ descriptors }: Caller, fd: number, _offset: number, length: number, advice: number): number {
+  const file = descriptors.get(fd);
+  if (file.status().kind === 'pipe') fail('ESPIPE');
+  if (length < 0 || advice < 0 || advice > POSIX_FADV_NOREUSE) fail('EINVAL');
+  if (advice === POSIX_FADV_DONTNEED) onDisk(file)?.dropCleanPages();
   return 0;
 }
 

@@ -57,8 +57,9 @@ function take(
 }
 
 export function flock(caller: Caller, fd: number, operation: number): SyscallResult {
-  const file = caller.descriptors.get(fd);
   const mode = FLOCK_MODES[operation & ~LOCK_NB] ?? fail('EINVAL');
+  const file = caller.descriptors.get(fd);
+  if (mode !== 'unlock' && !file.isReadable && !file.isWritable) fail('EBADF');
   // Linux gives up the old lock before it asks for the new one.
   take(caller, file, holderOf(caller, file), 'unlock', WHOLE_FILE, false);
   return take(caller, file, holderOf(caller, file), mode, WHOLE_FILE, !(operation & LOCK_NB));

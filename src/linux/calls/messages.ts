@@ -51,7 +51,7 @@ function sendmsg(caller: Caller, fd: number, at: number, flags: number): Syscall
   const header = memory.get(MSGHDR, at);
   const ranges = memory.ranges(header.msg_iov, header.msg_iovlen);
   const control = memory.read(header.msg_control, header.msg_controllen);
-  const files = passedDescriptors(control).map((each) => caller.descriptors.get(each));
+  const files = passedDescriptors(control).map((each) => caller.descriptors.getAny(each));
   return sendto(caller, fd, { ranges, files }, flags, [header.msg_name, header.msg_namelen]);
 }
 

@@ -1,18 +1,20 @@
 /** The calls that open, make, list, move and remove names. */
 
 import { posix } from 'node:path';
+import { isOrphan } from '../../sim/disk/journal/journal.ts';
 import { fail, padded, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
 import { FLAG, type SeekableFile } from '../files/open-file.ts';
-import { changeAt, makeSpecialFile, openAt } from '../files/opening.ts';
-import { AT_FDCWD, entryAt, type Found, find, findExisting, namesIn } from '../files/paths.ts';
+import { changeAt, checkedFlags, makeSpecialFile, openAt } from '../files/opening.ts';
+import { AT_FDCWD, entryAt, type Found, find, findExisting, findName, namesIn } from '../files/paths.ts';
+import { onDisk, ReadOnlyFile } from '../files/plain-files.ts';
 import { entryTypeOf } from '../files/status.ts';
 import { chars, long, roundUp, struct, u8, u16 } from '../struct.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { seekable } from './transfer.ts';
 
-const [AT_REMOVEDIR, AT_SYMLINK_FOLLOW, RENAME_NOREPLACE] = [0x200, 0x400, 1];
+const [AT_REMOVEDIR, AT_SYMLINK_FOLLOW, AT_EMPTY_PATH, RENAME_NOREPLACE] = [0x200, 0x400, 0x1000, 1];
 const [S_IFMT, S_IFIFO] = [0o170000, 0o010000];
 const MFD_CLOEXEC = 1;
 /** The older structure has `d_type` in its last byte, after the name. */
@@ -36,20 +38,24 @@ function listingOf(caller: Caller, folder: string): string[] {
 const existing = (caller: Caller, dirfd: number, pathAt: number, follows = false): Found =>
   findExisting(caller, caller.memory.text(pathAt), follows, dirfd);
 
-function vacant(caller: Caller, dirfd: number, pathAt: number): string {
-  const { path, entry } = find(caller, caller.memory.text(pathAt).replace(/(?<=.)\/+$/, ''), false, dirfd);
-  return entry === null ? path : fail('EEXIST');
+const isDot = (name: string): boolean => name === '.' || name === '..';
+
+function vacant(caller: Caller, dirfd: number, pathAt: number, isFolder = false): string {
+  const { path, entry, needsFolder } = findName(caller, caller.memory.text(pathAt), dirfd);
+  if (entry !== null) fail('EEXIST');
+  return needsFolder && !isFolder ? fail('ENOENT') : path;
 }
 
-function openat(caller: Caller, dirfd: number, pathAt: number, flags: number, mode: number): SyscallResult {
+function openat(caller: Caller, dirfd: number, pathAt: number, given: number, mode: number): SyscallResult {
+  const flags = checkedFlags(given);
   const asked = caller.memory.text(pathAt);
   const follows = !(flags & FLAG.O_NOFOLLOW) && !(flags & FLAG.O_CREAT && flags & FLAG.O_EXCL);
-  if (flags & FLAG.O_CREAT && asked.endsWith('/')) fail('EISDIR');
+  if (flags & FLAG.O_CREAT && asked.endsWith('/') && !isDot(findName(caller, asked, dirfd).last)) fail('EISDIR');
   return openAt(caller, find(caller, asked, follows, dirfd), flags, mode);
 }
 
 function mkdirat(caller: Caller, dirfd: number, pathAt: number, mode: number): SyscallResult {
-  return changeAt(caller, ['mkdir', vacant(caller, dirfd, pathAt), mode & ~caller.process.umask]);
+  return changeAt(caller, ['mkdir', vacant(caller, dirfd, pathAt, true), mode & ~caller.process.umask]);
 }
 
 function mknodat(caller: Caller, dirfd: number, pathAt: number, mode: number): SyscallResult {
@@ -58,8 +64,12 @@ function mknodat(caller: Caller, dirfd: number, pathAt: number, mode: number): S
 }
 
 function unlinkat(caller: Caller, dirfd: number, pathAt: number, flags: number): SyscallResult {
-  const { path } = existing(caller, dirfd, pathAt);
-  if (flags & AT_REMOVEDIR && posix.basename(caller.memory.text(pathAt)) === '.') fail('EINVAL');
+  if (flags & ~AT_REMOVEDIR) fail('EINVAL');
+  const { path, entry, last, needsFolder } = findName(caller, caller.memory.text(pathAt), dirfd);
+  if (entry === null) caller.process.job.storage.looksFor(path);
+  if (entry === null) fail('ENOENT');
+  if (needsFolder && entry.status.kind !== 'folder') fail('ENOTDIR');
+  if (flags & AT_REMOVEDIR && isDot(last)) fail(last === '.' ? 'EINVAL' : 'ENOTEMPTY');
   return changeAt(caller, flags & AT_REMOVEDIR ? ['rmdir', path] : ['unlink', path], () => {
     caller.host.mapped.dropDeleted();
     return 0;
@@ -75,13 +85,17 @@ function renameat2(
   flags: number,
 ): SyscallResult {
   if (flags & ~RENAME_NOREPLACE) unsupported(`renameat2 with ${flagNames('RENAME_', flags)}`, 'EINVAL');
-  const from = find(caller, caller.memory.text(pathAt), false, dirfd);
-  const to = find(caller, caller.memory.text(toAt), false, newdirfd);
+  const from = findName(caller, caller.memory.text(pathAt), dirfd);
+  const to = findName(caller, caller.memory.text(toAt), newdirfd);
+  if (isDot(from.last)) fail('EBUSY');
+  if (isDot(to.last)) fail(flags === 0 ? 'EBUSY' : 'EEXIST');
   if (from.entry === null) fail('ENOENT');
   if (flags !== 0 && to.entry !== null) fail('EEXIST');
+  if ((from.needsFolder || to.needsFolder) && from.entry.status.kind !== 'folder') fail('ENOTDIR');
   if (to.path.startsWith(`${from.path}/`)) fail('EINVAL');
   if (from.path.startsWith(`${to.path}/`)) fail('ENOTEMPTY');
   if (from.entry.status.ino === to.entry?.status.ino) return 0;
+  if (from.entry.status.kind !== 'folder' && to.entry?.status.kind === 'folder') fail('EISDIR');
   const finish = (): number => {
     for (const each of caller.host.processes.values())
       if (`${each.folder}/`.startsWith(`${from.path}/`)) each.folder = to.path + each.folder.slice(from.path.length);
@@ -99,6 +113,8 @@ function linkat(
   toAt: number,
   flags: number,
 ): SyscallResult {
+  if (flags & ~(AT_SYMLINK_FOLLOW | AT_EMPTY_PATH)) fail('EINVAL');
+  if (flags & AT_EMPTY_PATH && caller.memory.text(pathAt) === '') unsupported('linkat with AT_EMPTY_PATH', 'ENOENT');
   const { path } = existing(caller, dirfd, pathAt, (flags & AT_SYMLINK_FOLLOW) !== 0);
   return changeAt(caller, ['link', path, vacant(caller, newdirfd, toAt)]);
 }
@@ -107,15 +123,24 @@ function symlinkat(caller: Caller, targetAt: number, dirfd: number, pathAt: numb
   return changeAt(caller, ['symlink', vacant(caller, dirfd, pathAt), caller.memory.text(targetAt)]);
 }
 
+/** Of a link that has been opened with O_PATH and O_NOFOLLOW. */
+function targetOfOpened({ descriptors }: Caller, fd: number): string {
+  const file = fd === AT_FDCWD ? fail('ENOENT') : descriptors.getAny(fd);
+  return onDisk(file)?.inode.target || (file instanceof ReadOnlyFile && file.entry.target) || fail('ENOENT');
+}
+
 function readlinkat(caller: Caller, dirfd: number, pathAt: number, at: number, size: number): number {
-  const { target } = existing(caller, dirfd, pathAt).entry;
-  if (target === undefined || size <= 0) fail('EINVAL');
+  if (size <= 0) fail('EINVAL');
+  const isOpened = caller.memory.text(pathAt) === '';
+  const target = isOpened ? targetOfOpened(caller, dirfd) : existing(caller, dirfd, pathAt).entry.target;
+  if (target === undefined) fail('EINVAL');
   return caller.memory.scatter([[at, size]], Buffer.from(target).subarray(0, size));
 }
 
 function getdents(caller: Caller, fd: number, at: number, size: number, isOldFormat: boolean): number {
   const opened = caller.descriptors.get(fd);
   const file = opened.status().kind === 'folder' ? seekable(opened) : fail('ENOTDIR');
+  if (isOrphan(file.name)) fail('ENOENT');
   if (file.position === 0 || !listings.has(file)) listings.set(file, listingOf(caller, file.name));
   const names = listings.get(file)!;
   const { job } = caller.process;

@@ -76,7 +76,7 @@ function execveat(caller: Caller, dirfd: number, pathAt: number, argvAt: number,
   const asked = caller.memory.text(pathAt);
   return execve(
     caller,
-    asked === '' ? caller.descriptors.get(dirfd).name : findExisting(caller, asked, true, dirfd).path,
+    asked === '' ? caller.descriptors.getAny(dirfd).name : findExisting(caller, asked, true, dirfd).path,
     argvAt,
     envAt,
   );

@@ -51,7 +51,7 @@ function poll(caller: Caller, at: number, nfds: number, timeoutNs: number, maskA
       let hasChanged = false;
       for (const [index, { fd, events }] of fds.entries()) {
         const wanted = events | POLL.ERR | POLL.HUP | POLL.NVAL;
-        const revents = fd < 0 ? 0 : (descriptors.find(fd)?.poll() ?? POLL.NVAL) & wanted;
+        const revents = fd < 0 ? 0 : (descriptors.findOpen(fd)?.poll() ?? POLL.NVAL) & wanted;
         const offset = POLLFD.size * index + POLLFD.offsetOf.revents;
         hasChanged ||= bytes.readUInt16LE(offset) !== revents;
         bytes.writeUInt16LE(revents, offset);

@@ -4,6 +4,7 @@ import { scopeOfWrite } from '../../kernel/file-requests.ts';
 import { ERRNO, fail, longBytes, SIGNAL, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
 import { DiskFile } from '../files/disk-file.ts';
+import { Epoll } from '../files/epoll.ts';
 import { FLAG, type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
@@ -75,6 +76,10 @@ function readable({ descriptors }: Caller, fd: number): OpenFile {
   return file.isReadable ? file : fail('EBADF');
 }
 
+/** It has no effect on any file that can be read or written at all. */
+const isEmptyVector = (file: OpenFile, ranges: readonly Range[]): boolean =>
+  ranges.length === 0 && !(file instanceof Epoll);
+
 function checkBuffers(file: OpenFile, ranges: readonly Range[]): void {
   if (!(file instanceof DiskFile)) return;
   for (const [at, length] of ranges) if (length > 0) file.checkAlignment(at, length);
@@ -90,7 +95,9 @@ function deliver({ host, memory }: Caller, file: OpenFile, ranges: readonly Rang
 
 /** An offset of -1 is the file's own position. */
 export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): SyscallResult {
+  if (offset !== -1) seekable(caller.descriptors.get(fd));
   const file = readable(caller, fd);
+  if (isEmptyVector(file, ranges)) return 0;
   const length = lengthOf(ranges);
   checkBuffers(file, ranges);
   if (offset !== -1) return deliver(caller, file, ranges, seekable(file).readAt(checkedOffset(offset), length));
@@ -102,6 +109,7 @@ export function read(caller: Caller, fd: number, ranges: readonly Range[], offse
 
 function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): SyscallResult {
   const file = caller.descriptors.get(fd);
+  if (offset !== -1) seekable(file);
   if (!file.isWritable) fail('EBADF');
   if (offset !== -1) return seekable(file).writeAt(checkedOffset(offset), bytes);
   return file instanceof SeekableFile
@@ -123,6 +131,7 @@ export function writeWithFlags(
   const file = caller.descriptors.get(fd);
   if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with ${flagNames('RWF_', flags)}`, 'EOPNOTSUPP');
   if (file.isWritable) checkBuffers(file, ranges);
+  if (file.isWritable && isEmptyVector(file, ranges) && offset === -1) return 0;
   const bytes = offered(caller, file, ranges, file.isBlocking);
   if (flags === 0 || !(file instanceof DiskFile)) return write(caller, fd, bytes, offset);
   const from = file.offsetOfWrite(offset === -1 ? file.position : offset);
@@ -135,7 +144,10 @@ export function writeWithFlags(
 function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: number, length: number): SyscallResult {
   const { memory } = caller;
   const source = readable(caller, from);
-  if (!(source instanceof SeekableFile) || length < 0) fail('EINVAL');
+  const sink = caller.descriptors.get(to);
+  if (!sink.isWritable) fail('EBADF');
+  if (sink.flags & FLAG.O_APPEND && sink.status().kind !== 'pipe') fail('EINVAL');
+  if (!(source instanceof SeekableFile) || source.status().kind === 'folder' || length < 0) fail('EINVAL');
   const offset = fromAt === 0 ? source.position : checkedOffset(memory.long(fromAt));
   const target = toAt === 0 ? -1 : checkedOffset(memory.long(toAt));
   return then(write(caller, to, source.readAt(offset, Math.min(length, COPY_BYTES)), target), (count) => {
@@ -155,13 +167,25 @@ function copy_file_range(
   toAt: number,
   length: number,
 ): SyscallResult {
-  if ([from, to].some((fd) => caller.descriptors.get(fd).status().kind !== 'file')) fail('EINVAL');
+  const [source, sink] = [caller.descriptors.get(from), caller.descriptors.get(to)];
+  const kinds = [source.status().kind, sink.status().kind];
+  if (kinds.some((kind) => kind !== 'file')) fail(kinds.includes('folder') ? 'EISDIR' : 'EINVAL');
+  if (!source.isReadable || !sink.isWritable || sink.flags & FLAG.O_APPEND) fail('EBADF');
+  const offsetOf = (file: OpenFile, at: number): number =>
+    at === 0 ? seekable(file).position : caller.memory.long(at);
+  const count = Math.min(length, source.status().size - offsetOf(source, fromAt));
+  const overlaps = Math.abs(offsetOf(source, fromAt) - offsetOf(sink, toAt)) < count;
+  if (source.identity === sink.identity && overlaps) fail('EINVAL');
   return copy(caller, from, fromAt, to, toAt, length);
 }
 
 function lseek({ descriptors }: Caller, fd: number, offset: number, whence: number): number {
-  const file = seekable(descriptors.get(fd));
-  const { size } = file.status();
+  const opened = descriptors.get(fd);
+  const { kind, size } = opened.status();
+  if (whence < SEEK_SET || whence > SEEK_HOLE) fail('EINVAL');
+  // Devices and event files ignore a seek.
+  if (kind === 'device' || kind === 'none') return 0;
+  const file = seekable(opened);
   // A file system may report a file as having no holes.
   if ((whence === SEEK_DATA || whence === SEEK_HOLE) && offset >= size) fail('ENXIO');
   const positions = {
@@ -171,7 +195,7 @@ function lseek({ descriptors }: Caller, fd: number, offset: number, whence: numb
     [SEEK_DATA]: offset,
     [SEEK_HOLE]: size,
   };
-  const position = positions[whence] ?? fail('EINVAL');
+  const position = positions[whence]!;
   file.position = Number.isSafeInteger(position) ? checkedOffset(position) : fail('EINVAL');
   return position;
 }

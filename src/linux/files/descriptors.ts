@@ -28,7 +28,18 @@ export class Descriptors {
     return fd === LENT ? this.lent : this.files[fd];
   }
 
+  /** A descriptor of O_PATH only names a place, so most calls take it for closed. */
+  findOpen(fd: number): OpenFile | undefined {
+    const file = this.find(fd);
+    return file === undefined || file.flags & FLAG.O_PATH ? undefined : file;
+  }
+
   get(fd: number): OpenFile {
+    return this.findOpen(fd) ?? fail('EBADF');
+  }
+
+  /** For the few calls that open(2) allows on a descriptor of O_PATH. */
+  getAny(fd: number): OpenFile {
     return this.find(fd) ?? fail('EBADF');
   }
 
@@ -68,10 +79,10 @@ export class Descriptors {
   }
 
   close(fd: number): 0 {
-    const file = this.get(fd);
+    const file = this.getAny(fd);
     this.files[fd] = undefined;
     this.closeOnExec.delete(fd);
-    this.onClose?.(file);
+    if (!(file.flags & FLAG.O_PATH)) this.onClose?.(file);
     file.release();
     return 0;
   }
@@ -91,7 +102,7 @@ export class Descriptors {
   }
 
   inherit(parent: Descriptors): void {
-    for (const fd of parent.numbers) this.put(fd, parent.get(fd), parent.closeOnExec.has(fd) ? FLAG.O_CLOEXEC : 0);
+    for (const fd of parent.numbers) this.put(fd, parent.getAny(fd), parent.closeOnExec.has(fd) ? FLAG.O_CLOEXEC : 0);
     this.limit = parent.limit;
   }
 }

@@ -5,7 +5,7 @@ import type { SyncScope } from '../../sim/disk/sector.ts';
 import { checked, fail } from '../abi.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import { FLAG, SeekableFile } from './open-file.ts';
-import type { Status } from './status.ts';
+import { type Status, withPipes } from './status.ts';
 import type { Storage } from './storage.ts';
 
 /** O_DIRECT needs offsets, lengths and addresses in whole blocks of the device. */
@@ -27,7 +27,7 @@ export class DiskFile extends SeekableFile {
   }
 
   override get identity(): object {
-    return this.inode;
+    return this.storage.copies.identityOf(this.inode);
   }
 
   get name(): string {
@@ -35,7 +35,7 @@ export class DiskFile extends SeekableFile {
   }
 
   override status(): Status {
-    return checked(this.storage.files.stat(this.handle));
+    return withPipes(checked(this.storage.files.stat(this.handle)));
   }
 
   readAt(offset: number, length: number): Uint8Array {

@@ -9,10 +9,10 @@ import { isKernelPath, type Viewer } from './made-up.ts';
 import { FLAG, type OpenFile } from './open-file.ts';
 import { entryAt, type Found, type Place } from './paths.ts';
 import { Pipe, PipeEnd } from './pipe.ts';
-import { ReadOnlyFile } from './plain-files.ts';
+import { onDisk, ReadOnlyFile } from './plain-files.ts';
 
 /** These act once, and are not kept with the open file. */
-const OPENING_FLAGS = FLAG.O_CREAT | FLAG.O_EXCL | FLAG.O_TRUNC | FLAG.O_CLOEXEC;
+const OPENING_FLAGS = FLAG.O_CREAT | FLAG.O_EXCL | FLAG.O_TRUNC | FLAG.O_CLOEXEC | FLAG.O_NOCTTY;
 
 /** Carries out a call of the shared kernel whose paths are resolved. */
 export function changeAt(
@@ -33,6 +33,7 @@ export function changeAt(
   }
   const answer = overlay.answer(call);
   if (answer !== PASSED) checked(answer);
+  storage.copies.update(storage.files);
   const reportAndFinish = (result: number): SyscallResult => {
     viewer.host.watches.changedName(call, before);
     return finish?.(result) ?? 0;
@@ -76,11 +77,19 @@ function openNamedPipe({ host, process }: Viewer, { entry }: Found, flags: numbe
   return { on: [end.changes], retry, signals: 'restart', onSignal: () => void process.descriptors.close(fd) };
 }
 
+/** The flags of an `open` that count. Linux checks them before it looks at the path. */
+export function checkedFlags(flags: number): number {
+  if (flags & FLAG.O_PATH) return flags & (FLAG.O_PATH | FLAG.O_DIRECTORY | FLAG.O_NOFOLLOW | FLAG.O_CLOEXEC);
+  if (flags & FLAG.O_CREAT && flags & FLAG.O_DIRECTORY) fail('EINVAL');
+  if (flags & FLAG.O_TMPFILE && !(flags & FLAG.O_DIRECTORY && flags & FLAG.O_ACCMODE)) fail('EINVAL');
+  return flags;
+}
+
 /** Returns the new descriptor. */
 export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mode: number): SyscallResult {
   const { descriptors, job, umask } = viewer.process;
   const add = (file: OpenFile): number => {
-    file.flags = (flags & ~OPENING_FLAGS) | FLAG.O_LARGEFILE;
+    file.flags = (flags & ~OPENING_FLAGS) | (flags & FLAG.O_PATH ? 0 : FLAG.O_LARGEFILE);
     const isTruncated = entry !== null && (flags & FLAG.O_TRUNC) !== 0;
     if (!(flags & FLAG.O_PATH)) viewer.host.watches.opened(file, entry?.status.kind === 'folder', isTruncated);
     return descriptors.add(file, flags);
@@ -91,7 +100,7 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
     return add(file);
   };
   // The access mode, O_APPEND and O_SYNC are applied by `DiskFile`.
-  const forKernel = FLAG.O_RDWR | (flags & OPENING_FLAGS);
+  const forKernel = FLAG.O_RDWR | (flags & (FLAG.O_CREAT | FLAG.O_TRUNC | (flags & FLAG.O_CREAT ? FLAG.O_EXCL : 0)));
   if (!(flags & (FLAG.O_WRONLY | FLAG.O_TRUNC))) job.storage.looksFor(path);
   if (path === '/dev/ptmx') unsupported('a pseudo-terminal', 'ENOENT');
   if (flags & FLAG.O_TMPFILE) unsupported('O_TMPFILE', 'EOPNOTSUPP');
@@ -103,16 +112,20 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   const changes = (flags & (FLAG.O_ACCMODE | FLAG.O_TRUNC)) !== 0;
   if (flags & FLAG.O_CREAT && flags & FLAG.O_EXCL) fail('EEXIST');
   if (flags & FLAG.O_DIRECTORY && kind !== 'folder') fail('ENOTDIR');
-  if (flags & FLAG.O_PATH) return add(new ReadOnlyFile(path, entry));
+  if (flags & FLAG.O_PATH)
+    return entry.isOnDisk
+      ? addHandle(job.storage.files.hold(path, FLAG.O_RDWR))
+      : add(new ReadOnlyFile(job.storage, path, entry));
   if (kind === 'link' || kind === 'socket') fail(kind === 'link' ? 'ELOOP' : 'ENXIO');
   if (kind === 'folder' && (changes || flags & FLAG.O_CREAT)) fail('EISDIR');
+  if (kind === 'folder' && flags & FLAG.O_DIRECT) fail('EINVAL');
   const opened = entry.open?.();
   // A deleted file that is opened through /proc/PID/fd gets a position of its own.
-  if (opened instanceof DiskFile) return job.storage.change(['open', opened.name, forKernel], addHandle);
+  if (opened !== undefined && onDisk(opened)) return job.storage.change(['open', opened.name, forKernel], addHandle);
   if (opened !== undefined) return kind === 'device' ? add(opened) : descriptors.add(opened, flags & FLAG.O_CLOEXEC);
   if (kind === 'pipe') return openNamedPipe(viewer, { path, entry }, flags);
   if (entry.real !== undefined && !entry.isDerived) viewer.process.job.tree.opened.set(path, entry.real);
-  if (!entry.isOnDisk && !changes) return add(new ReadOnlyFile(path, entry));
+  if (!entry.isOnDisk && !changes) return add(new ReadOnlyFile(job.storage, path, entry));
   if (!entry.isOnDisk || flags & FLAG.O_TRUNC) return changeAt(viewer, ['open', path, forKernel], addHandle);
   return addHandle(job.storage.now(['open', path, kind === 'folder' ? FLAG.O_RDONLY : FLAG.O_RDWR]) as number);
 }

@@ -6,6 +6,7 @@ import { POD_FOLDER } from '../container/pod-view.ts';
 import type { Process } from '../tasks/tasks.ts';
 import { madeUpEntry, madeUpNames, type Viewer } from './made-up.ts';
 import type { Entry } from './open-file.ts';
+import { withPipes } from './status.ts';
 
 export const AT_FDCWD = -100;
 /** Linux's limits. */
@@ -21,6 +22,12 @@ export interface Found extends Place {
   readonly entry: Entry;
 }
 
+interface Name extends Place {
+  readonly last: string;
+  /** Whether a slash follows it. */
+  readonly needsFolder: boolean;
+}
+
 /** `path` has no symbolic link before its last name. */
 export function entryAt(viewer: Viewer, path: string): Entry | null {
   const { storage, tree } = viewer.process.job;
@@ -29,8 +36,7 @@ export function entryAt(viewer: Viewer, path: string): Entry | null {
   const status = files.stat(path);
   if (typeof status === 'string') return null;
   if (status.kind === 'link') return { status, isOnDisk: true, target: files.targetOf(path) };
-  // The only special files that programs can make on the disk are named pipes.
-  return { status: status.kind === 'device' ? { ...status, kind: 'pipe' } : status, isOnDisk: true };
+  return { status: withPipes(status), isOnDisk: true };
 }
 
 /** Sorted, so that the order does not depend on a real file system. */
@@ -51,7 +57,7 @@ export function namesIn(viewer: Viewer, folder: string): string[] {
 
 function folderOf({ folder, descriptors }: Process, fd: number): string {
   if (fd === AT_FDCWD) return folder;
-  const file = descriptors.get(fd);
+  const file = descriptors.getAny(fd);
   return file.status().kind === 'folder' ? file.name : fail('ENOTDIR');
 }
 
@@ -83,6 +89,13 @@ export function find(viewer: Viewer, asked: string, followsLast = true, fromFd =
     else path = next;
   }
   return { path: job.stored(path), entry: entryAt(viewer, job.stored(path)) };
+}
+
+/** The last name of a path, for a call that makes, moves or removes that name. Such a call follows no link there. */
+export function findName(viewer: Viewer, asked: string, fromFd: number): Name {
+  const trimmed = asked.replace(/(?<=.)\/+$/, '');
+  const last = posix.basename(trimmed);
+  return { ...find(viewer, trimmed, false, fromFd), last, needsFolder: trimmed !== asked };
 }
 
 export function findExisting(viewer: Viewer, asked: string, followsLast = true, fromFd = AT_FDCWD): Found {

@@ -3,8 +3,10 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { NO_BYTES } from '../../kernel/packet.ts';
 import { fail, LimitReached } from '../abi.ts';
-import { type Entry, SeekableFile } from './open-file.ts';
+import { DiskFile } from './disk-file.ts';
+import { type Entry, FLAG, type OpenFile, SeekableFile } from './open-file.ts';
 import { madeUpStatus, type Status } from './status.ts';
+import type { Storage } from './storage.ts';
 
 /** No real descriptor is kept open, so none can be left behind by a run. */
 export function readReal(path: string, offset: number, length: number): Buffer {
@@ -23,14 +25,26 @@ export function readReal(path: string, offset: number, length: number): Buffer {
 
 /** A real file, or one that firedrill makes up. */
 export class ReadOnlyFile extends SeekableFile {
-  readonly name: string;
   readonly entry: Entry;
+  /** Its copy on the simulated disk, once a program has changed it. */
+  copy: DiskFile | undefined;
+  private readonly path: string;
+  private readonly storage: Storage;
   private text: Buffer | undefined;
 
-  constructor(path: string, entry: Entry) {
+  constructor(storage: Storage, path: string, entry: Entry) {
     super();
-    this.name = path;
+    this.storage = storage;
+    this.path = path;
     this.entry = entry;
+    storage.copies.waiting.set(this, () => {
+      this.copy = new DiskFile(storage, storage.files.hold(path, FLAG.O_RDWR)).hold();
+      return this.copy.inode;
+    });
+  }
+
+  get name(): string {
+    return this.copy?.name ?? this.path;
   }
 
   override get identity(): object {
@@ -38,6 +52,7 @@ export class ReadOnlyFile extends SeekableFile {
   }
 
   readAt(offset: number, length: number): Uint8Array {
+    if (this.copy !== undefined) return this.copy.readAt(offset, length);
     const { real, status } = this.entry;
     if (status.kind === 'folder') fail('EISDIR');
     if (real !== undefined)
@@ -47,8 +62,19 @@ export class ReadOnlyFile extends SeekableFile {
   }
 
   override status(): Status {
-    return this.entry.status;
+    return this.copy?.status() ?? this.entry.status;
   }
+
+  protected override close(): void {
+    this.storage.copies.waiting.delete(this);
+    this.copy?.release();
+  }
+}
+
+/** The file of the simulated disk that is behind an open file, if there is one. */
+export function onDisk(file: OpenFile): DiskFile | undefined {
+  if (file instanceof ReadOnlyFile) return file.copy;
+  return file instanceof DiskFile ? file : undefined;
 }
 
 export const DEVICES: readonly string[] = ['null', 'zero', 'full', 'random', 'urandom'];

@@ -41,6 +41,9 @@ export function madeUpStatus(kind: Status['kind'], name: string, mode: number, s
   return { kind, mode, nlink: 1, uid: USER_ID, gid: USER_ID, size, ino, ...times };
 }
 
+/** The only special files that programs can make on the disk are named pipes. */
+export const withPipes = (status: Status): Status => (status.kind === 'device' ? { ...status, kind: 'pipe' } : status);
+
 /** The `d_type` of a folder's entry. */
 export const entryTypeOf = ({ kind }: Status): number => TYPE_BITS[kind] >> 12;
 

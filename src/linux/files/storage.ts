@@ -6,6 +6,7 @@ import { checked, LimitReached } from '../abi.ts';
 import type { Steps } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
 import { type SyscallResult, WaitQueue } from '../waiting.ts';
+import type { Copies } from './copies.ts';
 import type { Watches } from './inotify.ts';
 import type { MappedFiles } from './mapped-files.ts';
 
@@ -17,16 +18,22 @@ export class Storage {
   readonly host: Surroundings;
   readonly files: Files;
   readonly mapped: MappedFiles;
+  readonly copies: Copies;
   /** Notified when a lock of the host may have become free. */
   readonly unlocked: WaitQueue;
   private readonly watches: Watches;
   private readonly owner: Owner & { readonly steps: Steps | undefined; readonly launch: Launch };
 
-  constructor(host: Surroundings, owner: Storage['owner'], mapped: MappedFiles, unlocked: WaitQueue, watches: Watches) {
+  constructor(
+    host: Surroundings,
+    owner: Storage['owner'],
+    { mapped, copies, unlocked, watches }: Pick<Storage, 'mapped' | 'copies' | 'unlocked'> & { watches: Watches },
+  ) {
     this.host = host;
     this.files = host.files.files;
     this.owner = owner;
     this.mapped = mapped;
+    this.copies = copies;
     this.unlocked = unlocked;
     this.watches = watches;
   }

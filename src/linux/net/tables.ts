@@ -14,7 +14,7 @@ const hex = (value: number, digits: number): string => value.toString(16).toUppe
 
 function socketsOf(host: LinuxHost, family: number): Socket[] {
   const files = [...host.processes.values()].flatMap(({ descriptors }) =>
-    descriptors.numbers.map((fd) => descriptors.get(fd)),
+    descriptors.numbers.map((fd) => descriptors.getAny(fd)),
   );
   return [...new Set(files)].filter((file) => file instanceof Socket).filter((socket) => socket.family === family);
 }

@@ -71,7 +71,7 @@ function sync(request: Request): Work {
 function close({ sqe, caller: { descriptors } }: Request, { files }: Ring): Work {
   if (sqe.flags & IOSQE.FIXED_FILE) fail('EBADF');
   if (sqe.file_index === 0)
-    return () => (descriptors.get(sqe.fd) instanceof Ring ? fail('EBADF') : descriptors.close(sqe.fd));
+    return () => (descriptors.getAny(sqe.fd) instanceof Ring ? fail('EBADF') : descriptors.close(sqe.fd));
   if (sqe.fd !== 0) fail('EINVAL');
   return () => {
     const slot = sqe.file_index - 1;

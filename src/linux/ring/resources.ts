@@ -22,7 +22,7 @@ export function updateFiles(caller: Caller, { files }: Ring, first: number, addr
     const at = address + int.size * index;
     const fd = memory.int(at);
     if (fd === REGISTER_FILES_SKIP) continue;
-    const file = descriptors.find(fd);
+    const file = descriptors.findOpen(fd);
     if (file instanceof Ring || (file === undefined && fd !== NO_FILE)) return index || -ERRNO.EBADF;
     const slot = first === ANY_SLOT ? files.firstFree() : first + index;
     files.put(slot, file);

@@ -33,7 +33,10 @@ function filesOf({ sqe, caller }: Request, ring: Ring): Ring['files'] | Caller['
 function begin(request: Request, ring: Ring, { target }: Operation, work: Work): SyscallResult {
   const { sqe, caller, line } = request;
   const { world, machine } = caller.host.surroundings;
-  if (target === 'file') request.file = (filesOf(request, ring).find(sqe.fd) ?? fail('EBADF')).hold();
+  if (target === 'file') {
+    const file = sqe.flags & IOSQE.FIXED_FILE ? ring.files.find(sqe.fd) : caller.descriptors.findOpen(sqe.fd);
+    request.file = (file ?? fail('EBADF')).hold();
+  }
   if (request.file instanceof Socket) caller.host.busy.socketCalls++;
   const isOnDisk = target === 'path' || request.file instanceof DiskFile;
   // A reader must see when a sync has begun, because it covers only earlier writes.

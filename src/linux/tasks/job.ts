@@ -2,6 +2,7 @@ import type { Closable } from '../../kernel/calls.ts';
 import { Overlay } from '../../kernel/overlay.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { Container } from '../container/container.ts';
+import type { Copies } from '../files/copies.ts';
 import type { Watches } from '../files/inotify.ts';
 import type { MappedFiles } from '../files/mapped-files.ts';
 import type { Entry } from '../files/open-file.ts';
@@ -16,6 +17,7 @@ import type { WaitQueue } from '../waiting.ts';
 interface Shared {
   readonly surroundings: Surroundings;
   readonly mapped: MappedFiles;
+  readonly copies: Copies;
   readonly unlocked: WaitQueue;
   readonly runningStack: () => CodeStack;
   readonly isInBackground: boolean;
@@ -46,7 +48,7 @@ export class Job implements SocketOwner {
   initPid = 0;
 
   constructor(shared: Shared, launch: Launch, tree: Tree, cores: number) {
-    const { surroundings, mapped, unlocked, watches } = shared;
+    const { surroundings } = shared;
     this.surroundings = surroundings;
     this.launch = launch;
     this.tree = tree;
@@ -59,7 +61,7 @@ export class Job implements SocketOwner {
           () => (shared.isInBackground ? [] : shared.runningStack()),
         )
       : undefined;
-    this.storage = new Storage(surroundings, this, mapped, unlocked, watches);
+    this.storage = new Storage(surroundings, this, shared);
   }
 
   get hostname(): string {
