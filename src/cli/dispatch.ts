@@ -103,7 +103,8 @@ async function start(
     const name = command.name === 'corpus' && command.options.action === 'list' ? 'list' : command.name;
     await loadConfig(name, places, tell, await adderOf(command, tell)).catch(async (error) => {
       const { withdrawAttestation } = await import('../gate/withdraw.ts');
-      if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
+      if (command.name === 'gate' && command.options.verify === undefined)
+        withdrawAttestation(command.options.out, command.options.accepted);
       throw error;
     });
     const doing = SILENT.get(command.name);

@@ -157,6 +157,16 @@ it('an attestation does not hold if the run without faults fails a check', async
   expect([code, out]).toEqual([1, expect.stringContaining('app: the run without faults fails: ')]);
 });
 
+it('--verify keeps the attestation if the config cannot be loaded', async () => {
+  const path = 'reports/gate/attestation.json';
+  const folder = userProject({
+    [path]: '"firedrill-attestation"',
+    'firedrill.config.js': 'throw new Error("broken");',
+  });
+  expect((await inProcess(folder, 'gate', '--verify', path, '--config', 'firedrill.config.js')).code).toBe(64);
+  expect(readFileSync(join(folder, path), 'utf8')).toBe('"firedrill-attestation"');
+});
+
 const LOOKING = {
   'look.sh':
     '[ -e once ] && { [ -e conf/fast ]; [ -e safe ]; [ -d no/such ]; echo flags/* *; }; : >once; exec sleep 999',
