@@ -42,7 +42,7 @@ const CRASHES: [string, string[], string][] = [
     'TypeError: slip',
   ],
   ['of its removal', ['diesOnRemoval n3', 'remove n3'], 'passed'],
-  ['during a removal that it rejects', ['diesOnRemoval n3', 'rejects n3', 'remove n3'], KNOWN],
+  ['during a removal that it rejects', ['diesOnRemoval n3', 'rejects n1', 'remove n3'], KNOWN],
   ['at each start', ['loop n1'], KNOWN],
 ];
 
