@@ -92,7 +92,10 @@ it('a site without functions is found again after a fix that adds a sync', REPET
   const plan = { ...first.plan, faults: [hit] };
   const [failed] = await faulty.execute([plan]);
   const { measurement: measured } = await measure(failed!, sought, { ...faulty, runs: 3 });
-  const tested = await retest({ plan, sought, measured }, { ...(await buildOf('strippedFix')), runs: 24 });
+  const tested = await retest(
+    { plan, sought, measured },
+    { ...(await buildOf('strippedFix')), runs: 24, mayExceedRuns: true },
+  );
   expect([tested.answer, tested.movedTo], retestText(tested)).toEqual([
     'passes',
     ['write of *.log, after the fsync of *.log'],
