@@ -85,6 +85,9 @@ export class PowerCut {
     const { engine, cut } = this;
     if (cut === undefined || cut.hasCome || this.cluster.hasDamage) return;
     cut.hasCome = true;
+    // A put that began now would wait for the silent host, and then hide the loss.
+    this.clients.pace.calm();
+    this.clients.pace.idle(cut.strike.fault.durationUs);
     engine.appoint(engine.world.nowUs, () => {
       if (this.cut === cut) this.losePower(cut, write, value);
     });
@@ -106,8 +109,6 @@ export class PowerCut {
     }
     nemesis.onFired(label);
     engine.appoint(world.nowUs + durationUs, () => engine.mend(label));
-    clients.pace.calm();
-    clients.pace.idle(durationUs);
     clients.first.tasks.push(this.serve(cut, write));
   }
 
@@ -140,6 +141,8 @@ export class PowerCut {
     const { asked } = this.cluster.members;
     const nodes = asked.filter((node) => !cut.late.includes(node));
     let mustRead = 'key' in lastWrite.input;
+    // TCP would repeat a request to a silent host only after a second, when the fault may be over.
+    yield BOOT_US / MS;
     for (let turn = 0; this.cut === cut && nodes.length > 0; turn++) {
       first.node = nodes[turn % nodes.length]!;
       if (mustRead) mustRead = !isOk(yield readOf(lastWrite)!);
