@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { readBundle } from '../src/campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../src/campaign/storage/database/campaign-store.ts';
 import { SCHEMA_VERSION } from '../src/campaign/storage/database/schema.ts';
-import { POSTGRES } from '../src/servers/postgres/install.ts';
+import { POSTGRES } from '../src/programs/servers/postgres/install.ts';
 import { compiled } from './linux/kit.ts';
 import { inProcess } from './support/in-process.ts';
 import { skipWithout } from './support/servers.ts';

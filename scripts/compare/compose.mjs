@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
 
 const built = new URL('../../dist/', import.meta.url).href;
-const { refusalsOf } = await import(`${built}containers/compose/refusals.js`);
+const { refusalsOf } = await import(`${built}programs/containers/compose/refusals.js`);
 const { projectOf } = await import(`${built}system/definition/compose.js`);
 
 // biome-ignore format: a table

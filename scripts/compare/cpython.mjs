@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { partsFor, runnableOf } from '../../src/system/prepare/prepare.ts';
 import { runBaseline } from '../../src/system/prepare/system.ts';
-import { SQLITE } from '../../src/system/sqlite/prepare.ts';
+import { SQLITE } from '../../src/web/sqlite/prepare.ts';
 
 const { values, positionals } = parseArgs({ options: { keep: { type: 'string' } }, allowPositionals: true });
 const MODULES =

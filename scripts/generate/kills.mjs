@@ -8,8 +8,8 @@ import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { DEFAULT_STRATEGY, strategyOf } from '../../src/campaign/strategy.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
+import { failsAsNamed } from '../../src/commands/selfcheck/hunt.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { failsAsNamed } from '../../src/selfcheck/hunt.ts';
 import { KILLS_FILE, killingPlans } from '../../test/support/pinned-plans.ts';
 
 const RESEEDS = 30;

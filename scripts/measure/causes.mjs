@@ -14,7 +14,7 @@ import { openStore } from './regression-stores.mjs';
 import { built } from './reported-bugs/built.mjs';
 
 const { register } = await built('engine/systems/known');
-const { systemOf } = await built('explore/seeds');
+const { systemOf } = await built('commands/explore/seeds');
 const { defineSystem } = await built('library/node');
 const { explainChecked } = await built('report/explain/needless');
 const { explanationLines } = await built('report/explanation');

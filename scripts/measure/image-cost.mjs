@@ -31,7 +31,7 @@ async function serve(config) {
 }
 
 async function unpack(image, cache) {
-  const { loadImage } = await import(`${built}containers/images/load.js`);
+  const { loadImage } = await import(`${built}programs/containers/images/load.js`);
   const { files } = await loadImage({ path: resolve(image), tag: '' }, cache);
   const megabytes = Math.round([...files.values()].reduce((sum, { size }) => sum + size, 0) / 1e6);
   const peak = Math.round((process.resourceUsage().maxRSS * 1_024) / 1e6);

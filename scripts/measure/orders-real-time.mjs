@@ -10,9 +10,9 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Daemon } from '../../src/servers/daemon.ts';
-import { install, POSTGRES } from '../../src/servers/postgres/install.ts';
-import { findBinary } from '../../src/toolchain/binaries.ts';
+import { Daemon } from '../../src/programs/servers/daemon.ts';
+import { install, POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { findBinary } from '../../src/programs/toolchain/binaries.ts';
 
 const folder = resolve(process.argv[2]);
 const runs = Number(process.argv[3] ?? 10);

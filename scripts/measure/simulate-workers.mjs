@@ -9,10 +9,10 @@ import { Search } from '../../src/campaign/search/search.ts';
 import { widerWindow } from '../../src/campaign/search/window.ts';
 import { LocalEngine } from '../../src/campaign/workers/engine-local.ts';
 import { Worker } from '../../src/campaign/workers/worker-process.ts';
+import { Builds } from '../../src/commands/gate/builds.ts';
+import { GateCampaign } from '../../src/commands/gate/campaign.ts';
+import { emptyRecords } from '../../src/commands/gate/records.ts';
 import { OF_CLUSTERS } from '../../src/faults/search/weights.ts';
-import { Builds } from '../../src/gate/builds.ts';
-import { GateCampaign } from '../../src/gate/campaign.ts';
-import { emptyRecords } from '../../src/gate/records.ts';
 import { WHOLE } from '../../src/plan/shard.ts';
 import { stream } from '../../src/sim/random.ts';
 

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { cpuSeconds } from './cpu-seconds.mjs';
 import { built } from './reported-bugs/built.mjs';
 
-const { runSeed, systemOf } = await built('explore/seeds');
+const { runSeed, systemOf } = await built('commands/explore/seeds');
 const { register } = await built('engine/systems/known');
 const { defineSystem } = await built('library/node');
 const { runPlan } = await built('scenarios/run');

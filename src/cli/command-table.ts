@@ -1,11 +1,11 @@
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
-import type { FuzzOptions } from '../fuzz/options.ts';
+import type { FuzzOptions } from '../commands/fuzz/options.ts';
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
 import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
-import type { InitOptions } from '../setup/init/answers.ts';
-import type { RecordOptions } from '../setup/record/record.ts';
+import type { InitOptions } from '../web/init/answers.ts';
+import type { RecordOptions } from '../web/record/record.ts';
 import type { AcceptOptions } from './accept/accept.ts';
 import { ACCEPT } from './accept/row.ts';
 import { readFor, readInteger, readJobs, readNode, readRuns, readSeeds, readTimeUs } from './argument-values.ts';

@@ -5,12 +5,12 @@ import type { addSystems } from '../campaign/config.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import { limitPreparation } from '../campaign/time-limit.ts';
 import { showRunProgress } from '../campaign/workers/run-progress.ts';
+import { ownEngine } from '../commands/runner/own-engine.ts';
+import { lastMsOf, tellOutOfTime } from '../commands/runner/time-limit.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { planOfError } from '../plan/run-error.ts';
 import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
-import { ownEngine } from '../runner/own-engine.ts';
-import { lastMsOf, tellOutOfTime } from '../runner/time-limit.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
@@ -102,7 +102,7 @@ async function start(
     // Listing a corpus needs no run without faults either.
     const name = command.name === 'corpus' && command.options.action === 'list' ? 'list' : command.name;
     await loadConfig(name, places, tell, await adderOf(command, tell)).catch(async (error) => {
-      const { withdrawAttestation } = await import('../gate/withdraw.ts');
+      const { withdrawAttestation } = await import('../commands/gate/withdraw.ts');
       if (command.name === 'gate' && command.options.verify === undefined)
         withdrawAttestation(command.options.out, command.options.accepted);
       throw error;

@@ -95,7 +95,7 @@ export function blameConfig(error: unknown): never {
 
 async function tellFailedFirstRuns(tell: (text: string) => void): Promise<void> {
   for (const system of addedSystems().filter(({ firstRun }) => firstRun?.hasFailed)) {
-    const text = (await import('../runner/found-failure.ts')).failedFirstRunText(system);
+    const text = (await import('../commands/runner/found-failure.ts')).failedFirstRunText(system);
     if (text !== undefined) tell(text);
   }
 }

@@ -1,9 +1,9 @@
 /** Where `shell`, `runbook` and `reference` work: in a healthy system or within a scenario, and on which host. */
 
 import { systemIds, systemOf, usualSystemId } from '../cluster/registry/registry.ts';
+import type { Engine } from '../commands/runner/engine.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
-import type { Engine } from '../runner/engine.ts';
 import { healthyPlan, type Visit } from '../scenarios/rehearsal/visit.ts';
 import { DEFAULT_SEED, type Seeds, selectEntries } from '../scenarios/selection/select.ts';
 

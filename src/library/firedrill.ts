@@ -3,11 +3,11 @@ import type { ProtocolDefinition } from '../replicated/protocols/definition.ts';
 import type { Process } from '../sim/api.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
 
+export { explore, replay } from '../commands/explore/explore.ts';
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 export type { Isolation } from '../engine/histories/workloads/transactions.ts';
-export { explore, replay } from '../explore/explore.ts';
 export type { Call } from '../replicated/adapter.ts';
 export {
   type Context,

@@ -4,11 +4,14 @@ import { withCallersFolder, withDefinition } from '../system/definition/defined.
 import type { DefinedSystem } from '../system/definition/definition.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 
+export { explore, replay } from '../commands/explore/explore.ts';
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { Compacted, ListStep, LogEntry, WatchEvent } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 export type { Isolation } from '../engine/histories/workloads/transactions.ts';
-export { explore, replay } from '../explore/explore.ts';
+export type { OutsideRequest } from '../programs/servers/outside/protocol.ts';
+export type { Mail, MailLink } from '../programs/servers/smtp/mail.ts';
+export type { SmtpOptions } from '../programs/servers/smtp/server.ts';
 export type {
   Adapter,
   KeyValueAdapter,
@@ -20,18 +23,7 @@ export type {
   WatchAdapter,
 } from '../replicated/adapter.ts';
 export type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
-export type { OutsideRequest } from '../servers/outside/protocol.ts';
-export type { Mail, MailLink } from '../servers/smtp/mail.ts';
-export type { SmtpOptions } from '../servers/smtp/server.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../system/check.ts';
-export { mongodb } from '../system/databases/mongodb.ts';
-export type { MongoOptions, MongoSource } from '../system/databases/mongodb-options.ts';
-export { mysql } from '../system/databases/mysql.ts';
-export type { MysqlOptions } from '../system/databases/mysql-options.ts';
-export { postgres } from '../system/databases/postgres.ts';
-export type { PostgresOptions, SqlSource } from '../system/databases/postgres-options.ts';
-export { type RedisOptions, redis } from '../system/databases/redis.ts';
-export { smtp } from '../system/databases/smtp.ts';
 export type { Checks, ClientRequest } from '../system/definition/checks.ts';
 export type {
   Damage,
@@ -90,6 +82,14 @@ export {
   type Replayed,
   RunFailure,
 } from '../system/results.ts';
+export { mongodb } from '../web/databases/mongodb.ts';
+export type { MongoOptions, MongoSource } from '../web/databases/mongodb-options.ts';
+export { mysql } from '../web/databases/mysql.ts';
+export type { MysqlOptions } from '../web/databases/mysql-options.ts';
+export { postgres } from '../web/databases/postgres.ts';
+export type { PostgresOptions, SqlSource } from '../web/databases/postgres-options.ts';
+export { type RedisOptions, redis } from '../web/databases/redis.ts';
+export { smtp } from '../web/databases/smtp.ts';
 export { always, exposeState, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */
@@ -97,7 +97,7 @@ export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
   definition = withCallersFolder(definition);
   const prepare = async (use: BaselineUse) =>
-    (await import('../assembly/prepare.ts')).preparePrograms(name, definition, use);
+    (await import('../commands/assembly/prepare.ts')).preparePrograms(name, definition, use);
   return withDefinition(defined(name, prepare), definition);
 }
 
@@ -107,6 +107,10 @@ export function defineMaelstrom(definition: MaelstromDefinition): DefinedSystem 
   const config = fileInStack(/\.(?:config|test|spec)\.[cm]?[jt]sx?/);
   return defined(name, async (use) => {
     const { programsOfMaelstrom } = await import('../replicated/maelstrom/prepare.ts');
-    return (await import('../assembly/prepare.ts')).preparePrograms(name, programsOfMaelstrom(definition, config), use);
+    return (await import('../commands/assembly/prepare.ts')).preparePrograms(
+      name,
+      programsOfMaelstrom(definition, config),
+      use,
+    );
   });
 }

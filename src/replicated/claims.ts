@@ -1,5 +1,5 @@
 import type { Engine } from '../engine/engine.ts';
-import { ASKED, HELD } from '../supervisor/unit.ts';
+import { ASKED, HELD } from '../programs/supervisor/unit.ts';
 import type { Property } from '../system/definition/definition.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 

@@ -1,8 +1,8 @@
 /** Who belongs to the cluster, from the definition, the adapter's actions and what the nodes report. */
 import type { Attempt } from '../engine/histories/workloads/attempt.ts';
 import type { Excuse } from '../plan/read-back.ts';
+import type { Kernel } from '../programs/supervisor/kernel.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import type { Kernel } from '../supervisor/kernel.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, PROMOTE, REMOVE } from '../system/definition/hosts.ts';

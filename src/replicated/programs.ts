@@ -1,10 +1,10 @@
 /** Connects the programs of a run to its workload and to the states of its nodes. */
 import type { Engine } from '../engine/engine.ts';
-import type { Closable } from '../kernel/calls.ts';
 import { UserError } from '../plan/user-error.ts';
+import type { Closable } from '../programs/kernel/calls.ts';
+import type { Kernel } from '../programs/supervisor/kernel.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
-import type { Kernel } from '../supervisor/kernel.ts';
 import type { StateInMemory, StatusRequest } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
 import { ADMIN } from '../system/definition/hosts.ts';

@@ -1,9 +1,9 @@
 /** Reads the state of a program in any language, by asking it over a socket. */
 
-import type { Closable } from '../kernel/calls.ts';
-import { addressOn } from '../kernel/packet.ts';
+import type { Closable } from '../programs/kernel/calls.ts';
+import { addressOn } from '../programs/kernel/packet.ts';
+import type { Kernel } from '../programs/supervisor/kernel.ts';
 import { cut } from '../report/explain/words.ts';
-import type { Kernel } from '../supervisor/kernel.ts';
 import type { StatusAnswer, StatusRequest } from '../system/definition/cluster.ts';
 import { readExposition } from '../system/http/exposition.ts';
 import { bytesOf, responseIn } from '../system/http/wire.ts';

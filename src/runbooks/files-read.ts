@@ -1,8 +1,8 @@
 /** The real files that the programs of each host have read or looked for, for a gate's attestation. */
 import { hash } from 'node:crypto';
 import type { FilesRead } from '../engine/system.ts';
-import type { Image } from '../node/realm/image.ts';
 import { CHANGED, isLookup, MISSING } from '../plan/attested-keys.ts';
+import type { Image } from '../programs/node/realm/image.ts';
 import { digestOf } from '../system/programs/digests.ts';
 import type { Prepared } from './layout.ts';
 import { answerTo, lookupsOf } from './lookups.ts';

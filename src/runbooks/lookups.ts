@@ -1,8 +1,8 @@
 /** What programs have learned about real files apart from their contents. A marker file or a mode can turn a sync off. */
 import { posix } from 'node:path';
-import { HOME } from '../kernel/calls.ts';
-import type { Image } from '../node/realm/image.ts';
 import { ANSWER_PARTS, LISTED, LOOKED_FOR, MISSING } from '../plan/attested-keys.ts';
+import { HOME } from '../programs/kernel/calls.ts';
+import type { Image } from '../programs/node/realm/image.ts';
 import { answerOf, kindWords, listingWords, pathIn, questionsTo } from '../system/programs/tree-answers.ts';
 
 /** A store asks for ever new names in the folder of its data. Beyond so many, the folder's listing stands for them. */

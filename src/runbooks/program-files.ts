@@ -1,9 +1,9 @@
 import type { ProgramFiles } from '../engine/reach.ts';
-import { type FileCall, type FileStatus, HOME, OPEN } from '../kernel/calls.ts';
-import { Overlay } from '../kernel/overlay.ts';
-import type { Image } from '../node/realm/image.ts';
-import type { Installation } from '../supervisor/kernel.ts';
-import { ProcessFiles } from '../supervisor/process-files.ts';
+import { type FileCall, type FileStatus, HOME, OPEN } from '../programs/kernel/calls.ts';
+import { Overlay } from '../programs/kernel/overlay.ts';
+import type { Image } from '../programs/node/realm/image.ts';
+import type { Installation } from '../programs/supervisor/kernel.ts';
+import { ProcessFiles } from '../programs/supervisor/process-files.ts';
 
 /** In the words of strerror(3). */
 const REASONS: Readonly<Record<string, string>> = {

@@ -1,12 +1,12 @@
 /** Runs the Linux programs of `operations.tools` for the operator's shells. */
 import { posix } from 'node:path';
 import type { RealCall, RealProcess } from '../engine/reach.ts';
-import type { FileRequests } from '../kernel/file-requests.ts';
-import type { Started, Surroundings } from '../linux/surroundings.ts';
-import type { Image } from '../node/realm/image.ts';
+import type { FileRequests } from '../programs/kernel/file-requests.ts';
+import type { Started, Surroundings } from '../programs/linux/surroundings.ts';
+import type { Image } from '../programs/node/realm/image.ts';
+import type { Installation, Kernel } from '../programs/supervisor/kernel.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { World } from '../sim/world.ts';
-import type { Installation, Kernel } from '../supervisor/kernel.ts';
 import type { Setup } from './oncall/site.ts';
 import { programFilesOf } from './program-files.ts';
 

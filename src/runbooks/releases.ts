@@ -2,9 +2,9 @@
 
 import { hash } from 'node:crypto';
 import type { Subject } from '../engine/subject.ts';
-import type { Image } from '../node/realm/image.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
+import type { Image } from '../programs/node/realm/image.ts';
 import { checkForm } from '../system/definition/form.ts';
 import { nodeHostsOf } from '../system/definition/hosts.ts';
 import { withImage } from '../system/definition/pods.ts';

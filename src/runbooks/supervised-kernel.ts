@@ -1,6 +1,6 @@
+import { Kernel } from '../programs/supervisor/kernel.ts';
+import type { Unit } from '../programs/supervisor/unit.ts';
 import type { Us } from '../sim/time.ts';
-import { Kernel } from '../supervisor/kernel.ts';
-import type { Unit } from '../supervisor/unit.ts';
 
 /** The kernel of a service under systemd, Docker or Kubernetes. When its program ends, the platform decides what follows. */
 export class SupervisedKernel extends Kernel {

@@ -1,4 +1,4 @@
-import type { Packet } from '../kernel/packet.ts';
+import type { Packet } from '../programs/kernel/packet.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import { type Exchange, Exchanges } from '../system/work/exchanges.ts';

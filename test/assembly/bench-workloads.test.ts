@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NODE_WORKLOADS } from '../../src/assembly/bench/workloads.ts';
+import { NODE_WORKLOADS } from '../../src/commands/assembly/bench/workloads.ts';
 import { runSystem } from '../../src/engine/run.ts';
 import { systemOf } from '../../src/engine/systems/known.ts';
 

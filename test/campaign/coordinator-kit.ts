@@ -7,9 +7,9 @@ import { strategyOf } from '../../src/campaign/strategy.ts';
 import type { CampaignEngine, RangeJob } from '../../src/campaign/workers/engine.ts';
 import { plansOf } from '../../src/campaign/workers/expand.ts';
 import type { PoolRun } from '../../src/campaign/workers/pool.ts';
+import { CampaignTotals, countedRuns } from '../../src/commands/totals/campaign-summary.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { CampaignTotals, countedRuns } from '../../src/records/campaign-summary.ts';
 import { sampleResult } from '../support/sample-plan.ts';
 
 export const SPEC: CampaignSpec = {

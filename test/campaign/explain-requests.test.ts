@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
-import { ExplainRequests } from '../../src/runner/explain-requests.ts';
+import { ExplainRequests } from '../../src/commands/runner/explain-requests.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 
 function requestsOfUser() {

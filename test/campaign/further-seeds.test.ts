@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runFurtherSeeds } from '../../src/gate/further-seeds.ts';
+import { runFurtherSeeds } from '../../src/commands/gate/further-seeds.ts';
 
 it.each([
   ['none', 0, 0.75, [], []],

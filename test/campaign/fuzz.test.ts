@@ -11,7 +11,7 @@ import { readCommandLine } from '../../src/cli/command-line.ts';
 import { fuzz } from '../../src/cli/fuzz/fuzz.ts';
 import { STRATEGY_NAMES } from '../../src/cli/fuzz/row.ts';
 import type { Interrupt } from '../../src/cli/interrupt.ts';
-import type { FuzzReport } from '../../src/fuzz/report.ts';
+import type { FuzzReport } from '../../src/commands/fuzz/report.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { fakeEngine, fakeSource, type Heard, listen } from '../cli/kit.ts';
 import { samplePlan } from '../support/sample-plan.ts';

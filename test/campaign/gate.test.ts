@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
-import { configJsonSchema, productRefusals, readConfig, withConfig } from '../../src/gate/policy/config.ts';
-import type { GatePolicy } from '../../src/gate/policy/policy.ts';
-import { readPolicy } from '../../src/gate/policy/read-policy.ts';
-import type { GateEvidence, GateRun } from '../../src/gate/rules/evidence.ts';
-import { baselineOf, gateReasons } from '../../src/gate/rules/rules.ts';
+import { configJsonSchema, productRefusals, readConfig, withConfig } from '../../src/commands/gate/policy/config.ts';
+import type { GatePolicy } from '../../src/commands/gate/policy/policy.ts';
+import { readPolicy } from '../../src/commands/gate/policy/read-policy.ts';
+import type { GateEvidence, GateRun } from '../../src/commands/gate/rules/evidence.ts';
+import { baselineOf, gateReasons } from '../../src/commands/gate/rules/rules.ts';
+import { GATE_RULES } from '../../src/commands/totals/gate-exit.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
-import { GATE_RULES } from '../../src/records/gate-exit.ts';
 
 const NAMES = {
   systems: ['kimberlite', 'raftkv'],

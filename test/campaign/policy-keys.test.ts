@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type PolicyNames, policyWarnings, readPolicy } from '../../src/gate/policy/read-policy.ts';
+import { type PolicyNames, policyWarnings, readPolicy } from '../../src/commands/gate/policy/read-policy.ts';
 import { kindOfText } from '../../src/plan/input/file-kind.ts';
 
 const NAMES: PolicyNames = {

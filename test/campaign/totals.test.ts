@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { RETRY } from '../../src/campaign/search/derivers.ts';
 import { rowOf } from '../../src/campaign/storage/run-row.ts';
-import { Tally } from '../../src/explore/tally.ts';
-import { gatedRun } from '../../src/gate/runs.ts';
-import { RunTotals } from '../../src/records/totals.ts';
+import { Tally } from '../../src/commands/explore/tally.ts';
+import { gatedRun } from '../../src/commands/gate/runs.ts';
+import { RunTotals } from '../../src/commands/totals/totals.ts';
 import { sampleResult } from '../support/sample-plan.ts';
 import { passedRow } from './store/rows.ts';
 

@@ -88,7 +88,7 @@ describe('--against', () => {
   it('does not count a setting as a fault', REPETITION, () => {
     const folder = project('');
     const draw = `import definition from './firedrill.config.js';
-      import { systemOf } from './node_modules/firedrill/src/explore/seeds.ts';
+      import { systemOf } from './node_modules/firedrill/src/commands/explore/seeds.ts';
       console.log(JSON.stringify((await systemOf(definition)).draw(2)));
       process.exit();`;
     const printed = execFileSync(process.execPath, ['-e', draw], { cwd: folder, encoding: 'utf8' });

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { readAttestation } from '../../src/gate/attestation.ts';
+import { readAttestation } from '../../src/commands/gate/attestation.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { ROOT } from '../tidy/source.ts';
 

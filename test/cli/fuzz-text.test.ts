@@ -6,9 +6,9 @@ import { markLines } from '../../src/cli/fuzz/details.ts';
 import { progressLine, progressLines, roundedText, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
-import type { FuzzProgressState } from '../../src/fuzz/meter.ts';
-import { fuzzReport, type ReportParts } from '../../src/fuzz/report.ts';
-import type { CampaignSummary } from '../../src/records/campaign-summary.ts';
+import type { FuzzProgressState } from '../../src/commands/fuzz/meter.ts';
+import { fuzzReport, type ReportParts } from '../../src/commands/fuzz/report.ts';
+import type { CampaignSummary } from '../../src/commands/totals/campaign-summary.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
 
 const state: FuzzProgressState = {

@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
 import type { CommandOutput } from '../../src/cli/terminal/output.ts';
+import type { Engine } from '../../src/commands/runner/engine.ts';
 import type { ExpectedFailure, RunPlan, Variant } from '../../src/plan/plan.ts';
-import type { Engine } from '../../src/runner/engine.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { fakeRunPlan } from '../campaign/fake-run.ts';
 import { samplePlan } from '../support/sample-plan.ts';

@@ -14,10 +14,10 @@ import {
 } from '../../src/campaign/storage/bundles/recording-file.ts';
 import { sessionOf } from '../../src/cli/tui/tui.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
+import { ownEngine } from '../../src/commands/runner/own-engine.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
-import { ownEngine } from '../../src/runner/own-engine.ts';
 import { compiled, needs } from '../linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';

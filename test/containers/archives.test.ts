@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { ContainerImage } from '../../src/containers/images/image.ts';
-import { loadImage } from '../../src/containers/images/load.ts';
-import { sourceOf } from '../../src/containers/images/source.ts';
+import type { ContainerImage } from '../../src/programs/containers/images/image.ts';
+import { loadImage } from '../../src/programs/containers/images/load.ts';
+import { sourceOf } from '../../src/programs/containers/images/source.ts';
 import { needs } from '../linux/kit.ts';
 import { scratch } from '../support/scratch.ts';
 import { digestOf, dockerArchiveOf, type ImageParts, layerOf, tarOf, writeLayout } from './kit.ts';
@@ -220,7 +220,7 @@ describe('a name', () => {
   }
 
   async function loadInChild(cache: string): Promise<string> {
-    const module = new URL('../../src/containers/images/load.ts', import.meta.url);
+    const module = new URL('../../src/programs/containers/images/load.ts', import.meta.url);
     const code = `console.log((await (await import('${module}')).loadImage({ name: 'store:1' }, '${cache}')).digest)`;
     return (await promisify(execFile)(process.execPath, ['--input-type=module', '-e', code])).stdout.trim();
   }

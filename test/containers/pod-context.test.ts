@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, type KubernetesOptions, type SystemDefinition } from '../../src/library/node.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { World } from '../../src/sim/world.ts';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
+import { upgradePlans } from '../../src/commands/gate/upgrade-plans.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
-import { upgradePlans } from '../../src/gate/upgrade-plans.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { needs } from '../linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';

@@ -1,6 +1,6 @@
 import { createHash, createPrivateKey, hash, X509Certificate } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { withStandIns } from '../../src/containers/kubernetes/stand-ins.ts';
+import { withStandIns } from '../../src/programs/containers/kubernetes/stand-ins.ts';
 import { uidFrom } from '../../src/system/definition/pod-context.ts';
 import { needs } from '../linux/kit.ts';
 import { certificates } from './kit.ts';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { realPostgres } from '../support/real-postgres.ts';
 import { scratch } from '../support/scratch.ts';
 import { skipWithout } from '../support/servers.ts';

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { readBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { FuzzNews } from '../../src/fuzz/news.ts';
-import { listedFailures } from '../../src/fuzz/report.ts';
+import { FuzzNews } from '../../src/commands/fuzz/news.ts';
+import { listedFailures } from '../../src/commands/fuzz/report.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 

@@ -1,7 +1,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
-import type { FuzzReport } from '../../src/fuzz/report.ts';
+import type { FuzzReport } from '../../src/commands/fuzz/report.ts';
 import { lightKvStore } from '../linux/kv-store.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';

@@ -5,8 +5,8 @@ import { withAcceptance } from '../../src/campaign/known-failures/accepted-runs.
 import { Triage } from '../../src/campaign/known-failures/triage.ts';
 import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import type { CampaignSpec, RunRow } from '../../src/campaign/storage/database/rows.ts';
-import { Tally } from '../../src/explore/tally.ts';
-import { pruneEarlierAttempts, pruneToFit } from '../../src/fuzz/pruning.ts';
+import { Tally } from '../../src/commands/explore/tally.ts';
+import { pruneEarlierAttempts, pruneToFit } from '../../src/commands/fuzz/pruning.ts';
 import { FINISHED_AT_END } from '../../src/plan/work-marks.ts';
 import { failedRow, passedRow, SPEC } from '../campaign/store/rows.ts';
 import { firedrill } from '../support/firedrill.ts';

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { memoryIn } from '../../src/campaign/search/earlier-memory.ts';
 import { recordingPath } from '../../src/campaign/storage/bundles/recording-file.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { mergedMemory } from '../../src/fuzz/merged-memory.ts';
+import { mergedMemory } from '../../src/commands/fuzz/merged-memory.ts';
 import { compiled } from '../linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';

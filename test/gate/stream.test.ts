@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
-import { emptyRecords, unpackRuns } from '../../src/gate/records.ts';
-import { RunStream } from '../../src/gate/stream.ts';
+import { emptyRecords, unpackRuns } from '../../src/commands/gate/records.ts';
+import { RunStream } from '../../src/commands/gate/stream.ts';
 import { failedResult } from '../support/sample-plan.ts';
 
 it('a gate goes on while one run confirms and explains a failure, and it waits for that at its end', async () => {

@@ -1,6 +1,6 @@
 /** Checks the states after a power loss against the table in docs/internals/file-systems.md. The model here shares no code with the disk. */
 import { describe, expect, it } from 'vitest';
-import { OPEN } from '../../src/kernel/calls.ts';
+import { OPEN } from '../../src/programs/kernel/calls.ts';
 import { type Stream, stream } from '../../src/sim/random.ts';
 import { sweep } from '../support/sweep.ts';
 import { type FileSystem, Host, PAGE } from './host.ts';

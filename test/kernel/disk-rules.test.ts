@@ -1,6 +1,6 @@
 /** Each rule of docs/internals/file-systems.md by an example, with all the states that it must leave and no other. */
 import { describe, expect, it } from 'vitest';
-import { OPEN } from '../../src/kernel/calls.ts';
+import { OPEN } from '../../src/programs/kernel/calls.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { restoreDisk, saveDisk } from '../../src/system/boot/disk-image.ts';
 import { type FileSystem, Host, PAGE } from './host.ts';

@@ -1,7 +1,7 @@
-import { OPEN } from '../../src/kernel/calls.ts';
-import type { FileChanges } from '../../src/kernel/file-changes.ts';
-import { Files } from '../../src/kernel/files.ts';
-import { Inodes } from '../../src/kernel/inodes.ts';
+import { OPEN } from '../../src/programs/kernel/calls.ts';
+import type { FileChanges } from '../../src/programs/kernel/file-changes.ts';
+import { Files } from '../../src/programs/kernel/files.ts';
+import { Inodes } from '../../src/programs/kernel/inodes.ts';
 import type { Disk } from '../../src/sim/disk/disk.ts';
 import { FILE_SYSTEMS } from '../../src/sim/disk/journal/file-systems.ts';
 import type { SyncScope } from '../../src/sim/disk/sector.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Inbox } from '../../src/kernel/inbox.ts';
+import { Inbox } from '../../src/programs/kernel/inbox.ts';
 import { DOMAIN, mix1 } from '../../src/sim/mix.ts';
 
 it('does not repeat the bytes of a half-read segment that arrives again', () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { explain } from '../../src/report/explain/explain.ts';
 import { withNeededFiles } from '../../src/report/explain/needed-files.ts';

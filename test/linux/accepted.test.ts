@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { failuresOf, narrowSignatureOf, waives } from '../../src/campaign/known-failures/waivers.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
-import { crashIn } from '../../src/linux/last-words.ts';
+import { crashIn } from '../../src/programs/linux/last-words.ts';
 import type { DefinedSystem } from '../../src/system/definition/definition.ts';
 import { compiled } from './kit.ts';
 import { kvStore } from './kv-store.ts';

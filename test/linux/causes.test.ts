@@ -1,7 +1,7 @@
 /** Explanations of short runs of the benchmark's store, in which one fault is the cause and the others are not. */
 import { expect, it } from 'vitest';
 import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { pointsOf } from '../../src/plan/crash-points.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';

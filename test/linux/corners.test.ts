@@ -3,8 +3,8 @@ import { chmodSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
-import { quoted } from '../../src/linux/call-log.ts';
-import { crashIn } from '../../src/linux/last-words.ts';
+import { quoted } from '../../src/programs/linux/call-log.ts';
+import { crashIn } from '../../src/programs/linux/last-words.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled, IDLE } from './kit.ts';
 

@@ -4,11 +4,11 @@ import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { soughtFinding } from '../../src/campaign/reduce/retest/sought.ts';
 import { keepPlanOf } from '../../src/cli/keep-plan.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
-import { ownPlaceOf } from '../../src/linux/crash-place.ts';
-import { crashIn, exitIn } from '../../src/linux/last-words.ts';
-import { refusalIn } from '../../src/linux/usage-text.ts';
+import { ownPlaceOf } from '../../src/programs/linux/crash-place.ts';
+import { crashIn, exitIn } from '../../src/programs/linux/last-words.ts';
+import { refusalIn } from '../../src/programs/linux/usage-text.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled } from './kit.ts';
 

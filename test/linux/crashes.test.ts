@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { deriversOfStrategy } from '../../src/campaign/search/derivers.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, explore, replay, type World } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';

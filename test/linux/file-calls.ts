@@ -5,7 +5,7 @@
 import { statfsSync } from 'node:fs';
 import { release, tmpdir } from 'node:os';
 import fc from 'fast-check';
-import { CALL_NUMBERS } from '../../src/linux/tracing/call-names.ts';
+import { CALL_NUMBERS } from '../../src/programs/linux/tracing/call-names.ts';
 
 type Word = string | number;
 type Choice = Word | fc.Arbitrary<Word>;

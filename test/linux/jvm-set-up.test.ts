@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
-import { madeUpStatus } from '../../src/linux/files/status.ts';
+import { madeUpStatus } from '../../src/programs/linux/files/status.ts';
 import { readJavaCommand } from '../../src/system/programs/jvm/command-line.ts';
 import { Derived, type RealFiles, type WatchedFiles } from '../../src/system/programs/jvm/derived.ts';
 import { knownOptions, optionsToAdd } from '../../src/system/programs/jvm/options.ts';

@@ -5,8 +5,8 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
-import { questionsIn } from '../../src/linux/symbols/machine-instructions.ts';
-import { hasOurFeatures, realCpuid } from '../../src/linux/tracing/processor.ts';
+import { questionsIn } from '../../src/programs/linux/symbols/machine-instructions.ts';
+import { hasOurFeatures, realCpuid } from '../../src/programs/linux/tracing/processor.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled } from './kit.ts';
 

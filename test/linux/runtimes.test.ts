@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, replay } from '../../src/library/node.ts';
-import { ACCIDENT, crashIn } from '../../src/linux/last-words.ts';
-import { passedOnIn } from '../../src/linux/passed-on-errors.ts';
+import { ACCIDENT, crashIn } from '../../src/programs/linux/last-words.ts';
+import { passedOnIn } from '../../src/programs/linux/passed-on-errors.ts';
 import { sweep } from '../support/sweep.ts';
 import { needs } from './kit.ts';
 

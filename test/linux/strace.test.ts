@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { runSystem } from '../../src/engine/run.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { compiled } from './kit.ts';

@@ -1,7 +1,7 @@
 // @module-tag rare
 
 import { describe, expect, it } from 'vitest';
-import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import { defineSystem, explore, type SystemDefinition } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from './programs.ts';

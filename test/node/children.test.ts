@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, redis, replay } from '../../src/library/node.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
 import { skipWithout } from '../support/servers.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { plant, printedBy, runTree } from './loading/trees.ts';

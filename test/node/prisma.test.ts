@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, RunFailure, replay } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { DATABASE_URL, databaseOf, prismaProject, RELEASES, shopOf, skipWithoutPrisma } from '../support/prisma.ts';
 import { skipWithout } from '../support/servers.ts';

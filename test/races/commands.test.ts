@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { skipWithout } from '../support/servers.ts';
 

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { differencesOf, learnColumns, outcomeOf } from '../../src/races/compare.ts';
-import { callsAsChanges, changesBetween } from '../../src/races/effects.ts';
-import { isSerious } from '../../src/races/grades.ts';
-import { Interruption } from '../../src/races/interruption.ts';
-import { SystemProfile } from '../../src/races/profile.ts';
-import { Race } from '../../src/races/race.ts';
-import { linesOf } from '../../src/races/reads.ts';
-import { resultText } from '../../src/races/words.ts';
+import { differencesOf, learnColumns, outcomeOf } from '../../src/web/races/compare.ts';
+import { callsAsChanges, changesBetween } from '../../src/web/races/effects.ts';
+import { isSerious } from '../../src/web/races/grades.ts';
+import { Interruption } from '../../src/web/races/interruption.ts';
+import { SystemProfile } from '../../src/web/races/profile.ts';
+import { Race } from '../../src/web/races/race.ts';
+import { linesOf } from '../../src/web/races/reads.ts';
+import { resultText } from '../../src/web/races/words.ts';
 
 /** By table, its rows. */
 type Data = Record<string, Record<string, unknown>[]>;

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { explore } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { systemOf } from '../fixtures/races/firedrill.config.ts';
 import { skipWithout } from '../support/servers.ts';
 

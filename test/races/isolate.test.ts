@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { defineSystem, explore, postgres } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { skipWithout } from '../support/servers.ts';
 
 skipWithout(POSTGRES);

@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, postgres, RunFailure, redis } from '../../src/library/node.ts';
-import { CURES } from '../../src/races/cure.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
+import { CURES } from '../../src/web/races/cure.ts';
 import { skipWithout } from '../support/servers.ts';
 
 skipWithout(POSTGRES);

@@ -1,11 +1,11 @@
 import { parse } from 'libpg-query';
 import { expect, it } from 'vitest';
-import { briefSql } from '../../src/races/brief-sql.ts';
-import { deliveryOf } from '../../src/races/delivery.ts';
-import { checksExistence, countsUp, keysCheckedBy } from '../../src/races/index-cure.ts';
-import { cursorParameterOf } from '../../src/races/kinds/feed.ts';
-import { reordered } from '../../src/races/reorder.ts';
-import { Schedule } from '../../src/races/schedule.ts';
+import { briefSql } from '../../src/web/races/brief-sql.ts';
+import { deliveryOf } from '../../src/web/races/delivery.ts';
+import { checksExistence, countsUp, keysCheckedBy } from '../../src/web/races/index-cure.ts';
+import { cursorParameterOf } from '../../src/web/races/kinds/feed.ts';
+import { reordered } from '../../src/web/races/reorder.ts';
+import { Schedule } from '../../src/web/races/schedule.ts';
 
 const LONG = [...'abcd'].map((letter) => letter.repeat(25)).join(', ');
 

@@ -1,9 +1,9 @@
 /** Explanations say when a failure began, and what the restart at that time did to the files. */
 import { describe, expect, it } from 'vitest';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkReplicas } from '../../src/engine/histories/workloads/replicas.ts';
 import { runSystem } from '../../src/engine/run.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import type { Host } from '../../src/library/firedrill.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';

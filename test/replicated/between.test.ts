@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
+import { LoggedErrorSum } from '../../src/commands/totals/logged-errors.ts';
 import { endOf, FaultScript, following } from '../../src/faults/script.ts';
 import { USUAL_FAULTS } from '../../src/library/node.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { LoggedErrorSum } from '../../src/records/logged-errors.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { stream } from '../../src/sim/random.ts';
 import { onHost, type Script } from '../../src/system/planner/moves.ts';

@@ -1,8 +1,8 @@
 /** Explanations blame only what a changed run has shown to be needed. */
 import { describe, expect, it } from 'vitest';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkLog } from '../../src/engine/histories/workloads/log.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { type Run, shortestPrefix } from '../../src/report/explain/changed-runs.ts';

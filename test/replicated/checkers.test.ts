@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { NEVER_RETURNED } from '../../src/engine/histories/sequential-model.ts';
 import type { Attempt, ListStep } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkKeyValue } from '../../src/engine/histories/workloads/linearizable.ts';
 import { checkSet } from '../../src/engine/histories/workloads/set.ts';
 import { checkTransactions } from '../../src/engine/histories/workloads/transactions.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { type DefinedSystem, explore, type Isolation, type WorkloadKind } from '../../src/library/firedrill.ts';
 import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';
 import { runOn } from '../../src/system/prepare/system.ts';

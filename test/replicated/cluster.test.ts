@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type Change, Raft, TICK_MS } from '../../examples/raft/raft.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, explore, type Host, message, type NodeState, replay } from '../../src/library/firedrill.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { traceRun } from '../../src/report/recording/trace-of-run.ts';

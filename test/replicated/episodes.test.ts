@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
 import { episodesIn } from '../../src/plan/cluster-episodes.ts';
 import { inEpisodes } from '../../src/replicated/search/episodes.ts';

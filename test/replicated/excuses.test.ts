@@ -1,6 +1,6 @@
 /** Each kind of excuse meets each kind of second bug. Only the bug that the excuse is about may pass. */
 import { describe, expect, it } from 'vitest';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { SPARES_CRASH } from '../../src/plan/losses.ts';
 import { runOn } from '../../src/system/prepare/system.ts';

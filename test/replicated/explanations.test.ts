@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { rowOf } from '../../src/campaign/storage/run-row.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { type DefinedSystem, explore, type Host } from '../../src/library/firedrill.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { kindOfLine, levelOf } from '../../src/plan/line-kinds.ts';

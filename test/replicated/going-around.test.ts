@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { narrowSignatureOf } from '../../src/campaign/known-failures/waivers.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Lesson } from '../../src/engine/deriver.ts';
 import type { System } from '../../src/engine/system.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { pointsOf } from '../../src/plan/crash-points.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';

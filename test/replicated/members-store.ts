@@ -1,5 +1,5 @@
 /** Several nodes in front of one correct store that survives restarts. A test says how each node deviates. */
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host, message, type NodeState, type WorkloadKind } from '../../src/library/firedrill.ts';
 import { readBackIn } from '../../src/plan/read-back.ts';
 import { adapter, type Json, LEASE_MS } from './stores.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RealThread } from '../../src/linux/tracing/real-thread.ts';
+import type { RealThread } from '../../src/programs/linux/tracing/real-thread.ts';
 import { Formulas } from '../../src/replicated/memory/formulas.ts';
 import { VariableReader } from '../../src/replicated/memory/variable-reader.ts';
 

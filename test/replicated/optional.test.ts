@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { WorkloadKind } from '../../src/library/firedrill.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { missingStrategyNote, strategyOf } from '../../src/campaign/strategy.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
 import type { RunResult } from '../../src/plan/result.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import {
   defineMaelstrom,
   defineSystem,
@@ -11,7 +11,7 @@ import {
   STORAGE_FAULTS,
   type SystemDefinition,
 } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';

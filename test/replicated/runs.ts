@@ -1,4 +1,4 @@
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { DefinedSystem } from '../../src/library/firedrill.ts';
 
 /** How the seeds from 1 on end: with the check that failed, or with their verdict. It stops when it has seen `wanted`. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { FaultScript } from '../../src/faults/script.ts';
 import { loggedIn } from '../../src/plan/logged-marks.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import { shownArgs } from '../../src/plan/result.ts';
 

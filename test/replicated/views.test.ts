@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { recordRun } from '../../src/report/recording/record.ts';
 import { traceRun } from '../../src/report/recording/trace-of-run.ts';

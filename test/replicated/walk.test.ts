@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { System } from '../../src/engine/system.ts';
-import { systemOf } from '../../src/explore/seeds.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runOn } from '../../src/system/prepare/system.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Call, DefinedSystem } from '../../src/library/firedrill.ts';
 import { defineMaelstrom, defineSystem } from '../../src/library/node.ts';
 import { program } from '../node/programs.ts';

@@ -1,5 +1,5 @@
-import { runOfDocument } from '../../src/report/assemble/run.ts';
-import { SignatureSums } from '../../src/report/assemble/signatures.ts';
+import { runOfDocument } from '../../src/commands/report/run.ts';
+import { SignatureSums } from '../../src/commands/report/signatures.ts';
 import type { ReportModel, ReportRun } from '../../src/report/model.ts';
 import { REPORT_VERSION } from '../../src/report/model.ts';
 import { ReportSums } from '../../src/report/report-sums.ts';

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { runOfResult } from '../../src/report/assemble/run.ts';
+import { runOfResult } from '../../src/commands/report/run.ts';
+import { detailOfTrace } from '../../src/commands/runner/detail.ts';
 import { hadTriedRaces } from '../../src/report/clients/older-files.ts';
 import { githubReport } from '../../src/report/export/github.ts';
 import { junitReport } from '../../src/report/export/junit.ts';
@@ -12,7 +13,6 @@ import { type ChromeEvent, perfettoReport } from '../../src/report/export/perfet
 import { SHIVIZ_REGEX, shivizReport } from '../../src/report/export/shiviz.ts';
 import { traceRun } from '../../src/report/recording/trace-of-run.ts';
 import { windowAround } from '../../src/report/trace-window.ts';
-import { detailOfTrace } from '../../src/runner/detail.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { ROOT } from '../tidy/source.ts';

@@ -8,9 +8,9 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { defineSystem, postgres, redis } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
-import { findBinary } from '../../src/toolchain/binaries.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
+import { findBinary } from '../../src/programs/toolchain/binaries.ts';
 import { shellOn } from '../support/on-call.ts';
 import { skipWithout } from '../support/servers.ts';
 

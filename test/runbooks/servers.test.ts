@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 import { defineSystem, postgres, redis } from '../../src/library/node.ts';
 import { withoutResolve } from '../../src/plan/without.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
 import { fixture, planOn, resultOf, shellOn } from '../support/on-call.ts';
 import { skipWithout } from '../support/servers.ts';
 

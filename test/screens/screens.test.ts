@@ -10,10 +10,10 @@ import { runEnding } from '../../src/cli/run/ending.ts';
 /** Whole screens, from stored records and without a run. After a change of wording, use --update and read the diff. */
 import { shrunkText } from '../../src/cli/shrink/text.ts';
 import { sessionOf } from '../../src/cli/tui/tui.ts';
+import { ownEngine } from '../../src/commands/runner/own-engine.ts';
 import { recordingBeside } from '../../src/report/recording/load.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
-import { ownEngine } from '../../src/runner/own-engine.ts';
 import { listen } from '../cli/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { enterRecords, readJson, STORED, storedGate } from './records.ts';

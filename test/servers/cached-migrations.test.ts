@@ -4,11 +4,11 @@
 import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, postgres } from '../../src/library/node.ts';
-import { cacheFolder } from '../../src/node/cache-folder.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { Postgres } from '../../src/servers/postgres/server.ts';
+import { cacheFolder } from '../../src/programs/node/cache-folder.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { Postgres } from '../../src/programs/servers/postgres/server.ts';
 import { scratch } from '../support/scratch.ts';
 import { skipWithout } from '../support/servers.ts';
 

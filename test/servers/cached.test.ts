@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { keepCached, restoreCached } from '../../src/toolchain/cached.ts';
-import { requireSpace, watchSpace } from '../../src/toolchain/space.ts';
+import { keepCached, restoreCached } from '../../src/programs/toolchain/cached.ts';
+import { requireSpace, watchSpace } from '../../src/programs/toolchain/space.ts';
 import { folder } from '../node/programs.ts';
 
 afterEach(() => vi.unstubAllEnvs());

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { findBinary } from '../../src/toolchain/binaries.ts';
-import { compileLibrary } from '../../src/toolchain/compile.ts';
+import { findBinary } from '../../src/programs/toolchain/binaries.ts';
+import { compileLibrary } from '../../src/programs/toolchain/compile.ts';
 import { counter, counterDaemon } from '../fixtures/servers/counter.ts';
 
 const fixture = (name: string) => new URL(`../fixtures/servers/${name}`, import.meta.url);

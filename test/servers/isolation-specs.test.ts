@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, postgres, replay } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { sharedServer, skipWithout } from '../support/servers.ts';
 
 skipWithout(POSTGRES);

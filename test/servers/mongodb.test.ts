@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, vi } from 'vitest';
 import { defineSystem, explore, mongodb, RunFailure, replay } from '../../src/library/node.ts';
-import { MONGODB, MongoServer } from '../../src/servers/mongodb/server.ts';
+import { MONGODB, MongoServer } from '../../src/programs/servers/mongodb/server.ts';
 import { shop } from '../fixtures/mongodb/shop.ts';
 import { folder } from '../node/programs.ts';
 import { sharedServer, skipWithout } from '../support/servers.ts';

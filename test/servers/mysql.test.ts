@@ -4,7 +4,7 @@
 import { chmodSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, mysql, RunFailure, replay } from '../../src/library/node.ts';
-import { MYSQL } from '../../src/servers/mysql/install.ts';
+import { MYSQL } from '../../src/programs/servers/mysql/install.ts';
 import { buggy, corrected } from '../fixtures/mysql/measured.mjs';
 import { sharedServer, skipWithout } from '../support/servers.ts';
 import { userProject } from '../support/user-project.ts';

@@ -5,8 +5,8 @@ import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, type PostgresOptions, postgres, replay } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { scriptsOf } from '../../src/servers/sql/sql-files.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { scriptsOf } from '../../src/programs/servers/sql/sql-files.ts';
 import { folder } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 

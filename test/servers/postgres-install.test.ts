@@ -1,8 +1,8 @@
 import { chmodSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { install, POSTGRES } from '../../src/servers/postgres/install.ts';
-import { findBinary } from '../../src/toolchain/binaries.ts';
+import { install, POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { findBinary } from '../../src/programs/toolchain/binaries.ts';
 import { folder } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 

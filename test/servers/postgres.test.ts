@@ -9,7 +9,7 @@ import {
   replay,
   type SystemDefinition,
 } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { bank } from '../fixtures/postgres/bank.ts';
 import { sharedServer, skipWithout } from '../support/servers.ts';
 

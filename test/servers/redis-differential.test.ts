@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { defineSystem, redis, replay } from '../../src/library/node.ts';
-import { Daemon, type Link } from '../../src/servers/daemon.ts';
-import { serverFolder } from '../../src/servers/folder.ts';
-import { decode, encode, endOfReply } from '../../src/servers/redis/resp.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { Daemon, type Link } from '../../src/programs/servers/daemon.ts';
+import { serverFolder } from '../../src/programs/servers/folder.ts';
+import { decode, encode, endOfReply } from '../../src/programs/servers/redis/resp.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
+import { findBinary } from '../../src/programs/toolchain/binaries.ts';
 import { type Stream, stream } from '../../src/sim/random.ts';
-import { findBinary } from '../../src/toolchain/binaries.ts';
 import { skipWithout } from '../support/servers.ts';
 
 skipWithout(REDIS);

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { defineSystem, type RedisOptions, redis, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
 import { skipWithout } from '../support/servers.ts';
 
 skipWithout(REDIS);

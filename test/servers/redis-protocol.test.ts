@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { glimpse } from '../../src/node/guest/trace/glimpse.ts';
-import { Conversation } from '../../src/servers/redis/conversation.ts';
-import { encode, withStrings } from '../../src/servers/redis/resp.ts';
-import { commandText, replyText } from '../../src/servers/redis/words.ts';
+import { glimpse } from '../../src/programs/node/guest/trace/glimpse.ts';
+import { Conversation } from '../../src/programs/servers/redis/conversation.ts';
+import { encode, withStrings } from '../../src/programs/servers/redis/resp.ts';
+import { commandText, replyText } from '../../src/programs/servers/redis/words.ts';
 
 /** The name of the command that each reply answers, when all bytes arrive one by one. */
 function paired(commands: string[][], replies: string): (string | null)[] {

@@ -10,7 +10,7 @@ import {
   type Strike,
   type SystemDefinition,
 } from '../../src/library/node.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
 import { skipWithout } from '../support/servers.ts';
 
 skipWithout(REDIS);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, type Mail, replay, type SmtpOptions, smtp } from '../../src/library/node.ts';
-import { contentOf } from '../../src/servers/smtp/message.ts';
+import { contentOf } from '../../src/programs/servers/smtp/message.ts';
 import { program, runAlone } from '../node/programs.ts';
 
 const JOURNEY = `POST http://api/users?email=ann@example.com

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, postgres, replay } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { plant } from '../node/loading/trees.ts';
 import { skipWithout } from '../support/servers.ts';
 

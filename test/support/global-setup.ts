@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { prebuildGuest } from '../../src/node/realm/guest-script.ts';
+import { prebuildGuest } from '../../src/programs/node/realm/guest-script.ts';
 
 /** The compiled fixtures go with the run, so a changed source or compiler cannot leave a stale one. */
 export async function setup(project: TestProject): Promise<() => void> {

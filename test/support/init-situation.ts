@@ -1,6 +1,6 @@
 /** What `init` decides on, as data, so that its rules can be tested without a boot. */
-import type { Answers } from '../../src/setup/init/answers.ts';
-import type { Boot } from '../../src/setup/init/boot.ts';
+import type { Answers } from '../../src/web/init/answers.ts';
+import type { Boot } from '../../src/web/init/boot.ts';
 
 export function answersWith(given: Partial<Answers> = {}, source = ''): Answers {
   const own = {

@@ -4,8 +4,8 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { findBinary } from '../../src/toolchain/binaries.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { findBinary } from '../../src/programs/toolchain/binaries.ts';
 
 export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');

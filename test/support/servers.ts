@@ -1,6 +1,6 @@
 import { beforeEach } from 'vitest';
+import { findBinary, type Wanted } from '../../src/programs/toolchain/binaries.ts';
 import type { ServerPart } from '../../src/system/definition/servers.ts';
-import { findBinary, type Wanted } from '../../src/toolchain/binaries.ts';
 import { missing, needsPrograms, skipBecause } from './programs.ts';
 
 /**

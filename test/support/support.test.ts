@@ -44,7 +44,7 @@ describe('npm run check', () => {
     ['src/sim/a.ts', 'ab'],
     ['test/kit.ts', 'b'],
     ['test/fixtures/logs/one.c', 'c'],
-    ['src/linux/native/tracer.c', 'abc'],
+    ['src/programs/linux/native/tracer.c', 'abc'],
     ['docs/page.md', ''],
   ])('finds the tests that %s can affect', (changed, names) => {
     const tests = [...distancesFrom([changed], sources).keys()].filter((path) => path.endsWith('.test.ts'));

@@ -1,7 +1,7 @@
 // @module-tag rare
 
 import { expect, it } from 'vitest';
-import { runHere, runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runHere, runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, explore, type Fault } from '../../src/library/node.ts';
 import { stream } from '../../src/sim/random.ts';
 import { searchOf } from '../campaign/searches.ts';

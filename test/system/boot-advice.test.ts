@@ -1,7 +1,7 @@
 import { runInThisContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { bootOnce } from '../../src/assembly/boot.ts';
-import { leaderGaugeIn } from '../../src/assembly/boot-leader.ts';
+import { bootOnce } from '../../src/commands/assembly/boot.ts';
+import { leaderGaugeIn } from '../../src/commands/assembly/boot-leader.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
 import { needs } from '../linux/kit.ts';
 import { scratch } from '../support/scratch.ts';

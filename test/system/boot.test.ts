@@ -3,10 +3,10 @@ import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from '
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { bootOnce } from '../../src/assembly/boot.ts';
-import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { showRunProgress } from '../../src/campaign/workers/run-progress.ts';
-import { adapterTemplate } from '../../src/setup/init/languages.ts';
+import { bootOnce } from '../../src/commands/assembly/boot.ts';
+import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
+import { adapterTemplate } from '../../src/commands/init/languages.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, postgres, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { program } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { explore } from '../../src/library/node.ts';
-import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { REDIS } from '../../src/servers/redis/server.ts';
+import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
+import { REDIS } from '../../src/programs/servers/redis/server.ts';
 import { CORRECT, correctSystem } from '../fixtures/correct/systems.ts';
 import { skipWithout } from '../support/servers.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { serialisedPlan } from '../../src/campaign/settle/second-run.ts';
+import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
+import { untriedCrashPoints } from '../../src/commands/gate/rules/work-rules.ts';
 import type { System } from '../../src/engine/system.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
-import { untriedCrashPoints } from '../../src/gate/rules/work-rules.ts';
 import { defineSystem, explore } from '../../src/library/node.ts';
 import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
 import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { plant } from '../node/loading/trees.ts';
 import { program } from '../node/programs.ts';

@@ -1,8 +1,8 @@
 /** The messages of a first set-up name the true cause, and an edit that works. */
 import { expect, it } from 'vitest';
-import { bootOnce } from '../../src/assembly/boot.ts';
-import { type Cost, withLongerStall } from '../../src/assembly/boot-cost.ts';
-import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { bootOnce } from '../../src/commands/assembly/boot.ts';
+import { type Cost, withLongerStall } from '../../src/commands/assembly/boot-cost.ts';
+import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import { answerOf } from '../../src/replicated/status-requests.ts';
 import { explainChecked } from '../../src/report/explain/needless.ts';
 import { explanationLines } from '../../src/report/explanation.ts';

@@ -1,6 +1,6 @@
 /** Makes one run of the program in the argument, and prints whether a collection then frees it. */
 import { setImmediate } from 'node:timers/promises';
-import { systemOf } from '../../src/explore/seeds.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { collectGarbage } from '../../src/system/programs/garbage.ts';

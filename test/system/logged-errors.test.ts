@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LoggedErrorSum } from '../../src/records/logged-errors.ts';
+import { LoggedErrorSum } from '../../src/commands/totals/logged-errors.ts';
 import { LoggedErrors } from '../../src/system/run/logged-errors.ts';
 import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import type { FailedRun } from '../../src/engine/narrator.ts';
-import { packetOf } from '../../src/kernel/packet.ts';
+import { packetOf } from '../../src/programs/kernel/packet.ts';
 import { MS } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import { Scene } from '../../src/system/explain/chain/scene.ts';

@@ -2,10 +2,10 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { SYSTEM_CALLS } from '../../src/linux/calls/table.ts';
-import { OPERATIONS } from '../../src/linux/ring/submission.ts';
 import { declareFile, outlineOf, withoutFileValues } from '../../src/plan/secrets/files.ts';
 import { masked } from '../../src/plan/secrets/masking.ts';
+import { SYSTEM_CALLS } from '../../src/programs/linux/calls/table.ts';
+import { OPERATIONS } from '../../src/programs/linux/ring/submission.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';
 import { declareSecretsIn } from '../../src/system/definition/kubernetes/secrets.ts';
 import { needs } from '../linux/kit.ts';

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { systemOf as prepared } from '../../src/explore/seeds.ts';
+import { systemOf as prepared } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defineSystem, explore, type SystemDefinition } from '../../src/library/node.ts';
-import { glimpse, glimpseOfFrame } from '../../src/node/guest/trace/glimpse.ts';
 import { declareFile, forgetFileValues } from '../../src/plan/secrets/files.ts';
+import { glimpse, glimpseOfFrame } from '../../src/programs/node/guest/trace/glimpse.ts';
 import { program, runAlone } from '../node/programs.ts';
 import { userProject } from '../support/user-project.ts';
 

@@ -12,7 +12,7 @@ describe('the graph tests refuse', () => {
       files({
         'src/cli/main.ts': `import('./fuzz/fuzz.ts'); import('../assembly/journeys.ts'); import('../races/a.ts')`,
         'src/cli/fuzz/fuzz.ts': `import type { A } from '../../races/a.ts'; import '../../system/run/a.ts'`,
-        'src/assembly/journeys.ts': `import '../races/a.ts'`,
+        'src/commands/assembly/journeys.ts': `import '../races/a.ts'`,
         'src/system/run/a.ts': `import '../../servers/a.ts'`,
       }),
     );

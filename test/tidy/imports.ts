@@ -84,9 +84,9 @@ export function importsOf(source: Source): Import[] {
           // It makes the literal imports of the modules that it has linked.
           'src/campaign/loading/linker.ts',
           'src/cli/bench/paired-worker.ts',
-          'src/servers/outside/serve.ts',
+          'src/programs/servers/outside/serve.ts',
           'src/replicated/adapters/functions.ts',
-          'src/setup/init/observer.ts',
+          'src/web/init/observer.ts',
         ].includes(source.path)
       )
         return;

@@ -5,7 +5,7 @@ const built = (path) => import(new URL(`../../../dist/${path}.js`, import.meta.u
 const { bundleOf, writeBundle } = await built('campaign/storage/bundles/bundle');
 const { addSystems, findConfig, readConfig } = await built('campaign/config');
 const { systemOf } = await built('engine/systems/known');
-const { runSeed } = await built('explore/seeds');
+const { runSeed } = await built('commands/explore/seeds');
 const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
 const [defined] = await readConfig(findConfig());
 await addSystems([defined]);

@@ -1,7 +1,7 @@
 // Compares a run with the `cause` of a row in table.mjs.
 import { built } from './built.mjs';
 
-const { headline } = await built('explore/seeds');
+const { headline } = await built('commands/explore/seeds');
 
 export function factsOf({ result: { findings, plan, faultsFired }, subject }) {
   return {

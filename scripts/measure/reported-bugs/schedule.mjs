@@ -9,7 +9,7 @@ import { BUGS } from './table.mjs';
 const { runSystem } = await built('engine/run');
 const { register } = await built('engine/systems/known');
 const { runToEnd } = await built('engine/systems/run-to-end');
-const { systemOf } = await built('explore/seeds');
+const { systemOf } = await built('commands/explore/seeds');
 const { toPlan } = await built('scenarios/format/expand');
 const { loadScenarioFile } = await built('scenarios/format/load');
 const { runScenario } = await built('scenarios/rehearsal/scenario-run');

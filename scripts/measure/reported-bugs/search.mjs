@@ -7,7 +7,7 @@ import { SYSTEMS } from './systems.mjs';
 import { BUGS, MINUTES } from './table.mjs';
 
 const { strategyOf } = await built('campaign/strategy');
-const { runHere, systemOf } = await built('explore/seeds');
+const { runHere, systemOf } = await built('commands/explore/seeds');
 const { CampaignOrder } = await built('campaign/order');
 const { deriversOf } = await built('campaign/search/derivers');
 const { Search } = await built('campaign/search/search');

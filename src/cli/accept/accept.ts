@@ -3,10 +3,10 @@ import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts'
 import { addWaiver } from '../../campaign/known-failures/accepted-file.ts';
 import { coverageLines, type Width, widthOf } from '../../campaign/known-failures/identity/width.ts';
 import { isDay, waiverText } from '../../campaign/known-failures/waivers.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import type { Engine } from '../../runner/engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { failureIn } from './failure.ts';
 import { compare, comparisonLines } from './others.ts';

@@ -5,8 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makePuts } from '../../assembly/bench/puts.ts';
-import { simulatedPuts } from '../../assembly/bench/workloads.ts';
+import { makePuts } from '../../commands/assembly/bench/puts.ts';
+import { simulatedPuts } from '../../commands/assembly/bench/workloads.ts';
 import { watch } from './watch.ts';
 
 export const AGAINST_REAL = 'linux-against-real';

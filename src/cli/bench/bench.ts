@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { NODE_WORKLOADS } from '../../assembly/bench/workloads.ts';
 import { workerFlags } from '../../campaign/workers/worker-flags.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
+import { NODE_WORKLOADS } from '../../commands/assembly/bench/workloads.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';

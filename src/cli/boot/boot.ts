@@ -1,13 +1,13 @@
 import { dirname } from 'node:path';
-import { type BootEnding, type Booted, bootOnce, isShownUp } from '../../assembly/boot.ts';
-import { type Cost, cpuText, withLongerStall } from '../../assembly/boot-cost.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { chosenSystems } from '../../campaign/config.ts';
+import { type BootEnding, type Booted, bootOnce, isShownUp } from '../../commands/assembly/boot.ts';
+import { type Cost, cpuText, withLongerStall } from '../../commands/assembly/boot-cost.ts';
+import { unwrittenAdapter } from '../../commands/init/languages.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import { unwrittenAdapter } from '../../setup/init/languages.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import { USUAL_FAULTS } from '../../system/definition/definition.ts';

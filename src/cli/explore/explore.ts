@@ -1,12 +1,12 @@
 import { chosenSystems } from '../../campaign/config.ts';
 import { searchEndsMs } from '../../campaign/time-limit.ts';
-import type { Variables } from '../../explore/budget.ts';
-import { exploreSeeds } from '../../explore/exploration.ts';
+import type { Variables } from '../../commands/explore/budget.ts';
+import { exploreSeeds } from '../../commands/explore/exploration.ts';
+import { untestedText } from '../../commands/runner/time-limit.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import { untestedText } from '../../runner/time-limit.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
 import { interruptOfProcess } from '../interrupt.ts';

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import type { Commit } from '../../campaign/commit.ts';
-import type { FuzzReport } from '../../fuzz/report.ts';
+import type { FuzzReport } from '../../commands/fuzz/report.ts';
 import { makeFolder, OTHER_REPORTS, orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
 import { percent } from './details.ts';
 import { paceText } from './progress-text.ts';

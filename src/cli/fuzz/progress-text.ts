@@ -1,4 +1,4 @@
-import type { FuzzProgressState } from '../../fuzz/meter.ts';
+import type { FuzzProgressState } from '../../commands/fuzz/meter.ts';
 import { countText } from '../../plan/count-text.ts';
 import { triedText } from '../../report/crash-points.ts';
 import { durationText } from '../../report/duration.ts';

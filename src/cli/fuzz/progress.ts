@@ -1,4 +1,4 @@
-import type { FuzzProgress, FuzzProgressState } from '../../fuzz/meter.ts';
+import type { FuzzProgress, FuzzProgressState } from '../../commands/fuzz/meter.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressLine, progressLines } from './progress-text.ts';
 

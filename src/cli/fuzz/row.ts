@@ -1,5 +1,5 @@
 import { WINDOW_MAX } from '../../campaign/search/window.ts';
-import type { FuzzOptions } from '../../fuzz/options.ts';
+import type { FuzzOptions } from '../../commands/fuzz/options.ts';
 import type { Variant } from '../../plan/plan.ts';
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';

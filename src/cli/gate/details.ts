@@ -3,11 +3,11 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { absenceText } from '../../campaign/known-failures/accepted.ts';
+import type { Attested } from '../../commands/gate/attestation.ts';
+import { canaryLines, foundText } from '../../commands/gate/canaries.ts';
+import { failsFor } from '../../commands/gate/news.ts';
+import type { GateReason } from '../../commands/gate/rules/reason.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import type { Attested } from '../../gate/attestation.ts';
-import { canaryLines, foundText } from '../../gate/canaries.ts';
-import { failsFor } from '../../gate/news.ts';
-import type { GateReason } from '../../gate/rules/reason.ts';
 import { countText } from '../../plan/count-text.ts';
 import { briefCoverageLines } from '../../report/binary-coverage.ts';
 import { errorLines } from '../../report/first-run.ts';

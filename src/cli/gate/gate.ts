@@ -4,28 +4,28 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { type Commit, commitAround } from '../../campaign/commit.ts';
 import { projectFolders } from '../../campaign/config.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
-import { type Attestation, attestationText, readAccepted } from '../../gate/attestation.ts';
-import { buildsOf } from '../../gate/builds.ts';
-import { GateCampaign } from '../../gate/campaign.ts';
-import { type GateInputs, readGateInputs } from '../../gate/inputs.ts';
-import { type Judgement, type Judging, judge, judgeShard } from '../../gate/judgement.ts';
-import { lastGateIn } from '../../gate/news.ts';
-import { emptyRecords, type GateRecords } from '../../gate/records.ts';
-import { withTrend, writeGateReports } from '../../gate/report.ts';
-import { identityOf, readShards, writeShard } from '../../gate/shard-file.ts';
-import { verify } from '../../gate/verify.ts';
-import { withdrawAttestation } from '../../gate/withdraw.ts';
-import { workOf } from '../../gate/work.ts';
+import { type Attestation, attestationText, readAccepted } from '../../commands/gate/attestation.ts';
+import { buildsOf } from '../../commands/gate/builds.ts';
+import { GateCampaign } from '../../commands/gate/campaign.ts';
+import { type GateInputs, readGateInputs } from '../../commands/gate/inputs.ts';
+import { type Judgement, type Judging, judge, judgeShard } from '../../commands/gate/judgement.ts';
+import { lastGateIn } from '../../commands/gate/news.ts';
+import { emptyRecords, type GateRecords } from '../../commands/gate/records.ts';
+import { withTrend, writeGateReports } from '../../commands/gate/report.ts';
+import { identityOf, readShards, writeShard } from '../../commands/gate/shard-file.ts';
+import { verify } from '../../commands/gate/verify.ts';
+import { withdrawAttestation } from '../../commands/gate/withdraw.ts';
+import { workOf } from '../../commands/gate/work.ts';
+import { reportContext } from '../../commands/report/context.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
+import { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
+import { startWorkers } from '../../commands/runner/workers.ts';
+import { withdrawShard } from '../../commands/totals/shard-file.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import { type Shard, shardText, WHOLE } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { withdrawShard } from '../../records/shard-file.ts';
-import { reportContext } from '../../report/assemble/context.ts';
 import type { ScenarioPages } from '../../report/scenarios/pages.ts';
-import type { Engine } from '../../runner/engine.ts';
-import { InterruptedFailures } from '../../runner/interrupted-failures.ts';
-import { startWorkers } from '../../runner/workers.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { tellStrength } from './strength.ts';
@@ -79,7 +79,7 @@ export async function gate(
   surroundings: GateContext = ownContext(),
 ): Promise<number> {
   if (options.configSchema) {
-    const { configJsonSchema } = await import('../../gate/policy/config.ts');
+    const { configJsonSchema } = await import('../../commands/gate/policy/config.ts');
     out.stdout(`${JSON.stringify(configJsonSchema(), null, 2)}\n`);
     return EXIT.expected;
   }

@@ -1,10 +1,10 @@
 /** `gate --strength`. It gives no verdict, and leaves an attestation in its folder alone. */
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
+import type { Judging } from '../../commands/gate/judgement.ts';
+import { emptyRecords } from '../../commands/gate/records.ts';
+import { RunStream } from '../../commands/gate/stream.ts';
+import { type SiteStrength, Strength } from '../../commands/gate/strength.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
-import type { Judging } from '../../gate/judgement.ts';
-import { emptyRecords } from '../../gate/records.ts';
-import { RunStream } from '../../gate/stream.ts';
-import { type SiteStrength, Strength } from '../../gate/strength.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { WHOLE } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';

@@ -2,13 +2,13 @@
 
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
+import type { Attested } from '../../commands/gate/attestation.ts';
+import type { GateScope } from '../../commands/gate/basis.ts';
+import type { GateReason } from '../../commands/gate/rules/reason.ts';
+import { withoutClientText } from '../../commands/report/without-client.ts';
 import { findSystem } from '../../engine/systems/known.ts';
-import type { Attested } from '../../gate/attestation.ts';
-import type { GateScope } from '../../gate/basis.ts';
-import type { GateReason } from '../../gate/rules/reason.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
-import { withoutClientText } from '../../report/assemble/without-client.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf } from '../../report/failure.ts';

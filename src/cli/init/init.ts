@@ -1,9 +1,9 @@
 import { createInterface } from 'node:readline/promises';
+import { type InitReport, initialise } from '../../commands/init/initialise.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Ask, InitOptions } from '../../setup/init/answers.ts';
-import { type InitReport, initialise } from '../../setup/init/initialise.ts';
-import { JOURNEY } from '../../setup/init/templates.ts';
+import type { Ask, InitOptions } from '../../web/init/answers.ts';
+import { JOURNEY } from '../../web/init/templates.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 /** Writes what a project needs for firedrill, runs one seed without faults, and says what is still missing. */

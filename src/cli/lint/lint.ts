@@ -2,9 +2,10 @@
 
 import { readWaivers, wideEntriesIn } from '../../campaign/known-failures/accepted-file.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
-import { policyNames } from '../../gate/inputs.ts';
-import { readConfig } from '../../gate/policy/config.ts';
-import { policyWarnings, readPolicy } from '../../gate/policy/read-policy.ts';
+import { policyNames } from '../../commands/gate/inputs.ts';
+import { readConfig } from '../../commands/gate/policy/config.ts';
+import { policyWarnings, readPolicy } from '../../commands/gate/policy/read-policy.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { FILE_KINDS, type FileKind, kindOfText } from '../../plan/input/file-kind.ts';
@@ -12,7 +13,6 @@ import { readLines, readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { loadRuleSet } from '../../platform/alerts/rule-file.ts';
 import type { TextOutput } from '../../report/text-output.ts';
-import type { Engine } from '../../runner/engine.ts';
 import { ignoredKeys } from '../../scenarios/format/ignored-keys.ts';
 import { holdsPlan, readPlanFile, readPlanScenario } from '../../scenarios/selection/plan-files.ts';
 import { OwnReader } from '../../scenarios/selection/shelf.ts';

@@ -1,13 +1,13 @@
 import { drawnId } from '../../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystem, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
 import { plainTexts } from '../../report/plain-text.ts';
-import type { Engine } from '../../runner/engine.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { isAbout, scenarioRemedy } from '../../scenarios/selection/topics.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';

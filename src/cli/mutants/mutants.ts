@@ -2,6 +2,11 @@ import { MODEL_STRATEGIES, strategyInAnySystem } from '../../campaign/strategy.t
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
+import { compareStrategies } from '../../commands/selfcheck/compare.ts';
+import { HARNESS_MUTANTS, runHarnessMutants } from '../../commands/selfcheck/harness-mutants.ts';
+import type { Execute } from '../../commands/selfcheck/hunt.ts';
+import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../commands/selfcheck/mutants.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
@@ -10,11 +15,6 @@ import { UserError } from '../../plan/user-error.ts';
 import { mutantTable } from '../../report/mutant-table.ts';
 import { painter } from '../../report/paint.ts';
 import { strategyTable } from '../../report/strategy-table.ts';
-import type { Engine } from '../../runner/engine.ts';
-import { compareStrategies } from '../../selfcheck/compare.ts';
-import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
-import type { Execute } from '../../selfcheck/hunt.ts';
-import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 

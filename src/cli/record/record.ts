@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { type Dialogue, type RecordOptions, record as recordCommand } from '../../setup/record/record.ts';
-import { summaryOf } from '../../setup/record/summary.ts';
+import { type Dialogue, type RecordOptions, record as recordCommand } from '../../web/record/record.ts';
+import { summaryOf } from '../../web/record/summary.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 /** Progress is a line at most this often. */

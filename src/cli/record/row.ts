@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import type { RecordOptions } from '../../setup/record/record.ts';
+import type { RecordOptions } from '../../web/record/record.ts';
 import { readInteger } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, text, value } from '../row.ts';
 

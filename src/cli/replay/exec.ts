@@ -1,14 +1,14 @@
 /** `replay --exec` runs a command of the user on one host, in the middle of a repeated run. */
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { Started } from '../../linux/surroundings.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Started } from '../../programs/linux/surroundings.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { durationText, instantText } from '../../report/duration.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import { shellFor } from '../../system/programs/shell.ts';
 import { programsOf, visitAt } from './moment.ts';
 

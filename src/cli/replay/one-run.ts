@@ -3,12 +3,12 @@
 import { addSystems } from '../../campaign/config.ts';
 import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { DamagedPack } from '../../campaign/storage/pack/pack.ts';
+import { hadRealAdapter, MachineFiles, type PackChoice } from '../../commands/runner/machine-files.ts';
 import type { System } from '../../engine/system.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
 import { register } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import { hadRealAdapter, MachineFiles, type PackChoice } from '../../runner/machine-files.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { ReplayOptions } from './options.ts';
@@ -39,8 +39,8 @@ async function withoutFirstRun(
   const defined = systems.find(({ name }) => name === plan?.system);
   const definition = defined && definitionOf(defined);
   if (!environment || definition === undefined) return undefined;
-  if (!(await import('../../assembly/known.ts')).canSkipFirstRun(definition)) return undefined;
-  const { preparePrograms } = await import('../../assembly/prepare.ts');
+  if (!(await import('../../commands/assembly/known.ts')).canSkipFirstRun(definition)) return undefined;
+  const { preparePrograms } = await import('../../commands/assembly/prepare.ts');
   const { digestOf } = await import('../../system/programs/digests.ts');
   const system = await preparePrograms(defined!.name, definition, 'none', {
     hasRealAdapter: hadRealAdapter(environment),
@@ -63,7 +63,7 @@ function ignoreForNow(error: unknown): undefined {
 async function addWhole(systems: readonly Defined[], id: string | undefined): Promise<void> {
   const files = machineFiles();
   if (!files.isOnPack) return addSystems(systems);
-  const { preparePrograms } = await import('../../assembly/prepare.ts');
+  const { preparePrograms } = await import('../../commands/assembly/prepare.ts');
   const definition = definitionOf(systems.find(({ name }) => name === id)!)!;
   register(await files.around(() => preparePrograms(id!, definition, 'kept')));
 }

@@ -1,11 +1,11 @@
 import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { recordingPath } from '../../campaign/storage/bundles/recording-file.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
+import { checksEndMs, explainAgain } from '../../commands/runner/explained.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
-import type { Engine } from '../../runner/engine.ts';
-import { checksEndMs, explainAgain } from '../../runner/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { addWithFirstRun, lacksFirstRun } from './one-run.ts';
 

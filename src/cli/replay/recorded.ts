@@ -2,10 +2,11 @@
 
 import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { otherBuildOf } from '../../commands/report/other-build.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Account, isAccount } from '../../report/account.ts';
-import { otherBuildOf } from '../../report/assemble/other-build.ts';
 import { runWords } from '../../report/failure.ts';
 import { type Painter, painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
@@ -13,7 +14,6 @@ import type { Kept, SavedRun } from '../../report/recording/load.ts';
 import { screenText } from '../../report/screen/screen.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { type TraceLine, traceTable } from '../../report/trace-table.ts';
-import type { Engine } from '../../runner/engine.ts';
 import { failureScreen, pageCommand } from '../failure-screen.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { logLines, logsWithin } from './logs.ts';

@@ -9,11 +9,11 @@ import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts'
 import { isVariationOf } from '../../campaign/reduce/retest/variations.ts';
 import { type BundleContent, bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../../campaign/target-words.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import type { Engine } from '../../runner/engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface Retested extends Retest {

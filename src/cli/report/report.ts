@@ -1,17 +1,17 @@
 import { basename, extname, join } from 'node:path';
+import { onlyBundles, tracedBundle } from '../../commands/report/bundle.ts';
+import { type ReportContext, reportContext } from '../../commands/report/context.ts';
+import { otherBuildOf } from '../../commands/report/other-build.ts';
+import { readReportSource } from '../../commands/report/read.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { orCannotWrite, refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import { runTitle } from '../../plan/run-name.ts';
-import { onlyBundles, tracedBundle } from '../../report/assemble/bundle.ts';
-import { type ReportContext, reportContext } from '../../report/assemble/context.ts';
-import { otherBuildOf } from '../../report/assemble/other-build.ts';
-import { readReportSource } from '../../report/assemble/read.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
 import type { ScenarioPages } from '../../report/scenarios/pages.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { windowAround } from '../../report/trace-window.ts';
-import type { Engine } from '../../runner/engine.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { isDatabase, reportModel } from './model.ts';
@@ -74,7 +74,7 @@ async function modelText(
   const model = await reportModel(options, source, otherBuild);
   switch (options.format) {
     case 'html':
-      return (await import('../../report/assemble/html.ts')).htmlReport(model);
+      return (await import('../../commands/report/html.ts')).htmlReport(model);
     case 'junit':
       return (await import('../../report/export/junit.ts')).junitReport(model);
     case 'markdown':

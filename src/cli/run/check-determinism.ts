@@ -6,10 +6,10 @@ import {
   firstDivergentRecords,
 } from '../../campaign/storage/bundles/divergence.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { isLost } from '../../plan/result.ts';
 import type { Divergence } from '../../report/determinism.ts';
 import { traceLine } from '../../report/recording/trace-lines.ts';
-import type { Engine } from '../../runner/engine.ts';
 
 /** Plans whose traces are compared record by record; each costs two more runs. */
 const TRACED_MAX = 3;

@@ -1,9 +1,9 @@
 /** `firedrill run crash-points` is a campaign with the strategy of that name. */
 
-import type { FuzzOptions } from '../../fuzz/options.ts';
+import type { FuzzOptions } from '../../commands/fuzz/options.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Engine } from '../../runner/engine.ts';
 import type { Selection } from '../../scenarios/selection/select.ts';
 
 /** Enough for each strategy to show its sites. */

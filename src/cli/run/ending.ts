@@ -2,6 +2,7 @@
 
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
+import { violationSentence } from '../../commands/runner/found-failure.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { countText } from '../../report/explain/words.ts';
@@ -11,7 +12,6 @@ import { type JudgedRun, totalsOf } from '../../report/run-report.ts';
 import type { ShownFailure } from '../../report/screen/block.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import { subjectOf } from '../../report/subject.ts';
-import { violationSentence } from '../../runner/found-failure.ts';
 
 export const hasBlock = ({ result, expected }: JudgedRun): boolean => result.verdict === 'failed' && !expected;
 

@@ -1,12 +1,12 @@
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { type PoolRun, runPool } from '../../campaign/workers/pool.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
+import type { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runWords } from '../../report/failure.ts';
 import { isMainIncident, mainIncidentsText } from '../../report/main-incidents.ts';
 import { painter } from '../../report/paint.ts';
-import type { Engine } from '../../runner/engine.ts';
-import type { InterruptedFailures } from '../../runner/interrupted-failures.ts';
 import type { Job } from '../../scenarios/selection/select.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';

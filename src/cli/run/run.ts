@@ -5,13 +5,15 @@ import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool, type PoolRun } from '../../campaign/workers/pool.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
+import { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
+import { LoggedErrorSum } from '../../commands/totals/logged-errors.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
-import { LoggedErrorSum } from '../../records/logged-errors.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { ExerciseSum, excusedLines } from '../../report/exercised.ts';
@@ -25,8 +27,6 @@ import { runSummary } from '../../report/run-summary.ts';
 import { runTable, runVerdicts } from '../../report/run-table.ts';
 import { serviceLines } from '../../report/service-times.ts';
 import { subjectOf } from '../../report/subject.ts';
-import type { Engine } from '../../runner/engine.ts';
-import { InterruptedFailures } from '../../runner/interrupted-failures.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import {
@@ -111,7 +111,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   }
   if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
   if (isBrief) {
-    const { writeOwnReport } = await import('../../report/assemble/of-runs.ts');
+    const { writeOwnReport } = await import('../../commands/report/of-runs.ts');
     const about = { name: 'run', title: `runs of ${countText(scenarios.size, 'scenario')}`, source: 'firedrill run' };
     out.stdout(
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
@@ -157,7 +157,7 @@ async function addAccounts(
   const explanations = new Map<JudgedRun, Explanation | undefined>();
   if (failed.length === 0) return explanations;
   if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
-  const { checksEndMs, explainBundled } = await import('../../runner/explained.ts');
+  const { checksEndMs, explainBundled } = await import('../../commands/runner/explained.ts');
   const untilMs = checksEndMs(0);
   for (const alike of Map.groupBy(failed, ({ result }) => signatureOf(result)).values()) {
     const first = alike.find(hasBlock) ?? alike[0]!;

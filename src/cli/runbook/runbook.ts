@@ -1,6 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { addedSystems, systemOf } from '../../cluster/registry/registry.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type CodeBlock, codeBlocks, isUnder } from '../../plan/input/markdown.ts';
 import { readText } from '../../plan/input/text.ts';
@@ -9,7 +10,6 @@ import type { DeploymentPlan, RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
-import type { Engine } from '../../runner/engine.ts';
 import { visit } from '../../scenarios/rehearsal/visit.ts';
 import { weighMissing } from '../../scenarios/runbook/certainty.ts';
 import { commandsOf, type RunbookCommand, sqlOf } from '../../scenarios/runbook/commands.ts';

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { text as readStream } from 'node:stream/consumers';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { readText } from '../../plan/input/text.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Engine } from '../../runner/engine.ts';
 import { lineOf } from '../../scenarios/operator/judge-step.ts';
 import { type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
 import { isScenarioPath } from '../../scenarios/selection/select.ts';

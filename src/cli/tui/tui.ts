@@ -1,14 +1,14 @@
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { otherBuildOf } from '../../commands/report/other-build.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { otherBuildOf } from '../../report/assemble/other-build.ts';
 import { recordingBeside } from '../../report/recording/load.ts';
 import type { Recording } from '../../report/tui/recording/recording.ts';
 import type { Session } from '../../report/tui/view.ts';
-import type { Engine } from '../../runner/engine.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../../scenarios/selection/select.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';

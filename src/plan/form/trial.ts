@@ -33,7 +33,7 @@ export const trial = z.strictObject({
     'reset-after',
     'crash-after',
     'lose-answer',
-    // Each of these belongs to one kind in src/races/kinds/table.ts.
+    // Each of these belongs to one kind in src/web/races/kinds/table.ts.
     'repeat',
     'reverse',
     'early-job',
@@ -62,7 +62,7 @@ export const trial = z.strictObject({
   restarts: z.boolean().exactOptional(),
   /** A finding is tried again with a unique index, where one may cure it. Older plans lack this, and so keep their hashes. */
   testsCure: z.boolean().exactOptional(),
-  /** What the search had learnt about the system (src/races/profile.ts). */
+  /** What the search had learnt about the system (src/web/races/profile.ts). */
   lessons: z.strictObject({
     patientMs: milliseconds,
     recoveryMs: milliseconds,

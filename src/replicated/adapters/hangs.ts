@@ -1,8 +1,8 @@
 /** Notices an adapter that has stopped reading its requests. A stall then says nothing about the nodes, which nobody has asked. */
 import type { Engine } from '../../engine/engine.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import { LinuxProgram } from '../../programs/supervisor/linux-program.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import { LinuxProgram } from '../../supervisor/linux-program.ts';
 import { ADMIN } from '../../system/definition/hosts.ts';
 import type { WorkloadClients } from '../clients.ts';
 

@@ -2,15 +2,16 @@
  * Chooses where a JavaScript adapter runs. The simulated Node starts faster and shows the adapter's lines in traces, so it
  * is tried first. The real `node` takes over if the run without faults shows that the adapter needs it.
  */
-import type { Packet } from '../../kernel/packet.ts';
+
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import type { Packet } from '../../programs/kernel/packet.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { World } from '../../sim/world.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { WorkloadClients } from '../clients.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 
-/** How the imitated handshake of src/node/guest/bindings/net/tls.ts begins. */
+/** How the imitated handshake of src/programs/node/guest/bindings/net/tls.ts begins. */
 const IMITATED_TLS = Buffer.from('FIREDRILL-TLS hello');
 const REMEDY = "run it on the real node, with `adapter: { entry, runtime: 'real' }`";
 

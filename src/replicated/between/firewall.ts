@@ -1,7 +1,7 @@
 import type { FaultKind } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired } from '../../faults/strike.ts';
-import { hostAmong, type Packet } from '../../kernel/packet.ts';
+import { hostAmong, type Packet } from '../../programs/kernel/packet.ts';
 import type { FateRule } from '../../sim/network/network.ts';
 
 /** A one-way partition also drops the acknowledgements of TCP, so it soon silences both directions. This one does not. */

@@ -1,4 +1,4 @@
-import type { Packet } from '../../kernel/packet.ts';
+import type { Packet } from '../../programs/kernel/packet.ts';
 import type { Message } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';

@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
 import { fileCallOf } from '../../system/faults/sightings.ts';

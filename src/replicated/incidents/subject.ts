@@ -1,12 +1,12 @@
 import { heal } from '../../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { RELEASE_FAULT } from '../../runbooks/oncall/fault-kinds.ts';
 import { ScenarioSubject } from '../../runbooks/subject.ts';
 import type { IoEvent } from '../../sim/events.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';

@@ -1,7 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
 import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the process of each node that holds its state, and the place of that state in its memory. */
-import { type Lack, type Layout, NO_DEBUG_INFO, type VariableQuery } from '../../linux/symbols/variables.ts';
-import type { CodeMapping, Process, Thread } from '../../linux/tasks/tasks.ts';
-import { REGISTER } from '../../linux/tracing/tracee.ts';
+import { type Lack, type Layout, NO_DEBUG_INFO, type VariableQuery } from '../../programs/linux/symbols/variables.ts';
+import type { CodeMapping, Process, Thread } from '../../programs/linux/tasks/tasks.ts';
+import { REGISTER } from '../../programs/linux/tracing/tracee.ts';
 import { type OwnBinary, ownBinaryIn } from '../../system/code/own-binary.ts';
 
 export interface Location {

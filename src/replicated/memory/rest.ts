@@ -1,6 +1,6 @@
 /** Decides whether the values in a node's memory belong together, or a thread may be in the middle of updating them. */
-import type { Process } from '../../linux/tasks/tasks.ts';
-import { CALL_NUMBERS } from '../../linux/tracing/call-names.ts';
+import type { Process } from '../../programs/linux/tasks/tasks.ts';
+import { CALL_NUMBERS } from '../../programs/linux/tracing/call-names.ts';
 import type { Us } from '../../sim/time.ts';
 
 const POLLS = ['poll', 'ppoll', 'select', 'pselect6', 'epoll_wait', 'epoll_pwait', 'epoll_pwait2'].map((name) =>

@@ -1,7 +1,7 @@
-import { PAGE_BYTES } from '../../linux/abi.ts';
-import { readLong } from '../../linux/struct.ts';
-import type { Variable } from '../../linux/symbols/variable-paths.ts';
-import type { RealThread } from '../../linux/tracing/real-thread.ts';
+import { PAGE_BYTES } from '../../programs/linux/abi.ts';
+import { readLong } from '../../programs/linux/struct.ts';
+import type { Variable } from '../../programs/linux/symbols/variable-paths.ts';
+import type { RealThread } from '../../programs/linux/tracing/real-thread.ts';
 import type { Integer } from './formulas.ts';
 
 /** Neighbouring integers, which one call fetches. They are at these offsets from a base, or from a pointer. */

@@ -1,10 +1,10 @@
 /** Reads the nodes' states from their memory, at each message and whenever a node comes to rest. It adds no event to the run. */
 import type { Engine } from '../../engine/engine.ts';
-import type { Lack } from '../../linux/symbols/variables.ts';
 import { loggedMark } from '../../plan/logged-marks.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Lack } from '../../programs/linux/symbols/variables.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { StateInMemory } from '../../system/definition/cluster.ts';
 import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';

@@ -1,7 +1,6 @@
 /** The hosts of a user's system, as the ordinary tools see them. */
 
 import type { IncidentLog } from '../../engine/operations.ts';
-import { addressOf } from '../../kernel/packet.ts';
 import type { Certificate } from '../../platform/host/certificate.ts';
 import {
   type Caller,
@@ -20,6 +19,7 @@ import { PlainFleet } from '../../platform/host/plain-fleet.ts';
 import { FOREVER_US, type Steps } from '../../platform/host/tool.ts';
 import type { Unit } from '../../platform/host/unit.ts';
 import type { UnitFile } from '../../platform/host/unit-file.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { exchange } from './http.ts';

@@ -1,13 +1,13 @@
 /** TCP connections of tools and exporters. They go over the simulated network, like those of the user's programs. */
 
 import type { Engine } from '../../engine/engine.ts';
-import { type Closable, LOOPBACK, type StreamEnd } from '../../kernel/calls.ts';
-import type { Owner } from '../../kernel/owner.ts';
-import { addressOn } from '../../kernel/packet.ts';
 import { type Steps, until } from '../../platform/host/tool.ts';
+import { type Closable, LOOPBACK, type StreamEnd } from '../../programs/kernel/calls.ts';
+import type { Owner } from '../../programs/kernel/owner.ts';
+import { addressOn } from '../../programs/kernel/packet.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import { machineAt, type Site } from './site.ts';
 
 const LOOK_US_MAX = 250 * MS;

@@ -1,5 +1,5 @@
+import type { Installation } from '../../programs/supervisor/kernel.ts';
 import type { World } from '../../sim/world.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
 
 /** The host of the container that also goes by this name. Of several, it is the first that is up. */
 export function hostWithAlias(world: World, installations: readonly Installation[], name: string): number | undefined {

@@ -1,5 +1,5 @@
 /** A copy of all that a host's file system holds, from which other runs can begin. */
-import type { Inode, Inodes } from '../../kernel/inodes.ts';
+import type { Inode, Inodes } from '../../programs/kernel/inodes.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
 import type { DiskFile } from '../../sim/disk/file.ts';
 import type { Extents } from '../../sim/disk/journal/extents.ts';

@@ -1,6 +1,6 @@
 /** Gives the hosts of a run the addresses and the further disks that their programs ask for. */
 import { posix } from 'node:path';
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 import { DISK_DEFAULT } from '../../sim/disk/options.ts';
 import type { OwnDisk } from '../../sim/disk/own-disks.ts';
 import type { World } from '../../sim/world.ts';

@@ -1,6 +1,6 @@
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import { type Attempt, runIn } from '../pods/actions.ts';
 
 /** Docker waits 30 s by default. That would only add idle time to every run, so the pause starts short and doubles. */

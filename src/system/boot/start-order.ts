@@ -4,9 +4,9 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Installation } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import type { Kubelet } from '../pods/kubelet.ts';
 import type { Pods } from '../pods/pods.ts';
 import { HealthCheck } from './health-check.ts';

@@ -1,10 +1,10 @@
 /** Runs the steps that bring a system up, and says what it still lacks for being ready. */
 import type { Engine } from '../../engine/engine.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Installation } from '../../programs/supervisor/kernel.ts';
+import type { RunContext, Unit } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
-import type { RunContext, Unit } from '../../supervisor/unit.ts';
 import type { World } from '../definition/definition.ts';
 import { nodeHostsOf } from '../definition/hosts.ts';
 import type { SystemDefinition } from '../definition/programs.ts';

@@ -1,6 +1,6 @@
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 
 /** The pause after a failed attempt doubles, because each start of a tool costs real time. */
 const PAUSE_US_MIN = 250 * MS;

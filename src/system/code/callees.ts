@@ -1,8 +1,8 @@
 /** Finds the functions of a user's own code that others call. A call through a pointer is not seen. */
-import type { CodeMap } from '../../linux/symbols/code-map.ts';
-import { instructionsOf } from '../../linux/symbols/decoding.ts';
-import type { Elf } from '../../linux/symbols/elf.ts';
-import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
+import type { CodeMap } from '../../programs/linux/symbols/code-map.ts';
+import { instructionsOf } from '../../programs/linux/symbols/decoding.ts';
+import type { Elf } from '../../programs/linux/symbols/elf.ts';
+import { lastAtMost } from '../../programs/linux/tracing/breakpoints.ts';
 
 export function calleesIn(
   elf: Elf,

@@ -1,9 +1,9 @@
 /** The functions that have led to a system call, by names that stay the same when the program is built again. */
 import { basename } from 'node:path';
-import { type StackFrame, stackOf } from '../../linux/debugging/stacks.ts';
-import { ignoreUnreadable } from '../../linux/symbols/elf.ts';
-import type { Thread } from '../../linux/tasks/tasks.ts';
 import { shortName } from '../../plan/own-code.ts';
+import { type StackFrame, stackOf } from '../../programs/linux/debugging/stacks.ts';
+import { ignoreUnreadable } from '../../programs/linux/symbols/elf.ts';
+import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import { ownBinaryIn } from './own-binary.ts';
 
 const C_LIBRARY = /^(libc|libpthread|libstdc\+\+|libc\+\+|ld-musl)[.-]/;

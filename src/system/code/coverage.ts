@@ -1,5 +1,5 @@
 import { reachedIn } from '../../campaign/code-coverage/reached.ts';
-import type { CodeMapping, Thread } from '../../linux/tasks/tasks.ts';
+import type { CodeMapping, Thread } from '../../programs/linux/tasks/tasks.ts';
 import type { OwnBinary } from './own-binary.ts';
 
 /**

@@ -1,8 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import { type AwaitedCall, awaitedCall, NEW_FUNCTION } from '../../faults/call-marks.ts';
-import { LimitReached } from '../../linux/abi.ts';
-import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
 import { isNamed, shortName } from '../../plan/own-code.ts';
+import { LimitReached } from '../../programs/linux/abi.ts';
+import type { CodeMapping, OnHit, Thread } from '../../programs/linux/tasks/tasks.ts';
 import { MS } from '../../sim/time.ts';
 import type { OwnBinary } from './own-binary.ts';
 

@@ -1,8 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Strike } from '../../faults/strike.ts';
-import { goroutineOf } from '../../linux/debugging/stacks.ts';
-import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
-import { placeOf } from '../../linux/tracing/place.ts';
+import { goroutineOf } from '../../programs/linux/debugging/stacks.ts';
+import type { CodeMapping, OnHit, Thread } from '../../programs/linux/tasks/tasks.ts';
+import { placeOf } from '../../programs/linux/tracing/place.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { scale } from '../../sim/mix.ts';
 import type { OwnBinary } from './own-binary.ts';

@@ -3,8 +3,8 @@
 import { globSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { keepJacocoData } from '../../campaign/code-coverage/reached.ts';
-import type { Commands } from '../../linux/surroundings.ts';
-import type { Process } from '../../linux/tasks/tasks.ts';
+import type { Commands } from '../../programs/linux/surroundings.ts';
+import type { Process } from '../../programs/linux/tasks/tasks.ts';
 import { MS } from '../../sim/time.ts';
 import { type Jvm, JvmClasses } from './jvm-classes.ts';
 

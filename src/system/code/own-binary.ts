@@ -2,27 +2,27 @@
 
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { HOME } from '../../kernel/calls.ts';
-import type { CodeFile } from '../../linux/surroundings.ts';
-import { binaryAt } from '../../linux/symbols/binaries.ts';
-import type { Binary } from '../../linux/symbols/binary.ts';
-import type { CodeMap } from '../../linux/symbols/code-map.ts';
-import { ignoreUnreadable } from '../../linux/symbols/elf.ts';
-import type { Launcher } from '../../linux/symbols/launchers.ts';
-import { type Lack, type Layout, layoutOf, type VariableQuery } from '../../linux/symbols/variables.ts';
-import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
-import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
-import { readCached, writeCached } from '../../node/cache-file.ts';
-import type { Image } from '../../node/realm/image.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
+import type { CodeFile } from '../../programs/linux/surroundings.ts';
+import { binaryAt } from '../../programs/linux/symbols/binaries.ts';
+import type { Binary } from '../../programs/linux/symbols/binary.ts';
+import type { CodeMap } from '../../programs/linux/symbols/code-map.ts';
+import { ignoreUnreadable } from '../../programs/linux/symbols/elf.ts';
+import type { Launcher } from '../../programs/linux/symbols/launchers.ts';
+import { type Lack, type Layout, layoutOf, type VariableQuery } from '../../programs/linux/symbols/variables.ts';
+import type { CodeMapping, OnHit, Thread } from '../../programs/linux/tasks/tasks.ts';
+import { lastAtMost } from '../../programs/linux/tracing/breakpoints.ts';
+import { readCached, writeCached } from '../../programs/node/cache-file.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import type { Definition } from '../definition/definition.ts';
 import { calleesIn } from './callees.ts';
 import { classesOf } from './jacoco.ts';
 import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
 const LIBRARY = /\.so[.\d]*$/;
-const READERS = new URL('../../linux/symbols/', import.meta.url);
+const READERS = new URL('../../programs/linux/symbols/', import.meta.url);
 
 const shownPathOf = ({ path, real, isInImage }: CodeFile): string => (isInImage ? path : real);
 const isOfSystem = ({ path }: CodeFile): boolean => LIBRARY.test(path) && !path.startsWith(`${HOME}/`);

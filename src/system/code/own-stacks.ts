@@ -1,10 +1,11 @@
 /** The user's own functions on the stacks of a Linux program. Only recorded runs and crashes ask for them. */
-import { goroutineStacks, type StackFrame, stackOf } from '../../linux/debugging/stacks.ts';
-import { ignoreUnreadable } from '../../linux/symbols/elf.ts';
-import type { Process, Thread } from '../../linux/tasks/tasks.ts';
-import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
+
 import { shortFile, shortName } from '../../plan/own-code.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
+import { goroutineStacks, type StackFrame, stackOf } from '../../programs/linux/debugging/stacks.ts';
+import { ignoreUnreadable } from '../../programs/linux/symbols/elf.ts';
+import type { Process, Thread } from '../../programs/linux/tasks/tasks.ts';
+import { lastAtMost } from '../../programs/linux/tracing/breakpoints.ts';
 import type { CodeStack, Waiter } from '../../sim/events.ts';
 import { ownBinaryIn } from './own-binary.ts';
 

@@ -1,8 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
-import type { CallInProgress } from '../../kernel/call-watcher.ts';
-import type { LinuxHost } from '../../linux/host.ts';
-import type { CodeMapping, Process, Thread } from '../../linux/tasks/tasks.ts';
+import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
+import type { LinuxHost } from '../../programs/linux/host.ts';
+import type { CodeMapping, Process, Thread } from '../../programs/linux/tasks/tasks.ts';
 import { watchCoverage } from './coverage.ts';
 import { Failpoints } from './failpoints.ts';
 import { Holds } from './holds.ts';

@@ -1,5 +1,5 @@
 /** The addresses of the hosts, where programs ask for fixed ones. */
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 
 /** By the number of a host. A host whose usual address is taken moves to another subnet. */
 export function addressesOf(fixed: readonly (string | undefined)[]): string[] {

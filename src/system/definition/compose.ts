@@ -3,8 +3,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { z } from 'zod';
-import type { Service } from '../../containers/compose/form.ts';
-import { ComposeProject, withOverride } from '../../containers/compose/project.ts';
+import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
+import type { Service } from '../../programs/containers/compose/form.ts';
+import { ComposeProject, withOverride } from '../../programs/containers/compose/project.ts';
 import {
   fixedAddressesOf,
   isMountedFile,
@@ -13,10 +14,9 @@ import {
   refusalsOf,
   sharersOf,
   withoutRepeats,
-} from '../../containers/compose/refusals.ts';
-import { restartOfPolicy } from '../../containers/compose/texts.ts';
-import { healthCommand } from '../../containers/images/image.ts';
-import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
+} from '../../programs/containers/compose/refusals.ts';
+import { restartOfPolicy } from '../../programs/containers/compose/texts.ts';
+import { healthCommand } from '../../programs/containers/images/image.ts';
 import { checkForm, requireKnown } from './form.ts';
 import type { Volume } from './image-programs.ts';
 import type { Entry, ImageProgram } from './programs.ts';

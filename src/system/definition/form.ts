@@ -5,7 +5,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, STORAGE_FAULTS, USUAL_FAULTS } from './definition.ts';
 import { isRole } from './roles.ts';
 
-/** As many as `src/kernel/sockets.ts` tells apart. */
+/** As many as `src/programs/kernel/sockets.ts` tells apart. */
 export const HOSTS_MAX = 64;
 
 export const milliseconds = z.int().min(0).max(1_000_000_000);

@@ -1,8 +1,8 @@
 import { UserError } from '../../plan/user-error.ts';
-import type { OutsideRequest } from '../../servers/outside/protocol.ts';
-import type { OutsideRun } from '../../servers/outside/run.ts';
-import type { Server } from '../../servers/server.ts';
-import type { Mail } from '../../servers/smtp/mail.ts';
+import type { OutsideRequest } from '../../programs/servers/outside/protocol.ts';
+import type { OutsideRun } from '../../programs/servers/outside/run.ts';
+import type { Server } from '../../programs/servers/server.ts';
+import type { Mail } from '../../programs/servers/smtp/mail.ts';
 
 /** The options of a system that also hold for a server's own programs, such as a migration. */
 export interface LoadingOptions {

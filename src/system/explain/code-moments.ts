@@ -1,8 +1,8 @@
 /** Adds the user's functions, files and lines to the steps of an explanation. */
 
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { sentenceOf } from '../../linux/steps.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
+import { sentenceOf } from '../../programs/linux/steps.ts';
 import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
 
 const FRAMES_PER_LINE = 3;

@@ -1,7 +1,7 @@
 /** What had happened to the files that a node read before it failed. The damage may be several restarts old. */
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { HOME } from '../../kernel/calls.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
 import { listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { stackText } from './code-moments.ts';

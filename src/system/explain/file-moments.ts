@@ -1,7 +1,7 @@
 /** The file calls around a restart that can explain missing data: what it undid, what it kept, and what the recovery discarded. */
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { HOME } from '../../kernel/calls.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { SECOND } from '../../sim/time.ts';

@@ -1,6 +1,6 @@
 /** The steps of a node that runs, but stays behind the others. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { RECORD } from '../../sim/trace.ts';

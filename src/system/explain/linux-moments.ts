@@ -1,7 +1,7 @@
-/** Picks from the many writes, syncs and messages of Linux programs (src/linux/steps.ts) those that a crash made matter. */
+/** Picks from the many writes, syncs and messages of Linux programs (src/programs/linux/steps.ts) those that a crash made matter. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { addressOf } from '../../kernel/packet.ts';
-import { contentOf } from '../../linux/steps.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
+import { contentOf } from '../../programs/linux/steps.ts';
 import type { OperationEvent, TraceEvent } from '../../sim/events.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';

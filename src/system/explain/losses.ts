@@ -3,9 +3,9 @@
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isOfType } from '../../engine/recorded-events.ts';
-import { HOME } from '../../kernel/calls.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
 import { cut, listText } from '../../report/explain/words.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';

@@ -1,6 +1,6 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
-import { addressOf } from '../../kernel/packet.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';

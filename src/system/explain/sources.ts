@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { System } from '../../engine/system.ts';
-import type { Image } from '../../node/realm/image.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import { fixedAddressOf } from '../definition/addresses.ts';
 import { type ClusterNarrator, narratorWith } from './narrator.ts';
 

@@ -1,8 +1,8 @@
-import type * as Stores from '../../servers/stores.ts';
+import type * as Stores from '../../programs/servers/stores.ts';
 import type { StatementData, TraceRecord } from '../../sim/trace.ts';
 import { atFirstUse } from '../definition/load-at-once.ts';
 
-const stores = atFirstUse<typeof Stores>(new URL('../../servers/stores.ts', import.meta.url));
+const stores = atFirstUse<typeof Stores>(new URL('../../programs/servers/stores.ts', import.meta.url));
 
 /** A statement that was answered, with the position of its record. */
 interface Answered {

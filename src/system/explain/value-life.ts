@@ -1,6 +1,6 @@
 /** What became of an acknowledged value: who answered, which disks had it, and what removed its last copy. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 import { listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { DurableCopy, OperationEvent } from '../../sim/events.ts';

@@ -1,8 +1,8 @@
 /** The steps between the operations that contradict each other, and the older ones that may have prepared the way. */
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { HOME } from '../../kernel/calls.ts';
-import { addressOf } from '../../kernel/packet.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
+import { addressOf } from '../../programs/kernel/packet.ts';
 import { duplicateMoments } from './duplicates.ts';
 import type { Lead } from './fatal.ts';
 import { stepOf, undoneMoments } from './file-moments.ts';

@@ -4,11 +4,11 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
-import type { CallInProgress, CallVisit, CallWatcher } from '../../kernel/call-watcher.ts';
 import { isAtSite, SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import type { CallInProgress, CallVisit, CallWatcher } from '../../programs/kernel/call-watcher.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import { ERRORS_IN_CALLS, POWER_LOSS } from './call-kinds.ts';
 import type { CrashPoints } from './crash-points/crash-points.ts';
 import { killInCall } from './kill-in-call.ts';

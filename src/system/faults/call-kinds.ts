@@ -2,9 +2,9 @@
 import { choice, type FaultKind, HOUR_US, number, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
-import { CHANGING_CALLS } from '../../kernel/file-requests.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { CHANGING_CALLS } from '../../programs/kernel/file-requests.ts';
 import { RETIRED_KINDS } from './retired-endings.ts';
 
 export const CRASH = 'process.crash-in-call';

@@ -1,7 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { beginOutage, type Outage } from '../../engine/outage.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { MS } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 
 /** As long as the outage and the boot that `host.power-loss` has by default. */
 const USUAL_OUTAGE: Outage = { downUs: 700 * MS };

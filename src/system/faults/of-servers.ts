@@ -4,8 +4,8 @@ import { type FaultKind, number } from '../../faults/kind.ts';
 import type { Nemesis } from '../../faults/nemesis.ts';
 import { fired, type InjectionResult, later, refused, type Strike } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import type { FaultTarget, Passage, PassageListener, ServerFaults } from '../../servers/faults.ts';
-import type { FaultParams, ServerFault } from '../../servers/server.ts';
+import type { FaultTarget, Passage, PassageListener, ServerFaults } from '../../programs/servers/faults.ts';
+import type { FaultParams, ServerFault } from '../../programs/servers/server.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 

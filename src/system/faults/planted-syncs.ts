@@ -1,9 +1,9 @@
 /** Turns the syncs of the services off, if the plan has such a bug. They still take their time. */
 import type { Engine } from '../../engine/engine.ts';
-import type { CallInProgress } from '../../kernel/call-watcher.ts';
-import type { Thread } from '../../linux/tasks/tasks.ts';
 import { ONE_SYNC, PLANTED_FIRED, plantedIn, SYNC_SITE } from '../../plan/planted.ts';
 import { withInnermost } from '../../plan/site-words.ts';
+import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
+import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import { Sites } from './crash-points/sites.ts';
 
 /** A sync is often two wrappers deep, and the third function says what it is for. Further callers would only multiply the sites. */

@@ -5,7 +5,7 @@
 import { IO_MARK } from '../../faults/rare-points.ts';
 import { following, next } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import type { Passage } from '../../servers/faults.ts';
+import type { Passage } from '../../programs/servers/faults.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MINUTE, MS, type Us } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../definition/definition.ts';

@@ -1,7 +1,7 @@
 /** The faults that the servers of a system can suffer, each with a way to generate it. */
 import type { FaultPlan, Trigger } from '../../plan/plan.ts';
-import type { Passage } from '../../servers/faults.ts';
-import type { Server, ServerFault } from '../../servers/server.ts';
+import type { Passage } from '../../programs/servers/faults.ts';
+import type { Server, ServerFault } from '../../programs/servers/server.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';

@@ -1,7 +1,7 @@
 /** Which seeds of a large system share a boot, and how their faults are generated. */
 import { OWN_BOOT } from '../../engine/shared-boot.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { Passage } from '../../servers/faults.ts';
+import type { Passage } from '../../programs/servers/faults.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { SystemDefinition } from '../definition/programs.ts';

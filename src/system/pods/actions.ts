@@ -1,12 +1,12 @@
 /** What probes, hooks and health checks do: a command in a container, or a request to its host. */
 
-import type { Closable } from '../../kernel/calls.ts';
-import { addressOn } from '../../kernel/packet.ts';
-import type { Channel, Report } from '../../node/processes.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import type { Closable } from '../../programs/kernel/calls.ts';
+import { addressOn } from '../../programs/kernel/packet.ts';
+import type { Channel, Report } from '../../programs/node/processes.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { SECOND } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import type { PodAction } from '../definition/pods.ts';
 import { headerOf } from '../http/messages.ts';
 import { undecodedIn } from '../http/wire.ts';

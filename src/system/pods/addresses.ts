@@ -1,9 +1,9 @@
 /** The addresses and uids of the pods of one run, and what becomes of the packets between them. */
 import type { Engine } from '../../engine/engine.ts';
 import { leaveNote } from '../../engine/narrator.ts';
-import type { Approach, PodNetwork, Silence } from '../../kernel/names.ts';
-import { addressOf, addressOn } from '../../kernel/packet.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Approach, PodNetwork, Silence } from '../../programs/kernel/names.ts';
+import { addressOf, addressOn } from '../../programs/kernel/packet.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { uidFrom } from '../definition/pod-context.ts';

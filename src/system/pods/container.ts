@@ -1,7 +1,7 @@
 /** One container of a pod over all its starts: its probes, its hooks, its grace period and its back-off. */
 import { BACKOFF_FORGET_US, backOffUs } from '../../platform/host/kubernetes/timing.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import type { Lifecycle, PodAction } from '../definition/pods.ts';
 import { type Attempt, begin } from './actions.ts';
 import type { PodKernel } from './pod-kernel.ts';

@@ -1,5 +1,5 @@
 /** Enforces the network policies between the pods of one run. */
-import type { Approach } from '../../kernel/names.ts';
+import type { Approach } from '../../programs/kernel/names.ts';
 import type { World } from '../../sim/world.ts';
 import type { Kubelet } from './kubelet.ts';
 import { DROPPED_MARK } from './obstacles.ts';

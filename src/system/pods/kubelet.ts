@@ -1,11 +1,11 @@
 /** Runs the containers of the pod on one host. The controllers and `kubectl` in src/platform/host/kubernetes act on whole pods. */
 import type { Engine } from '../../engine/engine.ts';
-import type { Image } from '../../node/realm/image.ts';
 import { NODE_SILENT_US } from '../../platform/host/kubernetes/timing.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import { companionsOf, GRACE_SECONDS, POD_REPLACED, type Pod, type PodContainer as Spec } from '../definition/pods.ts';
 import { podIn } from '../programs/pods.ts';
 import { PodContainer, type PodHost, type Role } from './container.ts';

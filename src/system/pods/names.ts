@@ -1,12 +1,12 @@
 /** The names that containers have beside those of their hosts: aliases, and the records of Kubernetes' services. */
 
-import type { NameRecord, Names } from '../../kernel/names.ts';
-import { addressOn } from '../../kernel/packet.ts';
+import type { NameRecord, Names } from '../../programs/kernel/names.ts';
+import { addressOn } from '../../programs/kernel/packet.ts';
+import type { Installation } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
 import { API_ADDRESS, type PodService, searchPathOf } from '../definition/pods.ts';
 import type { PodAddresses } from './addresses.ts';
 import type { Kubelet } from './kubelet.ts';

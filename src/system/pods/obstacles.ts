@@ -1,5 +1,5 @@
 /** What has been in the way of pods. A cluster that does not come up mostly shows only a timeout, so its error names these. */
-import { CAVEAT } from '../../node/sources.ts';
+import { CAVEAT } from '../../programs/node/sources.ts';
 
 export const DROPPED_MARK = `${CAVEAT}A NetworkPolicy dropped packets`;
 export const API_CALL = "a call of Kubernetes' API";

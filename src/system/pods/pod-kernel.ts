@@ -1,8 +1,8 @@
+import { type Installation, Kernel } from '../../programs/supervisor/kernel.ts';
+import type { RunContext, Unit } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { type Installation, Kernel } from '../../supervisor/kernel.ts';
-import type { RunContext, Unit } from '../../supervisor/unit.ts';
 
 /** What decides about the programs of a pod. It outlasts the kernels of its host. */
 export interface PodSupervisor {

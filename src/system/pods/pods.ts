@@ -1,13 +1,13 @@
 /** The pods of one run. */
 
 import type { Engine } from '../../engine/engine.ts';
-import { CAVEAT } from '../../node/sources.ts';
 import { NOT_SIMULATED } from '../../plan/attested-keys.ts';
+import { CAVEAT } from '../../programs/node/sources.ts';
+import type { Installation, Kernel } from '../../programs/supervisor/kernel.ts';
+import type { RunContext } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Installation, Kernel } from '../../supervisor/kernel.ts';
-import type { RunContext } from '../../supervisor/unit.ts';
 import { podIn } from '../programs/pods.ts';
 import { Kubelet } from './kubelet.ts';
 import { PodKernel } from './pod-kernel.ts';

@@ -1,8 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
-import type { Image } from '../../node/realm/image.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import type { UserSubject } from '../run/subject.ts';
 
 /** The first runs of a process are all replayed, and then one in so many. */

@@ -1,11 +1,11 @@
 import type { System } from '../../engine/system.ts';
-import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
-import { saveRemembered } from '../../node/loading/remembered.ts';
-import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { asPlanned } from '../../plan/avoided.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
 import { ONLY_RESTART, PLANTED, plantedIn } from '../../plan/planted.ts';
-import type { Passage } from '../../servers/faults.ts';
+import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
+import { saveRemembered } from '../../programs/node/loading/remembered.ts';
+import { saveScripts } from '../../programs/node/realm/cached-scripts.ts';
+import type { Passage } from '../../programs/servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
 import { checkForm } from '../definition/form.ts';

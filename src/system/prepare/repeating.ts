@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { serialize } from 'node:v8';
 import type { System } from '../../engine/system.ts';
-import { readCached, writeCached } from '../../node/cache-file.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { installation } from '../programs/cached-result.ts';
 import type { Compiled } from '../programs/compiled.ts';

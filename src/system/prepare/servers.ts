@@ -1,8 +1,8 @@
 import type { System } from '../../engine/system.ts';
 import { partOf } from '../../faults/kind.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { StoreName } from '../../servers/stores.ts';
-import { requireSpace } from '../../toolchain/space.ts';
+import type { StoreName } from '../../programs/servers/stores.ts';
+import { requireSpace } from '../../programs/toolchain/space.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { isServerPart, type LoadingOptions } from '../definition/servers.ts';
@@ -48,7 +48,7 @@ export async function prepareServers(definition: Definition<unknown>): Promise<P
           name,
           definedBy: part.server,
           server: await part.prepare(name, definition.services, startMsOf(definition), loading),
-          Kernel: (await import('../../servers/host.ts')).ServerKernel,
+          Kernel: (await import('../../programs/servers/host.ts')).ServerKernel,
         });
       } catch (error) {
         requireSpace(error);

@@ -1,6 +1,6 @@
 /** Results of preparing a system that are kept between processes. */
 import { ownBuild } from '../../campaign/workers/bullmq/build.ts';
-import { readCached, writeCached } from '../../node/cache-file.ts';
+import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 
 /** All that a result may depend on beside its own inputs. */
 export const installation = () => [ownBuild('').build, process.platform, process.arch, process.versions];

@@ -1,4 +1,4 @@
-import type { Image } from '../../node/realm/image.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import type { AnyProgram } from '../definition/programs.ts';
 import type { GivenFile } from './files.ts';
 

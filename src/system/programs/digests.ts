@@ -1,7 +1,7 @@
 /** The digests of real files. */
 import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import type { RealTree } from '../../linux/files/real-tree.ts';
+import type { RealTree } from '../../programs/linux/files/real-tree.ts';
 
 /** By real path, size and time, because many hosts run the same large binary. */
 const digests = new Map<string, string>();

@@ -4,9 +4,9 @@
  * with all of them withheld: asking for one then throws the error that a program may catch.
  */
 import { OWN_BOOT } from '../../engine/shared-boot.ts';
-import { CAVEAT } from '../../node/sources.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { CAVEAT } from '../../programs/node/sources.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 
 /** In a definition it holds for all runs, and in the settings of a plan for one. Its value is the reason. */

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { HOME } from '../../kernel/calls.ts';
-import type { Image } from '../../node/realm/image.ts';
 import { declareFile } from '../../plan/secrets/files.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import type { AnyProgram } from '../definition/programs.ts';
 
 /** An absolute path, and what a host's disk has there at first. */

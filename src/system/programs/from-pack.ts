@@ -1,10 +1,16 @@
 /** Shows the programs of a replay the files that its bundle lists, in the place of those of this machine. */
 import { basename, posix, resolve } from 'node:path';
 import type { Pack } from '../../campaign/storage/pack/pack.ts';
-import type { Entry } from '../../linux/files/open-file.ts';
-import { folderAt, isInstalledAt, LOADER_CACHE, linkAt, type Replacement } from '../../linux/files/real-tree.ts';
-import { madeUpStatus } from '../../linux/files/status.ts';
 import type { SeenFile, SeenTree } from '../../plan/real-files.ts';
+import type { Entry } from '../../programs/linux/files/open-file.ts';
+import {
+  folderAt,
+  isInstalledAt,
+  LOADER_CACHE,
+  linkAt,
+  type Replacement,
+} from '../../programs/linux/files/real-tree.ts';
+import { madeUpStatus } from '../../programs/linux/files/status.ts';
 
 export interface FileChange {
   readonly path: string;

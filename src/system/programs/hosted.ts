@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { Image } from '../../node/realm/image.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import type { GivenFile } from './files.ts';
 
 /** In /node_modules they would hide the packages above the project. */

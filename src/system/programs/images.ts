@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Commands } from '../../linux/surroundings.ts';
-import { compile, imageWithoutEntry, type Loading } from '../../node/realm/compile.ts';
-import type { Image } from '../../node/realm/image.ts';
+import type { Commands } from '../../programs/linux/surroundings.ts';
+import { compile, imageWithoutEntry, type Loading } from '../../programs/node/realm/compile.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
 import { withImage } from '../definition/pods.ts';
 import type { AnyProgram, Entry, SystemDefinition } from '../definition/programs.ts';

@@ -1,11 +1,11 @@
 /** Loads the containers of a pod. This file is loaded only for systems that have some. */
 
-import { Container, type ContainerOptions, type InPod } from '../../linux/container/container.ts';
-import type { ImageTree } from '../../linux/container/image-tree.ts';
-import { giveToGroup } from '../../linux/container/ownership.ts';
-import { PodView, VolumeHomes } from '../../linux/container/pod-view.ts';
-import type { Surroundings } from '../../linux/surroundings.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { Container, type ContainerOptions, type InPod } from '../../programs/linux/container/container.ts';
+import type { ImageTree } from '../../programs/linux/container/image-tree.ts';
+import { giveToGroup } from '../../programs/linux/container/ownership.ts';
+import { PodView, VolumeHomes } from '../../programs/linux/container/pod-view.ts';
+import type { Surroundings } from '../../programs/linux/surroundings.ts';
 import { ownDiskAt } from '../../sim/disk/own-disks.ts';
 import { companionsOf, type Pod, searchPathOf } from '../definition/pods.ts';
 import type { AnyProgram } from '../definition/programs.ts';

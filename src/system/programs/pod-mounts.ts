@@ -1,5 +1,5 @@
 /** What a pod finds in its volumes beside its own files. */
-import type { Mount } from '../../linux/container/image-tree.ts';
+import type { Mount } from '../../programs/linux/container/image-tree.ts';
 import type { PodContext } from '../definition/pod-context.ts';
 
 /** The kubelet names this folder after the time at which it wrote the files. */

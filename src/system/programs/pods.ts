@@ -1,6 +1,6 @@
 /** A pod whose images are loaded. */
-import type { Commands, Surroundings } from '../../linux/surroundings.ts';
-import type { Image } from '../../node/realm/image.ts';
+import type { Commands, Surroundings } from '../../programs/linux/surroundings.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import type { Pod } from '../definition/pods.ts';
 
 export interface CompiledPod {

@@ -5,7 +5,7 @@
  */
 import { hash } from 'node:crypto';
 import { inspect } from 'node:util';
-import type { Image } from '../../node/realm/image.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import { installation } from './cached-result.ts';
 import type { Compiled } from './compiled.ts';
 

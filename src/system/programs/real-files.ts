@@ -2,10 +2,10 @@
 
 import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
-import { declareRealFile } from '../../linux/files/opened-files.ts';
-import { FOLDER_MODE } from '../../linux/files/real-tree.ts';
-import type { Commands } from '../../linux/surroundings.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
+import { declareRealFile } from '../../programs/linux/files/opened-files.ts';
+import { FOLDER_MODE } from '../../programs/linux/files/real-tree.ts';
+import type { Commands } from '../../programs/linux/surroundings.ts';
 import type { PodCommands } from './pods.ts';
 
 type Use = FileUse[1];

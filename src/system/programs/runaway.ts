@@ -3,9 +3,9 @@ import type { Session } from 'node:inspector';
 import { getHeapStatistics } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
-import type { Image } from '../../node/realm/image.ts';
 import type { Finding } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 
 /** The processor time that one turn of a program may take, unless FIREDRILL_TURN_SECONDS says otherwise. */
 const TURN_SECONDS = 10;

@@ -1,8 +1,9 @@
 /** How a command line that the definition does not name is run beside one of its programs. */
-import { wordsOf } from '../../containers/compose/texts.ts';
-import type { Commands } from '../../linux/surroundings.ts';
-import type { Image } from '../../node/realm/image.ts';
+
 import { UserError } from '../../plan/user-error.ts';
+import { wordsOf } from '../../programs/containers/compose/texts.ts';
+import type { Commands } from '../../programs/linux/surroundings.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
 import { commandsOf, isInstalled } from './commands.ts';
 
 const SHELL = '/bin/sh';

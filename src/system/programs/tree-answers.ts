@@ -3,9 +3,9 @@
  * ask these questions again. An answer has no real path, so it is the same in another checkout.
  */
 import { hash } from 'node:crypto';
-import { madeUpStatus, type Status } from '../../linux/files/status.ts';
-import type { Commands } from '../../linux/surroundings.ts';
 import { ANSWER_PARTS, LISTED, LOOKED_FOR, MISSING } from '../../plan/attested-keys.ts';
+import { madeUpStatus, type Status } from '../../programs/linux/files/status.ts';
+import type { Commands } from '../../programs/linux/surroundings.ts';
 
 type Tree = Commands['tree'];
 

@@ -1,10 +1,10 @@
 import { plantedIn } from '../../plan/planted.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import { equipHosts } from '../boot/hardware.ts';
 import { PodAddresses } from '../pods/addresses.ts';
 import { ContainerNames } from '../pods/names.ts';

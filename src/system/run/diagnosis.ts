@@ -1,8 +1,9 @@
 /** What `firedrill boot` tells about each host of a system that has not come up. */
-import { isLoopback, type Packet } from '../../kernel/packet.ts';
-import { withoutUsage } from '../../linux/usage-text.ts';
+
 import { readableLine } from '../../plan/log-line.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { isLoopback, type Packet } from '../../programs/kernel/packet.ts';
+import { withoutUsage } from '../../programs/linux/usage-text.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { ProgramsSubject } from './programs-subject.ts';
 

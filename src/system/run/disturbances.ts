@@ -1,8 +1,8 @@
 /** What has happened to each host of a run. Only such a fact about a host can excuse the exit of its program. */
 import type { Engine } from '../../engine/engine.ts';
 import type { FaultTraits } from '../../faults/kind.ts';
-import type { Packet } from '../../kernel/packet.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import type { Packet } from '../../programs/kernel/packet.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 

@@ -1,9 +1,17 @@
 /** Counts the exceptions and error lines that services log. A server often catches a mistake of its own, and goes on. */
-import { framesIn, JAVA_EXCEPTION, PROGRAMMING_ERROR, REPORT, TRACEBACK, withoutJdk } from '../../linux/runtimes.ts';
+
 import { levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { type LoggedKind, loggedMark } from '../../plan/logged-marks.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import {
+  framesIn,
+  JAVA_EXCEPTION,
+  PROGRAMMING_ERROR,
+  REPORT,
+  TRACEBACK,
+  withoutJdk,
+} from '../../programs/linux/runtimes.ts';
 
 /** A run keeps so many different lines of each kind. */
 const LINES_MAX = 40;

@@ -4,9 +4,9 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import { PLANTED_FIRED } from '../../plan/planted.ts';
+import type { Installation } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
 import { type DiskImage, restoreDisk, saveDisk } from '../boot/disk-image.ts';
 
 export class OldDisks {

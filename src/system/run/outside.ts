@@ -1,9 +1,9 @@
 import { extname } from 'node:path';
 import { z } from 'zod';
 import { UserError } from '../../plan/user-error.ts';
-import type { ServerFaults } from '../../servers/faults.ts';
-import { OUTSIDE_FAULTS } from '../../servers/outside/faults.ts';
-import { OutsideRun } from '../../servers/outside/run.ts';
+import type { ServerFaults } from '../../programs/servers/faults.ts';
+import { OUTSIDE_FAULTS } from '../../programs/servers/outside/faults.ts';
+import { OutsideRun } from '../../programs/servers/outside/run.ts';
 import type { World } from '../../sim/world.ts';
 import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
@@ -13,7 +13,7 @@ import type { Suffering } from '../planner/server-choices.ts';
 import { hosted } from '../programs/hosted.ts';
 
 /** The program that serves a handler. */
-const SERVE = new URL(`../../servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
+const SERVE = new URL(`../../programs/servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
 
 const apiOf = (part: unknown) => (isEntry(part) ? { entry: part } : part) as OutsideApi;
 

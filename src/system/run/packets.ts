@@ -1,6 +1,6 @@
-import { describePacket, type Packet, rebuff } from '../../kernel/packet.ts';
+import { describePacket, type Packet, rebuff } from '../../programs/kernel/packet.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { World } from '../../sim/world.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Disturbances } from './disturbances.ts';
 
 /** Gives the world words for packets, and lets a host whose programs were killed still refuse connections. */

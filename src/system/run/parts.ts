@@ -1,9 +1,9 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { SessionState } from '../../servers/server.ts';
+import type { SessionState } from '../../programs/servers/server.ts';
+import type { Installation, Kernel } from '../../programs/supervisor/kernel.ts';
+import type { RunContext } from '../../programs/supervisor/unit.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Installation, Kernel } from '../../supervisor/kernel.ts';
-import type { RunContext } from '../../supervisor/unit.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import type { Queries } from '../definition/servers.ts';
 import type { Compiled } from '../programs/compiled.ts';
@@ -26,7 +26,7 @@ export type EmbeddedRun = RunContext['sqlite'] & {
   damaged(): { on: string; file: string; problem: string } | undefined;
 };
 
-/** A database that runs inside programs. src/system/sqlite implements it. */
+/** A database that runs inside programs. src/web/sqlite implements it. */
 export interface EmbeddedDatabase {
   /** The files with which a program's host starts. */
   filesOf(program: AnyProgram, own: Pick<Compiled, 'given' | 'image'>, whole: SystemDefinition): Promise<GivenFile[]>;
@@ -43,7 +43,7 @@ export interface Checked {
   waitFor(isOver: () => boolean, untilUs: Us): void;
 }
 
-/** The built-in checks of a web service in one run. src/system/checks implements them. */
+/** The built-in checks of a web service in one run. src/web/checks implements them. */
 export interface ServiceChecks {
   feedRepeatedFaults(left: () => number): void;
   healed(): void;

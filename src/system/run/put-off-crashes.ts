@@ -1,9 +1,9 @@
 /** The crashes that a run goes on through, to see what an accepted one hides. They are reported at its end. */
 import type { Engine } from '../../engine/engine.ts';
 import type { Finding } from '../../plan/result.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { Us } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import type { Cover, Excuses, Suspicion } from './excuses.ts';
 
 /** A node that has crashed so often may never get further. */

@@ -1,7 +1,7 @@
 /** The real Node has what the simulated one lacks, and a service can run on it as a Linux program. */
 import { posix, relative } from 'node:path';
-import { HOME } from '../../kernel/calls.ts';
-import type { Unit } from '../../supervisor/unit.ts';
+import { HOME } from '../../programs/kernel/calls.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { DO_WITHOUT } from './unsupported-uses.ts';

@@ -1,15 +1,15 @@
 import type { Engine } from '../../engine/engine.ts';
-import { CAVEAT } from '../../node/sources.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { ServerData, Stop } from '../../servers/data.ts';
-import type { ServerKernel } from '../../servers/host.ts';
-import type { Server, ServerRun, SessionState } from '../../servers/server.ts';
-import type { Mail } from '../../servers/smtp/mail.ts';
+import { CAVEAT } from '../../programs/node/sources.ts';
+import type { ServerData, Stop } from '../../programs/servers/data.ts';
+import type { ServerKernel } from '../../programs/servers/host.ts';
+import type { Server, ServerRun, SessionState } from '../../programs/servers/server.ts';
+import type { Mail } from '../../programs/servers/smtp/mail.ts';
+import type { Installation } from '../../programs/supervisor/kernel.ts';
+import type { RunContext } from '../../programs/supervisor/unit.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { World } from '../../sim/world.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
-import type { RunContext } from '../../supervisor/unit.ts';
 import type { Queries } from '../definition/servers.ts';
 import { ServerFaultsOfRun } from '../faults/of-servers.ts';
 

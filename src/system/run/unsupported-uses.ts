@@ -1,8 +1,8 @@
-import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../node/sources.ts';
 import type { Diagnosis } from '../../plan/diagnosis.ts';
 import { JVM_MARK } from '../../plan/jvm-marks.ts';
 import { TIED_MARK, tieNotice } from '../../plan/tied.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../programs/node/sources.ts';
 import type { UnsupportedUse } from '../results.ts';
 
 /** The start of the mark that a run sets for each use of something that is not simulated. The site and the use follow. */

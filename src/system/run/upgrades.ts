@@ -1,8 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { Image } from '../../node/realm/image.ts';
+import type { Image } from '../../programs/node/realm/image.ts';
+import type { Kernel } from '../../programs/supervisor/kernel.ts';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { MS } from '../../sim/time.ts';
-import type { Kernel } from '../../supervisor/kernel.ts';
-import type { Unit } from '../../supervisor/unit.ts';
 import { kubeletOf } from '../pods/kubelet.ts';
 
 /** How often a rolling upgrade looks whether it may go on. */

@@ -1,10 +1,10 @@
 /** Counts the work of a run from outside. It adds no event and no record, so the run and its hash stay as they are. */
 
 import type { Engine } from '../../engine/engine.ts';
-import type { Packet } from '../../kernel/packet.ts';
 import { type Counted, workMark } from '../../plan/work-marks.ts';
+import type { Packet } from '../../programs/kernel/packet.ts';
+import type { ServerFaults } from '../../programs/servers/faults.ts';
 import { NO_ANSWER, OTHER_ROUTES } from '../../report/exercised.ts';
-import type { ServerFaults } from '../../servers/faults.ts';
 import type { Message } from '../../sim/api.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';

@@ -1,5 +1,5 @@
 /** Follows the clients' connections and requests for the meter. Unlike the checks, it forgets a request once it is over. */
-import type { Packet } from '../../kernel/packet.ts';
+import type { Packet } from '../../programs/kernel/packet.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { type Exchange, Exchanges } from './exchanges.ts';

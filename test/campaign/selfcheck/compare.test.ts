@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { swarmPlan } from '../../../src/cluster/kimberlite/drawn/swarm.ts';
 import { MUTANTS } from '../../../src/cluster/kimberlite/mutants/table.ts';
+import { compareStrategies, type Duel } from '../../../src/commands/selfcheck/compare.ts';
 import { MUTANT_FIRED } from '../../../src/engine/marks.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import type { RunResult } from '../../../src/plan/result.ts';
 import { painter } from '../../../src/report/paint.ts';
 import { strategyTable } from '../../../src/report/strategy-table.ts';
-import { compareStrategies, type Duel } from '../../../src/selfcheck/compare.ts';
 
 const [mutant] = MUTANTS;
 const EVENTS = 1_000;

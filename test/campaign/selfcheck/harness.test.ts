@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { MUTANTS } from '../../../src/cluster/kimberlite/mutants/table.ts';
-import { casesToKill, HARNESS_MUTANTS, runHarnessMutants } from '../../../src/selfcheck/harness-mutants.ts';
-import { spread } from '../../../src/selfcheck/mutants.ts';
+import { casesToKill, HARNESS_MUTANTS, runHarnessMutants } from '../../../src/commands/selfcheck/harness-mutants.ts';
+import { spread } from '../../../src/commands/selfcheck/mutants.ts';
 
 /** Cases in which the honest part must be silent. */
 const CASES = 12;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { Ground, Hunt } from '../../../src/commands/selfcheck/hunt.ts';
 import { MUTANT_FIRED } from '../../../src/engine/marks.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import type { RunResult } from '../../../src/plan/result.ts';
-import { Ground, Hunt } from '../../../src/selfcheck/hunt.ts';
 
 const BUG = { id: 'bug', what: '', source: '', property: 'INV-X' };
 

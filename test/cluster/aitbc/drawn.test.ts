@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/drawn/plans.ts';
 import { AITBC } from '../../../src/cluster/aitbc/system.ts';
+import { Ground, Hunt } from '../../../src/commands/selfcheck/hunt.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { withoutResolve } from '../../../src/plan/without.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';
@@ -12,7 +13,6 @@ import { loadScenarioFile } from '../../../src/scenarios/format/load.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
-import { Ground, Hunt } from '../../../src/selfcheck/hunt.ts';
 import { MINUTE } from '../../../src/sim/time.ts';
 import { plainText } from '../../report/tui/kit.ts';
 

@@ -6,11 +6,11 @@ import { MARKS } from '../../../src/cluster/raftkv/marks.ts';
 import { MUTANTS } from '../../../src/cluster/raftkv/mutants.ts';
 import { planLimits } from '../../../src/cluster/raftkv/settings.ts';
 import { RAFTKV } from '../../../src/cluster/raftkv/system.ts';
+import { failsAsNamed } from '../../../src/commands/selfcheck/hunt.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { readPlan } from '../../../src/plan/plan-file.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
-import { failsAsNamed } from '../../../src/selfcheck/hunt.ts';
 
 const DRAWN = MUTANTS.filter(({ scenario }) => scenario === undefined);
 

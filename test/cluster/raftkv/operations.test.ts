@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { PROCEDURE_MEANINGS, PROCEDURE_MUTANTS } from '../../../src/cluster/raftkv/operations/judges/table.ts';
-import { rehearsalPlans } from '../../../src/gate/runs.ts';
+import { rehearsalPlans } from '../../../src/commands/gate/runs.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { scenarioPageText } from '../../../src/report/scenario-page.ts';
 import { ownPages } from '../../../src/report/scenarios/pages.ts';

@@ -1,6 +1,6 @@
 /** The calls of fixtures/linux/storage/sequence.c, and the same calls on the simulated disk. */
-import { type Allocation, OPEN } from '../../../src/kernel/calls.ts';
-import { scopeOfWrite } from '../../../src/kernel/file-requests.ts';
+import { type Allocation, OPEN } from '../../../src/programs/kernel/calls.ts';
+import { scopeOfWrite } from '../../../src/programs/kernel/file-requests.ts';
 import { MS } from '../../../src/sim/time.ts';
 import { type FileSystem, Host } from '../host.ts';
 

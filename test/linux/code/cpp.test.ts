@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
-import { binaryAt } from '../../../src/linux/symbols/binaries.ts';
+import { binaryAt } from '../../../src/programs/linux/symbols/binaries.ts';
 import { compiled, needs } from '../kit.ts';
 import { FIXTURES } from './kit.ts';
 

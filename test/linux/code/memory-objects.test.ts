@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { runSeed, systemOf } from '../../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, type NodeState } from '../../../src/library/node.ts';
 import { definitionOf } from '../../fixtures/linux/etcd-raft/definition.mjs';
 import { endings } from '../../replicated/runs.ts';

@@ -1,7 +1,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { runSeed, systemOf } from '../../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, type NodeState } from '../../../src/library/node.ts';
 import { compiled } from '../kit.ts';
 

@@ -3,8 +3,8 @@ import type { StoredFailure } from '../../../src/campaign/reduce/retest/experime
 import { MEASUREMENT, measure } from '../../../src/campaign/reduce/retest/measure.ts';
 import { retest, retestText } from '../../../src/campaign/reduce/retest/retest.ts';
 import { oneByOne, type Runner } from '../../../src/campaign/reduce/retest/runner.ts';
+import { systemOf } from '../../../src/commands/explore/seeds.ts';
 import { register } from '../../../src/engine/systems/known.ts';
-import { systemOf } from '../../../src/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
 import type { FaultPlan, RunPlan } from '../../../src/plan/plan.ts';
 import type { RunResult } from '../../../src/plan/result.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem } from '../../../src/library/node.ts';
-import { conflictArgs, conflictIn } from '../../../src/linux/race-report.ts';
+import { conflictArgs, conflictIn } from '../../../src/programs/linux/race-report.ts';
 import { program } from '../../support/programs.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { compiled } from '../kit.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { deriversOf } from '../../../src/campaign/search/derivers.ts';
-import { runHere, systemOf } from '../../../src/explore/seeds.ts';
+import { runHere, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { validateFault } from '../../../src/faults/kinds.ts';
 import { Targets } from '../../../src/faults/search/targets.ts';
 import { defineSystem, USUAL_FAULTS } from '../../../src/library/node.ts';

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { runSeed, systemOf } from '../../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
-import { binaryAt } from '../../../src/linux/symbols/binaries.ts';
-import { compileLibrary } from '../../../src/toolchain/compile.ts';
+import { binaryAt } from '../../../src/programs/linux/symbols/binaries.ts';
+import { compileLibrary } from '../../../src/programs/toolchain/compile.ts';
 import { compiled } from '../kit.ts';
 
 const root = compiled({

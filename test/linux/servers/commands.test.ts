@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync, chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { CALL_NUMBERS } from '../../../src/linux/tracing/call-names.ts';
+import { CALL_NUMBERS } from '../../../src/programs/linux/tracing/call-names.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { sweep } from '../../support/sweep.ts';

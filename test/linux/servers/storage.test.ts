@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { deriversOfStrategy } from '../../../src/campaign/search/derivers.ts';
-import { systemOf } from '../../../src/explore/seeds.ts';
+import { systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, explore } from '../../../src/library/node.ts';
 import { CrashPointSum } from '../../../src/plan/crash-point-sum.ts';
 import { runOn } from '../../../src/system/prepare/system.ts';

@@ -1,7 +1,7 @@
 // @module-tag rare
 
 import { expect, it } from 'vitest';
-import { LOOSE_FORMS, type LooseForm } from '../../../src/node/sources.ts';
+import { LOOSE_FORMS, type LooseForm } from '../../../src/programs/node/sources.ts';
 import { runTree, type Tree } from './trees.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mayChangeOuterState } from '../../../src/node/loading/outer-state.ts';
+import { mayChangeOuterState } from '../../../src/programs/node/loading/outer-state.ts';
 
 // As text, because the test runner would rewrite a function's references.
 const made = (text: string) => new Function(`return ${text}`)();

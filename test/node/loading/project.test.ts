@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { systemOf } from '../../../src/explore/seeds.ts';
+import { systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
 import { runAlone } from '../programs.ts';
 import { expectLikeNode, plant, printedBy, runTree } from './trees.ts';

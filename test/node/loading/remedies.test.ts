@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, postgres, replay, type SystemDefinition } from '../../../src/library/node.ts';
-import { POSTGRES } from '../../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../../src/programs/servers/postgres/install.ts';
 import { skipWithout } from '../../support/servers.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { runAlone } from '../programs.ts';

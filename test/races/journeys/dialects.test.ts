@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { masked } from '../../../src/plan/secrets/masking.ts';
-import { parseJourney } from '../../../src/races/journeys/parse.ts';
-import { Player } from '../../../src/races/journeys/player.ts';
 import { dotenvOf, parseDotenv } from '../../../src/system/definition/dotenv.ts';
+import { parseJourney } from '../../../src/web/races/journeys/parse.ts';
+import { Player } from '../../../src/web/races/journeys/player.ts';
 import { userProject } from '../../support/user-project.ts';
 
 /** The last request of a file, when each one before it was answered with `{"id":7}`. */

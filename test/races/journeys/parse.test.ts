@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseJourney } from '../../../src/races/journeys/parse.ts';
+import { parseJourney } from '../../../src/web/races/journeys/parse.ts';
 
 const TEXT = `@base = http://api:3000
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { openSystem, playJourneys } from '../../../src/assembly/play.ts';
-import { parseJourney } from '../../../src/races/journeys/parse.ts';
+import { openSystem, playJourneys } from '../../../src/web/init/play.ts';
+import { parseJourney } from '../../../src/web/races/journeys/parse.ts';
 import { program } from '../../node/programs.ts';
 import { beside, post, shop } from './shop.ts';
 

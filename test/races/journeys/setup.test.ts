@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { playJourneys } from '../../../src/assembly/play.ts';
 import { defineSystem, explore, postgres, redis, replay } from '../../../src/library/node.ts';
-import { POSTGRES } from '../../../src/servers/postgres/install.ts';
-import { REDIS } from '../../../src/servers/redis/server.ts';
+import { POSTGRES } from '../../../src/programs/servers/postgres/install.ts';
+import { REDIS } from '../../../src/programs/servers/redis/server.ts';
+import { playJourneys } from '../../../src/web/init/play.ts';
 import { skipWithout } from '../../support/servers.ts';
 import { beside, shop } from './shop.ts';
 

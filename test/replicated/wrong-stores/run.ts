@@ -1,6 +1,7 @@
 /** Runs the store as a protocol on three nodes. Its data is outside the simulation, so that a run costs little. */
+
+import { systemOf } from '../../../src/commands/explore/seeds.ts';
 import type { System } from '../../../src/engine/system.ts';
-import { systemOf } from '../../../src/explore/seeds.ts';
 import { type Call, defineProtocol, type Host, message } from '../../../src/library/firedrill.ts';
 import type { FaultPlan } from '../../../src/plan/plan.ts';
 import { runOn } from '../../../src/system/prepare/system.ts';

@@ -1,8 +1,8 @@
 /** The short explanation of each kind of symptom, from traces whose records have events and no words. */
 import { expect, it } from 'vitest';
 import { labelKey } from '../../../src/faults/strike.ts';
-import { addressOf } from '../../../src/kernel/packet.ts';
 import { PLAIN, ROUND } from '../../../src/plan/rounds.ts';
+import { addressOf } from '../../../src/programs/kernel/packet.ts';
 import { clusterMoments } from '../../../src/replicated/moments.ts';
 import { ROUND_KIND } from '../../../src/replicated/rounds/kind.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
-import { htmlReport } from '../../../src/report/assemble/html.ts';
+import { htmlReport } from '../../../src/commands/report/html.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
 import { program } from '../../support/programs.ts';
 

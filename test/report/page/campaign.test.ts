@@ -1,7 +1,7 @@
 // @module-tag rare
 
 import { describe, expect, it } from 'vitest';
-import { htmlReport } from '../../../src/report/assemble/html.ts';
+import { htmlReport } from '../../../src/commands/report/html.ts';
 import { inChromium, soon } from './browser.ts';
 import { campaignModel, SIGNATURES } from './campaign-model.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { viewOf } from '../../../src/commands/report/of-runs.ts';
 import type { Drill } from '../../../src/plan/drilled.ts';
-import { viewOf } from '../../../src/report/assemble/of-runs.ts';
 import { inChromium, soon } from './browser.ts';
 import { gateModel } from './page-model.ts';
 

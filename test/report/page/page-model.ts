@@ -1,7 +1,7 @@
+import { detailOfTrace } from '../../../src/commands/runner/detail.ts';
 import type { ReportModel, ReportScenario } from '../../../src/report/model.ts';
 import { traceRun } from '../../../src/report/recording/trace-of-run.ts';
 import type { TraceEntry } from '../../../src/report/trace-model.ts';
-import { detailOfTrace } from '../../../src/runner/detail.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { goldenPlan } from '../../support/pinned-plans.ts';
 import { documentRun, failedRun, HOSTILE, modelOf } from '../export-model.ts';

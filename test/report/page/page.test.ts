@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { htmlReport } from '../../../src/report/assemble/html.ts';
+import { htmlReport } from '../../../src/commands/report/html.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
 import { documentRun, HOSTILE, modelOf } from '../export-model.ts';
 import { inChromium, soon } from './browser.ts';

@@ -3,14 +3,14 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import type { InitOptions } from '../../../src/setup/init/answers.ts';
-import { usualBuild } from '../../../src/setup/init/build-files.ts';
-import { ciFiles } from '../../../src/setup/init/ci-files.ts';
-import { clusterJobs } from '../../../src/setup/init/cluster-jobs.ts';
-import { gateSize } from '../../../src/setup/init/gate-size.ts';
-import { lacksNodeCode } from '../../../src/setup/init/languages.ts';
-import { buildScript } from '../../../src/setup/init/linux-project.ts';
-import { toolingOf } from '../../../src/setup/init/project.ts';
+import { usualBuild } from '../../../src/commands/init/build-files.ts';
+import { ciFiles } from '../../../src/commands/init/ci-files.ts';
+import { clusterJobs } from '../../../src/commands/init/cluster-jobs.ts';
+import { gateSize } from '../../../src/commands/init/gate-size.ts';
+import { lacksNodeCode } from '../../../src/commands/init/languages.ts';
+import { buildScript } from '../../../src/commands/init/linux-project.ts';
+import type { InitOptions } from '../../../src/web/init/answers.ts';
+import { toolingOf } from '../../../src/web/init/project.ts';
 import { scratch } from '../../support/scratch.ts';
 
 function enter(files: Record<string, string>, below = '.'): void {
@@ -104,7 +104,7 @@ it('a folder above that cannot be written gets no jobs', () => {
   enter({ 'package.json': '{}', 'package-lock.json': '{}', 'log/go.mod': '' }, 'log');
   expect(toolingOf('npm').root).toBe('..');
   // Root may write anywhere.
-  const script = `const { toolingOf } = await import('${new URL('../../../src/setup/init/project.ts', import.meta.url)}');
+  const script = `const { toolingOf } = await import('${new URL('../../../src/web/init/project.ts', import.meta.url)}');
     if (process.getuid() === 0) process.setuid(65534);
     console.log(toolingOf('npm').root);`;
   chmodSync('..', 0o555);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { complaintsIn, errorsAmong } from '../../../src/setup/init/complaints.ts';
-import { valuesByComplaint } from '../../../src/setup/init/values.ts';
+import { complaintsIn, errorsAmong } from '../../../src/web/init/complaints.ts';
+import { valuesByComplaint } from '../../../src/web/init/values.ts';
 
 it.each([
   [

@@ -3,7 +3,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { POSTGRES } from '../../../src/servers/postgres/install.ts';
+import { POSTGRES } from '../../../src/programs/servers/postgres/install.ts';
 import { project, START, WRITES } from '../../support/init-project.ts';
 import { skipWithout } from '../../support/servers.ts';
 

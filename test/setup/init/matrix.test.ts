@@ -2,7 +2,7 @@ import { execSync } from 'node:child_process';
 import { chmodSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { example } from '../../../src/setup/init/ci-files.ts';
+import { example } from '../../../src/commands/init/ci-files.ts';
 import { needs } from '../../linux/kit.ts';
 import { kvStore } from '../../linux/kv-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Boot } from '../../../src/setup/init/boot.ts';
-import { serviceVariables } from '../../../src/setup/init/environment.ts';
-import { Package } from '../../../src/setup/init/project.ts';
-import { rejectFramework } from '../../../src/setup/init/scripts.ts';
-import { settle } from '../../../src/setup/init/settle.ts';
-import { testFile } from '../../../src/setup/init/templates.ts';
 import { excerptOf } from '../../../src/system/explain/excerpt.ts';
+import type { Boot } from '../../../src/web/init/boot.ts';
+import { serviceVariables } from '../../../src/web/init/environment.ts';
+import { Package } from '../../../src/web/init/project.ts';
+import { rejectFramework } from '../../../src/web/init/scripts.ts';
+import { settle } from '../../../src/web/init/settle.ts';
+import { testFile } from '../../../src/web/init/templates.ts';
 import { answersWith, bootWith, WORKING } from '../../support/init-situation.ts';
 import { userProject } from '../../support/user-project.ts';
 

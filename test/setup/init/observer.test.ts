@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { plant } from '../../node/loading/trees.ts';
 
-const OBSERVER = new URL('../../../src/setup/init/observer.ts', import.meta.url).href;
+const OBSERVER = new URL('../../../src/web/init/observer.ts', import.meta.url).href;
 
 it("reports Joi's complaints in the forms of old and new releases, and throws nothing into the service", () => {
   const cwd = plant({

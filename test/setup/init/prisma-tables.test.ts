@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { prismaStatements } from '../../../src/setup/init/prisma-tables.ts';
+import { prismaStatements } from '../../../src/web/init/prisma-tables.ts';
 
 const SCHEMA = `
 datasource db {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Boot } from '../../../src/setup/init/boot.ts';
-import { neededChanges, possibleChanges } from '../../../src/setup/init/repairs/rules.ts';
-import { firstSetup, type Setup } from '../../../src/setup/init/setup.ts';
+import type { Boot } from '../../../src/web/init/boot.ts';
+import { neededChanges, possibleChanges } from '../../../src/web/init/repairs/rules.ts';
+import { firstSetup, type Setup } from '../../../src/web/init/setup.ts';
 import { answersWith, bootWith, WORKING } from '../../support/init-situation.ts';
 
 const launch = (entry: string) => ({ entry, args: [], env: {} });

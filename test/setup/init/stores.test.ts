@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { composeOf, declaredVariables, serviceVariables } from '../../../src/setup/init/environment.ts';
-import { migrationScripts } from '../../../src/setup/init/migration-scripts.ts';
-import { Package } from '../../../src/setup/init/project.ts';
-import { sqliteFileOf } from '../../../src/setup/init/sqlite.ts';
-import { migrationsOf, nameOfMigration, storesOf } from '../../../src/setup/init/stores.ts';
-import { valuesByComplaint } from '../../../src/setup/init/values.ts';
+import { composeOf, declaredVariables, serviceVariables } from '../../../src/web/init/environment.ts';
+import { migrationScripts } from '../../../src/web/init/migration-scripts.ts';
+import { Package } from '../../../src/web/init/project.ts';
+import { sqliteFileOf } from '../../../src/web/init/sqlite.ts';
+import { migrationsOf, nameOfMigration, storesOf } from '../../../src/web/init/stores.ts';
+import { valuesByComplaint } from '../../../src/web/init/values.ts';
 import { plant, printedBy, type Tree } from '../../node/loading/trees.ts';
 
 function found(manifest: object, tree: Tree) {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ConfigText, NotEditable, quoted } from '../../../src/setup/record/config-text.ts';
+import { ConfigText, NotEditable, quoted } from '../../../src/web/record/config-text.ts';
 
 const edited = (text: string, edit: (config: ConfigText) => void): string => {
   const config = new ConfigText(text);

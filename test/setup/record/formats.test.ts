@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Block } from '../../../src/setup/record/blocks.ts';
-import { dataOf } from '../../../src/setup/record/data.ts';
-import { type Material, mapValues } from '../../../src/setup/record/material.ts';
-import { Secrets } from '../../../src/setup/record/secrets.ts';
-import { withoutUninspected } from '../../../src/setup/record/uninspected.ts';
+import type { Block } from '../../../src/web/record/blocks.ts';
+import { dataOf } from '../../../src/web/record/data.ts';
+import { type Material, mapValues } from '../../../src/web/record/material.ts';
+import { Secrets } from '../../../src/web/record/secrets.ts';
+import { withoutUninspected } from '../../../src/web/record/uninspected.ts';
 
 const BLOCK = {
   title: 'POST /a',

@@ -3,9 +3,9 @@
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { capture } from '../../../src/setup/record/capture.ts';
-import { isOfThisMachine } from '../../../src/setup/record/hook/sockets.ts';
-import { readRecording } from '../../../src/setup/record/recording.ts';
+import { capture } from '../../../src/web/record/capture.ts';
+import { isOfThisMachine } from '../../../src/web/record/hook/sockets.ts';
+import { readRecording } from '../../../src/web/record/recording.ts';
 import { scratch } from '../../support/scratch.ts';
 
 vi.setConfig({ testTimeout: 60_000 });

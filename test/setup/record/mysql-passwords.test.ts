@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { passwordsInCode } from '../../../src/setup/record/hook/mysql-passwords.ts';
+import { passwordsInCode } from '../../../src/web/record/hook/mysql-passwords.ts';
 
 it.each([
   ["createPool('mysql://shop:a%40b@localhost/shop')", ['a@b']],

@@ -2,10 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { HOOK_VARIABLE } from '../../../src/setup/record/events.ts';
+import { HOOK_VARIABLE } from '../../../src/web/record/events.ts';
 import { folder, program } from '../../node/programs.ts';
 
-const HOOK = new URL('../../../src/setup/record/hook/', import.meta.url);
+const HOOK = new URL('../../../src/web/record/hook/', import.meta.url);
 const SCHEMA = `datasource db {
   provider = "postgresql"
   url = env("URL")

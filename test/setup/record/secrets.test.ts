@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { compareSync, hashSync } from 'bcryptjs';
 import { expect, it } from 'vitest';
-import { dataOf, merged } from '../../../src/setup/record/data.ts';
-import type { Material } from '../../../src/setup/record/material.ts';
-import { mostThatWorks, Secrets } from '../../../src/setup/record/secrets.ts';
+import { dataOf, merged } from '../../../src/web/record/data.ts';
+import type { Material } from '../../../src/web/record/material.ts';
+import { mostThatWorks, Secrets } from '../../../src/web/record/secrets.ts';
 
 const SCHEMA = `ALTER TABLE ONLY public.users\n    ADD CONSTRAINT a PRIMARY KEY (id);\n\nCREATE UNIQUE INDEX b ON public.users USING btree (lower(login));\n`;
 const users = (...rows: string[]) =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Changes, changedConfig } from '../../../src/setup/record/config-changes.ts';
+import { type Changes, changedConfig } from '../../../src/web/record/config-changes.ts';
 
 const CONFIG = `import { defineSystem, smtp } from 'firedrill/node';
 const env = { SMTP_HOST: 'mail' };

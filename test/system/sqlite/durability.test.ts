@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { preparePrograms } from '../../../src/assembly/prepare.ts';
+import { preparePrograms } from '../../../src/commands/assembly/prepare.ts';
 import type { SystemDefinition } from '../../../src/library/node.ts';
 import type { FaultPlan } from '../../../src/plan/plan.ts';
 import { runOn } from '../../../src/system/prepare/system.ts';

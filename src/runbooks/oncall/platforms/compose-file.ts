@@ -1,12 +1,12 @@
 /** Reads what a compose file says of images, variables, replicas, restarts and dependencies. The config says all else about a service. */
 
-import { entriesOf, interpolated, restartOfPolicy } from '../../../containers/compose/texts.ts';
 import type { ComposeCaller, Wanted } from '../../../platform/host/compose.ts';
 import { RESTART_POLICY } from '../../../platform/host/container.ts';
 import { namesOf, valueAt } from '../../../platform/host/documents.ts';
 import { fail } from '../../../platform/host/tool.ts';
 import { variablesIn } from '../../../platform/host/unit-file.ts';
 import { parseYaml } from '../../../platform/host/yaml-documents.ts';
+import { entriesOf, interpolated, restartOfPolicy } from '../../../programs/containers/compose/texts.ts';
 
 export const besideFile = (path: string, name: string): string =>
   name.startsWith('/') ? name : path.replace(/[^/]*$/, () => name.replace(/^\.\//, ''));

@@ -1,6 +1,5 @@
 /** The services are the containers of one Compose project, whose daemon runs on the operator's host. */
 
-import { FILE_NAMES } from '../../../containers/compose/texts.ts';
 import type { HostTree } from '../../../engine/reach.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { Compose, type ComposeCaller, type ComposeService, type Wanted } from '../../../platform/host/compose.ts';
@@ -13,6 +12,7 @@ import { daemonUnit } from '../../../platform/host/tools/containers/docker-compo
 import { create, start, stop } from '../../../platform/host/tools/containers/docker-containers.ts';
 import type { Unit } from '../../../platform/host/unit.ts';
 import { yamlText } from '../../../platform/host/yaml-documents.ts';
+import { FILE_NAMES } from '../../../programs/containers/compose/texts.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
 import { noteAssumedRestart } from '../rests-on.ts';

@@ -1,6 +1,14 @@
 /** A session with a real PostgreSQL, in the simple query protocol that psql speaks. */
 import type { Steps } from '../../../platform/host/tool.ts';
-import { type Column, errorFields, Fields, Framer, int32, message, typeOf } from '../../../servers/postgres/wire.ts';
+import {
+  type Column,
+  errorFields,
+  Fields,
+  Framer,
+  int32,
+  message,
+  typeOf,
+} from '../../../programs/servers/postgres/wire.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import { Link, TIMED_OUT } from '../link.ts';

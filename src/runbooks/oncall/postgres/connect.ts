@@ -1,7 +1,7 @@
 /** How libpq finds a server: options, a URI or `key=value` pairs in the place of the database, and PG* variables. */
 
-import { addressOf } from '../../../kernel/packet.ts';
 import { type Call, FOREVER_US, gap, type Steps, sleep } from '../../../platform/host/tool.ts';
+import { addressOf } from '../../../programs/kernel/packet.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import type { Fleet } from '../fleet.ts';
 import { TIMED_OUT } from '../link.ts';

@@ -1,5 +1,5 @@
 import type { Steps } from '../../../platform/host/tool.ts';
-import { decode, encode, endOfReply, INCOMPLETE, type Reply, toBytes } from '../../../servers/redis/resp.ts';
+import { decode, encode, endOfReply, INCOMPLETE, type Reply, toBytes } from '../../../programs/servers/redis/resp.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import { Link } from '../link.ts';

@@ -1,6 +1,6 @@
 /** The modes of redis-cli that walk over all keys: --scan, --bigkeys and --memkeys. */
 import { lines, type Steps } from '../../../platform/host/tool.ts';
-import type { Reply } from '../../../servers/redis/resp.ts';
+import type { Reply } from '../../../programs/servers/redis/resp.ts';
 import { quoted } from './replies.ts';
 
 /** Sends commands together, and gives their replies. An error ends the tool. */

@@ -1,5 +1,5 @@
 /** A reply of RESP 2 in the formats of redis-cli. All texts have one character for each byte. */
-import { decode, ErrorReply, endOfReply, type Reply } from '../../../servers/redis/resp.ts';
+import { decode, ErrorReply, endOfReply, type Reply } from '../../../programs/servers/redis/resp.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\n': 'n',

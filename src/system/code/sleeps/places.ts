@@ -1,9 +1,10 @@
 /** Gives names to the places in a user's own code at which a thread can sleep. */
-import type { Binary } from '../../../linux/symbols/binary.ts';
-import type { CodeMap, Frame } from '../../../linux/symbols/code-map.ts';
-import type { SleepAddress, SleepAddresses } from '../../../linux/symbols/sleep-places.ts';
-import { lastAtMost } from '../../../linux/tracing/breakpoints.ts';
+
 import type { PlaceName } from '../../../plan/own-code.ts';
+import type { Binary } from '../../../programs/linux/symbols/binary.ts';
+import type { CodeMap, Frame } from '../../../programs/linux/symbols/code-map.ts';
+import type { SleepAddress, SleepAddresses } from '../../../programs/linux/symbols/sleep-places.ts';
+import { lastAtMost } from '../../../programs/linux/tracing/breakpoints.ts';
 
 export interface SleepPlace extends SleepAddress, PlaceName {}
 

@@ -2,11 +2,11 @@
 import type { Engine } from '../../../engine/engine.ts';
 import { isKeyOfShard } from '../../../faults/search/targets.ts';
 import type { InjectionResult, Strike } from '../../../faults/strike.ts';
-import type { CodeMapping, Process, Thread } from '../../../linux/tasks/tasks.ts';
 import type { PlaceName } from '../../../plan/own-code.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { NAP_US, NO_PLACE, placesNamed, sleepKey } from '../../../plan/sleeps.ts';
 import { workMark } from '../../../plan/work-marks.ts';
+import type { CodeMapping, Process, Thread } from '../../../programs/linux/tasks/tasks.ts';
 import { mixString, scale } from '../../../sim/mix.ts';
 import { MS, type Us } from '../../../sim/time.ts';
 import { type OwnBinary, ownBinaryIn } from '../own-binary.ts';

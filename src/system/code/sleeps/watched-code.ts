@@ -1,7 +1,7 @@
 /** The breakpoints at the places of one binary in one process, and how a goroutine or a thread sleeps at them. */
-import { longBytes } from '../../../linux/abi.ts';
-import type { CodeMapping, OnHit, Thread } from '../../../linux/tasks/tasks.ts';
-import { REGISTER } from '../../../linux/tracing/tracee.ts';
+import { longBytes } from '../../../programs/linux/abi.ts';
+import type { CodeMapping, OnHit, Thread } from '../../../programs/linux/tasks/tasks.ts';
+import { REGISTER } from '../../../programs/linux/tracing/tracee.ts';
 import type { OwnBinary } from '../own-binary.ts';
 import type { SleepPlace } from './places.ts';
 

@@ -1,8 +1,8 @@
 /** One container of a manifest, in the keys of a definition. */
 import { posix } from 'node:path';
-import type { ContainerSpec, HookSpec, ProbeSpec } from '../../../containers/kubernetes/pod-form.ts';
-import { reject } from '../../../containers/kubernetes/project.ts';
-import { expanded, type PodFacts, TEMPLATE, variablesOf } from '../../../containers/kubernetes/variables.ts';
+import type { ContainerSpec, HookSpec, ProbeSpec } from '../../../programs/containers/kubernetes/pod-form.ts';
+import { reject } from '../../../programs/containers/kubernetes/project.ts';
+import { expanded, type PodFacts, TEMPLATE, variablesOf } from '../../../programs/containers/kubernetes/variables.ts';
 import type { Lifecycle, PodAction, PodContainer, PodProbe } from '../pods.ts';
 import { mountsOf } from './volumes.ts';
 

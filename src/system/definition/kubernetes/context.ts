@@ -1,7 +1,7 @@
 /** The context of each pod of the manifests. */
-import type { ContainerSpec } from '../../../containers/kubernetes/pod-form.ts';
-import type { KubernetesProject, Workload } from '../../../containers/kubernetes/project.ts';
-import { accountOf, type PodFacts } from '../../../containers/kubernetes/variables.ts';
+import type { ContainerSpec } from '../../../programs/containers/kubernetes/pod-form.ts';
+import type { KubernetesProject, Workload } from '../../../programs/containers/kubernetes/project.ts';
+import { accountOf, type PodFacts } from '../../../programs/containers/kubernetes/variables.ts';
 import type { PodContext } from '../pod-context.ts';
 import { companionsOf } from '../pods.ts';
 import type { ImageProgram } from '../programs.ts';

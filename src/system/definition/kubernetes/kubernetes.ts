@@ -3,9 +3,10 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { type Manifest, readManifests } from '../../../containers/kubernetes/documents.ts';
-import { ignoring, LABEL } from '../../../containers/kubernetes/keys.ts';
-import type { ContainerSpec } from '../../../containers/kubernetes/pod-form.ts';
+import { UserError } from '../../../plan/user-error.ts';
+import { type Manifest, readManifests } from '../../../programs/containers/kubernetes/documents.ts';
+import { ignoring, LABEL } from '../../../programs/containers/kubernetes/keys.ts';
+import type { ContainerSpec } from '../../../programs/containers/kubernetes/pod-form.ts';
 import {
   annotationOf,
   containersIn,
@@ -13,9 +14,8 @@ import {
   reject,
   titleOf,
   type Workload,
-} from '../../../containers/kubernetes/project.ts';
-import { type PodFacts, TEMPLATE } from '../../../containers/kubernetes/variables.ts';
-import { UserError } from '../../../plan/user-error.ts';
+} from '../../../programs/containers/kubernetes/project.ts';
+import { type PodFacts, TEMPLATE } from '../../../programs/containers/kubernetes/variables.ts';
 import { type Composed, hostOf } from '../compose.ts';
 import { checkForm, HOSTS_MAX, requireKnown } from '../form.ts';
 import { uidFrom } from '../pod-context.ts';

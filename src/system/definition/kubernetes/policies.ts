@@ -1,7 +1,7 @@
 /** Works out which ports the network policies leave open between each two pods. */
-import type { PolicySpec } from '../../../containers/kubernetes/form.ts';
-import type { Policy } from '../../../containers/kubernetes/project.ts';
-import type { PodFacts } from '../../../containers/kubernetes/variables.ts';
+import type { PolicySpec } from '../../../programs/containers/kubernetes/form.ts';
+import type { Policy } from '../../../programs/containers/kubernetes/project.ts';
+import type { PodFacts } from '../../../programs/containers/kubernetes/variables.ts';
 import { hostOf } from '../compose.ts';
 import type { OpenPorts, PodContext, PortRange } from '../pod-context.ts';
 import { given, portIn } from './containers.ts';

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
-import type { KubernetesProject } from '../../../containers/kubernetes/project.ts';
 import { declareFile } from '../../../plan/secrets/files.ts';
 import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
 import { declareSecretLines } from '../../../plan/secrets/secret-files.ts';
 import { UserError } from '../../../plan/user-error.ts';
+import type { KubernetesProject } from '../../../programs/containers/kubernetes/project.ts';
 import { settingsIn } from '../secrets.ts';
 
 /** `base64` breaks its lines there. */

@@ -1,6 +1,6 @@
 /** The services of manifests, as the pods that they select know them. */
-import type { KubernetesProject, Service } from '../../../containers/kubernetes/project.ts';
-import { linksTo, type PodFacts } from '../../../containers/kubernetes/variables.ts';
+import type { KubernetesProject, Service } from '../../../programs/containers/kubernetes/project.ts';
+import { linksTo, type PodFacts } from '../../../programs/containers/kubernetes/variables.ts';
 import { API_ADDRESS, type PodService } from '../pods.ts';
 import { given, portIn } from './containers.ts';
 

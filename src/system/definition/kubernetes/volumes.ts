@@ -1,8 +1,8 @@
 /** The volumes of a pod's manifest, as mounts of its containers and as disks. */
 
 import { posix } from 'node:path';
-import type { Claim, ContainerSpec, VolumeSpec } from '../../../containers/kubernetes/pod-form.ts';
-import { reject } from '../../../containers/kubernetes/project.ts';
+import type { Claim, ContainerSpec, VolumeSpec } from '../../../programs/containers/kubernetes/pod-form.ts';
+import { reject } from '../../../programs/containers/kubernetes/project.ts';
 import {
   downwardValue,
   entriesOf,
@@ -10,7 +10,7 @@ import {
   expanded,
   type PodFacts,
   TEMPLATE,
-} from '../../../containers/kubernetes/variables.ts';
+} from '../../../programs/containers/kubernetes/variables.ts';
 import type { Volume } from '../image-programs.ts';
 import { ACCOUNT_TOKEN } from '../pod-context.ts';
 import type { ImageProgram } from '../programs.ts';

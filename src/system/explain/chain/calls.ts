@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import type { Link } from '../../../engine/chain.ts';
 import { isOfType, type Placed } from '../../../engine/recorded-events.ts';
-import { addressOf } from '../../../kernel/packet.ts';
-import { sentenceOf } from '../../../linux/steps.ts';
+import { addressOf } from '../../../programs/kernel/packet.ts';
+import { sentenceOf } from '../../../programs/linux/steps.ts';
 import { durationText } from '../../../report/duration.ts';
 import type { CodeStack, TraceEvent } from '../../../sim/events.ts';
 import type { Scene } from './scene.ts';

@@ -1,7 +1,7 @@
 import type { Chain, Link } from '../../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../../engine/recorded-events.ts';
-import { addressOf, isRebuff } from '../../../kernel/packet.ts';
+import { addressOf, isRebuff } from '../../../programs/kernel/packet.ts';
 import { listText } from '../../../report/explain/words.ts';
 import type { TraceEvent } from '../../../sim/events.ts';
 import { RECORD } from '../../../sim/trace.ts';

@@ -1,12 +1,12 @@
 /** What the faults of crash points do to a host. */
 import type { Engine } from '../../../engine/engine.ts';
 import type { Strike } from '../../../faults/strike.ts';
-import type { CallInProgress } from '../../../kernel/call-watcher.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
+import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
+import type { Kernel } from '../../../programs/supervisor/kernel.ts';
 import type { ChosenState } from '../../../sim/disk/journal/chosen-state.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { MS, type Us } from '../../../sim/time.ts';
-import type { Kernel } from '../../../supervisor/kernel.ts';
 import { CRASH, DISK_ERROR, DISK_FULL } from '../call-kinds.ts';
 import { killInCall } from '../kill-in-call.ts';
 import type { Site } from './sites.ts';

@@ -1,8 +1,8 @@
 /** Which faults can hit a file call, and how a plan records each of them. */
 
-import type { CallInProgress, CallMoment } from '../../../kernel/call-watcher.ts';
 import { POINT_FAULTS, type PointFault, UNDOES_RENAME } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
+import type { CallInProgress, CallMoment } from '../../../programs/kernel/call-watcher.ts';
 import {
   countUnsynced,
   placeOfRename,

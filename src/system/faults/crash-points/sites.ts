@@ -1,10 +1,10 @@
 /** Names the site of a file call. The name has no address and no line, so it outlasts a new build of the program. */
 
-import type { CallInProgress } from '../../../kernel/call-watcher.ts';
-import { HOME } from '../../../kernel/calls.ts';
-import type { Thread } from '../../../linux/tasks/tasks.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
 import { bareName, writeSiteWords } from '../../../plan/site-words.ts';
+import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
+import { HOME } from '../../../programs/kernel/calls.ts';
+import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { CallerNames, type Callers, UNKNOWN_CALLERS } from '../../code/callers.ts';

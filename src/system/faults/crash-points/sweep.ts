@@ -1,8 +1,8 @@
 /** Chooses the crash points of one `host.crash-points` fault while its plan runs. */
 
-import type { CallInProgress } from '../../../kernel/call-watcher.ts';
 import { keyDuring, type PointFault, pairOf, URGENT_FAULTS } from '../../../plan/crash-points.ts';
 import type { CrashTablePlan } from '../../../plan/plan.ts';
+import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
 import type { Stream } from '../../../sim/random.ts';
 import { UNFINISHED_SYNC } from '../call-kinds.ts';
 

@@ -1,6 +1,6 @@
 /** Remembers which functions have written to each file since its last sync, so that a lost write is known by its code. */
-import type { CallInProgress, CallVisit } from '../../../kernel/call-watcher.ts';
-import type { Thread } from '../../../linux/tasks/tasks.ts';
+import type { CallInProgress, CallVisit } from '../../../programs/kernel/call-watcher.ts';
+import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
 import { type Site, Sites } from './sites.ts';

@@ -2,11 +2,11 @@
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import type { Viewer } from '../../../linux/files/made-up.ts';
-import { MemoryFile } from '../../../linux/files/mapped-files.ts';
-import type { Entry } from '../../../linux/files/open-file.ts';
-import { namesIn } from '../../../linux/files/paths.ts';
-import { madeUpStatus } from '../../../linux/files/status.ts';
+import type { Viewer } from '../../../programs/linux/files/made-up.ts';
+import { MemoryFile } from '../../../programs/linux/files/mapped-files.ts';
+import type { Entry } from '../../../programs/linux/files/open-file.ts';
+import { namesIn } from '../../../programs/linux/files/paths.ts';
+import { madeUpStatus } from '../../../programs/linux/files/status.ts';
 import { digestOf } from '../digests.ts';
 import { tracer } from '../tracer.ts';
 import { type ClassList, classListOf } from './class-list.ts';

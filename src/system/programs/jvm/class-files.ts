@@ -1,5 +1,5 @@
 /** Reads the two formats in which a JDK keeps classes: class files, and its own image `lib/modules`. */
-import { readReal } from '../../../linux/files/plain-files.ts';
+import { readReal } from '../../../programs/linux/files/plain-files.ts';
 
 const TAG = { text: 1, long: 5, double: 6, class: 7, string: 8 };
 /** By tag, the bytes of a constant that follow it. */

@@ -1,12 +1,12 @@
 /** Values that are made from the real files that programs see. A kept one serves only while all those files are unchanged. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { resolveLinks } from '../../../containers/images/layers.ts';
-import type { Entry } from '../../../linux/files/open-file.ts';
-import { LOADER_CACHE } from '../../../linux/files/real-tree.ts';
-import type { Tree } from '../../../linux/files/tree.ts';
-import { readCached, writeCached } from '../../../node/cache-file.ts';
 import { attempt } from '../../../plan/attempt.ts';
+import { resolveLinks } from '../../../programs/containers/images/layers.ts';
+import type { Entry } from '../../../programs/linux/files/open-file.ts';
+import { LOADER_CACHE } from '../../../programs/linux/files/real-tree.ts';
+import type { Tree } from '../../../programs/linux/files/tree.ts';
+import { readCached, writeCached } from '../../../programs/node/cache-file.ts';
 import { installation } from '../cached-result.ts';
 import { preparing } from '../cpu-time.ts';
 import { digestOf } from '../digests.ts';

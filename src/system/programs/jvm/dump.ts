@@ -4,20 +4,20 @@
  */
 import { reportPreparation } from '../../../campaign/workers/run-progress.ts';
 import { LINK_DEFAULT } from '../../../engine/blank-plan.ts';
-import { Inodes } from '../../../kernel/inodes.ts';
-import { LimitReached } from '../../../linux/abi.ts';
-import type { Tree } from '../../../linux/files/tree.ts';
-import { start } from '../../../linux/start.ts';
-import type { Launch } from '../../../linux/surroundings.ts';
-import type { Addon } from '../../../linux/tracing/addon.ts';
 import { ignoreUserError } from '../../../plan/user-error.ts';
+import { Inodes } from '../../../programs/kernel/inodes.ts';
+import { LimitReached } from '../../../programs/linux/abi.ts';
+import type { Tree } from '../../../programs/linux/files/tree.ts';
+import { start } from '../../../programs/linux/start.ts';
+import type { Launch } from '../../../programs/linux/surroundings.ts';
+import type { Addon } from '../../../programs/linux/tracing/addon.ts';
+import type { Conditions } from '../../../programs/supervisor/facilities.ts';
+import { Kernel } from '../../../programs/supervisor/kernel.ts';
+import type { RunContext } from '../../../programs/supervisor/unit.ts';
 import { PERFECT_CLOCK } from '../../../sim/clock.ts';
 import { DISK_DEFAULT } from '../../../sim/disk/options.ts';
 import { MINUTE } from '../../../sim/time.ts';
 import { World } from '../../../sim/world.ts';
-import type { Conditions } from '../../../supervisor/facilities.ts';
-import { Kernel } from '../../../supervisor/kernel.ts';
-import type { RunContext } from '../../../supervisor/unit.ts';
 import { usualDiskRules } from '../file-system.ts';
 import { watchdog } from '../runaway.ts';
 

@@ -1,8 +1,8 @@
 /** Looks at files as a process would, without a system call. */
-import { CallFailure } from '../../../linux/abi.ts';
-import type { Viewer } from '../../../linux/files/made-up.ts';
-import { type Found, find } from '../../../linux/files/paths.ts';
-import { readReal } from '../../../linux/files/plain-files.ts';
+import { CallFailure } from '../../../programs/linux/abi.ts';
+import type { Viewer } from '../../../programs/linux/files/made-up.ts';
+import { type Found, find } from '../../../programs/linux/files/paths.ts';
+import { readReal } from '../../../programs/linux/files/plain-files.ts';
 
 const TEXT_BYTES_MAX = 1 << 20;
 

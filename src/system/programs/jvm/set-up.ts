@@ -1,10 +1,10 @@
 /** Adds to each `java` command of a run what makes it cheap, wherever a program starts one (docs/reference/speed.md). */
 import { posix } from 'node:path';
-import type { Viewer } from '../../../linux/files/made-up.ts';
-import type { LinuxHost } from '../../../linux/host.ts';
-import { argumentsFor } from '../../../linux/tasks/exec.ts';
 import { JVM_MARK, NO_ARCHIVE_MARK } from '../../../plan/jvm-marks.ts';
 import { UserError } from '../../../plan/user-error.ts';
+import type { Viewer } from '../../../programs/linux/files/made-up.ts';
+import type { LinuxHost } from '../../../programs/linux/host.ts';
+import { argumentsFor } from '../../../programs/linux/tasks/exec.ts';
 import { digestOf } from '../digests.ts';
 import { type Archive, archiveFor } from './archive.ts';
 import { readJavaCommand } from './command-line.ts';

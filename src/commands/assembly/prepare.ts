@@ -1,0 +1,69 @@
+/** Puts a user's system together from its programs, its workload, its journeys and its scenarios. */
+
+import { z } from 'zod';
+import { type KnownSystem, knownSystem, tellWorkersOf } from '../../campaign/workers/known-systems.ts';
+import type { System } from '../../engine/system.ts';
+import type { BaselineUse } from '../../engine/systems/defined.ts';
+import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
+import { CLUSTER_INCIDENTS } from '../../replicated/incidents/incidents.ts';
+import { REPLICATION } from '../../replicated/replication.ts';
+import { OF_JOURNEYS, wholeParts } from '../../replicated/whole-parts.ts';
+import { withScenarios } from '../../runbooks/system.ts';
+import { checkForm } from '../../system/definition/form.ts';
+import { partsOf } from '../../system/definition/hosts.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { declareSecretsOf } from '../../system/definition/secrets.ts';
+import { requireUsedSettings } from '../../system/definition/settings.ts';
+import { withStartup } from '../../system/definition/startup-form.ts';
+import { NOTHING_LEARNED, type Parts, runnableOf, systemOf, withProcessRules } from '../../system/prepare/prepare.ts';
+import { definitionWithout, orFallingBack } from '../../system/programs/fallbacks.ts';
+import { WEB_PARTS } from '../../web/parts.ts';
+import { baselineOf } from './kept-baseline.ts';
+import { canSkipFirstRun, hasRealAdapter, withRealAdapter } from './known.ts';
+
+/** A system that is `known` makes no run without faults, and so can only run given plans. */
+export function preparePrograms(
+  name: string,
+  given: SystemDefinition,
+  use: BaselineUse = 'fresh',
+  known: KnownSystem | undefined = knownSystem(name),
+): Promise<System> {
+  const whole = withStartup(given);
+  declareSecretsOf(name, whole);
+  if (known !== undefined || use === 'none')
+    return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none');
+  tellWorkersOf(name, undefined);
+  return onFittingRuntime(whole, (fitting) =>
+    orFallingBack(
+      async () => {
+        const system = await prepare(name, fitting, use);
+        if (canSkipFirstRun(fitting)) tellWorkersOf(name, { hasRealAdapter: hasRealAdapter(fitting) });
+        return system;
+      },
+      (reason) => prepare(name, definitionWithout(fitting, reason), 'fresh'),
+      ({ firstRun }) => firstRun?.noWork === '' && !firstRun.hasFailed,
+    ),
+  );
+}
+
+async function systemOfParts(parts: Parts, use: BaselineUse): Promise<System> {
+  const runnable = runnableOf(parts, REPLICATION);
+  return systemOf(parts, runnable, use === 'none' ? NOTHING_LEARNED : await baselineOf(parts, use));
+}
+
+async function prepare(name: string, given: SystemDefinition, use: BaselineUse): Promise<System> {
+  if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
+  const journeys = given?.journeys?.length ? new (await import('./journeys.ts')).Journeys(given) : undefined;
+  const parts = await wholeParts(name, given, journeys !== undefined, WEB_PARTS);
+  requireUsedSettings(given, parts.hosts.flat());
+  const { definition, programs } = parts;
+  const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
+  const whole = await (journeys?.systemOf(parts, use) ?? systemOfParts(parts, use));
+  const ruled = use === 'none' ? whole : await withProcessRules(whole, parts);
+  return withScenarios(journeys?.withTrials(ruled) ?? ruled, given, {
+    ...parts,
+    programs: byHost,
+    replication: REPLICATION,
+    incidents: given.workload && CLUSTER_INCIDENTS,
+  });
+}

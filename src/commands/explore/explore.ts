@@ -1,0 +1,28 @@
+import { fileInStack } from '../../engine/systems/defined.ts';
+import { maskedData, throwMasked } from '../../plan/secrets/masking.ts';
+import type { DefinedSystem } from '../../system/definition/definition.ts';
+import type { Explored, ExploreOptions, Replayed } from '../../system/results.ts';
+
+/** The simulator is loaded when it is used: services import `sometimes` from the same entry in production. */
+
+/**
+ * Runs the failures that the project's corpus keeps, then seed after seed. Rejects with a shrunk `RunFailure` at the
+ * first failure that is not accepted, and also when nothing was proved. The URL of a config stands for the first system that it exports.
+ */
+export async function explore(system: DefinedSystem | URL, options?: ExploreOptions): Promise<Explored> {
+  const test = fileInStack(/\.(?:test|spec)\.[cm]?[jt]sx?/);
+  return (await import('./exploration.ts'))
+    .exploreSeeds(await definedAt(system), options ?? {}, { test })
+    .then(maskedData, throwMasked);
+}
+
+/** Runs one seed as `explore` did, unshrunk. It resolves whatever the verdict is. */
+export async function replay(system: DefinedSystem | URL, seed: number): Promise<Replayed> {
+  return (await import('./seeds.ts')).replaySeed(await definedAt(system), seed).catch(throwMasked);
+}
+
+async function definedAt(system: DefinedSystem | URL): Promise<DefinedSystem> {
+  if (!(system instanceof URL)) return system;
+  const { fileURLToPath } = await import('node:url');
+  return (await (await import('../../campaign/config.ts')).readConfig(fileURLToPath(system)))[0]!;
+}

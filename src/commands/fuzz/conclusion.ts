@@ -1,0 +1,81 @@
+import type { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { waiverOfRow } from '../../campaign/known-failures/accepted-runs.ts';
+import type { KeptEntry } from '../../campaign/known-failures/corpus.ts';
+import { Triage } from '../../campaign/known-failures/triage.ts';
+import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord, RunRow } from '../../campaign/storage/database/rows.ts';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { noWorkText } from '../../report/first-run.ts';
+import type { TextOutput } from '../../report/text-output.ts';
+import { withLoggedErrors } from '../report/logged-errors.ts';
+import type { Engine } from '../runner/engine.ts';
+import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
+import { type Again, oddRuns, reportedSignatures } from './failures.ts';
+import type { FuzzOptions } from './options.ts';
+import { type Ending, type FuzzReport, fuzzReport } from './report.ts';
+
+export interface FuzzContext {
+  readonly options: FuzzOptions;
+  readonly out: TextOutput;
+  readonly engine: Engine;
+  readonly store: CampaignStore;
+  readonly kept: readonly KeptEntry[];
+  readonly accepted: Accepted;
+}
+
+export interface Concluded {
+  readonly report: FuzzReport;
+  /** Its `nothingTested` is '' if nothing has hindered the campaign, even if that is a shard without a seed. */
+  readonly ending: Ending;
+}
+
+export async function conclude(
+  record: CampaignRecord,
+  context: FuzzContext,
+  ending: Ending,
+  again: Again,
+  totals = new CampaignTotals(),
+): Promise<Concluded> {
+  const { options, engine, store, accepted } = context;
+  const { id, spec } = record;
+  const { bundles } = again;
+  store.setState(id, ending.state);
+  const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
+  for (const run of countedRuns(store, id, isAccepted)) totals.add(run);
+  const summary = totals.summary(store, id);
+  const isWhole = ending.state === 'finished' && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
+  const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
+  const { session } = ending;
+  const beganMs = performance.now();
+  const triage = new Triage(store, id, context.kept, accepted);
+  const signatures = await reportedSignatures(store, id, triage, summary, again);
+  const afterMs = Math.round(performance.now() - beganMs);
+  const spentMs = session.spentMs && {
+    ...session.spentMs,
+    further: session.spentMs.further + afterMs,
+    explaining: (session.spentMs.explaining ?? 0) + afterMs,
+  };
+  const nothingTested =
+    noWork ||
+    totals.lastChecks.lack(spec.unrestricted) ||
+    (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : '');
+  const report = fuzzReport({
+    ...ending,
+    session: { ...session, ...(spentMs && { spentMs }) },
+    record,
+    db: options.db,
+    summary,
+    features: store.featureCount(id),
+    signatures,
+    lost: oddRuns(store, id, summary.lost, bundles),
+    nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
+    exercised: withLoggedErrors(totals, options.reports, engine.versions),
+    firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
+    nothingTested,
+    accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
+    scenarios: (await engine.source()).list(),
+    problems: bundles.problem === null ? [] : [bundles.problem],
+  });
+  return { report, ending: { ...ending, nothingTested } };
+}

@@ -1,0 +1,44 @@
+import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
+import { memoryIn } from '../../campaign/search/earlier-memory.ts';
+import { Search } from '../../campaign/search/search.ts';
+import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { Sort } from '../../faults/search/targets.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { countText } from '../../report/explain/words.ts';
+import type { OpenCampaign } from './campaign.ts';
+
+/** The search of a campaign, which goes on from what earlier ones have kept. `remember` stores its own memory at the end. */
+export function beginSearch(
+  { record: { id, spec }, order, runsMax }: OpenCampaign,
+  store: CampaignStore,
+  say: (line: string) => void,
+): { readonly search: Search; remember(): void } {
+  const { strategy, unrestricted } = spec;
+  const system = systemOf(spec.system);
+  const note = spec.variants.includes('swarm') ? missingStrategyNote(strategy, system) : undefined;
+  if (note !== undefined) say(note);
+  const profile = spec.profile === 'intended' ? undefined : spec.profile;
+  const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
+  const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
+  const search = new Search(order, planOf, derivers, { window: spec.window, runsMax });
+  const digest = system.planningDigest;
+  if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
+  const isDefault = DEFAULT_NAMES.includes(strategy);
+  // Marks are places in the code, which the next build may not have.
+  const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'sleep'];
+  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
+  for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
+  const runs = memory['crash point']?.runs.length ?? 0;
+  if (runs > 0 && isDefault)
+    say(
+      `the search goes on from ${countText(runs, 'run')} of earlier campaigns, but counts only its own runs and crash points`,
+    );
+  const remember = (): void => {
+    search.finish();
+    const targets = Object.fromEntries(sorts.map((sort) => [sort, search.targets.memory(sort)]));
+    store.endMemory(id, JSON.stringify({ targets: { ...memory, ...targets } }));
+  };
+  return { search, remember };
+}

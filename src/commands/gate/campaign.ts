@@ -1,0 +1,176 @@
+/** Runs everything that a policy asks of one shard, side by side, and records it. Nothing is judged here. */
+
+import { widerWindow } from '../../campaign/search/window.ts';
+import { TIMER_MS_MAX } from '../../campaign/time-limit.ts';
+import type { CampaignEngine } from '../../campaign/workers/engine.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { isInShard, shareOfShard } from '../../plan/shard.ts';
+import { durationText } from '../../report/duration.ts';
+import { countText } from '../../report/explain/words.ts';
+import { runWords } from '../../report/failure.ts';
+import type { TextOutput } from '../../report/text-output.ts';
+import type { Engine } from '../runner/engine.ts';
+import { ExplainRequests } from '../runner/explain-requests.ts';
+import { searchFirst } from '../runner/races.ts';
+import type { Builds } from './builds.ts';
+import { huntCanaries } from './canaries.ts';
+import { retestCorpus } from './corpus.ts';
+import { Estimate } from './estimate.ts';
+import { FIRST_PLACE, type GateRecords } from './records.ts';
+import { type GateSearch, searchesOf, sizeOfShard, TIMED_SEEDS_MIN } from './searches.ts';
+import { RunStream } from './stream.ts';
+import type { GateWork } from './work.ts';
+
+interface Setting {
+  readonly work: GateWork;
+  readonly records: GateRecords;
+  readonly builds: Builds;
+  readonly workers: CampaignEngine;
+  /** For the few runs that this process has to watch itself. */
+  readonly own: Engine;
+  readonly out: TextOutput;
+  onFailure(result: RunResult): void;
+  onProgress(state: { readonly done: number; readonly total: number; readonly latest: string }): void;
+}
+
+export class GateCampaign {
+  private readonly setting: Setting;
+  private readonly stream: RunStream;
+  private readonly searches: readonly GateSearch[];
+  private readonly total: number;
+  private done = 0;
+  /** The `time` of a policy begins when the scenarios have ended. */
+  private searchEndsMs = Infinity;
+
+  constructor(setting: Setting) {
+    const { work, records, workers } = setting;
+    const { shard } = records;
+    const { drawn } = work.policy;
+    const searched = drawn ? sizeOfShard(drawn, shard) * work.strategies.length * work.searched.length : 0;
+    this.setting = setting;
+    this.total = shareOfShard(work.plans.length + work.twins.length, shard) + searched;
+    this.stream = new RunStream({
+      ...setting,
+      engine: workers,
+      waivers: work.waivers,
+      durability: work.policy.durability,
+      // The merge of several shards explains each failure once.
+      ...(shard.count === 1 && {
+        explaining: { requests: new ExplainRequests(setting.own.versions), plans: this.total },
+      }),
+      onRun: ({ wallMs }) => this.say(estimate?.add(wallMs, this.done + 1)),
+    });
+    // Workers behind a queue come and go.
+    const estimate =
+      workers.name === 'local' ? new Estimate(this.total, this.stream.workers, (drawn?.time ?? 0) / 1_000) : undefined;
+    const isLate = (): boolean => performance.now() >= this.searchEndsMs;
+    this.searches = searchesOf({ work, shard, stream: this.stream, isLate, onCounted: (result) => this.count(result) });
+  }
+
+  /** Fills the records. Runs that nobody needs any more may still be under way afterwards. */
+  async run(): Promise<void> {
+    const { work, records, builds } = this.setting;
+    const beganMs = performance.now();
+    const limitMs = (work.policy.time_max ?? Infinity) / 1_000;
+    const late = Promise.withResolvers<void>();
+    const giveUp = (): void => {
+      records.isOutOfTime = true;
+      late.resolve();
+    };
+    const timer = limitMs < TIMER_MS_MAX ? setTimeout(giveUp, limitMs) : undefined;
+    try {
+      await Promise.race([this.runAll(), late.promise]);
+    } finally {
+      clearTimeout(timer);
+    }
+    records.seeds = this.searches.length === 0 ? 0 : Math.min(...this.searches.map(({ search }) => search.seeds));
+    records.builds = builds.of(work.systems);
+    records.wallMs = performance.now() - beganMs;
+  }
+
+  private async runAll(): Promise<void> {
+    const { work, records } = this.setting;
+    const { stream, searches } = this;
+    // A damaged binary is reported before any run, and the workers find the others in the cache.
+    for (const binary of addedSystems().flatMap((system) => system.binaries?.() ?? [])) binary.code();
+    if (records.shard.index === 0) await this.runInThisProcess();
+    this.announce();
+    const passes = work.plans.map((plan, place) =>
+      isInShard(place, records.shard) ? this.passOf(plan, place) : undefined,
+    );
+    const beginTime = (): void => {
+      this.searchEndsMs = performance.now() + (work.policy.drawn?.time ?? Infinity) / 1_000;
+    };
+    const others = Promise.all([
+      Promise.all([...passes, this.runTwins()]).then(beginTime),
+      ...searches.map((search) => search.run()),
+      huntCanaries({ work, stream, records, passes, searches }),
+    ]);
+    await Promise.all([others, retestCorpus(work, stream, records, others)]);
+    await stream.confirmed();
+    const further = searches.reduce((sum, each) => sum + each.further, 0);
+    if (further > 0)
+      this.say(`${countText(further, 'further seed')} ran, because accepted failures had cut others short`);
+  }
+
+  /** These keep this process too busy to serve workers, so they come first. */
+  private async runInThisProcess(): Promise<void> {
+    const { work, records, out, own } = this.setting;
+    const found: RunPlan[] = [];
+    for (const system of work.policy.drawn?.races === false ? [] : work.searched) {
+      const search = await searchFirst(
+        system,
+        out,
+        () => records.isOutOfTime,
+        ({ plan }) => void found.push(plan),
+      );
+      if (search !== undefined) records.races.push({ system: system.id, ...search });
+    }
+    for (const [at, probe] of (work.config?.probes(work.from) ?? []).entries())
+      this.stream.add(await probe(await own.runPlan()), FIRST_PLACE.probes + at);
+    // The findings run again, and are then waived or reported like any other failure.
+    await Promise.all(found.map((plan, at) => this.stream.settle(plan, FIRST_PLACE.races + at)));
+  }
+
+  private async passOf(plan: RunPlan, place: number): Promise<RunPlan | null> {
+    const { result } = await this.stream.settle(plan, place);
+    return this.count(result).verdict === 'passed' ? result.plan : null;
+  }
+
+  private async runTwins(): Promise<void> {
+    const { work, records } = this.setting;
+    const own = work.twins.filter((_, at) => isInShard(work.plans.length + at, records.shard));
+    records.twins = await Promise.all(own.map(async (plan) => this.count((await this.stream.run(plan)).result)));
+  }
+
+  private announce(): void {
+    const { work, workers } = this.setting;
+    if (work.policy.durability === 'none' && work.searched.some(({ firstRun }) => firstRun?.hasFailed))
+      this.say(
+        'with "durability: none", the run without faults counts only if it fails again when a power loss keeps all writes',
+      );
+    const timeUs = work.policy.drawn?.time;
+    if (timeUs !== undefined)
+      this.say(
+        `the search will take ${durationText(timeUs)}, or as long as ${TIMED_SEEDS_MIN} seeds need, and then finish the runs that it has begun`,
+      );
+    const window = this.searches.find(({ search }) => search.derivers.length > 0)?.search.window;
+    const wider = window && workers.name === 'local' && widerWindow(window, this.stream.workers);
+    if (wider)
+      this.say(
+        `the search begins with ${countText(window, 'run')} at a time, so some workers will wait; more runs, or "window: ${wider}" under random, would use them`,
+      );
+  }
+
+  private count(result: RunResult): RunResult {
+    const latest = `${runWords(result.plan)} ${result.verdict}`;
+    if (this.done < this.total) this.setting.onProgress({ done: ++this.done, total: this.total, latest });
+    return result;
+  }
+
+  private say(line: string | undefined): void {
+    if (line !== undefined) this.setting.out.stderr(`gate: ${line}\n`);
+  }
+}

@@ -1,0 +1,92 @@
+/** A gate retests the stored failures of the systems that it has run, and names the other entries of the corpus. */
+
+import { type CorpusEntry, type KeptEntry, storedFailure } from '../../campaign/known-failures/corpus.ts';
+import { type KeyedFailure, waives } from '../../campaign/known-failures/waivers.ts';
+import { isRetested, type Retest, retest, retestText } from '../../campaign/reduce/retest/retest.ts';
+import type { Execute } from '../../campaign/reduce/retest/runner.ts';
+import { WINDOW_DEFAULT } from '../../campaign/search/window.ts';
+import { announceWait } from '../../campaign/workers/run-progress.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { isInShard } from '../../plan/shard.ts';
+import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
+import { FIRST_PLACE, type GateRecords } from './records.ts';
+import type { GateReason } from './rules/reason.ts';
+import type { RunStream } from './stream.ts';
+import { onRelease, UPGRADE_SCENARIOS } from './upgrade-plans.ts';
+import type { GateWork } from './work.ts';
+
+/** Why the gate leaves an entry out, or '' if it retests it. */
+function omissionOf({ expect, plan }: CorpusEntry, systems: ReadonlySet<string>): string {
+  if (!systems.has(plan.system)) return `because the gate has no run of ${plan.system}`;
+  return expect === 'passes' && isRetested(plan) ? '' : 'because only corpus run replays such plans';
+}
+
+function omissionLine(omission: string, entries: readonly KeptEntry[]): string {
+  const names = entries.map(({ name }) => name).join(', ');
+  return `not retested, ${omission}: corpus ${entries.length === 1 ? 'entry' : 'entries'} ${names}`;
+}
+
+const groupsOf = ({ corpus, systems }: GateWork): Map<string, KeptEntry[]> =>
+  Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
+
+/** The entries take turns, and their runs go first, because each has a limit of real time. `others` are the rest of the gate. */
+export async function retestCorpus(
+  work: GateWork,
+  stream: RunStream,
+  records: GateRecords,
+  others: Promise<unknown>,
+): Promise<void> {
+  const { upgrade, policy, acceptedFailures } = work;
+  const onCandidate = (plan: RunPlan): RunPlan =>
+    plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
+      ? onRelease(plan, upgrade.to)
+      : plan;
+  const execute: Execute = (plans, endsAtMs) =>
+    Promise.all(plans.map(async (plan) => (await stream.run(onCandidate(plan), { isUrgent: true, endsAtMs })).result));
+  const isAccepted = (failure: KeyedFailure): boolean =>
+    acceptedFailures.waiverOf(failure) !== undefined || policy.waivers.some((waiver) => waives(waiver, failure));
+  const forMs = policy.corpus_time && policy.corpus_time / 1_000;
+  // A retest may make more runs than it needs. They count for the coverage of code, which must not depend on the workers.
+  const width = policy.coverage?.functions === undefined ? stream.workers : WINDOW_DEFAULT;
+  let isAlone = false;
+  const alone = Promise.allSettled([others]).then(() => (isAlone = true));
+  const entries = groupsOf(work).get('') ?? [];
+  const failing: { readonly plan: RunPlan; readonly place: number }[] = [];
+  for (const [number, { name, entry }] of entries.entries()) {
+    if (!isInShard(number, records.shard)) continue;
+    checkPlanNames(entry.plan, `${name}: plan`);
+    announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
+    const release = entry.plan.system === upgrade?.system.id ? upgrade.to : undefined;
+    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, isAccepted, release });
+    const wasAlone = isAlone;
+    const first = await attempt();
+    // Time that went to the gate's other runs must not cost the verdict.
+    const tested = first.isOutOfTime && !wasAlone ? await alone.then(attempt) : first;
+    const text = `corpus entry ${name}: ${retestText(tested)}`;
+    const hasAnswer = tested.answer === 'passes' || tested.answer === 'fails';
+    records.retests.push({
+      name,
+      text,
+      ...(!hasAnswer && { reason: { rule: 'verdict-not-allowed', text, replay: null } }),
+    });
+    for (const [at, { plan }] of [...tested.others, ...(tested.failure ? [tested.failure.result] : [])].entries())
+      failing.push({ plan, place: FIRST_PLACE.retests + at * entries.length + number });
+  }
+  // These run again, and are then waived or reported like any other failure.
+  await Promise.all(failing.map(({ plan, place }) => stream.settle(plan, place)));
+}
+
+export function judgedCorpus(
+  work: GateWork,
+  shards: readonly GateRecords[],
+): { readonly lines: string[]; readonly reasons: GateReason[] } {
+  const all = shards.flatMap(({ retests }) => retests);
+  const retests = work.corpus.flatMap(({ name }) => all.filter((each) => each.name === name));
+  const omitted = [...groupsOf(work)].flatMap(([omission, entries]) =>
+    omission === '' ? [] : omissionLine(omission, entries),
+  );
+  return {
+    lines: [...retests.flatMap(({ text, reason }) => (reason === undefined ? text : [])), ...omitted],
+    reasons: retests.flatMap(({ reason }) => reason ?? []),
+  };
+}

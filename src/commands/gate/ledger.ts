@@ -1,0 +1,251 @@
+import { waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
+import { Symptoms, symptomOf } from '../../campaign/known-failures/symptoms.ts';
+import { failuresOf, keyText, type Waiver } from '../../campaign/known-failures/waivers.ts';
+import { bundleOf, bundlePath, savePlan, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { commandFor } from '../../campaign/target-words.ts';
+import { planHash } from '../../campaign/workers/expand.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
+import { planOfSeed } from '../../engine/systems/generators.ts';
+import { SETTING_LABEL } from '../../faults/script.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { planText } from '../../plan/read.ts';
+import { readBackIn } from '../../plan/read-back.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { isUnreliable, recordOf } from '../../plan/run-record.ts';
+import { isUserError } from '../../plan/user-error.ts';
+import type { ReportDetail, ReportRun } from '../../report/model.ts';
+import { noticedIn, noticedText } from '../../report/screen/noticed.ts';
+import { ReportAssembly } from '../report/assemble.ts';
+import { againOf, type ReportContext } from '../report/context.ts';
+import { withLoggedErrors } from '../report/logged-errors.ts';
+import { runOfResult } from '../report/run.ts';
+import { checksEndMs, explainBundled } from '../runner/explained.ts';
+import { type CountedRun, RunTotals } from '../totals/totals.ts';
+import { type Attestation, sha256 } from './attestation.ts';
+import { keepsWrites } from './durability.ts';
+import type { GateRecords } from './records.ts';
+import type { GateEvidence, GateRun } from './rules/evidence.ts';
+import { appliesTo, baselineOf, isWaived } from './rules/rules.ts';
+import { wideWaivers } from './rules/wide-waivers.ts';
+import { gatedSystem } from './rules/work-rules.ts';
+import { drawnSystems, type GatedRun } from './runs.ts';
+import type { GateWork } from './work.ts';
+
+/** Bundles that a gate writes: of failures that nobody had declared, and of runs that no command line draws. */
+const BUNDLES_MAX = 20;
+
+/** Whether `firedrill run` makes a plan from the names in it: `run swarm` knows only the default strategy. */
+function isNamed(plan: RunPlan): boolean {
+  if (plan.settings?.['release'] !== undefined || keepsWrites(plan)) return false;
+  return plan.variant !== 'swarm' || planText(plan) === planText(planOfSeed(systemOf(plan.system), plan.seed));
+}
+
+/** Reads the runs of a gate into its totals, its report and the evidence for its rules, and saves their bundles. */
+export class GateLedger {
+  readonly assembly: ReportAssembly;
+  readonly totals = new RunTotals();
+  readonly bySystem = new Map<string, RunTotals>();
+  /** By signature: why its failures are accepted. */
+  readonly notes = new Map<string, string>();
+  private readonly assumed = new Set<string>();
+  private readonly drawn: readonly System[];
+  private readonly context: ReportContext;
+  /** All waivers, and those among them that come from the file of accepted failures. */
+  private readonly waivers: readonly Waiver[];
+  private readonly accepted: readonly Waiver[];
+  private readonly runs: GateRun[] = [];
+  private readonly plans = new Map<string, RunPlan>();
+  private readonly hashes: string[] = [];
+  private readonly features = new Set<number>();
+  private readonly suppressed = { faults: 0, runs: 0 };
+  private readonly bundled = new Set<string>();
+  private readonly explained: GateRecords['explained'];
+  private readonly searchedMs: number;
+  private readonly symptoms = new Symptoms();
+  private checksEndMs: number | undefined;
+
+  constructor(
+    context: ReportContext,
+    { policy, waivers, acceptedFailures }: GateWork,
+    searchedMs: number,
+    explained: GateRecords['explained'],
+  ) {
+    this.searchedMs = searchedMs;
+    this.explained = explained;
+    this.waivers = waivers;
+    this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
+    this.accepted = acceptedFailures.waivers;
+    this.context = context;
+    this.assembly = new ReportAssembly(context);
+    for (const { id, firstRun } of this.drawn) if (firstRun?.isFutile) this.assembly.concerns(id, 'intended');
+  }
+
+  add(given: GatedRun): void {
+    const gated = this.withFailures(given);
+    const { result, run, wallMs } = gated;
+    const { plan } = result;
+    this.hashes.push(planHash(JSON.stringify(plan)));
+    if (result.verdict === 'passed') this.notePass(result);
+    const isAccepted = !run.expected && isWaived(this.waivers, run);
+    const accepted = isAccepted ? this.accepted.find((each) => appliesTo(each, run)) : undefined;
+    const expected = run.expected || accepted !== undefined;
+    this.count(result, { ...recordOf(result), ...run, expected, isAccepted });
+    if (plan.variant === 'swarm') for (const feature of result.coverage ?? []) this.features.add(feature);
+    const { length } = result.faultsSuppressed;
+    if (length > 0) this.suppressed.runs++;
+    this.suppressed.faults += length;
+    const isOpen = run.verdict === 'failed' && !run.expected && !isAccepted;
+    const symptom = isOpen ? this.symptoms.numberOf(run.signature, symptomOf(result)) : 0;
+    const { bundle, again } = this.keep(gated, symptom);
+    this.runs.push({ ...run, again, readBack: readBackIn(result.reached) });
+    const shown = runOfResult(result, { expected, wallMs, bundle, again });
+    const row: ReportRun = {
+      ...shown,
+      id: `${shown.id}-${this.runs.length}`,
+      reason: run.reason,
+      signature: run.signature,
+    };
+    if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
+    if (run.signature !== '') this.plans.set(row.id, plan);
+    this.assembly.add(row, undefined, symptom);
+  }
+
+  private count(result: RunResult, run: CountedRun): void {
+    const { system } = result.plan;
+    // A fault that only sets the scene must not satisfy the demand that faults take effect.
+    const faultsFired = result.faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+    if (!this.bySystem.has(system)) this.bySystem.set(system, new RunTotals());
+    for (const totals of [this.totals, this.bySystem.get(system)!]) totals.add({ ...run, faultsFired });
+    this.totals.logged.offer(result);
+  }
+
+  /** The systems with a run that passed or failed. */
+  get judged(): Set<string> {
+    return new Set([...this.bySystem].flatMap(([id, { counts }]) => (counts.runs > counts.inconclusive ? id : [])));
+  }
+
+  /** A system for which the policy generates plans is among them even if none ran. */
+  private get systemIds(): string[] {
+    return [...new Set([...this.drawn.map(({ id }) => id), ...this.bySystem.keys()])];
+  }
+
+  private notePass({ plan, restsOn = [] }: RunResult): void {
+    for (const sentence of restsOn) this.assumed.add(`${plan.system}: ${sentence}`);
+  }
+
+  private withFailures(gated: GatedRun): GatedRun {
+    if (gated.run.verdict !== 'failed' || this.waivers.length === 0) return gated;
+    const failures = failuresOf(systemOf(gated.result.plan.system), gated.result);
+    return failures.length === 0 ? gated : { ...gated, run: { ...gated.run, failures } };
+  }
+
+  /**
+   * Keeps what shows a run again: the first undeclared failure of each signature, and the first end of each kind of a run
+   * that no command line draws. A folder that takes none costs the bundle, not the gate. Beside it the line that does so,
+   * '' for none.
+   */
+  private keep(
+    { result, replayed = result, run }: GatedRun,
+    symptom: number,
+  ): {
+    readonly bundle: string | null;
+    readonly again: string;
+  } {
+    const failed = run.verdict === 'failed' && !run.expected;
+    const named = isNamed(result.plan);
+    const without = { bundle: null, again: named ? againOf(result.plan, this.context.entries) : '' };
+    const key = failed
+      ? `${run.scenario} ${run.signature} ${symptom} ${isWaived(this.waivers, run)}`
+      : `${run.scenario} ${run.variant} ${run.profile} ${run.verdict} ${run.reason}`;
+    if ((named && !failed) || this.bundled.has(key) || this.bundled.size >= BUNDLES_MAX) return without;
+    this.bundled.add(key);
+    try {
+      if (isUnreliable(run))
+        return { bundle: null, again: commandFor('run --plan', savePlan(this.context.reports, result.plan)) };
+      const bundle = bundlePath(this.context.reports, replayed);
+      const { account, recording } = this.explained[replayed.traceHash] ?? {};
+      const content = {
+        ...bundleOf(replayed, this.context.engine.versions),
+        ...(account !== undefined && { account }),
+      };
+      writeBundle(bundle, content, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
+      // The gate's own verdict of a run is not in its plan: such a bundle replays, but there is no failure to shrink.
+      return {
+        bundle: replayed.verdict === result.verdict ? bundle : null,
+        again: commandFor('replay', bundle),
+      };
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      return without;
+    }
+  }
+
+  evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks' | 'systems'> {
+    const severities = new Map([...this.context.entries].map(([id, { severity }]) => [id, severity]));
+    const systems = this.systemIds.map((id) => {
+      const isDrawn = this.drawn.some((system) => system.id === id);
+      return gatedSystem(systemOf(id), this.bySystem.get(id) ?? new RunTotals(), isDrawn);
+    });
+    const marks = new Map(this.totals.marksIn('checkedRuns'));
+    return { runs: this.runs, systems, severities, features: this.featureCount(), marks };
+  }
+
+  /** What the verdict rests on. */
+  restsOn(): Pick<Attestation, 'exercised' | 'firstRunErrors' | 'noticed'> {
+    const ids = this.systemIds;
+    const errorsOf = (id: string) =>
+      (systemOf(id).firstRun?.errors ?? []).map((line) => (ids.length > 1 ? `${id}: ${line}` : line));
+    const { reports, engine } = this.context;
+    const { loggedErrors, ...exercised } = withLoggedErrors(this.totals, reports, engine.versions);
+    const noticed = noticedIn(loggedErrors).map(noticedText);
+    return { exercised, firstRunErrors: ids.flatMap(errorsOf), ...(noticed.length > 0 && { noticed }) };
+  }
+
+  attested(): Pick<Attestation, 'plans' | 'suppressed' | 'baseline' | 'runsBySystem' | 'restsOn'> {
+    return {
+      plans: { sha256: sha256(this.hashes.join('\n')), hashes: this.hashes },
+      runsBySystem: Object.fromEntries([...this.bySystem].map(([id, { counts }]) => [id, counts.runs])),
+      ...(this.assumed.size > 0 && { restsOn: [...this.assumed] }),
+      suppressed: this.suppressed,
+      baseline: baselineOf({ runs: this.runs, features: this.featureCount() }),
+    };
+  }
+
+  /** Waivers that were used, with the number of their runs, and accepted failures that no run of their scenario had. */
+  waived(): Pick<Attestation, 'waived' | 'acceptedButAbsent' | 'wideWaivers'> {
+    const runsOf = (waiver: Waiver): number =>
+      this.runs.filter((run) => !run.expected && appliesTo(waiver, run)).length;
+    const waived = this.waivers.flatMap((waiver) => {
+      const { scenario, signature, owner = '', reason } = waiver;
+      return runsOf(waiver) === 0 ? [] : [{ scenario, signature, owner, reason, runs: runsOf(waiver) }];
+    });
+    const absent = this.accepted.filter(
+      (waiver) => runsOf(waiver) === 0 && this.runs.some(({ scenario }) => scenario === waiver.scenario),
+    );
+    const wide = wideWaivers(this.waivers, this.runs);
+    return {
+      waived,
+      ...(wide.length > 0 && { wideWaivers: wide }),
+      ...(absent.length > 0 && { acceptedButAbsent: absent.map(keyText) }),
+    };
+  }
+
+  profiles(): string[] {
+    return [...new Set(this.runs.map(({ profile }) => profile))].sort();
+  }
+
+  featureCount(): number {
+    return this.runs.some(({ variant }) => variant === 'swarm') ? this.features.size : -1;
+  }
+
+  /** Shows a failed run in full. It is made again unless its second run has explained it. */
+  async detailOf(run: ReportRun): Promise<ReportDetail | null> {
+    const plan = this.plans.get(run.id);
+    if (plan === undefined || run.verdict !== 'failed') return null;
+    if (run.traceHash in this.explained) return { ...this.explained[run.traceHash]!.detail, run };
+    this.checksEndMs ??= checksEndMs(this.searchedMs);
+    const explained = await explainBundled(plan, run, this.context.engine, this.checksEndMs);
+    return explained && { ...explained.detail, run };
+  }
+}

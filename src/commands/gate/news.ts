@@ -1,0 +1,41 @@
+/** Says which failures of a gate are new. A gate has no database, so it asks the corpus and the last gate's attestation. */
+import { join } from 'node:path';
+import type { KeptEntry } from '../../campaign/known-failures/corpus.ts';
+import { explained } from '../../campaign/known-failures/triage.ts';
+import { withoutLines } from '../../campaign/reduce/retest/sought.ts';
+import { attempt } from '../../plan/attempt.ts';
+import type { ReportSignature } from '../../report/model.ts';
+import { type Attestation, readAttestation } from './attestation.ts';
+import type { GateReason } from './rules/reason.ts';
+
+/** To be called before the gate removes that file. */
+export function lastGateIn(folder: string): Attestation | null {
+  return attempt(() => readAttestation(join(folder, 'attestation.json')), null);
+}
+
+/** Whether a failure with this signature, which no waiver covers, is among the reasons. */
+export function failsFor(
+  reasons: readonly Pick<GateReason, 'rule' | 'text'>[],
+  { signature }: ReportSignature,
+): boolean {
+  const named = `: ${withoutLines(signature)} (`;
+  return reasons.some(({ rule, text }) => rule === 'unexpected-failure' && withoutLines(text).includes(named));
+}
+
+export function withNews(
+  row: ReportSignature,
+  corpus: readonly KeptEntry[],
+  last: Attestation | null,
+): ReportSignature {
+  const isSame = (signature: string): boolean => withoutLines(signature) === withoutLines(row.signature);
+  if (last !== null && failsFor(last.reasons, row))
+    return { ...row, known: true, note: 'known: the last gate failed with this signature too' };
+  const kept = [...explained(corpus)].find(([signature]) => isSame(signature))?.[1];
+  if (kept !== undefined)
+    return {
+      ...row,
+      known: true,
+      note: `corpus entry ${kept.name} has the same signature, but this may be another bug`,
+    };
+  return { ...row, known: false, note: last === null ? 'new (there is no earlier gate to compare with)' : 'new' };
+}

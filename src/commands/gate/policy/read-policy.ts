@@ -1,0 +1,212 @@
+import { activeConfig } from '../../../campaign/active-config.ts';
+import { profilesOf } from '../../../cluster/registry/profiles.ts';
+import { addedSystems } from '../../../engine/systems/known.ts';
+import type { Diagnostic, Mistake, Parsed, Path } from '../../../plan/input/diagnostics.ts';
+import { suggestion } from '../../../plan/input/issues.ts';
+import { readForm } from '../../../plan/input/yaml.ts';
+import { nearest } from '../../../plan/nearest.ts';
+import { functionMistakes } from '../../../plan/own-code.ts';
+import { replicatedSystem } from '../../../scenarios/format/own-defaults.ts';
+import { UPGRADE_SCENARIOS } from '../upgrade-plans.ts';
+import { type GatePolicy, policySchema, type WrittenPolicy } from './policy.ts';
+import { doubledKeys, expandScenarioList, policyOf, writtenPath } from './policy-keys.ts';
+
+/** Every name that a policy may use and that stands elsewhere. */
+export interface PolicyNames {
+  readonly systems: readonly string[];
+  /** What can be rehearsed. Drawn plans cannot: they are asked for by `drawn`. */
+  readonly rehearsed: readonly { readonly id: string; readonly system: string; readonly variants: readonly string[] }[];
+  /** Whose failures can be waived: those of drawn plans, too. */
+  readonly scenarios: readonly string[];
+  readonly marks: readonly string[];
+  readonly mutants: readonly string[];
+  readonly severities: readonly string[];
+}
+
+/** Reads a policy. Throws an `InputError` with the place of each mistake. */
+export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
+  const relations = (written: WrittenPolicy): Mistake[] => [
+    ...doubledKeys(written),
+    ...relationMistakes(policyOf(written), names).map((each) => ({ ...each, path: writtenPath(written, each.path) })),
+  ];
+  return policyOf(readWritten(content, file, relations).value);
+}
+
+function readWritten(
+  content: string,
+  file: string,
+  relations?: (written: WrittenPolicy) => Mistake[],
+): Parsed<WrittenPolicy> {
+  return readForm(content, file, policySchema, relations, { version: 1, name: '-' }, expandScenarioList);
+}
+
+/** What `lint` says about a policy that has no errors. */
+export function policyWarnings(content: string, file: string): Diagnostic[] {
+  const { value, located } = readWritten(content, file);
+  if (policyOf(value).drawn?.time === undefined) return [];
+  const problem = 'a slower machine makes fewer runs in this time, so the same commit can fail once and then pass';
+  return [
+    located.at(writtenPath(value, ['drawn', 'time']), problem, 'write a number of runs instead, such as "runs: 100"'),
+  ];
+}
+
+function unknownFunctions({ coverage }: GatePolicy): Mistake[] {
+  return (coverage?.functions ?? []).flatMap((name, index) => {
+    const binaries = addedSystems().flatMap((system) => system.binaries?.() ?? []);
+    return functionMistakes(name, binaries).map((each) => ({ path: ['coverage', 'functions', index], ...each }));
+  });
+}
+
+function scenarioRemedy(id: string, ids: readonly string[]): string {
+  return nearest(id, ids) === undefined
+    ? 'firedrill list shows all; --scenarios names the folder of your own'
+    : suggestion(id, ids);
+}
+
+function mistake(path: Path, problem: string, remedy: string): Mistake {
+  return { path, problem, remedy };
+}
+
+function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
+  const mistakes: Mistake[] = [];
+  const among = (
+    path: readonly PropertyKey[],
+    what: string,
+    list: readonly string[] | undefined,
+    known: readonly string[],
+  ) => {
+    for (const [index, name] of (list ?? []).entries()) {
+      if (known.includes(name)) continue;
+      mistakes.push(mistake([...path, index], `there is no ${what} ${name}`, suggestion(name, known)));
+    }
+  };
+  among(['rehearsals', 'systems'], 'system', policy.rehearsals?.systems, names.systems);
+  const drawn = policy.drawn?.system;
+  if (drawn !== undefined && !names.systems.includes(drawn)) {
+    mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
+  }
+  mistakes.push(
+    ...emptyRehearsals(policy, names),
+    ...missingProfiles(policy, names),
+    ...upgradeMistakes(policy),
+    ...unknownFunctions(policy),
+  );
+  if (policy.coverage?.marks !== undefined) among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
+  if (policy.canaries?.mutants !== undefined)
+    among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
+  mistakes.push(...canaryMistakes(policy));
+  for (const [index, { scenario }] of policy.waivers.entries()) {
+    if (names.scenarios.includes(scenario) || (policy.upgrade && UPGRADE_SCENARIOS.includes(scenario))) continue;
+    mistakes.push(
+      mistake(
+        ['waivers', index, 'scenario'],
+        `there is no scenario ${scenario}`,
+        scenarioRemedy(scenario, names.scenarios),
+      ),
+    );
+  }
+  for (const [index, { severity }] of (policy.bounds ?? []).entries()) {
+    if (names.severities.includes(severity)) continue;
+    mistakes.push(
+      mistake(
+        ['bounds', index, 'severity'],
+        `there is no severity ${severity}`,
+        suggestion(severity, names.severities),
+      ),
+    );
+  }
+  return [...mistakes, ...missingRuns(policy)];
+}
+
+function missingRuns(policy: GatePolicy): Mistake[] {
+  const mistakes: Mistake[] = [];
+  if (policy.rehearsals === undefined && policy.drawn === undefined && policy.upgrade === undefined) {
+    mistakes.push(mistake([], 'requires nothing to run', 'add the key scenarios, the key random, or both'));
+  }
+  if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
+    mistakes.push(
+      mistake(
+        ['coverage', 'features'],
+        'counts features of runs with random faults, and there are none',
+        'add the key random',
+      ),
+    );
+  }
+  return mistakes;
+}
+
+function canaryMistakes({ canaries }: GatePolicy): Mistake[] {
+  const tags = addedSystems().flatMap(({ own }) => own?.releases ?? []);
+  return (canaries?.releases ?? []).flatMap((tag, index) => {
+    if (tags.includes(tag)) return [];
+    const cause = activeConfig()?.problem;
+    if (cause !== undefined) throw cause;
+    const remedy = `add it to the config, as in operations: { releases: { '${tag}': { args: ['--no-sync'] } } }`;
+    return [mistake(['canaries', 'releases', index], `no system has a release ${tag}`, remedy)];
+  });
+}
+
+function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
+  if (upgrade === undefined) return [];
+  const system = replicatedSystem(upgrade.system);
+  if (system === undefined) {
+    // The policy is not to blame if the config could not be loaded, as when a release is missing.
+    const cause = activeConfig()?.problem;
+    if (cause !== undefined) throw cause;
+    const problem = `the config has no system ${upgrade.system ? `${upgrade.system} ` : ''}with a workload`;
+    return [mistake(['upgrade'], problem, 'add one to the system (docs/reference/workloads.md)')];
+  }
+  const { release, releases } = system.own!.replicated!;
+  const { from, to = release } = upgrade;
+  const missing = Object.entries({ from, to }).filter(([, tag]) => !releases.includes(tag));
+  const remedy = `add it to operations.releases, or use one of ${releases.join(', ')}`;
+  if (missing.length > 0)
+    return missing.map(([key, tag]) => mistake(['upgrade', key], `${system.id} has no release ${tag}`, remedy));
+  if (from === to) return [mistake(['upgrade', 'from'], 'is the candidate itself', 'name the last release')];
+  if (drawn === undefined || to === release) return [];
+  const problem = `runs with random faults would test ${release}, and not ${to}`;
+  return [
+    mistake(['upgrade', 'to'], problem, 'put the candidate under services, or leave out the runs with random faults'),
+  ];
+}
+
+/** Every required scenario runs in every profile, so each of their systems must have them all. */
+function missingProfiles({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
+  const { systems = [], scenarios = [], profiles = [] } = rehearsals ?? {};
+  const required = names.rehearsed.filter(({ id, system }) => systems.includes(system) || scenarios.includes(id));
+  return profiles.flatMap((profile, index) => {
+    const system = required.find((each) => !profilesOf(each.system).includes(profile))?.system;
+    if (system === undefined) return [];
+    const remedy = suggestion(profile, profilesOf(system));
+    return [mistake(['rehearsals', 'profiles', index], `${system} has no profile ${profile}`, remedy)];
+  });
+}
+
+/** Entries that stand for no run at all: a gate must not open on them. Unknown systems are told elsewhere. */
+function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
+  if (rehearsals === undefined) return [];
+  const { systems = [], scenarios = [], variants } = rehearsals;
+  const runs = (own: readonly string[]): boolean => variants.some((each) => own.includes(each));
+  const wanted = variants.join(' or ');
+  const ids = names.rehearsed.map(({ id }) => id);
+  const ofScenarios = scenarios.flatMap((id, index): Mistake[] => {
+    const wrong = (problem: string, remedy: string): Mistake[] => [
+      mistake(['rehearsals', 'scenarios', index], problem, remedy),
+    ];
+    const found = names.rehearsed.find((each) => each.id === id);
+    if (found !== undefined) {
+      const own = found.variants.join(' and ');
+      return runs(found.variants) ? [] : wrong(`${id} has no variant ${wanted}`, `it has ${own}: correct variants`);
+    }
+    return names.scenarios.includes(id)
+      ? wrong(`${id} stands for runs with random faults and is not a scenario`, 'leave it out and add the key random')
+      : wrong(`there is no scenario ${id}`, scenarioRemedy(id, ids));
+  });
+  const ofSystems = systems.flatMap((system, index) => {
+    const own = names.rehearsed.filter((each) => each.system === system);
+    if (!names.systems.includes(system) || own.some((each) => runs(each.variants))) return [];
+    const problem = `no scenario of ${system} has a variant ${wanted}`;
+    return [mistake(['rehearsals', 'systems', index], problem, 'correct variants, or leave the system out')];
+  });
+  return [...ofScenarios, ...ofSystems];
+}

@@ -1,0 +1,327 @@
+import { covers } from '../../../campaign/known-failures/signature.ts';
+import { hasExpired, type Waiver, waives } from '../../../campaign/known-failures/waivers.ts';
+import { SPARED } from '../../../campaign/settle/spared-runs.ts';
+import { isBuiltIn } from '../../../engine/systems/known.ts';
+import { countText } from '../../../plan/count-text.ts';
+import { isLost } from '../../../plan/result.ts';
+import { runName, runTitle } from '../../../plan/run-name.ts';
+import { isUnreliable } from '../../../plan/run-record.ts';
+import { shardText } from '../../../plan/shard.ts';
+import { hasMissedAim } from '../../../plan/tried.ts';
+import { medianUs } from '../../../report/service-times.ts';
+import { GATE_RULES } from '../../totals/gate-exit.ts';
+import type { GatePolicy } from '../policy/policy.ts';
+import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
+import { readBackReasons } from './read-back-rule.ts';
+import { type GateReason, reason } from './reason.ts';
+import { untriedCrashPoints, workReasons } from './work-rules.ts';
+
+/** Why a gate stays shut, in order of weight; empty: it opens. */
+export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  // While runs are missing, a canary or a coverage point that is missing too says nothing.
+  if (evidence.late?.length) return runReasons(policy, evidence);
+  const reasons: GateReason[] = [
+    ...runReasons(policy, evidence),
+    ...workReasons(policy, evidence),
+    ...readBackReasons(policy, evidence),
+    ...missingRuns(evidence),
+    ...survivingCanaries(evidence),
+    ...waiverReasons(policy, evidence),
+    ...mostlyWaived(policy, evidence),
+    ...inconclusiveRuns(policy, evidence),
+    ...lateRuns(policy, evidence),
+    ...uncovered(policy, evidence),
+    ...comparison(policy, evidence),
+  ];
+  const weight = ({ rule }: GateReason): number => GATE_RULES.indexOf(rule);
+  return reasons.sort((one, other) => weight(one) - weight(other));
+}
+
+/** The reasons that no further run can take away, so that a shard can give them too. */
+export function runReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  return [
+    ...lostRuns(evidence),
+    ...unexpectedRuns(policy, evidence),
+    ...changedBuild(evidence),
+    ...lateShards(policy, evidence),
+  ];
+}
+
+function changedBuild({ changed = [] }: GateEvidence): GateReason[] {
+  if (changed.length === 0) return [];
+  const remedy = 'run the gate again, and leave its files alone until it has ended';
+  return [reason('build-changed', `${changed.join(', ')} changed while the gate ran; ${remedy}`)];
+}
+
+function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEvidence): GateReason[] {
+  return late.map((shard) => {
+    const runs = shard.count === 1 ? 'the runs' : `the runs of shard ${shardText(shard)}`;
+    return reason(
+      'out-of-time',
+      `${runs} had not ended after ${seconds(limitUs)}; raise time_max, or use more workers or shards`,
+    );
+  });
+}
+
+function name({ scenario, variant, profile, seed, derived }: GateRun): string {
+  if (variant === 'swarm' && profile === 'intended') return runTitle({ scenario, variant, seed, derived });
+  return `${scenario} ${variant}${profile === 'intended' ? '' : ` ${profile}`} ${runName({ seed, derived })}`;
+}
+
+const whyOf = ({ why }: GateRun): string => (why ? `: ${why}` : '');
+
+function lostRuns({ runs }: GateEvidence): GateReason[] {
+  return runs.flatMap((run) => {
+    if (run.reason === 'nondeterminism') {
+      const where = run.difference ? `. ${run.difference}` : '';
+      return [reason('nondeterminism', `${name(run)} ended differently when it was run again${where}`, run.again)];
+    }
+    return isLost(run)
+      ? [reason('lost-run', `${name(run)} ${run.reason}: it says nothing about the system`, run.again)]
+      : [];
+  });
+}
+
+function failuresIn({ failures, scenario, signature }: GateRun): NonNullable<GateRun['failures']> {
+  return failures ?? [{ key: { scenario, signature }, exact: signature }];
+}
+
+/** Whether a waiver stands for one of the failures of a run. */
+export function appliesTo(waiver: Waiver, run: GateRun): boolean {
+  return run.verdict === 'failed' && failuresIn(run).some((failure) => waives(waiver, failure));
+}
+
+/** Whether each failure of a run has a waiver. */
+export function isWaived(waivers: readonly Waiver[], run: GateRun): boolean {
+  return run.verdict === 'failed' && failuresIn(run).every((failure) => waivers.some((each) => waives(each, failure)));
+}
+
+function waiversOf({ waivers }: GatePolicy, { acceptedFailures = [] }: GateEvidence): Waiver[] {
+  return [...waivers, ...acceptedFailures];
+}
+
+/** One reason for each signature in each scenario, with the number of its runs. */
+function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  const waivers = waiversOf(policy, evidence);
+  const unexpected = evidence.runs.filter((run) => !run.expected && !isWaived(waivers, run));
+  const { failed = [], passed = [] } = Object.groupBy(unexpected, ({ verdict }) => verdict);
+  const failures = Map.groupBy(failed, (run) => `${run.scenario} ${run.variant}: ${run.signature}`);
+  const passes = Map.groupBy(passed, (run) => `${run.scenario} ${run.variant}`);
+  return [
+    ...[...failures].map(([what, list]) => {
+      const { seed, derived, again, placed } = list[0]!;
+      const text = `${what} (${countText(list.length, 'run')}, first ${runName({ seed, derived })})`;
+      return reason('unexpected-failure', placed === undefined ? text + whyOf(list[0]!) : `${text}: ${placed}`, again);
+    }),
+    ...[...passes].map(([what, list]) =>
+      reason(
+        'unexpected-pass',
+        `${what} is expected to fail and passed (${countText(list.length, 'run')})`,
+        list[0]!.again,
+      ),
+    ),
+  ];
+}
+
+/** A required variant must have been judged at least once; what proved nothing proves nothing here either. */
+function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason[] {
+  const isExplained = systems.some(({ noWork }) => noWork !== '');
+  if (required.length === 0 && runs.length === 0 && !isExplained)
+    return [reason('required-run-missing', 'nothing ran')];
+  return required.flatMap(({ scenario, variant, profile }) => {
+    const own = runs.filter((run) => run.scenario === scenario && run.variant === variant && run.profile === profile);
+    if (own.some(({ verdict }) => verdict !== 'inconclusive')) return [];
+    const why =
+      own.length === 0
+        ? 'did not run'
+        : `${countText(own.length, 'run')}, all inconclusive (${own[0]!.reason})${whyOf(own[0]!)}`;
+    return [reason('required-run-missing', `${scenario} ${variant} ${profile}: ${why}`, own[0]?.again ?? null)];
+  });
+}
+
+function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
+  return canaries
+    .filter(({ killed, isUndecided }) => !killed && !isUndecided)
+    .map(({ id, part, status, hasLostRun }) => {
+      if (hasLostRun) return reason('lost-run', `the canary ${id} was not found: ${status}`);
+      if (part === 'release')
+        return reason('canary-survived', `the release ${id} was not found to be faulty: ${status}`);
+      if (part === 'built-in') return reason('canary-survived', `the planted bug ${id} was not found: ${status}`);
+      return reason(
+        'canary-survived',
+        `the mutant ${id} was not found (${status})`,
+        `npx firedrill mutants ${id} --starts 1`,
+      );
+    });
+}
+
+function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures = [] }: GateEvidence): GateReason[] {
+  // The seeds change with the commit, so a rare accepted failure comes and goes. That must not shut the gate.
+  const occurring = acceptedFailures.filter((waiver) => runs.some((run) => !run.expected && appliesTo(waiver, run)));
+  return [...waivers, ...occurring].flatMap((waiver) => {
+    const { scenario, signature, owner, expires } = waiver;
+    const what = `${scenario}: ${signature} (${owner === undefined ? '' : `owner ${owner}, `}expires ${expires})`;
+    const reasons: GateReason[] = [];
+    if (hasExpired(waiver, today)) reasons.push(reason('waiver-expired', `${what} has expired`));
+    if (runs.some((run) => !run.expected && appliesTo(waiver, run))) return reasons;
+    const declared = runs.some((run) => appliesTo(waiver, run));
+    const why = declared
+      ? 'this failure occurs only where the scenario expects it, which needs no waiver'
+      : 'no run has this failure any more';
+    reasons.push(reason('waiver-unused', `${what}: ${why}; remove the waiver`));
+    return reasons;
+  });
+}
+
+/** A run ends at its first failure, so a waived run shows little. Derived runs count, but must not make up for waived seeds. */
+function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  if (evidence.systems?.every(({ id }) => isBuiltIn(id))) return [];
+  const waivers = waiversOf(policy, evidence);
+  // A run that was made again to go on after an accepted crash has that crash too, which has been counted already.
+  const judged = evidence.runs
+    .filter((run) => run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected))
+    .filter((run) => !(run.derived?.startsWith(SPARED) && isWaived(waivers, run)));
+  const waivedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isWaived(waivers, run));
+  const check = (what: string, all: readonly GateRun[]): GateReason[] => {
+    const seeds = all.filter(({ derived, isFurtherOfShard }) => derived === undefined && !isFurtherOfShard);
+    const runs = [seeds, all].find((each) => waivedOf(each).length > policy.waived_max * each.length);
+    if (runs === undefined) return [];
+    const waived = waivedOf(runs);
+    const share = `${waived.length} of ${countText(runs.length, 'run')} of ${what} ended in an accepted failure`;
+    const limit = `which may hide others; the limit (waived_max) is ${percent(policy.waived_max)}`;
+    return [reason('too-many-waived', `${share}, ${limit}`, waived[0]!.again)];
+  };
+  const generated = judged.filter(({ variant }) => variant === 'swarm');
+  const reasons = [...Map.groupBy(generated, ({ scenario }) => scenario)].flatMap(([id, runs]) => check(id, runs));
+  return reasons.length > 0 ? reasons : check('this gate', judged);
+}
+
+function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, evidence: GateEvidence): GateReason[] {
+  const runs = evidence.runs.filter((run) => !hasMissedAim(run));
+  const vague = runs.filter((run) => run.verdict === 'inconclusive' && !isUnreliable(run));
+  const refused = vague.filter((run) => !allow.some((word) => word === run.reason));
+  const reasons = [...Map.groupBy(refused, (run) => run.reason)].map(([why, list]) =>
+    reason(
+      'verdict-not-allowed',
+      `${countText(list.length, 'run')} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}${whyOf(list[0]!)}`,
+      list[0]!.again,
+    ),
+  );
+  if (vague.length <= max * runs.length) return reasons;
+  const share = `${vague.length} of ${countText(runs.length, 'run is', 'runs are')} inconclusive, and the limit is ${percent(max)}`;
+  return [
+    ...reasons,
+    reason(
+      'too-many-inconclusive',
+      `${share}; ${name(vague[0]!)} is ${vague[0]!.reason}${whyOf(vague[0]!)}`,
+      vague[0]!.again,
+    ),
+  ];
+}
+
+function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidence): GateReason[] {
+  return bounds.flatMap(({ severity, alert, recovery }) => {
+    const own = runs.filter(({ variant }) => variant === 'safe');
+    const slow =
+      recovery === undefined
+        ? []
+        : own.filter((run) => severities.get(run.scenario) === severity && run.recoveryUs > recovery);
+    const late = own.flatMap((run) =>
+      run.alerts
+        .filter((each) => alert !== undefined && each.severity === severity && each.afterUs > alert)
+        .map((each) => ({ run, each })),
+    );
+    const worst = [...slow].sort((one, other) => other.recoveryUs - one.recoveryUs)[0];
+    const latest = [...late].sort((one, other) => other.each.afterUs - one.each.afterUs)[0];
+    return [
+      ...(worst === undefined
+        ? []
+        : [
+            reason(
+              'recovery-too-slow',
+              `${countText(slow.length, 'run')} of severity ${severity} recovered later than ${seconds(recovery!)}; ${name(worst)} took ${seconds(worst.recoveryUs)}`,
+              worst.again,
+            ),
+          ]),
+      ...(latest === undefined
+        ? []
+        : [
+            reason(
+              'alert-too-late',
+              `${countText(late.length, 'alert')} of severity ${severity} fired later than ${seconds(alert!)}; ${latest.each.id} in ${name(latest.run)} after ${seconds(latest.each.afterUs)}`,
+              latest.run.again,
+            ),
+          ]),
+    ];
+  });
+}
+
+function uncovered({ coverage }: GatePolicy, { features, marks, systems = [] }: GateEvidence): GateReason[] {
+  const wanted = coverage?.features ?? 0;
+  return [
+    ...untriedCrashPoints(coverage?.crash_points ?? 0, systems).map((text) => reason('coverage-too-low', text)),
+    ...(coverage?.marks ?? [])
+      .filter((mark) => (marks.get(mark) ?? 0) === 0)
+      .map((mark) => reason('mark-not-reached', `no run reached ${mark}`)),
+    ...(wanted === 0 || features >= wanted
+      ? []
+      : [reason('coverage-too-low', `${features} features, wanted are ${wanted}`)]),
+  ];
+}
+
+function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  const { accepted: rule } = policy;
+  const { accepted, features, runs } = evidence;
+  if (rule === undefined || accepted === null) return [];
+  const reasons: GateReason[] = [];
+  // What is waived is looked at by its waiver.
+  const now = baselineOf({ features, runs: runs.filter((run) => !isWaived(waiversOf(policy, evidence), run)) });
+  if (rule.new_failures === 'refused') {
+    for (const { scenario, signature } of now.failures) {
+      if (accepted.failures.some((each) => each.scenario === scenario && covers(each.signature, signature))) continue;
+      const run = runs.find((each) => each.scenario === scenario && each.signature === signature);
+      // An earlier version may have given this failure another signature.
+      if (run && failuresIn(run).every((failure) => accepted.failures.some((each) => waives(each, failure)))) continue;
+      reasons.push(
+        reason('new-failure', `${scenario}: ${signature} was not there in the baseline`, run?.again ?? null),
+      );
+    }
+  }
+  const least = accepted.features * (1 - rule.coverage_loss_max);
+  if (accepted.features >= 0 && features < least) {
+    const words = features < 0 ? 'no runs with random faults' : `${features} features`;
+    reasons.push(reason('coverage-lost', `${words}, the baseline had ${accepted.features} features`));
+  }
+  for (const { scenario, medianUs } of rule.recovery_slower_max === undefined ? [] : now.recoveries) {
+    const before = accepted.recoveries.find((each) => each.scenario === scenario)?.medianUs ?? -1;
+    if (before < 0 || medianUs <= before * (1 + rule.recovery_slower_max!)) continue;
+    reasons.push(
+      reason(
+        'recovery-slower',
+        `${scenario}: median recovery ${seconds(medianUs)}, in the baseline ${seconds(before)}`,
+      ),
+    );
+  }
+  return reasons;
+}
+
+/** What a later gate will compare itself with. */
+export function baselineOf({ runs, features }: Pick<GateEvidence, 'runs' | 'features'>): GateBaseline {
+  const failures = new Map<string, { scenario: string; signature: string }>();
+  for (const { scenario, verdict, signature } of runs)
+    if (verdict === 'failed') failures.set(`${scenario} ${signature}`, { scenario, signature });
+  const recovered = runs.filter(({ variant, recoveryUs }) => variant === 'safe' && recoveryUs >= 0);
+  const recoveries = [...Map.groupBy(recovered, ({ scenario }) => scenario)].map(([scenario, own]) => ({
+    scenario,
+    medianUs: medianUs(own.map(({ recoveryUs }) => recoveryUs)),
+  }));
+  return { failures: [...failures.values()], features, recoveries };
+}
+
+function percent(share: number): string {
+  return `${Number((share * 100).toFixed(3))} %`;
+}
+
+function seconds(us: number): string {
+  return `${Number((us / 1_000_000).toFixed(3))} s`;
+}

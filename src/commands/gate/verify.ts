@@ -1,0 +1,155 @@
+/** `gate --verify` asks the machine again what the runs of a gate have asked it. */
+import { activeConfig } from '../../campaign/active-config.ts';
+import { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { failuresOf, waives } from '../../campaign/known-failures/waivers.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
+import {
+  ANSWER_PARTS,
+  isKey,
+  isLookup,
+  LOOKED_FOR,
+  MISSING,
+  NOT_SIMULATED,
+  POD_PART,
+} from '../../plan/attested-keys.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
+import { isLoader } from '../../plan/real-files.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { masked, maskedData } from '../../plan/secrets/masking.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { plainText } from '../../report/plain-text.ts';
+import type { TextOutput } from '../../report/text-output.ts';
+import type { Engine } from '../runner/engine.ts';
+import { type Attestation, type Build, readAttestation } from './attestation.ts';
+import { buildOf, runOfRelease } from './builds.ts';
+import { keepingWrites } from './durability.ts';
+
+const isOfPods = (name: string): boolean => name.startsWith(POD_PART) || name.startsWith(NOT_SIMULATED);
+/** An earlier release recorded the key `pod`, and nothing of its context. */
+const lacksPods = (names: readonly string[]): boolean =>
+  names.some((name) => isKey(name) && name.endsWith('.pod')) && !names.some(isOfPods);
+
+/** Earlier releases showed a link in the project as the file that it leads to, so that file had the link's path. */
+function isRelinked({ hasModes }: Build, was: object, now: object, digest: string): boolean {
+  return !hasModes && Object.values(was).includes(digest) && Object.values(now).includes(digest);
+}
+
+function changeOf(was: string | undefined, now: string, path: string): string {
+  if (was === undefined || was === MISSING) return 'new';
+  if (now === MISSING) return now;
+  return path.endsWith(LOOKED_FOR) ? `changed from ${was} to ${now}` : 'changed';
+}
+
+function differencesFrom(build: Build, system: System): string[] {
+  const { system: id, release, parts, files, hasModes } = build;
+  // The attestation is masked, and a Secret may hold a word that is also the name of an object.
+  const now = maskedData(buildOf(system, 'candidate', release));
+  const hasKeys = Object.keys(parts).some(isKey);
+  // A program makes a further lookup only after some other difference, or else the attestation has no lookups at all.
+  const isUnrecorded = (path: string): boolean => isLookup(path) || (!hasKeys && !(path in parts) && isLoader(path));
+  const ofFiles = Object.entries(system.own!.filesRead(release, files)).flatMap(([host, digests]) =>
+    Object.entries(digests).flatMap(([path, atPath]) => {
+      // No file has a path in which a secret has been masked.
+      const digest = now.files![host]?.[path] ?? maskedData(atPath);
+      // An earlier release recorded one digest for each path, and only for Linux services.
+      const was = files === undefined ? (parts[path] ?? digest) : files[host]?.[path];
+      const isSame =
+        was === undefined
+          ? isUnrecorded(path) || isRelinked(build, files?.[host] ?? {}, digests, digest)
+          : was === digest || (!hasModes && digest.split(ANSWER_PARTS).includes(was));
+      return isSame ? [] : [{ host, path, text: `${path} on ${host}: ${changeOf(was, digest, path)}` }];
+    }),
+  );
+  const isMoved = (name: string): boolean =>
+    name.startsWith('/') &&
+    name in parts !== name in now.parts &&
+    isRelinked(build, parts, now.parts, parts[name] ?? now.parts[name]!);
+  const ofParts = Object.keys({ ...parts, ...now.parts })
+    .filter((name) => !(isOfPods(name) && lacksPods(Object.keys(parts))) && !isMoved(name))
+    .filter(
+      (name) => parts[name] !== now.parts[name] && !isUnrecorded(name) && !ofFiles.some(({ path }) => path === name),
+    )
+    .map((name) => `${name}: ${name in parts ? (name in now.parts ? 'changed' : 'no longer used') : 'new'}`);
+  // A file whose contents have changed needs no second line about its size.
+  const distinct = ofFiles.filter(
+    ({ host, path }) => !ofFiles.some((read) => read.host === host && read.path + LOOKED_FOR === path),
+  );
+  const ofPrograms = [...distinct.map(({ text }) => text), ...ofParts.filter((text) => !isKey(text))];
+  // A changed program mostly has a changed key too. An earlier release recorded no keys.
+  const areKeysTold = ofPrograms.length === 0 && hasKeys;
+  return (areKeysTold ? ofParts : ofPrograms).map((text) => `${id}: ${text}`);
+}
+
+/** The run without faults of an attested release, if it has failed. That of the first release was made with the system. */
+async function failedRunOf(system: System, release: string, engine: Engine): Promise<RunResult[]> {
+  const runPlan = await engine.runPlan();
+  const ofRelease = await runOfRelease(system, release, engine);
+  const { failure, failedPlans = [] } = system.firstRun ?? {};
+  const results = ofRelease ? [ofRelease] : failure ? [failure] : [];
+  if (results.length === 0)
+    for (const plan of failedPlans) results.push((await runPlan(plan, { recording: false })).result);
+  return results.filter(({ verdict }) => verdict === 'failed');
+}
+
+/** Its gate has had the same run, so any failure that the gate has not accepted shows a difference. */
+async function failedChecksOf(system: System, { release, hasModes }: Build, attestation: Attestation, engine: Engine) {
+  const accepted = await Accepted.read(activeConfig()?.file);
+  // Earlier releases did not record whether the policy promises durability.
+  const mayLoseWrites = attestation.policy.durability === 'none' || !hasModes;
+  const signatures = new Set<string>();
+  for (const failed of await failedRunOf(system, release, engine)) {
+    const again = mayLoseWrites
+      ? (await (await engine.runPlan())(keepingWrites(failed.plan), { recording: false })).result
+      : failed;
+    for (const failure of again.verdict === 'failed' ? failuresOf(system, again) : []) {
+      const isWaived = attestation.waived.some((waived) => waives(waived, failure));
+      if (!isWaived && accepted.waiverOf(failure) === undefined) signatures.add(failure.key.signature);
+    }
+  }
+  return [...signatures].map((signature) => `${system.id}: the run without faults fails: ${masked(signature)}`);
+}
+
+async function problemsOf(build: Build, attestation: Attestation, engine: Engine): Promise<string[]> {
+  const system = addedSystems().find((each) => each.id === build.system && each.own !== undefined);
+  if (system === undefined)
+    throw (
+      activeConfig()?.problem ?? new UserError(`there is no system ${build.system}`, 'name its config with --config')
+    );
+  const failed = await failedChecksOf(system, build, attestation, engine);
+  return [...differencesFrom(build, system), ...failed];
+}
+
+/** Whether an attestation is that of a gate that passed on the build which the config names now. */
+export async function verify(file: string, json: boolean, out: TextOutput, engine: Engine): Promise<number> {
+  const attestation = readAttestation(file);
+  const { verdict, builds = [], code = [] } = attestation;
+  if (builds.length === 0)
+    throw new UserError(`${file} records no build`, 'run the gate again, on a system of Node or Linux programs');
+  const problems = verdict === 'passed' ? [] : ['its gate did not pass'];
+  for (const build of builds)
+    if (build.role === 'candidate') problems.push(...(await problemsOf(build, attestation, engine)));
+  const holds = problems.length === 0;
+  const covered = [...new Set(builds.map(({ system }) => system))];
+  const notCovered = addedSystems().flatMap(({ id }) => (covered.includes(id) ? [] : [id]));
+  const why = (id: string): string =>
+    code.some(({ system }) => system === id) ? 'whose build it does not record' : 'which its gate never tested';
+  const lines = [
+    `${file} ${holds ? 'holds' : 'does NOT hold'} for this build of ${covered.join(', ')}`,
+    ...problems,
+    ...(builds.every(({ parts }) => Object.keys(parts).some(isKey) && !lacksPods(Object.keys(parts)))
+      ? []
+      : ['it is of an earlier release, which did not record all keys of the definition']),
+    ...(builds.every(({ hasLookups }) => hasLookups)
+      ? []
+      : ['it is of an earlier release, which did not record the files that programs outside images only looked for']),
+    ...(builds.every(({ hasLookups, hasModes }) => hasModes || !hasLookups)
+      ? []
+      : ['it is of an earlier release, which did not record the modes of files']),
+    ...notCovered.map((id) => `it says nothing about ${id}, ${why(id)}`),
+  ].map((line) => plainText(line));
+  out.stdout(
+    `${json ? JSON.stringify({ version: 1, holds, problems, covered, notCovered }, null, 2) : lines.join('\n  ')}\n`,
+  );
+  return holds ? EXIT.expected : EXIT.unexpected;
+}

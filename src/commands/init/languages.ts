@@ -1,0 +1,213 @@
+/** `init` for a cluster that has no config yet. It copies the templates in examples/adapters. */
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { type InitOptions, nameOf } from '../../web/init/answers.ts';
+import { Files } from '../../web/init/files.ts';
+import { isFile, Package, toolingOf } from '../../web/init/project.ts';
+import { mainFileOf, serviceOf } from '../../web/init/scripts.ts';
+import { commandOf, quoted } from '../../web/init/templates.ts';
+import { usualBuild } from './build-files.ts';
+import { BUILD_SCRIPT } from './cluster-jobs.ts';
+import { buildScript } from './linux-project.ts';
+import { OWN_PYTHON, rootToolchain, SYSTEM_PYTHON, textOf } from './toolchains.ts';
+
+type Language = NonNullable<InitOptions['language']>;
+type Kind = NonNullable<InitOptions['workload']>;
+
+interface Template {
+  readonly files: readonly string[];
+  readonly build: readonly string[];
+  /** What the build leaves among those files, and git should ignore. */
+  readonly built?: string;
+  /** The command of the adapter, or its file if firedrill runs it itself. */
+  readonly adapter: readonly string[] | string;
+  /** How the command of a node usually begins. */
+  readonly server: readonly string[];
+}
+
+export const CLUSTER_CONFIG = 'firedrill.config.mjs';
+export const SET_UP_NOTE =
+  'One page has every step from here to a gate: docs/guides/set-up.md in node_modules/firedrill.';
+const FOLDER = 'firedrill-adapter';
+const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
+
+const KEYS_OF: Readonly<Record<Kind, string>> = {
+  'key-value': ', cas: false',
+  register: ', cas: false',
+  log: '',
+  set: '',
+  lock: '',
+  transactions: ", isolation: 'serializable'",
+};
+
+const TEMPLATES: Readonly<Record<Language, Template>> = {
+  go: {
+    files: ['adapter.go', 'lines.go'],
+    build: [`go build -o ${FOLDER}/adapter ${FOLDER}/*.go`],
+    built: 'adapter',
+    adapter: [`${FOLDER}/adapter`],
+    server: ['bin/YOUR-SERVER'],
+  },
+  rust: {
+    files: ['src/main.rs', 'src/lines.rs', 'Cargo.toml'],
+    build: [`cargo build --manifest-path ${FOLDER}/Cargo.toml --target-dir target/firedrill`],
+    adapter: ['target/firedrill/debug/adapter'],
+    server: ['target/release/YOUR-SERVER'],
+  },
+  java: {
+    files: ['Adapter.java', 'Lines.java'],
+    build: [
+      `# FILL IN: copy the JAR files of your client library to ${FOLDER}/lib.`,
+      `javac -cp '${FOLDER}/lib/*' -d ${FOLDER}/classes ${FOLDER}/*.java`,
+    ],
+    built: 'classes',
+    adapter: ['java', '-cp', `${FOLDER}/classes:${FOLDER}/lib/*`, 'Adapter'],
+    server: ['java', '-jar', 'YOUR-SERVER.jar'],
+  },
+  cpp: {
+    files: ['adapter.cpp', 'lines.hpp'],
+    build: [
+      '# FILL IN: add the headers and the library of your client.',
+      `c++ -std=c++17 -pthread -o ${FOLDER}/adapter ${FOLDER}/adapter.cpp`,
+    ],
+    built: 'adapter',
+    adapter: [`${FOLDER}/adapter`],
+    server: ['build/YOUR-SERVER'],
+  },
+  javascript: { files: ['adapter.mjs'], build: [], adapter: `${FOLDER}/adapter.mjs`, server: ['YOUR-SERVER'] },
+  python: {
+    files: ['adapter.py'],
+    build: [],
+    // As a module, the adapter can import the packages at the root of the project.
+    adapter: [SYSTEM_PYTHON, '-m', `${FOLDER}.adapter`],
+    server: [SYSTEM_PYTHON, 'YOUR-SERVER.py'],
+  },
+};
+
+/** Any project has a package.json once firedrill is installed in it. */
+export function hasNodeService(): boolean {
+  if (!isFile('package.json')) return false;
+  const here = new Package('.');
+  return [here, ...here.members()].some(serviceOf) || isFile(mainFileOf(here));
+}
+
+function hasSources(endings: string): boolean {
+  const exclude = ['**/node_modules', '**/firedrill[.-]*'];
+  return globSync(`{,*/,*/*/}*.{${endings}}`, { exclude }).length > 0;
+}
+
+/** The language that an option or the project's files show. It is undefined for a Node project. */
+export function languageOf(options: InitOptions): Language | undefined {
+  if (options.language !== undefined || options.entry !== undefined || options.package !== undefined)
+    return options.language;
+  const found = rootToolchain() ?? (isFile('Makefile') && hasSources('c,cc,cpp,cxx') ? 'cpp' : undefined);
+  return found === undefined || hasNodeService() ? undefined : found;
+}
+
+/** Whether nothing here could be a Node service, as in an empty folder for a packaged server. */
+export function lacksNodeCode(options: InitOptions): boolean {
+  if (options.entry !== undefined || options.package !== undefined || hasNodeService()) return false;
+  const startsSomething = isFile('package.json') && new Package('.').manifest.scripts?.['start'] !== undefined;
+  const hasPackages = globSync('{*,*/*}/package.json', { exclude: ['**/node_modules'] }).length > 0;
+  return !startsSomething && !hasPackages && !hasSources('js,mjs,cjs,jsx,ts,mts,cts,tsx');
+}
+
+export const readTemplate = (name: string): string =>
+  readFileSync(new URL(`../../../examples/adapters/${name}`, import.meta.url), 'utf8');
+
+const listed = (words: readonly string[]): string =>
+  words.map((word) => quoted(word === SYSTEM_PYTHON && existsSync(OWN_PYTHON) ? OWN_PYTHON : word)).join(', ');
+
+/** The keys of the config's workload, except its adapter. */
+export const kindText = ({ workload = 'key-value' }: InitOptions): string => `kind: '${workload}'${KEYS_OF[workload]}`;
+
+/** In a template, a comment `WORKLOAD` names the kinds that get the lines after it. */
+function linesFor(kind: Kind, template: string): string {
+  const parts = ['any', ...template.split(/^[ \t]*(?:\/\/|#) WORKLOAD (.*)\n/m)];
+  const isMeant = (kinds: string): boolean => kinds === 'any' || kinds.split(' ').includes(kind);
+  return parts.filter((_, at) => at % 2 === 1 && isMeant(parts[at - 1]!)).join('');
+}
+
+interface AdapterTemplate {
+  /** How a config names the adapter. */
+  readonly expression: string;
+  /** Its files, the main one first. */
+  readonly texts: readonly [path: string, text: string][];
+  readonly build: readonly string[];
+}
+
+export function adapterTemplate(language: Language, kind: Kind = 'key-value'): AdapterTemplate {
+  const { files, adapter, build, built } = TEMPLATES[language];
+  const texts = files.map((name): [string, string] => [
+    `${FOLDER}/${name}`,
+    linesFor(kind, readTemplate(`${language}/${name}`)),
+  ]);
+  if (built !== undefined) texts.push([`${FOLDER}/.gitignore`, `/${built}\n`]);
+  return {
+    expression:
+      typeof adapter === 'string' ? `new URL('./${adapter}', import.meta.url)` : `{ command: [${listed(adapter)}] }`,
+    texts,
+    build,
+  };
+}
+
+/** The main file of the workload's adapter, if that is still exactly as `init` wrote it into `folder`. */
+export function unwrittenAdapter({ workload }: SystemDefinition, folder: string): string | undefined {
+  const named = JSON.stringify(workload?.adapter) ?? '';
+  const languages = (Object.keys(TEMPLATES) as Language[]).filter((language) =>
+    named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`),
+  );
+  // The user may have changed the kind of the workload since.
+  for (const kind of Object.keys(KEYS_OF) as Kind[]) {
+    const present = languages
+      .flatMap((language) => adapterTemplate(language, kind).texts)
+      .filter(([path]) => isFile(resolve(folder, path)));
+    if (present.every(([path, text]) => textOf(resolve(folder, path)) === text)) return present[0]?.[0];
+  }
+  return undefined;
+}
+
+/** `present` is a config that the project has already. It is kept. */
+export function writeTemplates(language: Language, present: string | undefined, options: InitOptions) {
+  const template = TEMPLATES[language];
+  const adapter = adapterTemplate(language, options.workload);
+  const build = [...usualBuild(template.server), ...adapter.build];
+  const config = readTemplate('config.template')
+    .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))
+    .replace('$SERVER', listed(template.server))
+    .replace('$KIND', kindText(options))
+    .replace('$ADAPTER', adapter.expression);
+  const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapter.texts]);
+  if (build.length > 0) texts.set(BUILD_SCRIPT, buildScript(build));
+  const files = new Files();
+  for (const [path, text] of texts) files.write(path, text);
+  const { written, kept } = files;
+  const marked = [...texts.keys()].filter((path) => isFile(path) && readFileSync(path, 'utf8').includes('FILL IN'));
+  const firedrill = commandOf({ tooling: toolingOf(options.manager) });
+  const hasAdapter = present === undefined || readFileSync(present, 'utf8').includes(adapter.expression);
+  const missing = [
+    ...(marked.length === 0 ? [] : [`Complete the places marked FILL IN in ${marked.join(', ')}.`]),
+    ...(hasAdapter ? [] : [`The workload in ${present} must have adapter: ${adapter.expression}`]),
+    ...(kept.includes(BUILD_SCRIPT) ? template.build.slice(-1).map((line) => `${BUILD_SCRIPT} must run: ${line}`) : []),
+    ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
+    ...(build.length > 0 ? [`Build with sh ${BUILD_SCRIPT}.`] : []),
+    `Watch the cluster start with ${firedrill} boot.`,
+  ];
+  const nothing = { changes: [], routes: [], writes: [] };
+  const choice = `--language chooses the language of the adapter: ${Object.keys(TEMPLATES).join(', ')}.`;
+  return {
+    found: { language },
+    written,
+    kept,
+    ...nothing,
+    notes: [
+      options.language === undefined ? choice : 'Leave --language out when you run init again.',
+      ...(options.workload === undefined && present === undefined ? [FOR_A_LOG] : []),
+      SET_UP_NOTE,
+    ],
+    firstRun: 'not run' as const,
+    missing,
+    next: `${firedrill} init`,
+  };
+}

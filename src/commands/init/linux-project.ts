@@ -1,0 +1,102 @@
+/** `init` for a project whose own config has a workload or runs Linux programs. It needs only a policy and the files for CI. */
+
+import { existsSync } from 'node:fs';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
+import { hasImage } from '../../system/definition/image-programs.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { ciOf, type InitOptions } from '../../web/init/answers.ts';
+import { Files, mayWrite } from '../../web/init/files.ts';
+import { toolingOf } from '../../web/init/project.ts';
+import { CONFIG, commandOf, POLICY } from '../../web/init/templates.ts';
+import { usualBuild } from './build-files.ts';
+import { example } from './ci-files.ts';
+import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
+import { firstRun } from './first-run.ts';
+import { gateSize, measuredRunMs } from './gate-size.ts';
+
+const INCIDENTS = `scenarios:
+  names: [quorum-loss, clock-skew, torn-writes, disk-full]
+  seeds: 5
+# With the last release under operations.releases, this rolls the candidate out and back:
+# upgrade: {from: last, rollback: true}
+`;
+
+const DEMANDS = `# The gate must find these bugs, which firedrill plants in your programs, and read the data back from each member.
+# If your store promises no durability, add "durability: none".
+canaries: {built_in: [no-sync, old-disks]}
+read_back: {members: all, except: [leader-only, learner, passive, damaged, damaged-quorum, maybe-removed, no-data]}
+`;
+
+/** Locks and the user's own clients have no data that firedrill could read back. Without any client, the gate should fail. */
+function policyOf({ workload, clients, journeys }: SystemDefinition): string {
+  const hasOwnClients = journeys !== undefined || Object.keys(clients ?? {}).length > 0;
+  const owesData = workload === undefined ? !hasOwnClients : workload.kind !== 'lock';
+  return example(POLICY) + (workload ? INCIDENTS : '') + (owesData ? DEMANDS : '');
+}
+
+const sized = (policy: string, runs: number): string =>
+  policy.replace('seeds: 300', `runs: ${runs}`).replace('seeds: 5', 'seeds: 1');
+
+export function buildScript(lines: readonly string[]): string {
+  const about = `# CI runs this once, to build the programs that the config names into this folder.\n# Packages that they need go into ${INSTALL_SCRIPT}, which every job runs if it exists.`;
+  return [about, 'set -e', ...lines, ''].join('\n');
+}
+
+/** The executables and images that a definition names. There are none if one of its services is a Node program. */
+export function executablesOf({ services = {}, operations }: SystemDefinition): string[] {
+  const programs = Object.values(services)
+    .flat()
+    .map(Object)
+    .filter((part) => !('server' in part));
+  if (programs.length === 0 || !programs.every(({ command, image }) => image || Array.isArray(command))) return [];
+  const ofServices = programs.flatMap(({ command, image, tools = [] }) => [String(image ?? command[0]), ...tools]);
+  return [...new Set([...ofServices, ...(operations?.tools ?? [])])];
+}
+
+export async function initialiseLinux(definition: SystemDefinition, config: string, options: InitOptions) {
+  const { services, workload, clients, journeys } = definition;
+  // A policy that is written now would lack the incidents, and a later `init` would keep it.
+  if (Object.values(services).some(hasImage) && !(workload ?? clients ?? journeys))
+    throw new UserError(`${config} has no workload yet`, 'write the adapter, turn `workload` on, and run init again');
+  const tooling = toolingOf(options.manager);
+  const ci = ciOf(options, tooling);
+  const executables = executablesOf(definition).join(', ');
+  const files = new Files();
+  const isDear = definition.workload !== undefined && executables !== '';
+  const policy = policyOf(definition);
+  const run = await firstRun(config);
+  // A workload has had its writes acknowledged, although no route shows a change.
+  const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
+  const isTimed = isDear && verdict === 'passed' && mayWrite(POLICY);
+  const size = gateSize(isTimed ? await measuredRunMs(config).catch(ignoreUserError) : undefined, defaultJobs());
+  files.write(POLICY, isDear ? sized(policy, size.runs) : policy);
+  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
+  const jobs = clusterJobs(definition, { ci, tooling }, config);
+  for (const [path, text] of jobs.texts) files.write(path, text.replaceAll(CONFIG, config));
+  const { written, kept } = files;
+  const missing = verdict === 'passed' ? [] : [...run.problems];
+  if (written.includes(BUILD_SCRIPT) && executables !== '')
+    missing.push(
+      `Make sure that ${BUILD_SCRIPT} builds ${executables}, or that ${INSTALL_SCRIPT} installs what is not built. Committed files need nothing.`,
+    );
+  if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
+    missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');
+  if (options.workload !== undefined && options.workload !== workload?.kind)
+    missing.push(`--workload does not change a config. Write kind: '${options.workload}' in ${config} yourself.`);
+  missing.push(...jobs.missing);
+  const next = `${commandOf({ tooling })} ${verdict === 'passed' ? `gate --policy ${POLICY}` : 'init'}`;
+  const found = { programs: executables || Object.keys(services).join(', ') };
+  return {
+    found,
+    written,
+    kept,
+    changes: [],
+    routes: [],
+    firstRun: verdict,
+    writes: [],
+    missing,
+    notes: [...run.notes, ...jobs.notes, ...(isDear && written.includes(POLICY) ? [size.note] : [])],
+    next,
+  };
+}

@@ -1,0 +1,132 @@
+import { activeConfig } from '../../campaign/active-config.ts';
+import { completeSystem } from '../../campaign/config.ts';
+import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
+import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
+import { commandFor } from '../../campaign/target-words.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { isExpected } from '../../plan/expected.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { isAccount } from '../../report/account.ts';
+import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
+import type { MutantFate } from '../../report/mutant-table.ts';
+import { savedOdds } from '../../report/recording/saved-odds.ts';
+import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
+import { listingsOf } from '../../system/explain/account.ts';
+import { checkedDetail } from '../runner/detail.ts';
+import { ReportAssembly } from './assemble.ts';
+import type { ReportContext } from './context.ts';
+import { withProject } from './context.ts';
+import { reportRun, runOfResult } from './run.ts';
+
+/** Reads a bundle and makes its run again, with its whole trace. */
+export async function tracedBundle(
+  path: string,
+  { engine }: ReportContext,
+): Promise<{ readonly bundle: BundleContent; readonly traced: TracedRun }> {
+  const bundle = readBundle(path);
+  await completeSystem(bundle.plan.system);
+  return { bundle, traced: await traceRun(bundle.plan, await engine.runPlan()) };
+}
+
+/** A report of one run: what failed, with everything around it. */
+export async function bundleModel(
+  path: string,
+  context: ReportContext,
+  mutants: readonly MutantFate[],
+): Promise<ReportModel> {
+  const { bundle, traced } = await tracedBundle(path, context);
+  const parted = differences(bundle.expected, fingerprint(traced.result));
+  const run = runOfBundle(path, traced);
+  const assembly = new ReportAssembly(context);
+  assembly.add(run);
+  const parts = {
+    kind: 'bundle',
+    title: runTitle(bundle.plan),
+    source: path,
+    mutants,
+    shown: run.signature === '' ? await checkedDetail(traced, run, context.engine) : null,
+    problems: [
+      ...parted.map((each) => `NOT REPRODUCED (bundle and this replay): ${each}`),
+      ...(parted.length > 0 && isOtherBuild(bundle, context.engine.versions)
+        ? [changedSince(bundle, context.engine.versions)]
+        : []),
+    ],
+  } as const;
+  const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded));
+  return {
+    ...(await assembly.model(parts, () => checkedDetail(traced, run, context.engine))),
+    ...(listings && { listings }),
+  };
+}
+
+/** Markdown, JUnit and annotations show none of these parts. */
+const NO_TRACE: Omit<ReportDetail, 'run'> = {
+  findings: [],
+  trace: { hosts: [], records: [], messages: [], spans: [], states: [], virtualUs: 0, events: 0 },
+  recordsBefore: 0,
+  recordsAfter: 0,
+  chain: [],
+  alerts: [],
+  commands: [],
+  logs: { hosts: [], rows: [], firstDisagreement: -1, rowsLeftOut: 0 },
+};
+
+/** Whether this is a bundle of Linux programs, and their system could not be prepared. */
+export function cannotRun(path: string): boolean {
+  return activeConfig()?.problem !== undefined && readIntact(path).content['environment'] !== undefined;
+}
+
+const NOT_RUN = 'The plan cannot run here, and the bundle has no recording beside it. So this report has no trace.';
+
+/** The report of a bundle's own account, without a run. Undefined if it has none, or if `why` has added to it. */
+export async function keptModel(
+  path: string,
+  present: ReportContext,
+  mutants: readonly MutantFate[],
+): Promise<ReportModel | undefined> {
+  const isAlone = cannotRun(path);
+  const bundle = isAlone ? (readIntact(path).content as unknown as BundleContent) : readBundle(path);
+  const { plan, expected, account, project, firedrill: writer, node } = bundle;
+  if (!isAccount(account) || (!isAlone && savedOdds(path, expected.hash) !== undefined)) return undefined;
+  const context = withProject(present, project);
+  const { explanation, listings, signature, virtualUs } = account;
+  const run = reportRun(plan, {
+    ...expected,
+    expected: account.isExpected,
+    reason: '',
+    signature,
+    explanation: explanation.headline,
+    traceHash: expected.hash,
+    virtualUs,
+    wallMs: 0,
+    alertToRecoveryUs: -1,
+    bundle: path,
+    replay: commandFor('replay', path, context.firedrill),
+  });
+  const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${plan.system}` : undefined);
+  assembly.add(run);
+  const title = runTitle(plan);
+  const parts = { kind: 'bundle', title, source: path, mutants, problems: isAlone ? [NOT_RUN] : [] } as const;
+  const model = await assembly.model(parts, async () => ({ ...NO_TRACE, run, explanation }));
+  return {
+    ...model,
+    made: { ...model.made, firedrill: writer, node },
+    ...(listings && { listings: maskedData(listings) }),
+  };
+}
+
+function runOfBundle(path: string, { result }: TracedRun): ReportRun {
+  const again = commandFor('replay', path);
+  return runOfResult(result, { expected: isExpected(result), wallMs: 0, bundle: path, again });
+}
+
+/** Throws the `UserError` of formats that draw one run. */
+export function onlyBundles(what: string, format: string): never {
+  throw new UserError(
+    `--format ${format} draws a single run, and ${what} is not a bundle`,
+    'name a bundle; firedrill run --bundle writes one for every failure',
+  );
+}

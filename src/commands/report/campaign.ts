@@ -1,0 +1,340 @@
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { activeConfig } from '../../campaign/active-config.ts';
+import { completeSystem } from '../../campaign/config.ts';
+import { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { owedRuns } from '../../campaign/known-failures/accepted-later.ts';
+import { waiverNote, waiverOfRow, wasAccepted } from '../../campaign/known-failures/accepted-runs.ts';
+import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
+import { Symptoms, symptomOfRow } from '../../campaign/known-failures/symptoms.ts';
+import { seenText, Triage } from '../../campaign/known-failures/triage.ts';
+import { shrunkPath } from '../../campaign/storage/bundle-form.ts';
+import { builtBy, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
+import { bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { hasRecording } from '../../campaign/storage/bundles/recording-file.ts';
+import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord, RunRow } from '../../campaign/storage/database/rows.ts';
+import { derivedName } from '../../campaign/storage/run-row.ts';
+import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
+import { commandFor } from '../../campaign/target-words.ts';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import type { FirstRun } from '../../engine/first-run.ts';
+import { findSystem } from '../../engine/systems/known.ts';
+import { countText } from '../../plan/count-text.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding, InconclusiveReason } from '../../plan/result.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
+import { ignoreUserError, UserError, unlessUserError } from '../../plan/user-error.ts';
+import { hadTriedRaces } from '../../report/clients/older-files.ts';
+import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
+import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall } from '../../report/model.ts';
+import type { MutantFate } from '../../report/mutant-table.ts';
+import { recordingBeside } from '../../report/recording/load.ts';
+import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../runner/explained.ts';
+import type { HandedOver } from '../runner/handed-over.ts';
+import { conclusionOf } from '../totals/campaign-conclusion.ts';
+import { type CampaignSummary, CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
+import { ReportAssembly } from './assemble.ts';
+import { coverageOf, marksOf } from './campaign-coverage.ts';
+import { againOf, type ReportContext, withProject } from './context.ts';
+import { otherBuildOf } from './other-build.ts';
+import { reportRun } from './run.ts';
+import { trendOf } from './trend.ts';
+import { withoutClientText } from './without-client.ts';
+
+const ACCEPTED_LATER = 'A failure was accepted after its run, so no run has checked whether it hides another.';
+
+export interface CampaignReportOptions {
+  readonly db: string;
+  /** Null: the newest of the database. */
+  readonly campaign: number | null;
+  readonly mutants: readonly MutantFate[];
+  /** The page checks each headline in full, and shows what `why` has found since. Other formats take what is stored. */
+  readonly runsAgain?: boolean;
+}
+
+/** Reads a campaign, and writes the bundles of the first failures of its worst signatures. */
+export async function campaignModel(options: CampaignReportOptions, present: ReportContext): Promise<ReportModel> {
+  const store = CampaignStore.read(options.db);
+  try {
+    return await modelOf(store, options, present);
+  } finally {
+    store.close();
+  }
+}
+
+async function modelOf(
+  store: CampaignStore,
+  options: CampaignReportOptions,
+  present: ReportContext,
+): Promise<ReportModel> {
+  const record = campaignOf(store, options);
+  const accepted = isLoaded(record) ? await Accepted.read(activeConfig()?.file) : undefined;
+  if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
+  const context = contextOf(record, options.db, present);
+  const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
+  const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
+  if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
+  const { summary, work, indexOf, notes, races, hasTested, lack } = addRuns(assembly, store, record, context, accepted);
+  const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
+  const shortfalls = maskedData(shortfallsOf(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack));
+  const problems = shortfalls.map(({ text }) => text);
+  const lines = [...work.lines, ...(record.spec.unchecked ? [`Left out: ${record.spec.unchecked}`] : [])];
+  const restsOn = { exercised: { ...work, lines }, firstRunErrors: firstRun?.errors ?? [] };
+  const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
+  const conclusion = conclusionOf(record.spec, summary, work, [...problems, ...owed]);
+  const parts = {
+    kind: 'campaign',
+    title: `campaign ${record.id} of ${options.db}`,
+    source: options.db,
+    coverage: coverageOf(store, record.id),
+    marks: marksOf(store, record, context),
+    mutants: options.mutants,
+    problems,
+  } as const;
+  const model = await assembly.model(parts, (run) =>
+    detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
+  );
+  const signatures = triaged(model.signatures, store, record, accepted, notes);
+  const binaries = store.binariesOf(record.id);
+  return {
+    ...model,
+    made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
+    signatures,
+    shortfalls,
+    ...restsOn,
+    conclusion: { ...conclusion, caveat: withoutClientText([findSystem(record.spec.system)]) },
+    trend: trendOf(store, record.spec.system, record.id),
+    ...(races.length > 0 && { races }),
+    ...(binaries.length > 0 && { binaries }),
+  };
+}
+
+interface StoredRuns {
+  readonly summary: CampaignSummary;
+  readonly work: NonNullable<ReportModel['exercised']>;
+  /** The indexes of the failed runs by their ids, and the notes of accepted failures by their signatures. */
+  readonly indexOf: ReadonlyMap<string, number>;
+  readonly notes: ReadonlyMap<string, string>;
+  readonly races: readonly string[];
+  readonly hasTested: boolean;
+  readonly lack: string;
+}
+
+function addRuns(
+  assembly: ReportAssembly,
+  store: CampaignStore,
+  record: CampaignRecord,
+  context: CampaignContext,
+  accepted: Accepted | undefined,
+): StoredRuns {
+  const indexOf = new Map<string, number>();
+  const notes = new Map<string, string>();
+  const totals = new CampaignTotals();
+  const symptoms = new Symptoms();
+  const races = store.racesOf(record.id);
+  const isAccepted = (row: RunRow): boolean => {
+    const note = acceptanceOf(row, accepted);
+    if (note !== undefined) notes.set(row.signature, note);
+    return note !== undefined;
+  };
+  for (const row of countedRuns(store, record.id, isAccepted)) {
+    const run = runOfRow(row, record, context);
+    if (run.signature !== '') indexOf.set(run.id, row.index);
+    totals.add(row);
+    assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
+  }
+  const hasTriedRaces = store.hasTriedRaces(record.id) ?? hadTriedRaces(races);
+  const hasTested = store.storedIndexes(record.id).size > 0 || indexOf.size > 0 || hasTriedRaces;
+  const loggedErrors = totals.logged.report(dirname(store.path), () => {}).list;
+  const work = { ...totals.exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
+  const lack = totals.lastChecks.lack(record.spec.unrestricted);
+  return { summary: totals.summary(store, record.id), work, indexOf, notes, races, hasTested, lack };
+}
+
+/** The artifact of a CI job is often read where its config or its programs are missing. */
+const isLoaded = ({ spec }: CampaignRecord): boolean => findSystem(spec.system) !== undefined;
+
+const storedSubject = ({ spec }: CampaignRecord): string =>
+  `Subject: ${spec.system} on simulated hosts, as its campaign stored it. The config was not loaded, and nothing was run again.`;
+
+interface CampaignContext extends ReportContext {
+  /** Where a run's bundle is, or else where it is to be written. */
+  bundleOf(run: Parameters<typeof bundlePath>[1], isShrunk?: boolean): string;
+}
+
+function contextOf(record: CampaignRecord, db: string, present: ReportContext): CampaignContext {
+  return {
+    ...withProject(present, record.spec.project),
+    // A built-in scenario may have the name of one of the user's.
+    ...(!isLoaded(record) && { entries: new Map(), pages: { ...present.pages, page: () => null } }),
+    bundleOf(run, isShrunk) {
+      const usual = [present.reports, dirname(db)].map((folder) => bundlePath(folder, run));
+      const paths = isShrunk ? usual.map(shrunkPath) : usual;
+      return paths.find(hasRecording) ?? paths.find(existsSync) ?? paths[0]!;
+    },
+  };
+}
+
+/** The note of an accepted run. Only its system can match a failure with the present entries. */
+function acceptanceOf(row: RunRow, accepted: Accepted | undefined): string | undefined {
+  if (accepted === undefined) return wasAccepted(row) ? 'accepted when the campaign ran' : undefined;
+  const waiver = waiverOfRow(accepted, row);
+  return waiver && waiverNote(waiver, 'accepted');
+}
+
+/** `notes` has the notes of accepted failures. The others say whether they are new. */
+function triaged(
+  rows: readonly ReportSignature[],
+  store: CampaignStore,
+  { id }: CampaignRecord,
+  accepted: Accepted | undefined,
+  notes: ReadonlyMap<string, string>,
+): ReportSignature[] {
+  // A folder called corpus may hold anything, which must not cost the report.
+  const corpus = unlessUserError(() => readCorpus(usualCorpus(), true), []);
+  const seen = new Map(
+    new Triage(store, id, corpus, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
+  );
+  return rows.map((row) => {
+    const triage = seen.get(row.signature);
+    if (row.unexpected && triage)
+      return { ...row, known: triage.seen === 'earlier' || triage.seen === 'noted', note: seenText(triage) };
+    return notes.has(row.signature) ? { ...row, known: true, note: notes.get(row.signature)! } : row;
+  });
+}
+
+/** Earlier versions did not store the run without faults, so it is known only while the code is the one that the campaign ran. */
+function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstRun | undefined {
+  const isSame = builtBy(engine.versions, spec.system) === spec.firedrill;
+  return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
+}
+
+function shortfallsOf({ state, spec }: CampaignRecord, error: string, hasTested: boolean, lack: string): Shortfall[] {
+  if (spec.prunedFrom !== undefined) {
+    const text = `PARTIAL: of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`;
+    return [{ kind: 'partial', text }];
+  }
+  const untested = lack || spec.untested || (hasTested ? '' : 'the campaign has no run');
+  const all: Shortfall[] = [];
+  if (error !== '') all.push({ kind: 'stopped', text: `STOPPED BY AN ERROR: ${error}` });
+  if (state !== 'finished') all.push({ kind: 'partial', text: `PARTIAL: the campaign is ${state}` });
+  if (untested !== '') all.push({ kind: 'untested', text: `NOTHING TESTED: ${untested}` });
+  return all;
+}
+
+function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOptions): CampaignRecord {
+  const all = store.campaigns();
+  const found = campaign === null ? all.at(-1) : all.find(({ id }) => id === campaign);
+  if (found !== undefined) return found;
+  if (all.length === 0) throw new UserError(`${db} holds no campaign`, 'run firedrill fuzz first');
+  throw new UserError(`${db} holds no campaign ${campaign}`, `it has ${all.map(({ id }) => id).join(', ')}`);
+}
+
+function runOfRow(row: RunRow, { spec }: CampaignRecord, context: CampaignContext): ReportRun {
+  const { seed, scenario, variant, traceHash } = row;
+  const system = context.entries.get(scenario)?.system ?? spec.system;
+  const named = { system, scenario, variant, profile: spec.profile, seed } as RunPlan;
+  const derived = derivedName(row);
+  const plan: RunPlan | null = row.planJson === '' ? null : JSON.parse(row.planJson);
+  const bundle = plan && context.bundleOf({ plan, traceHash });
+  const there = bundle !== null && existsSync(bundle);
+  const name = { ...named, ...(derived && { derived }), isBaseline: plan?.isBaseline === true };
+  const run = reportRun(name, {
+    ...row,
+    explanation: explanationOf(row),
+    alertToRecoveryUs: row.recoveryUs ?? -1,
+    bundle: there ? bundle : null,
+    replay: there
+      ? commandFor('replay', bundle, context.firedrill)
+      : spec.unrestricted
+        ? ''
+        : seedLine(row, named, context),
+  });
+  return { ...run, id: `${run.id}-${row.index}` };
+}
+
+/** Only plans of the default strategy and of scenario files follow from their seed; others need their bundle. */
+function seedLine(
+  { scenario, variant, origin }: RunRow,
+  named: RunPlan,
+  { entries, firedrill }: ReportContext,
+): string {
+  return (variant === 'swarm' || systemDrawnAs(scenario) !== undefined) && !DEFAULT_NAMES.includes(origin)
+    ? ''
+    : againOf(named, entries, firedrill);
+}
+
+function explanationOf({ verdict, property, reason, detail }: RunRow): string {
+  if (verdict === 'passed') return '';
+  if (verdict === 'failed') return propertyMeaning(property);
+  const { pending = '' } = detail.startsWith('{') ? (JSON.parse(detail) as { pending?: string }) : {};
+  const meaning =
+    reason === 'nondeterminism'
+      ? 'it ended differently when it was run again'
+      : reasonMeaning(reason as InconclusiveReason);
+  return pending === '' ? meaning : `${meaning} (${pending})`;
+}
+
+/** A failure runs again only if there is no time limit and no recording, or if the campaign has not explained it. */
+async function detailOfRow(
+  store: CampaignStore,
+  record: CampaignRecord,
+  index: number,
+  found: ReportRun,
+  context: CampaignContext,
+  problems: string[],
+  untilMs: number,
+): Promise<ReportDetail | null> {
+  const { id } = record;
+  const [row] = store.runs(id, index, index);
+  if (row === undefined || row.planJson === '' || row.verdict !== 'failed') return null;
+  const handed = store.explained<HandedOver>(id, index);
+  const plan = handed?.shrunk ? handed.bundle.plan : (JSON.parse(row.planJson) as RunPlan);
+  const { events, virtualUs } = handed?.shrunk?.after ?? found;
+  const run = { ...found, events, virtualUs, traceHash: handed?.shrunk ? handed.bundle.expected.hash : row.traceHash };
+  const bundle = context.bundleOf({ plan, traceHash: run.traceHash }, handed?.shrunk !== undefined);
+  const stored = handed?.detail ? { ...handed, detail: handed.detail } : recordedBeside(bundle);
+  if (stored === undefined && !isLoaded(record)) {
+    problems.push(
+      `The campaign has not explained the failure ${run.traceHash.slice(0, 8)}, and that needs the config and the programs`,
+    );
+    return null;
+  }
+  const runsAgain =
+    stored === undefined ||
+    (untilMs === Infinity &&
+      isLoaded(record) &&
+      !hasRecording(bundle) &&
+      !isOtherBuild(stored.bundle, context.engine.versions));
+  if (runsAgain) await completeSystem(plan.system);
+  const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
+  if (explained === null) {
+    problems.push(
+      `${run.id}: made again, the run differs from the stored one (${storedFinding(row)}); was it another build?`,
+    );
+    return null;
+  }
+  if (runsAgain || !existsSync(bundle)) writeBundle(bundle, explained.bundle, explained.recording);
+  const otherBuild = explained.bundle.project && otherBuildOf(explained.bundle, context.engine.versions);
+  return {
+    ...explained.detail,
+    ...(otherBuild && { otherBuild }),
+    run: { ...run, bundle, replay: commandFor('replay', bundle, context.firedrill) },
+  };
+}
+
+/** A report does not change the database, so what an earlier one has explained is only in the recording. */
+function recordedBeside(bundle: string): Explained | undefined {
+  try {
+    const saved = recordingBeside(bundle);
+    return saved && { detail: saved.report().detail, bundle: saved.bundle };
+  } catch (error) {
+    return ignoreUserError(error);
+  }
+}
+
+function storedFinding({ detail, property }: RunRow): string {
+  const { findings = [] } = detail.startsWith('{') ? (JSON.parse(detail) as { findings?: readonly Finding[] }) : {};
+  return `stored: ${property} at ${findings[0]?.site ?? 'an unknown site'}`;
+}

@@ -1,0 +1,35 @@
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { explainRun } from '../../report/explain/explain.ts';
+import { explainChecked } from '../../report/explain/needless.ts';
+import type { Explanation } from '../../report/explanation.ts';
+import type { ReportDetail, ReportRun } from '../../report/model.ts';
+import { showsOutputFirst } from '../../report/program-line.ts';
+import { detailWithoutRun } from '../../report/recording/detail.ts';
+import { savedOdds } from '../../report/recording/saved-odds.ts';
+import type { TracedRun } from '../../report/recording/trace-of-run.ts';
+import { outputOf } from '../../system/explain/output.ts';
+import type { Engine } from './engine.ts';
+
+/** The detail of a run, after the faults of its headline have been checked by further runs. */
+export async function checkedDetail(traced: TracedRun, run: ReportRun, engine: Engine): Promise<ReportDetail> {
+  const { plan, traceHash } = traced.result;
+  const odds = savedOdds(run.bundle, traceHash);
+  return detailOfTrace(
+    traced,
+    run,
+    await explainChecked(systemOf(plan.system), traced.recorded, await engine.runPlan(), odds),
+  );
+}
+
+export function detailOfTrace(
+  traced: TracedRun,
+  run: ReportRun,
+  explanation = explainRun(systemOf(traced.result.plan.system), traced.recorded),
+): ReportDetail {
+  return { run, ...detailOf(traced, explanation) };
+}
+
+export function detailOf(traced: TracedRun, explanation: Explanation | null): Omit<ReportDetail, 'run'> {
+  const system = systemOf(traced.result.plan.system);
+  return detailWithoutRun(traced, explanation, showsOutputFirst(system) ? outputOf(system, traced.recorded) : []);
+}

@@ -1,0 +1,88 @@
+/** Asks a worker to record and explain a new failure in the run that repeats it. `fuzz` and `gate` share this. */
+
+import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
+import { narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
+import { costOf } from '../../campaign/search/cost.ts';
+import type { Versions } from '../../campaign/storage/bundles/versions.ts';
+import type { PoolRun } from '../../campaign/workers/pool.ts';
+import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
+import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { DETAILS_MAX } from '../../report/model.ts';
+import type { SentExplanation } from './explaining-run.ts';
+import { EXPLAINING_MS_MIN, explainingMs } from './explaining-time.ts';
+
+/** A failure that costs so many times more than the average passed run is usually a stall or a livelock. */
+const COSTLY_FACTOR = 4;
+/** What a recording is expected to add to the time of a run, until one has been measured. */
+const RECORDING_SURCHARGE = 0.5;
+
+export class ExplainRequests {
+  /** The time of all workers that recordings and checks have taken, beyond that of repeating the runs. */
+  usedMs = 0;
+  private checksMs = 0;
+  /** The times of the recorded runs, and of the same runs without a recording. */
+  private readonly measured = { recordedMs: 0, plainMs: 0 };
+  private readonly versions: Versions;
+  private readonly asked = new Set<string>();
+  private readonly passed = { runs: 0, cost: 0, wallMs: 0 };
+
+  constructor(versions: Versions) {
+    this.versions = versions;
+  }
+
+  /** The time of an average passed run; undefined before the first. */
+  get usualMs(): number | undefined {
+    return this.passed.runs === 0 ? undefined : this.passed.wallMs / this.passed.runs;
+  }
+
+  /** How many times longer a run of this system takes when it is recorded. */
+  get recordingFactor(): number {
+    const { recordedMs, plainMs } = this.measured;
+    return Math.max(1 + RECORDING_SURCHARGE, plainMs === 0 ? 0 : recordedMs / plainMs);
+  }
+
+  heard({ result, wallMs }: PoolRun): void {
+    if (result.verdict !== 'passed') return;
+    this.passed.runs++;
+    this.passed.cost += costOf(result);
+    this.passed.wallMs += wallMs;
+  }
+
+  /** Undefined if a plain run is to confirm the failure. All explanations get a share of `searchMs`. */
+  of(run: PoolRun, searchMs: number): ExplainRequest | undefined {
+    const { result, wallMs } = run;
+    // A model's run takes milliseconds, so it is explained at the end.
+    if (isBuiltIn(result.plan.system)) return undefined;
+    const name = narrowSignatureOf(result) + symptomOf(result);
+    if (!this.asked.has(name) && this.asked.size >= DETAILS_MAX) return undefined;
+    const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN - this.checksMs);
+    if (this.isCostly(run) || (this.recordingFactor - 1) * wallMs > leftMs) return undefined;
+    this.asked.add(name);
+    return this.within(result, wallMs + leftMs);
+  }
+
+  within({ plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>, allowedMs: number): ExplainRequest {
+    const { digest, environment, heads, firstRun } = systemOf(plan.system);
+    const shown = {
+      ...(digest && { digest }),
+      ...(environment && { environment }),
+      ...(heads && { heads }),
+      ...(firstRun && { firstRun }),
+    };
+    return { traceHash, versions: this.versions, shown, allowedMs };
+  }
+
+  answered(sent: unknown, first: PoolRun): SentExplanation {
+    const explanation = sent as SentExplanation;
+    this.measured.recordedMs += explanation.recordingMs;
+    this.measured.plainMs += first.wallMs;
+    this.checksMs += explanation.checksMs;
+    this.usedMs += explanation.checksMs + Math.max(0, explanation.recordingMs - first.wallMs);
+    return explanation;
+  }
+
+  private isCostly({ result, wallMs }: PoolRun): boolean {
+    return wallMs > EXPLAINING_MS_MIN && costOf(result) * this.passed.runs > COSTLY_FACTOR * this.passed.cost;
+  }
+}

@@ -1,0 +1,125 @@
+import { activeConfig } from '../../campaign/active-config.ts';
+import { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
+import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
+import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { announceWait } from '../../campaign/workers/run-progress.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { progressTitle } from '../../plan/run-name.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
+import { unlessUserError } from '../../plan/user-error.ts';
+import { Variations } from '../../plan/variations.ts';
+import type { Account } from '../../report/account.ts';
+import type { Recorded } from '../../report/explain/explain.ts';
+import { explainChecked } from '../../report/explain/needless.ts';
+import type { Explanation, Odds } from '../../report/explanation.ts';
+import type { ReportDetail, ReportRun } from '../../report/model.ts';
+import { recordingOf } from '../../report/recording/save.ts';
+import { savedOdds } from '../../report/recording/saved-odds.ts';
+import { isRecorded, type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
+import { accountOf } from '../../system/explain/account.ts';
+import { outputOf } from '../../system/explain/output.ts';
+import { detailOf } from './detail.ts';
+import type { Engine } from './engine.ts';
+import { explainingMs } from './explaining-time.ts';
+
+/** All that reports show of a failure. A campaign stores this, so that they need no run. */
+export interface Explained {
+  readonly detail: Omit<ReportDetail, 'run'>;
+  readonly bundle: BundleContent;
+}
+
+/** The recording of Linux programs goes beside their bundle, and not into the database. */
+export interface ExplainedNow extends Explained {
+  readonly recording?: Uint8Array | undefined;
+}
+
+/** When the further runs of explanations end, after a command has searched for so long. */
+export const checksEndMs = (searchedMs: number): number => performance.now() + explainingMs(searchedMs);
+
+function uncheckedNote(plan: RunPlan): string {
+  const command = isRecorded(plan) ? 'report --rerun' : 'replay';
+  const what = plan.faults.length === 0 ? 'what this failure depends on' : 'which faults this failure needs';
+  return `The time for this explanation was too short to check ${what}. \`firedrill ${command}\` checks that with further runs.`;
+}
+
+/** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */
+export async function explainWithin(
+  recorded: Recorded,
+  variations: PlanVariations,
+  untilMs: number,
+  odds?: Odds,
+): Promise<Explanation | null> {
+  let isCut = false;
+  const isOver = (): boolean => {
+    isCut = performance.now() >= untilMs;
+    return isCut;
+  };
+  const explanation = await explainChecked(
+    systemOf(recorded.result.plan.system),
+    recorded,
+    variations.until(isOver),
+    odds,
+  );
+  if (explanation === null || !isCut) return explanation;
+  return { ...explanation, notes: [...explanation.notes, uncheckedNote(recorded.result.plan)] };
+}
+
+/** The recording of a failed run that was watched; undefined for any other. */
+export async function recordingFor(
+  traced: TracedRun | undefined,
+  account: Account | undefined,
+  engine: Engine,
+): Promise<Uint8Array | undefined> {
+  if (traced?.watched === undefined || account === undefined) return undefined;
+  const { plan } = traced.result;
+  const output = outputOf(systemOf(plan.system), traced.recorded);
+  const entries = plan.variant === 'swarm' ? [] : (await engine.source()).list();
+  const entry = entries.find(({ id }) => id === plan.scenario);
+  const scenario = entry && { entry, page: (await engine.pages?.())?.page(entry.id) ?? null };
+  return recordingOf(traced, { account, output, scenario });
+}
+
+/** Makes a failed run again with its trace. Null if it then differs. No further run begins after `untilMs`. */
+export async function explainAgain(
+  plan: RunPlan,
+  { traceHash, bundle }: Pick<ReportRun, 'traceHash' | 'bundle'>,
+  engine: Engine,
+  untilMs: number,
+): Promise<ExplainedNow | null> {
+  if (isRecorded(plan)) announceWait(`running ${progressTitle(plan)} again, to record and explain its failure`);
+  const runPlan = await engine.runPlan();
+  const traced = await traceRun(plan, runPlan);
+  if (traced.result.traceHash !== traceHash) return null;
+  return explainTraced(traced, new Variations(runPlan), engine, untilMs, savedOdds(bundle, traceHash));
+}
+
+export async function explainTraced(
+  traced: TracedRun,
+  variations: PlanVariations,
+  engine: Engine,
+  untilMs: number,
+  odds?: Odds,
+): Promise<ExplainedNow> {
+  const system = systemOf(traced.result.plan.system);
+  const accepted = await Accepted.read(activeConfig()?.file);
+  const result = withOpenFirst(traced.recorded.result, (each) => accepted.waiverOf(each) !== undefined);
+  const explanation = await explainWithin({ ...traced.recorded, result }, variations, untilMs, odds);
+  const account = accountOf(system, traced.recorded, explanation);
+  return {
+    detail: maskedData(detailOf(traced, explanation)),
+    bundle: { ...bundleOf(traced.result, engine.versions), account },
+    recording: await recordingFor(traced, account, engine),
+  };
+}
+
+/** The same for a run whose bundle has been written already, and now gets its account and its recording. */
+export async function explainBundled(...args: Parameters<typeof explainAgain>): Promise<Explained | null> {
+  const [, { bundle }] = args;
+  const explained = await explainAgain(...args);
+  // If this fails, the bundle without its account is still there.
+  if (explained !== null && bundle !== null)
+    unlessUserError(() => writeBundle(bundle, explained.bundle, explained.recording), undefined);
+  return explained;
+}

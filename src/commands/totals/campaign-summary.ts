@@ -1,0 +1,183 @@
+import { type SourceCount, SourceSum } from '../../campaign/search/source-sum.ts';
+import { SPARED } from '../../campaign/settle/spared-runs.ts';
+import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import type { RunRow } from '../../campaign/storage/database/rows.ts';
+import { derivedName } from '../../campaign/storage/run-row.ts';
+import { isLost } from '../../plan/result.ts';
+import { NONDETERMINISM } from '../../plan/run-record.ts';
+import { hasMissedAim } from '../../plan/tried.ts';
+import type { ReportTotals } from '../../report/model.ts';
+import { type CountedRun, RunTotals } from './totals.ts';
+
+/** Shares of inconclusive runs above which a campaign proves too little (R19). A reason without a bar allows none. */
+const BARS: readonly { readonly reason: string; readonly share: number }[] = [
+  { reason: 'vacuous', share: 0.005 },
+  { reason: 'excused', share: 0.025 },
+  { reason: 'out-of-budget', share: 0 },
+];
+
+/** Beyond the fault budget an excuse is what was asked for. */
+const BARS_UNRESTRICTED = BARS.filter(({ reason }) => reason !== 'excused');
+
+/** A median of a drawn run's size and the bounds that it should keep. */
+interface SizeMedian {
+  readonly name: 'events' | 'acknowledged' | 'faults that took effect';
+  readonly median: number;
+  readonly min: number;
+  /** Infinity is not JSON: -1 for no upper bound. */
+  readonly max: number;
+  readonly within: boolean;
+}
+
+interface InconclusiveBar {
+  readonly reason: string;
+  readonly runs: number;
+  readonly share: number;
+  readonly barShare: number;
+  readonly within: boolean;
+}
+
+/** A run that has to be looked at by itself. */
+export interface OddRun {
+  readonly index: number;
+  readonly seed: number;
+  readonly derived?: string | undefined;
+  readonly scenario: string;
+  readonly variant: string;
+  readonly reason: string;
+  /** JSON, as stored. */
+  readonly detail: string;
+}
+
+/** What the stored runs of a campaign say together. Equal for equal campaigns: no wall time. */
+export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
+  /** The runs that the search has derived from other runs. */
+  readonly derived: number;
+  /** What each source has cost and found, the most costly first. */
+  readonly sources: readonly SourceCount[];
+  /** Both are always 0, because every stored run counts. They stay for programs that read the JSON. */
+  readonly leftOut: number;
+  readonly failedLeftOut: number;
+  /** Derived runs that were vacuous, which count for no bar. Absent if there are none. */
+  readonly missedAim?: number;
+  /** A sentence that says why the first vacuous seed proved nothing. */
+  readonly firstVacuous?: string;
+  /** Failures whose second run was interrupted. Absent if there are none. */
+  readonly unrepeated?: number;
+  /** The passed runs that seeds gave. Derived runs are no independent samples. */
+  readonly passedSeeds: number;
+  /** Failed runs all of whose failures are accepted. */
+  readonly accepted: number;
+  /** Runs that ended not as expected, inconclusive and accepted ones excepted. */
+  readonly unexpected: number;
+  readonly byReason: Readonly<Record<string, number>>;
+  readonly bars: readonly InconclusiveBar[];
+  readonly sizes: readonly SizeMedian[];
+  /** Marks with the number of runs that reached them, by name. */
+  readonly marks: readonly (readonly [mark: string, runs: number])[];
+  /** For each signature the first stored run that failed by it without having declared so; by index. */
+  readonly firstUnexpected: readonly (readonly [signature: string, index: number])[];
+  /** Of `crashed` and `hung` runs, and of runs whose repetition differed: the first ones. */
+  readonly lost: readonly OddRun[];
+  readonly nondeterministic: readonly OddRun[];
+}
+
+const ODD_MAX = 20;
+
+/** The stored runs as they count now. An accepted failure counts as expected. */
+export function* countedRuns(
+  store: CampaignStore,
+  id: number,
+  accepts: (row: RunRow) => boolean,
+): Generator<RunRow & CountedRun> {
+  const hasRaces = store.racesOf(id).length > 0;
+  for (const row of store.allRuns(id)) {
+    const isAccepted = accepts(row);
+    const isRaceFinding = hasRaces && row.index < 0 && row.source !== SPARED;
+    yield { ...row, expected: row.expected || isAccepted, isAccepted, derived: derivedName(row), isRaceFinding };
+  }
+}
+
+/** The totals of a campaign, with what only its rows can say: their sources, their sizes and the runs to look at. */
+export class CampaignTotals extends RunTotals {
+  private readonly sources = new SourceSum();
+  private readonly sizes: readonly [number[], number[], number[]] = [[], [], []];
+  private readonly lost: OddRun[] = [];
+  private readonly nondeterministic: OddRun[] = [];
+  private readonly firstUnexpected = new Map<string, number>();
+  private firstVacuous = '';
+  private unexpected = 0;
+
+  override add(row: RunRow & CountedRun): void {
+    super.add(row);
+    this.sources.add({ ...row, isAccepted: row.expected && row.verdict === 'failed' });
+    if (row.reason === 'vacuous' && !hasMissedAim(row)) this.firstVacuous ||= vacuousText(row);
+    if (!row.expected && row.verdict !== 'inconclusive') {
+      this.unexpected++;
+      if (!this.firstUnexpected.has(row.signature)) this.firstUnexpected.set(row.signature, row.index);
+    }
+    if (isLost(row)) return void keep(this.lost, row);
+    if (row.reason === NONDETERMINISM) keep(this.nondeterministic, row);
+    this.sizes[0].push(row.events);
+    this.sizes[1].push(row.acknowledged);
+    this.sizes[2].push(row.faultsFired);
+  }
+
+  summary(store: CampaignStore, id: number): CampaignSummary {
+    const counts = this.counts.result();
+    const [events, acknowledged, faults] = this.sizes;
+    const unrepeated = store.unrepeated(id).length;
+    const bars = store.campaign(id)?.spec.unrestricted ? BARS_UNRESTRICTED : BARS;
+    return {
+      ...counts,
+      unexpected: this.unexpected,
+      byReason: Object.fromEntries(counts.byReason),
+      derived: this.derived,
+      passedSeeds: this.seeds.passed,
+      accepted: this.accepted,
+      leftOut: 0,
+      failedLeftOut: 0,
+      firstUnexpected: [...this.firstUnexpected],
+      ...(unrepeated > 0 && { unrepeated }),
+      ...(this.firstVacuous !== '' && { firstVacuous: this.firstVacuous }),
+      ...(this.missedAim > 0 && { missedAim: this.missedAim }),
+      sources: this.sources.result(),
+      bars: bars.map(({ reason, share }) => this.bar(reason, share)),
+      sizes: [
+        sizeOf('events', events, 10_000, 40_000),
+        sizeOf('acknowledged', acknowledged, 100, -1),
+        sizeOf('faults that took effect', faults, 1, -1),
+      ],
+      marks: this.marksIn('runs'),
+      lost: this.lost,
+      nondeterministic: this.nondeterministic,
+    };
+  }
+
+  private get missedAim(): number {
+    return this.counts.withReason('vacuous') - this.seeds.withReason('vacuous');
+  }
+
+  private bar(reason: string, barShare: number): InconclusiveBar {
+    const runs = (reason === 'vacuous' ? this.seeds : this.counts).withReason(reason);
+    const counted = this.counts.runs - this.missedAim;
+    return { reason, runs, share: counted === 0 ? 0 : runs / counted, barShare, within: runs <= barShare * counted };
+  }
+}
+
+function vacuousText({ seed, detail }: RunRow): string {
+  const { pending } = JSON.parse(detail || '{}');
+  return `seed ${seed} is vacuous, because what it should test did not happen${pending ? ` (${pending})` : ''}`;
+}
+
+function keep(list: OddRun[], row: RunRow): void {
+  const { index, seed, scenario, variant, reason, detail } = row;
+  if (list.length < ODD_MAX) list.push({ index, seed, derived: derivedName(row), scenario, variant, reason, detail });
+}
+
+/** The lower of the two middle values where their number is even. */
+function sizeOf(name: SizeMedian['name'], values: number[], min: number, max: number): SizeMedian {
+  const ascending = values.sort((one, other) => one - other);
+  const median = ascending[Math.floor((ascending.length - 1) / 2)] ?? 0;
+  return { name, median, min, max, within: median >= min && (max < 0 || median <= max) };
+}

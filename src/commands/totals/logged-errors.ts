@@ -1,0 +1,101 @@
+/** The errors that services logged in runs which passed, each with its count and the bundle of one such run. */
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { kindOfLine } from '../../plan/line-kinds.ts';
+import { type LoggedKind, loggedIn } from '../../plan/logged-marks.ts';
+import type { RunResult } from '../../plan/result.ts';
+import type { RunRecord } from '../../plan/run-record.ts';
+import { isUserError } from '../../plan/user-error.ts';
+
+/** An ordinary error line is listed if at most this share of the passed runs has it, or only one. */
+const RARE_SHARE = 0.1;
+/** Of each kind, the rarest are listed. */
+const LISTED_MAX: Readonly<Record<LoggedKind, number>> = {
+  'programming error': 40,
+  exception: 10,
+  'error line': 10,
+  observation: 10,
+};
+/** Lines with random words would otherwise keep every run in memory. */
+const RUNS_KEPT_MAX = 2_000;
+
+export interface LoggedError {
+  readonly kind: LoggedKind;
+  readonly line: string;
+  readonly count: number;
+  readonly runs: number;
+  readonly bundle: string | null;
+}
+
+export class LoggedErrorSum {
+  private readonly counts = new Map<string, Omit<LoggedError, 'bundle'>>();
+  private readonly firsts = new Map<string, RunResult>();
+  private passed = 0;
+
+  add(run: Pick<RunRecord, 'verdict' | 'reached'>): void {
+    if (run.verdict !== 'passed') return;
+    this.passed++;
+    for (const [mark, count] of run.reached) {
+      const logged = loggedIn(mark);
+      if (logged === undefined) continue;
+      const before = this.counts.get(mark) ?? { count: 0, runs: 0 };
+      this.counts.set(mark, { ...logged, count: before.count + count, runs: before.runs + 1 });
+    }
+  }
+
+  /** Keeps the run for a bundle, if it is the first with one of its lines. */
+  offer(result: RunResult): void {
+    if (result.verdict !== 'passed') return;
+    for (const [mark] of result.reached) {
+      const kind = this.firsts.has(mark) ? undefined : loggedIn(mark)?.kind;
+      if (kind === undefined || (this.firsts.size >= RUNS_KEPT_MAX && kind !== 'programming error')) continue;
+      this.firsts.set(mark, { ...result, reached: [], coverage: [] });
+    }
+  }
+
+  /** Writes the bundles into `logged` in the folder of the reports, and returns the list with its lines for a summary. */
+  report(reports: string, write: (path: string, result: RunResult) => void): { list: LoggedError[]; lines: string[] } {
+    const all = [...this.counts]
+      .filter(([, { kind, runs }]) => kind !== 'error line' || runs <= Math.max(1, RARE_SHARE * this.passed))
+      .sort(([mark, one], [otherMark, other]) => one.runs - other.runs || (mark < otherMark ? -1 : 1));
+    const list = Object.entries(LISTED_MAX)
+      .flatMap(([name, most]) => all.filter(([, { kind }]) => kind === name).slice(0, most))
+      .map(([mark, error]) => ({
+        ...error,
+        bundle: reports === '' ? null : this.saved(mark, error.line, reports, write),
+      }));
+    const more = all.length > list.length ? [`  and ${all.length - list.length} more, none of them rarer`] : [];
+    const groups = Map.groupBy(list, ({ kind }) => (kind === 'observation' ? 'Noticed' : 'Logged'));
+    const lines = [...groups].flatMap(([verb, own]) => [
+      `${verb} in runs that passed (see firedrill replay FILE --logs):`,
+      ...own.flatMap(linesOf),
+      ...(verb === 'Logged' ? more : []),
+    ]);
+    return { list, lines };
+  }
+
+  /** A resumed campaign no longer has its earlier runs, but it finds their bundles by these names. */
+  private saved(
+    mark: string,
+    line: string,
+    reports: string,
+    write: (path: string, result: RunResult) => void,
+  ): string | null {
+    const words = kindOfLine(line).toLowerCase().replaceAll(' ', '-').slice(0, 40);
+    const path = join(reports, 'logged', `${words}-${hash('sha256', mark).slice(0, 8)}.json`);
+    const first = this.firsts.get(mark);
+    try {
+      if (first !== undefined) write(path, first);
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      return null;
+    }
+    return existsSync(path) ? path : null;
+  }
+}
+
+function linesOf({ kind, line, count, runs, bundle }: LoggedError): string[] {
+  const often = `${count} in ${runs} ${runs === 1 ? 'run' : 'runs'}`;
+  return [`  ${kind}, ${often}: ${line}`, ...(bundle === null ? [] : [`    ${bundle}`])];
+}

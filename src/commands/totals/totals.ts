@@ -1,0 +1,78 @@
+/**
+ * Adds up the records of runs. `explore` gives it each record as the run ends, `fuzz` those of its database, and `gate`
+ * those of its shards. Their verdicts apply different rules to the same totals: see src/commands/explore/tally.ts,
+ * src/commands/totals/campaign-conclusion.ts and src/commands/gate/judgement.ts.
+ */
+import type { RunRecord } from '../../plan/run-record.ts';
+import { countsAsTried, LastChecks } from '../../plan/tried.ts';
+import { isWorkMark } from '../../plan/work-marks.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
+import { VerdictCounts } from '../../report/verdict-counts.ts';
+import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
+import { LoggedErrorSum } from './logged-errors.ts';
+
+/** Acceptance is decided when a record is read, so that a new waiver also covers stored runs. */
+export interface CountedRun extends RunRecord {
+  /** It has failed, and all of its failures are accepted or waived. */
+  readonly isAccepted: boolean;
+  /** The name of a run that no seed gives. */
+  readonly derived?: string | undefined;
+  /** The search for races keeps only its findings, so they do not show how far its runs have got. */
+  readonly isRaceFinding?: boolean;
+}
+
+interface MarkCount {
+  times: number;
+  runs: number;
+  /** Without the runs that an accepted failure has ended before their last checks. */
+  checkedRuns: number;
+}
+
+export class RunTotals {
+  readonly counts = new VerdictCounts();
+  /** The runs of seeds alone. Derived runs are no independent samples. */
+  readonly seeds = new VerdictCounts();
+  readonly exercised = new ExerciseSum();
+  readonly logged = new LoggedErrorSum();
+  readonly lastChecks = new LastChecks();
+  /** In the order in which they were first reached. The marks that count work are in `exercised`. */
+  readonly marks = new Map<string, MarkCount>();
+  readonly faults = { fired: 0, tried: 0 };
+  accepted = 0;
+
+  add(run: CountedRun): void {
+    const isTried = countsAsTried(run);
+    this.counts.add(run);
+    if (run.derived === undefined) this.seeds.add(run);
+    if (run.isAccepted) this.accepted++;
+    this.exercised.add(run);
+    this.logged.add(run);
+    if (!run.isRaceFinding) this.lastChecks.add(run);
+    this.faults.fired += run.faultsFired;
+    if (isTried) this.faults.tried += run.faultsFired;
+    for (const [mark, times] of run.reached) {
+      if (isWorkMark(mark)) continue;
+      const count = this.marks.get(mark) ?? { times: 0, runs: 0, checkedRuns: 0 };
+      this.marks.set(mark, count);
+      count.times += times;
+      count.runs++;
+      if (isTried || !run.isAccepted) count.checkedRuns++;
+    }
+  }
+
+  get derived(): number {
+    return this.counts.runs - this.seeds.runs;
+  }
+
+  unsupportedUses(): UnsupportedUses {
+    return new UnsupportedUses().addMarked(this.marks);
+  }
+
+  /** The marks that such runs have reached, by name. */
+  marksIn(which: 'runs' | 'checkedRuns'): [mark: string, runs: number][] {
+    return [...this.marks.keys()]
+      .sort()
+      .map((mark): [string, number] => [mark, this.marks.get(mark)![which]])
+      .filter(([, runs]) => runs > 0);
+  }
+}

@@ -1,6 +1,0 @@
-import type { Outside } from '../outside.ts';
-
-/** The parameter of the function that `src/node/realm/realm.ts` wraps around the bundle of this folder. */
-declare const $outside: Outside;
-
-export const outside: Outside = $outside;

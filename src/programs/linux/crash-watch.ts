@@ -1,0 +1,258 @@
+import { formerArgs } from '../../plan/former-finding.ts';
+import type { CodeStack } from '../../sim/events.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { ownPlaceOf, type Place } from './crash-place.ts';
+import { crashedFunction, ownFunctions, printedFunctions } from './crashed-function.ts';
+import { lacksReason, linesAround, type PrintedLine } from './last-lines.ts';
+import {
+  ACCIDENT,
+  CRASH_SIGNALS,
+  type Crash,
+  type CrashPlace,
+  complaintIn,
+  crashIn,
+  type Exit,
+  exitIn,
+  type LastMoment,
+} from './last-words.ts';
+import { REPORT, TRACEBACK } from './runtimes.ts';
+import type { CrashScene, Ending, Surroundings } from './surroundings.ts';
+
+/** What a program has printed, or has been refused, so shortly before its end may be the cause. */
+const RECENT_US = SECOND;
+/** Go prints the stacks of all goroutines after some panics. */
+const RECENT_LINES_MAX = 20_000;
+const FUNCTIONS_MAX = 10;
+/** A thread gets so long to print its message and its stack. */
+const REPORT_US = 100 * MS;
+/** A server that stops in order after a disk error needs some seconds for that. */
+const STOP_US = 5 * SECOND;
+/** A program that aborts because of what it has printed does so at once. */
+const ABORT_US = 10 * MS;
+/** Rust and UBSan report an error without a stack, and no signal need follow. */
+const REPORT_WITHOUT_STACK = /\bpanicked at |:\d+: runtime error: /;
+
+function originArgs(functions: readonly string[], lines: readonly string[], error: string): Record<string, string> {
+  const nearbyLine = lacksReason(error) && lines.find((line) => !lacksReason(line));
+  return {
+    ...(nearbyLine && { nearbyLine }),
+    ...(functions.length > 0 && { crashStack: functions.slice(0, FUNCTIONS_MAX).join('\n') }),
+    ...(lines.length > 0 && { linesAround: lines.join('\n') }),
+  };
+}
+
+/** Follows one life of a program, and notices its crashes, also those of a thread or a child that it survives. */
+export class CrashWatch {
+  runningStack: () => CodeStack = () => [];
+  private readonly host: Pick<Surroundings, 'world' | 'agenda'>;
+  /** Absent for a program of which only the end counts. */
+  private readonly onCrash: ((crash: Crash) => void) | undefined;
+  private readonly isHarmless: (error: string) => boolean;
+  private readonly printed: PrintedLine[] = [];
+  private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
+  private diskError = { errno: '', atUs: -Infinity };
+  private stack: { readonly atUs: Us; readonly frames: CodeStack } | undefined;
+  private scene: (CrashScene & { readonly atUs: Us }) | undefined;
+  private errorExit = { atUs: -Infinity, program: '', code: 0 };
+  private exitStack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
+  /** A crash whose report may not be complete. */
+  private open: { readonly atUs: Us; signal: string; isHarmful?: boolean } | undefined;
+
+  constructor(host: CrashWatch['host'], onCrash: CrashWatch['onCrash'], isHarmless: CrashWatch['isHarmless']) {
+    this.isHarmless = isHarmless;
+    this.host = host;
+    this.onCrash = onCrash;
+  }
+
+  get recentLines(): string[] {
+    return this.linesSince(this.crashedUs - RECENT_US);
+  }
+
+  print(line: string): void {
+    const isReport = REPORT.test(line);
+    if (isReport) this.closeHarmless('');
+    if (this.printed.push({ atUs: this.nowUs, line }) > 2 * RECENT_LINES_MAX) this.printed.splice(0, RECENT_LINES_MAX);
+    if (isReport) this.begin('');
+    if (isReport && REPORT_WITHOUT_STACK.test(line)) this.keepStack();
+  }
+
+  /** The running thread may be crashing. The first stack counts, because a handler often raises its signal again. */
+  keepStack(): void {
+    if (this.recentStack.length > 0) return;
+    this.stack = { atUs: this.nowUs, frames: this.runningStack() };
+  }
+
+  /** As with stacks, the first counts. A JVM handles many signals in its generated code, and those have no functions. */
+  keepScene(read: () => CrashScene): void {
+    if (!this.recentScene?.functions.length) this.scene = { ...read(), atUs: this.nowUs };
+  }
+
+  /** The executable whose exit code a start script passes on, or that has exited itself. '' if there is none. */
+  private programBehind(code = this.errorExit.code): string {
+    const { errorExit } = this;
+    return errorExit.code === code && errorExit.atUs >= this.crashedUs - RECENT_US ? errorExit.program : '';
+  }
+
+  placeOf(crash: Crash): Place {
+    const own = this.recentStack.length > 0 ? this.stack!.frames : [];
+    return ownPlaceOf(crash, own, this.recentScene, CRASH_SIGNALS.test(crash.error) ? '' : this.programBehind());
+  }
+
+  /** The running thread exits with an error code. A script that has started it may then do so too, without a stack. */
+  keepExit(program: string, code: number): void {
+    if (program !== '') this.errorExit = { atUs: this.nowUs, program, code };
+    const names = this.runningStack().map(({ name }) => name);
+    if (names.length > 0) this.exitStack = { atUs: this.nowUs, names };
+  }
+
+  /** The arguments of a finding that tell this crash from others in the same function, or in a shared helper. */
+  originOfCrash({ code, error }: Crash, { frames, functions, inFunction }: CrashPlace): Record<string, string> {
+    const { printed, crashedUs } = this;
+    const report = printed.findIndex(({ atUs, line }) => atUs >= crashedUs - RECENT_US && REPORT.test(line));
+    const start = report >= 0 ? report : printed.findLastIndex(({ line }) => TRACEBACK.test(line));
+    // Nothing announces an accident, so the lines before it are there by chance.
+    const lines = code === ACCIDENT ? [] : linesAround(printed, start < 0 ? printed.length : start, crashedUs, true);
+    const isOnOwnStack = frames.length === 0 && inFunction !== '' && inFunction === crashedFunction(this.recentStack);
+    const crashLine = isOnOwnStack ? this.stack!.frames[0]!.source : '';
+    return {
+      ...(inFunction && { function: inFunction }),
+      ...originArgs(functions, lines, error),
+      ...(crashLine && { crashLine }),
+    };
+  }
+
+  originOfExit(exit: Exit): Record<string, string> {
+    const former = this.originOfLine(exit.printed, this.printed);
+    if (exit.error === exit.printed) return former;
+    const end = this.printed.findLastIndex(({ line }) => line === exit.error) + 1;
+    const present = this.originOfLine(exit.error, this.printed.slice(0, end));
+    return { ...present, ...formerArgs(present, former) };
+  }
+
+  onChildKilled(signal: string): void {
+    if (signal === 'SIGSEGV') this.closeHarmless(signal);
+    if (CRASH_SIGNALS.test(signal)) this.begin(signal);
+  }
+
+  onDiskError(errno: string): void {
+    this.diskError = { errno, atUs: this.nowUs };
+  }
+
+  /** Returns whether this is refused for the first time. */
+  refuse(what: string, isProbe: boolean): boolean {
+    const isNew = !this.refusals.delete(what);
+    this.refusals.set(what, { atUs: this.nowUs, isProbe });
+    return isNew;
+  }
+
+  momentOf(ending: Pick<Ending, 'code' | 'signal'>): LastMoment {
+    const { diskError, followsDiskError, recentStack } = this;
+    return { ...ending, diskError: diskError.errno, followsDiskError, stack: recentStack };
+  }
+
+  /** The crash with which the program ends. Without an ending, it is being killed. */
+  crashAt(ending?: Ending): Crash | undefined {
+    if (ending?.signal === 'SIGSEGV') this.closeHarmless(ending.signal);
+    const isOwn = ending !== undefined && (this.open === undefined || CRASH_SIGNALS.test(ending.signal));
+    return isOwn ? crashIn(this.recentLines, this.momentOf(ending)) : this.openCrash(true);
+  }
+
+  /** A server that stops in order prints its fatal line some seconds before it exits. */
+  exitAt(ending: Ending): Exit {
+    const moment = this.momentOf(ending);
+    const slow = exitIn(this.linesSince(this.crashedUs - STOP_US), moment);
+    return { ...(slow.isFatal ? slow : exitIn(this.recentLines, moment)), program: this.programBehind(ending.code) };
+  }
+
+  /** The refused call that the program itself gives as the reason for this crash or exit. */
+  blamed(crash: Crash | undefined): { readonly what: string; readonly complaint: string } | undefined {
+    if (this.followsDiskError) return undefined;
+    const isBare = crash !== undefined && CRASH_SIGNALS.test(crash.error);
+    const recent = [...this.refusals].filter(([, { atUs }]) => atUs >= this.crashedUs - RECENT_US);
+    const likely = recent.filter(([, { isProbe }]) => !isProbe);
+    const lines = isBare ? this.linesSince(this.crashedUs - ABORT_US) : this.recentLines;
+    for (const [what] of (likely.length > 0 ? likely : recent).reverse()) {
+      const complaint = complaintIn(lines, crash, what);
+      if (complaint !== undefined) return { what, complaint };
+    }
+    return undefined;
+  }
+
+  /** What has been printed so far is dealt with. */
+  forget(): void {
+    this.open = undefined;
+    this.stack = undefined;
+    this.scene = undefined;
+    this.printed.length = 0;
+  }
+
+  private get nowUs(): Us {
+    return this.host.world.nowUs;
+  }
+
+  private get crashedUs(): Us {
+    return this.open?.atUs ?? this.nowUs;
+  }
+
+  private get recentStack(): readonly string[] {
+    return this.stack !== undefined && this.stack.atUs >= this.crashedUs - RECENT_US
+      ? this.stack.frames.map(({ name }) => name)
+      : [];
+  }
+
+  private get recentScene(): CrashScene | undefined {
+    return this.scene !== undefined && this.scene.atUs >= this.crashedUs - RECENT_US ? this.scene : undefined;
+  }
+
+  private get followsDiskError(): boolean {
+    return this.crashedUs - this.diskError.atUs <= STOP_US;
+  }
+
+  private originOfLine(error: string, printed: readonly PrintedLine[]): Record<string, string> {
+    const { exitStack, nowUs } = this;
+    const at = printed.findLastIndex(({ line }) => line === error);
+    const logged = at < 0 ? [] : printedFunctions(printed.slice(at + 1).map(({ line }) => line));
+    const unwound = exitStack !== undefined && exitStack.atUs >= nowUs - RECENT_US ? exitStack.names : [];
+    const lines = at < 0 ? [] : linesAround(printed, at, nowUs, false);
+    return originArgs(ownFunctions(logged.length > 0 ? logged : unwound), lines, error);
+  }
+
+  private linesSince(fromUs: Us): string[] {
+    return this.printed.flatMap(({ atUs, line }) => (atUs >= fromUs ? [line] : []));
+  }
+
+  /** A process that goes on without one of its threads has not stopped on purpose, so only its message can excuse that. */
+  private openCrash(hasStopped: boolean): Crash | undefined {
+    if (this.open === undefined) return undefined;
+    const moment = this.momentOf({ code: 1, signal: this.open.signal });
+    return crashIn(this.recentLines, hasStopped ? moment : { ...moment, followsDiskError: false });
+  }
+
+  /** A crash that the user accepts must not hide the next one, which would otherwise count as its consequence. */
+  private closeHarmless(signal: string): void {
+    if (this.open === undefined || this.open.isHarmful) return;
+    const crash = this.openCrash(false);
+    // The report of an accident may be about this very signal.
+    if (crash === undefined || (signal !== '' && crash.code === ACCIDENT)) return;
+    this.open.isHarmful = !this.isHarmless(crash.error);
+    if (this.open.isHarmful) return;
+    this.onCrash!(crash);
+    this.forget();
+  }
+
+  private begin(signal: string): void {
+    if (this.onCrash === undefined) return;
+    if (this.open !== undefined) {
+      this.open.signal ||= signal;
+      return;
+    }
+    const open = { atUs: this.nowUs, signal };
+    this.open = open;
+    this.host.agenda.after(this.followsDiskError ? STOP_US : REPORT_US, () => {
+      if (this.open !== open) return;
+      const crash = this.openCrash(open.signal !== '');
+      if (crash !== undefined) this.onCrash!(crash);
+      this.forget();
+    });
+  }
+}

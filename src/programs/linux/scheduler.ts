@@ -1,0 +1,248 @@
+import { SYSTEM_CALLS } from '../../plan/work-marks.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
+import { describe } from './call-log.ts';
+import { NO_RESULT } from './calls/call.ts';
+import { argumentOf, PROBED, type SystemCall, systemCall } from './calls/table.ts';
+import { DiskFile } from './files/disk-file.ts';
+import { LinuxHost } from './host.ts';
+import { Socket } from './net/socket.ts';
+import { Strace } from './strace.ts';
+import type { Surroundings } from './surroundings.ts';
+import { resume } from './tasks/code.ts';
+import { deliverFault, deliverSignals, restartsCall } from './tasks/delivery.ts';
+import { nextSignal } from './tasks/signals.ts';
+import { Spinning } from './tasks/spinning.ts';
+import type { Thread } from './tasks/tasks.ts';
+import type { Addon } from './tracing/addon.ts';
+import { emulateInstruction } from './tracing/instructions.ts';
+import { REGISTER, STOP } from './tracing/tracee.ts';
+import type { SyscallResult, Wait } from './waiting.ts';
+
+/** Round figures of our own: what a system call takes, and how far a host's clock may get ahead of the world. */
+const CALL_NS = 1_000;
+const LEAD_NS_MAX = 200_000;
+/** A host that makes so many calls without ever being idle is polling, so each further call takes as long as a slow one. */
+const BUSY_CALLS = 20_000;
+const SLOW_CALL_NS = 100_000;
+/** The vDSO answers so many readings of the clock between two stops. The next one is a slow call. */
+const READINGS = 500;
+/** At one in so many calls, a thread that could go on gives way to the others. */
+const PREEMPTS_ONE_IN = 16;
+const SYSCALL_BYTES = 2;
+
+/** Runs the threads of a host, one at a time. A thread runs until its next system call, and the seed chooses who follows. */
+export class Scheduler {
+  readonly host: LinuxHost;
+  private readonly surroundings: Surroundings;
+  private readonly spinning: Spinning;
+  private readonly strace: Strace;
+  private readonly queue: Thread[] = [];
+  private isDue = false;
+  private busyCalls = 0;
+
+  constructor(surroundings: Surroundings, addon: Addon) {
+    this.surroundings = surroundings;
+    this.strace = new Strace(surroundings);
+    this.host = new LinuxHost(surroundings, addon, this.strace, (thread) => {
+      this.queue.push(thread);
+      if (!this.isDue) surroundings.afterIo.push(this.run);
+      this.isDue = true;
+    });
+    this.spinning = new Spinning(this.host);
+    surroundings.world.callResults.nameOf = (call) => (call < 0 ? 'nothing, and gives way' : systemCall(call).name);
+  }
+
+  private readonly run = (): void => {
+    const { queue, host } = this;
+    host.clock.update();
+    while (queue.length > 0) {
+      if (host.clock.leadNs > LEAD_NS_MAX || host.clock.nowNs < host.busy.untilNs) {
+        host.clock.at(Math.max(host.clock.nowNs, host.busy.untilNs), this.run);
+        return;
+      }
+      const thread = queue.length === 1 ? queue.pop()! : queue.splice(host.choose('thread', queue.length), 1)[0]!;
+      thread.isQueued = false;
+      try {
+        this.runThread(thread);
+      } catch (error) {
+        if (!(error instanceof LimitReached)) throw error;
+        this.surroundings.conditions.giveUp(`${thread.name} on ${this.surroundings.machine.name} ${error.message}`);
+        return;
+      }
+    }
+    this.isDue = false;
+    this.busyCalls = 0;
+    host.busy.begin(host.clock.nowNs, (nsMax) => host.choose('work', nsMax));
+  };
+
+  private runThread(thread: Thread): void {
+    const { host } = this;
+    host.running = thread;
+    while (canRun(thread)) {
+      if (thread.wait !== null) {
+        if (this.tryToFinish(thread, thread.wait)) continue;
+        return;
+      }
+      if (!thread.isAtBreakpoint) deliverSignals(host, thread);
+      if (!canRun(thread)) return;
+      this.runToNextStop(thread);
+      if (thread.wait !== null) {
+        if (nextSignal(thread) === undefined) return;
+      } else if (
+        host.clock.leadNs > LEAD_NS_MAX ||
+        (this.queue.length > 0 && host.choose('preemption', PREEMPTS_ONE_IN) === 0)
+      ) {
+        thread.wake();
+        return;
+      }
+    }
+  }
+
+  private runToNextStop(thread: Thread): void {
+    const { clock, addon } = this.host;
+    const { tracee } = thread;
+    const page = addon.clock;
+    page[0] = clock.nowNs;
+    page[1] = clock.wallOffsetUs;
+    page[2] = READINGS;
+    const stop = resume(this.host, thread, this.spinning);
+    const costNs = ++this.busyCalls > BUSY_CALLS || page[2] < 0 ? SLOW_CALL_NS : CALL_NS;
+    clock.nowNs = page[0] + costNs;
+    thread.process.usedNs += costNs;
+    if (stop === STOP.stepped) return;
+    if (stop === STOP.atCall) this.beginCall(thread);
+    else if (stop === STOP.held) this.hold(thread);
+    else if (stop === STOP.tooLarge) throw new LimitReached('uses more than 4 GiB of memory');
+    else if (stop === STOP.vanished)
+      throw new LimitReached('was killed from outside the simulation, perhaps for want of real memory');
+    else if (stop === SIGNAL.SIGSYS) throw new LimitReached('makes a 32-bit system call, which is not simulated');
+    else if (stop !== SIGNAL.SIGSEGV || !emulateInstruction(tracee, clock.nowNs, this.host))
+      deliverFault(this.host, thread, stop);
+  }
+
+  /** Keeps a thread at its breakpoint or in its loop, while the others go on. */
+  private hold(thread: Thread): void {
+    const { holdNs } = thread;
+    if (!canRun(thread)) return;
+    if (thread.spinsOnRing && !thread.isAtBreakpoint && this.host.threads.size === 1) {
+      // Only a completion or a signal can end its loop, and both wake it.
+      this.strace.hold(thread, () => 'has spun on an io_uring');
+      this.settle(thread, { on: [this.host.ringCompletions], retry: () => NO_RESULT, signals: 'interrupt' });
+      return;
+    }
+    this.strace.hold(thread, () => `held for ${thread.holdNs} ns`);
+    this.settle(thread, this.heldFor(thread, holdNs));
+  }
+
+  private heldFor(thread: Thread, ns: number): Wait {
+    const onTimeout = (): SyscallResult => {
+      const nextNs = thread.nextHoldNs?.() ?? 0;
+      thread.holdNs += nextNs;
+      return nextNs > 0 ? this.heldFor(thread, nextNs) : NO_RESULT;
+    };
+    return { deadlineNs: this.host.clock.nowNs + ns, onTimeout, signals: 'wait' };
+  }
+
+  private beginCall(thread: Thread): void {
+    const { conditions, machine, world } = this.surroundings;
+    const number = thread.tracee.getInt(REGISTER.call);
+    const call = systemCall(number);
+    thread.repeats = number === thread.call ? thread.repeats + 1 : 0;
+    thread.callBefore = thread.call;
+    thread.call = number;
+    world.marks.set(SYSTEM_CALLS, (world.marks.get(SYSTEM_CALLS) ?? 0) + 1);
+    if (this.strace.isOn) this.strace.begin(thread, describeCall(thread, call));
+    const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
+    if (file instanceof Socket) this.host.busy.socketCalls++;
+    const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
+    if (delayUs === 0) this.settle(thread, this.dispatch(thread, call));
+    else {
+      thread.process.job.steps?.isDelayed(thread.tid, call.name, file instanceof DiskFile ? file.name : '', delayUs);
+      this.settle(thread, {
+        deadlineNs: this.host.clock.nowNs + delayUs * 1_000,
+        onTimeout: () => this.dispatch(thread, call),
+        signals: 'wait',
+      });
+    }
+  }
+
+  private dispatch(thread: Thread, call: SystemCall): SyscallResult {
+    const { tracee, process } = thread;
+    const caller = { host: this.host, thread, process, memory: tracee.memory, descriptors: process.descriptors };
+    const at = (index: number): number => argumentOf(tracee, call, index);
+    try {
+      const outcome = call.handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
+      if (typeof outcome !== 'number' && call.takesDescriptor) thread.file = process.descriptors.find(at(0));
+      return outcome;
+    } catch (error) {
+      return resultOf(thread, error);
+    }
+  }
+
+  /** Returns whether the wait is over. */
+  private tryToFinish(thread: Thread, wait: Wait): boolean {
+    let outcome: SyscallResult | undefined;
+    try {
+      outcome = wait.retry?.() ?? (thread.hasTimedOut ? (wait.onTimeout?.() ?? 0) : interrupt(thread, wait));
+    } catch (error) {
+      outcome = resultOf(thread, error);
+    }
+    if (outcome === undefined) return false;
+    thread.stopWaiting();
+    this.settle(thread, outcome);
+    return true;
+  }
+
+  private settle(thread: Thread, outcome: SyscallResult): void {
+    const { world, machine } = this.surroundings;
+    if (typeof outcome === 'number') {
+      if (thread.file !== undefined && thread.process.job.isAlive) thread.process.descriptors.releaseFor(thread);
+      thread.file = undefined;
+      if (outcome !== NO_RESULT) thread.tracee.set(REGISTER.rax, outcome);
+      world.callResults.add(world.nowUs, machine.id, thread.tid, thread.call, outcome, world.trace.word);
+      world.trace.fold(world.nowUs, RECORD.note, machine.id, thread.tid, thread.call, outcome | 0);
+      this.strace.finish(thread, outcome);
+      return;
+    }
+    thread.wait = outcome;
+    if (outcome.signals === 'wait') this.host.held.notify();
+    // A reader must see when a sync has begun, because it covers only earlier writes.
+    if (outcome.signals === 'wait' && outcome.on !== undefined) this.strace.suspend(thread);
+    if (outcome.on !== undefined) for (const queue of outcome.on) queue.listeners.add(thread);
+    if (outcome.deadlineNs === undefined) return;
+    thread.timeout = this.host.clock.at(outcome.deadlineNs, () => {
+      thread.hasTimedOut = true;
+      thread.wake();
+    });
+  }
+}
+
+const canRun = ({ hasEnded, process }: Thread): boolean => !hasEnded && !process.isStopped && process.job.isAlive;
+
+function describeCall({ tid, tracee, process }: Thread, call: SystemCall): (result: number) => string {
+  const values = [...call.kinds].map((_, index) => argumentOf(tracee, call, index));
+  return describe({ tid, memory: tracee.memory, files: process.descriptors }, call.name, call.kinds, values);
+}
+
+function resultOf({ process }: Thread, error: unknown): number {
+  if (!(error instanceof CallFailure)) throw error;
+  if (error.unsupported !== '')
+    process.job.launch.onUnsupported(error.unsupported, PROBED.includes(error.unsupported), process.executable);
+  return error.result;
+}
+
+/** The result of a waiting call that a signal ends. Undefined if there is no such signal. */
+function interrupt(thread: Thread, wait: Wait): number | undefined {
+  const { tracee } = thread;
+  const signal = nextSignal(thread);
+  // A thread at a breakpoint is in no call that could be made again.
+  if (thread.isAtBreakpoint) return signal?.number === SIGNAL.SIGKILL ? NO_RESULT : undefined;
+  if (signal === undefined || (wait.signals === 'wait' && signal.number !== SIGNAL.SIGKILL)) return undefined;
+  const partial = wait.onSignal?.();
+  if (partial !== undefined || !restartsCall(thread, signal, wait.signals === 'restart'))
+    return partial ?? -ERRNO.EINTR;
+  tracee.set(REGISTER.rax, thread.call);
+  tracee.set(REGISTER.rip, tracee.get(REGISTER.rip) - SYSCALL_BYTES);
+  return NO_RESULT;
+}

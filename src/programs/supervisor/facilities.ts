@@ -1,0 +1,56 @@
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
+import type { Agenda } from '../kernel/agenda.ts';
+import type { CallWatcher } from '../kernel/call-watcher.ts';
+import type { TurnClock } from '../kernel/clock.ts';
+import type { FileChanges } from '../kernel/file-changes.ts';
+import type { FileRequests } from '../kernel/file-requests.ts';
+import type { Names } from '../kernel/names.ts';
+import type { Sockets } from '../kernel/sockets.ts';
+import type { Children } from './children.ts';
+import type { RunContext, Unit } from './unit.ts';
+
+/** What the run decides about a host's disk, name server and threads. */
+export interface Conditions {
+  /** Whether unsynced changes reach the disk by themselves after about 30 s. */
+  readonly writesBack: boolean;
+  readonly calls: CallWatcher;
+  /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
+  lookupFailsUs(host: number, named: number): Us;
+  /** Hears of each name that is asked of the name server. */
+  onLookup?: ((host: number, name: string, isKnown: boolean) => void) | undefined;
+  /** For how long a fault holds up a thread of a Linux program at its system call. */
+  threadDelayUs(host: number, isOnDisk: boolean): Us;
+  /** Ends the run as inconclusive. */
+  giveUp(reason: string): void;
+  /** Has the run that is about to be given up made again, because it will then get further. */
+  askForRepetition(): void;
+}
+
+/** What a run may know about names, beside those of its hosts. */
+export interface Naming {
+  readonly names?: Names;
+  /** Where a platform calls a host otherwise than the definition does. */
+  hostnameOf?(host: number): string | undefined;
+}
+
+/** What the programs of a host share. */
+export interface Facilities {
+  readonly world: World;
+  readonly machine: Machine;
+  readonly units: readonly Unit[];
+  readonly around: RunContext & Naming & { answer?(host: number, question: string): string };
+  readonly conditions: Conditions;
+  readonly clock: TurnClock;
+  readonly agenda: Agenda;
+  readonly changes: FileChanges;
+  readonly ready: (() => void)[];
+  readonly afterIo: (() => void)[];
+  readonly sockets: Sockets;
+  readonly files: FileRequests;
+  readonly children: Children;
+  unixMs(): number;
+  kill(pid: number, signal: string): boolean;
+  ended(unit: Unit, code: number): void;
+}

@@ -1,0 +1,260 @@
+import { posix } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { formerArgs } from '../../plan/former-finding.ts';
+import { readableLine } from '../../plan/log-line.ts';
+import { digestBytes } from '../../sim/disk/digest.ts';
+import type { TraceEvent } from '../../sim/events.ts';
+import type { Us } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import type { Closable } from '../kernel/calls.ts';
+import { CrashWatch } from '../linux/crash-watch.ts';
+import { type Crash, hasOwnReason } from '../linux/last-words.ts';
+import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
+import type { Ending, Started } from '../linux/surroundings.ts';
+import { refusalIn } from '../linux/usage-text.ts';
+import { takeAssertion } from './assertions.ts';
+import { End } from './channels.ts';
+import type { Running } from './children.ts';
+import type { Facilities } from './facilities.ts';
+import type { Unit } from './unit.ts';
+
+const FIND_COMMAND = 'check `command`; name further executables under `tools`, and further folders under `mounts`';
+const FIND_LIBRARY =
+  "install the library, or name its folder as in `env: { LD_LIBRARY_PATH: '/app/lib' }`; the project is at /app, and a folder outside it also needs `mounts`";
+const DO_WITHOUT = 'turn that feature off in its settings; docs/reference/linux-programs.md says what is simulated';
+const FUNCTIONS_SHOWN = 4;
+
+/** One life of a Linux program, as its host's supervisor or its parent in Node sees it. src/programs/linux runs it. */
+export class LinuxProgram implements Running {
+  readonly pid: number;
+  readonly opened = new Set<Closable>();
+  private readonly host: Facilities;
+  private readonly unit: Unit;
+  private readonly argv: readonly string[];
+  private readonly name: string;
+  /** Standard output and error, each with its unfinished line. */
+  private readonly streams = [1, 2].map(() => ({ decoder: new StringDecoder(), rest: '' }));
+  private readonly watch: CrashWatch;
+  private readonly startedUs: Us;
+  private started: Started | undefined;
+  private unread = { bytes: 0, sinceUs: 0 };
+  private hasEnded = false;
+  private wasSignalled = false;
+
+  /** `index` is the place of the unit on its host, or the pid of a child. */
+  constructor(host: Facilities, unit: Unit, index: number) {
+    this.host = host;
+    this.unit = unit;
+    this.pid = unit.birth ? index : 100 * unit.lives + index;
+    this.argv = unit.birth?.argv ?? host.around.withSettings([...unit.image.commands!.argv!, ...unit.args]);
+    this.name = posix.basename(this.argv[0]!);
+    this.startedUs = host.world.nowUs;
+    // A client may print the panic of a server, and a child is for its parent to handle.
+    const onCrash = unit.isService && !unit.birth ? (crash: Crash) => this.report(crash) : undefined;
+    this.watch = new CrashWatch(host, onCrash, (error) => host.around.crashes.isHarmless(error));
+  }
+
+  get isAlive(): boolean {
+    return !this.hasEnded;
+  }
+
+  set isAlive(isAlive: boolean) {
+    this.hasEnded = !isAlive;
+    if (!isAlive) this.started?.cutOff();
+  }
+
+  begin(): void {
+    const { image, env, localhost, birth } = this.unit;
+    const input = birth?.stdio[0];
+    const started = image.commands!.start(this.host, {
+      argv: this.argv,
+      env: this.host.around.withSettings(env),
+      folder: birth?.folder ?? image.folder,
+      localhost,
+      hasInput: input instanceof End,
+      onOutput: (fd, bytes) => this.output(fd, bytes),
+      note: (text, event) => this.note(text, '', event),
+      onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
+      onDiskError: (errno) => this.watch.onDiskError(errno),
+      onChildKilled: (signal) => this.watch.onChildKilled(signal),
+      onCrashSignal: () => this.watch.keepStack(),
+      onCrashScene: (read) => this.watch.keepScene(read),
+      onErrorExit: (program, code) => this.watch.keepExit(program, code),
+      onAssertion: (line) => takeAssertion(this.host, this.name, line),
+      onEnd: (ending) => this.end(ending),
+    });
+    this.started = started;
+    this.watch.runningStack = started.runningStack;
+    if (!(input instanceof End)) return;
+    input.giveTo(this, () => {
+      const sinceUs = this.host.world.nowUs - this.unreadForUs;
+      for (const chunk of input.inbox.splice(0)) started.input(Object(chunk).bytes ?? null);
+      this.unread = { bytes: started.unreadInputBytes(), sinceUs };
+    });
+  }
+
+  /** For how long input has been waiting, without the program reading any of it. */
+  get unreadForUs(): Us {
+    const { bytes, sinceUs } = this.unread;
+    return bytes > 0 && bytes === this.started?.unreadInputBytes() ? this.host.world.nowUs - sinceUs : 0;
+  }
+
+  enter(action: () => void): void {
+    if (this.isAlive) action();
+  }
+
+  signal(name: string): void {
+    this.wasSignalled = true;
+    // Neither a child's signal nor the SIGKILL for a program that has already ended reaches the service.
+    if (this.isAlive && this.unit.birth === undefined) this.host.around.crashes.signalled(this.host.machine.id);
+    this.note(`gets ${name}`, '', { type: 'signal' });
+    if (this.isAlive) this.started?.signal(name);
+  }
+
+  /** The stacks of its threads say that, and src/system/code/watcher.ts notes them. */
+  noteWaits(): void {}
+
+  vanish(): void {
+    const crash = this.watch.crashAt();
+    if (crash !== undefined) this.report(crash);
+    this.watch.forget();
+    this.hasEnded = true;
+    this.started?.vanish();
+  }
+
+  closeAll(): void {
+    this.started?.closeAll();
+    for (const each of this.opened) each.close();
+  }
+
+  note(text: string, site: string, event?: TraceEvent): void {
+    if (this.isAlive) this.host.machine.traceLine(site || this.name, text, event);
+  }
+
+  private output(fd: 1 | 2, bytes: Uint8Array): void {
+    const target = this.unit.birth === undefined ? 'log' : this.unit.birth.stdio[fd];
+    this.fold(RECORD.log, digestBytes(bytes));
+    if (target !== 'log') {
+      if (bytes.length > 0) target?.send({ bytes });
+      return;
+    }
+    const stream = this.streams[fd - 1]!;
+    const lines = stream.decoder.write(Buffer.from(bytes)).split('\n');
+    lines[0] = stream.rest + lines[0];
+    stream.rest = lines.pop()!;
+    for (const line of lines) this.print(line);
+  }
+
+  private print(line: string): void {
+    const { around, machine } = this.host;
+    const readable = readableLine(line);
+    this.watch.print(readable);
+    around.print(machine.id, line);
+    this.note(`prints ${readable}`, '', { type: 'print', line: readable });
+  }
+
+  private refuse(what: string, isProbe: boolean, caller: string): void {
+    const { world, around } = this.host;
+    if (this.watch.refuse(what, isProbe) && !isProbe) {
+      world.mark(around.unsupported(what, caller), -1);
+      this.note(`is denied ${what}`, '', { type: 'denial' });
+    }
+  }
+
+  private end(ending: Ending): void {
+    const { host, unit } = this;
+    const { code, signal } = ending;
+    for (const { rest } of this.streams) if (rest !== '') this.print(rest);
+    // The death of a child is for its parent to handle.
+    if (unit.birth === undefined) this.explain(ending);
+    if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed) this.leftOthers(ending);
+    this.watch.forget();
+    if (code !== 0) this.note(`exits with ${signal || code}`, '', { type: this.wasSignalled ? 'error-exit' : 'exit' });
+    if (signal !== '') unit.birth?.reports.send({ signal });
+    this.hasEnded = true;
+    this.closeAll();
+    this.fold(RECORD.crash, code);
+    if (!host.children.ended(unit, code)) host.ended(unit, code);
+  }
+
+  private leftOthers(ending: Ending): void {
+    const { around, machine } = this.host;
+    if (around.crashes.hasStartedWell(this.unit))
+      around.crashes.exited(machine.id, this.unit, this.watch.exitAt(ending), this.startedUs);
+    else
+      around.diedOf(
+        machine.id,
+        `${this.name} has exited and left processes in the background, which end with it`,
+        'keep the server in the foreground: turn its daemon mode off, or end the script with `exec` or `wait`',
+      );
+  }
+
+  /** Whether this is its first life, and nothing has happened to it. */
+  private get isUndisturbed(): boolean {
+    const { around, world } = this.host;
+    const { birth, lives } = this.unit;
+    return birth === undefined && lives === 1 && !this.wasSignalled && !around.hadFault(-1, 0, world.nowUs);
+  }
+
+  /** A program that has died of something that is not simulated has shown no bug. Returns whether that is so. */
+  private blamesRefusal(crash?: Crash): boolean {
+    const { what, complaint } = this.watch.blamed(crash) ?? {};
+    if (what === undefined) return false;
+    const problem = `${this.name}: ${what} is not simulated, and the program ended after printing: ${complaint}`;
+    this.host.around.diedOf(this.host.machine.id, problem, DO_WITHOUT);
+    return true;
+  }
+
+  private report(crash: Crash): void {
+    const { around, machine } = this.host;
+    const { error, code, wrapper } = crash;
+    if (!around.crashes.isHarmless(error) && this.blamesRefusal(crash)) return;
+    const place = this.watch.placeOf(crash);
+    const { site, frames, functions } = place;
+    const stack = frames.length > 0 ? frames : functions.slice(0, FUNCTIONS_SHOWN);
+    this.note(`crashes: ${error}`, site, { type: 'crash' });
+    const conflict = conflictIn(crash.stackLines);
+    if (conflict !== undefined) for (const text of conflictSentences(conflict)) this.note(text, '', { type: 'crash' });
+    else if (stack.some((each) => each !== site))
+      this.note(`crashes: in ${stack.join(', called from ')}`, '', { type: 'crash' });
+    const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
+    const [origin, former] = [this.watch.originOfCrash(crash, place), this.watch.originOfCrash(crash, crash)];
+    const siteAt = (at = ''): string => `crash at ${at || this.unit.image.name}`;
+    around.crashed(machine.id, this.unit, error, cause, site, {
+      ...origin,
+      ...(conflict && conflictArgs(conflict)),
+      ...(frames.length === 0 && site && { binary: site }),
+      ...formerArgs({ ...origin, site: siteAt(site) }, { ...former, site: siteAt(crash.frames[0]) }),
+      ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
+    });
+  }
+
+  private explain(ending: Ending): void {
+    const { watch, unit } = this;
+    const { around, machine } = this.host;
+    const crash = watch.crashAt(ending);
+    if (crash !== undefined) this.report(crash);
+    const exit = watch.exitAt(ending);
+    const isSeparate = ending.signal === '' && hasOwnReason(exit);
+    // A crash that the user accepts must not hide a fatal error after it.
+    if (crash !== undefined && !(isSeparate && around.crashes.isHarmless(crash.error))) return;
+    if (ending.code === 0 || (ending.signal === '' && this.blamesRefusal())) return;
+    const mayBeWrong = this.isUndisturbed && !around.crashes.hasStartedWell(unit);
+    const refusal = mayBeWrong ? refusalIn(watch.recentLines, ending, unit.isService === true) : undefined;
+    if (refusal !== undefined)
+      around.diedOf(
+        machine.id,
+        `${this.name} exits with ${ending.code} before any fault, after printing: ${refusal}`,
+        refusal.includes('shared libraries') ? FIND_LIBRARY : FIND_COMMAND,
+      );
+    // Many programs pass SIGTERM on in their exit code.
+    else if (unit.isService && (!this.wasSignalled || isSeparate))
+      around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
+    else if (unit.isService && ending.signal === '') around.crashes.exitedOnSignal(machine.id, exit);
+  }
+
+  private fold(kind: number, value: number): void {
+    const { world, machine } = this.host;
+    world.trace.fold(world.nowUs, kind, machine.id, this.pid, value, 0);
+  }
+}

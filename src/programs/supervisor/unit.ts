@@ -1,0 +1,91 @@
+import type { Diagnosis } from '../../plan/diagnosis.ts';
+import type { Us } from '../../sim/time.ts';
+import type { Owner } from '../kernel/owner.ts';
+import type { Exit } from '../linux/last-words.ts';
+import type { Birth } from '../node/processes.ts';
+import type { Image } from '../node/realm/image.ts';
+import type { ProcessWatcher } from '../node/sqlite/process.ts';
+import type { Syscalls } from '../node/syscalls.ts';
+
+/** A program as its host's supervisor knows it, over all its lives. */
+export interface Unit {
+  /** What the next life runs. */
+  image: Image;
+  readonly env: Readonly<Record<string, string>>;
+  readonly args: readonly string[];
+  /** The hosts to which connections to `localhost` go, by port. */
+  readonly localhost?: ReadonlyMap<number, number>;
+  readonly restart: 'no' | 'on-failure' | 'always';
+  readonly restartUs: Us;
+  /** Whether it is meant to keep running. */
+  readonly isService?: boolean;
+  /** For a child process or a worker thread, which has one life. */
+  readonly birth?: Birth;
+  /** Its first start waits for other services. */
+  isHeld?: boolean;
+  lives: number;
+  /** Of its latest life; null while that lasts, or has not begun. */
+  exitCode: number | null;
+}
+
+/** Decides which ends of Linux programs a fault explains. */
+export interface CrashJudge {
+  isHarmless(line: string): boolean;
+  /** Whether a program's command is known to work, so that its exit is no sign of a wrong definition. */
+  hasStartedWell(unit: Unit): boolean;
+  signalled(host: number): void;
+  /** The errno that a program gives as the reason for its end, or '' if nothing that happened to its host can have caused that. */
+  credible(host: number, code: string, error: string, startedUs: Us): string;
+  /** A service has exited with an error code, without a crash and without being told to. */
+  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: Readonly<Record<string, string>>): void;
+  exitedOnSignal(host: number, exit: Exit): void;
+}
+
+/** What a host needs of the run around it, and tells it. */
+export interface RunContext {
+  readonly startUnixMs: number;
+  readonly crashes: CrashJudge;
+  /** Whether the run is a scenario, with an operator. */
+  readonly isOperated?: boolean;
+  /** Follows a process that begins to use SQLite. */
+  readonly sqlite: { watch(host: number, program: Syscalls & Owner): ProcessWatcher };
+  /** Returns '' if a program may have what is simulated only in part, and otherwise the mark to set. */
+  readonly fallbacks: { ask(): string };
+  /** Fills the settings that the plan has chosen into arguments or variables. */
+  withSettings<Texts extends object>(texts: Texts): Texts;
+  /** Whether a real server such as PostgreSQL runs on a host. */
+  isServer(host: number): boolean;
+  /** Whether the run wants to hear of the coverage points in the code of a host's programs. */
+  hearsCode(host: number): boolean;
+  /** Whether a host runs the adapter of a workload, whose operations all end by their timeouts. */
+  isAdapter?(host: number): boolean;
+  /** The host to which a name leads now, if it is an alias or a platform balances it over several. */
+  route?(name: string): number | undefined;
+  print(host: number, line: string): void;
+  /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */
+  hadFault(host: number, fromUs: Us, untilUs: Us): boolean;
+  /** What was thrown, its `code`, and where. `place` has further arguments of the finding, such as the function. */
+  crashed(
+    host: number,
+    unit: Unit,
+    error: string,
+    code: string,
+    site: string,
+    place?: Readonly<Record<string, string>>,
+  ): void;
+  /** A program has ended with a code other than 0, and nobody had told it to stop. */
+  failed(host: number, unit: Unit, code: number): void;
+  refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;
+  /** A program was given an error for something that is not simulated. Returns the mark to set. */
+  unsupported(what: string, site: string, nodeHost?: number): string;
+  /** Hears of the errors that firedrill gives a program, including those that it catches. */
+  onDenial?: (diagnosis: Diagnosis) => void;
+  /** A program has died of an error that firedrill gave it. */
+  diedOf(host: number, problem: string, remedy?: string, diagnosis?: Diagnosis): void;
+  violated(host: number, name: string, detail: string, site: string): void;
+  invoke(host: number, input: unknown): (output: unknown) => void;
+}
+
+/** Marks of `sometimes`: one where it was called, one where its fact held. */
+export const ASKED = 'asked:';
+export const HELD = 'sometimes:';
