@@ -11,7 +11,7 @@ import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
 import { knownNames } from '../src/scenarios/selection/known-names.ts';
 import { checkPlanNames } from '../src/scenarios/selection/plan-files.ts';
-import { LAYERS } from './tidy/layers.ts';
+import { LAYERS } from './tidy/layer-table.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];

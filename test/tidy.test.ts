@@ -1,7 +1,7 @@
 // @module-tag always
 // @module-tag own-process
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -16,7 +16,8 @@ import { banFindings } from './tidy/bans.ts';
 import { glossaryFindings } from './tidy/glossary.ts';
 import { cycles, deadFiles, eagerImports, fileCycles, layerCycles, webImportsOfLogs } from './tidy/graph.ts';
 import { importsOf } from './tidy/imports.ts';
-import { LAYERS, layerFindings } from './tidy/layers.ts';
+import { FOLDERS, LAYERS } from './tidy/layer-table.ts';
+import { layerFindings } from './tidy/layers.ts';
 import { outputFindings } from './tidy/outputs.ts';
 import { fixedPlurals } from './tidy/plurals.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
@@ -43,6 +44,11 @@ describe('layers', () => {
     expect(edges.map(([, to]) => to).filter((to) => !rows.includes(to))).toEqual([]);
   });
 
+  it('lists the folders of src, which are at most 17', () => {
+    expect(readdirSync(join(ROOT, 'src')).sort()).toEqual(FOLDERS.toSorted());
+    expect(FOLDERS.length).toBeLessThanOrEqual(17);
+  });
+
   it('every import in src stands in the table', () => {
     expect(show(layerFindings(srcImports))).toEqual([]);
   });
@@ -64,7 +70,7 @@ describe('layers', () => {
     const loaded = new Map(
       ours
         .filter(({ path }) =>
-          /^src\/(library|node|supervisor|system|runbooks(?!\/oncall\/)|replicated|races|assembly|explore)\//.test(
+          /^src\/(library|programs\/(node|supervisor)|system|runbooks(?!\/oncall\/)|replicated|web\/(?!init|record)\w+|commands\/(assembly|explore))\//.test(
             path,
           ),
         )
@@ -250,97 +256,6 @@ function expectedFindings(text: string): string[] {
     return rules.map((rule) => `${index + 1} ${rule}`);
   });
 }
-
-describe('the layer test refuses', () => {
-  const judge = (path: string, text: string): string[] =>
-    layerFindings(importsOf(parse(path, text))).map(({ message }) => message);
-
-  it.each([
-    ['src/sim/a.ts', `import '../plan/b.ts'`, 'sim may not import plan; see ARCHITECTURE.md'],
-    [
-      'src/sim/a.ts',
-      `import type { B } from '../cluster/vsr/b.ts'`,
-      'sim may not import cluster/vsr; see ARCHITECTURE.md',
-    ],
-    ['src/plan/a.ts', `import { b } from '../sim/b.ts'`, 'plan may import only types of sim; see ARCHITECTURE.md'],
-    [
-      'src/cluster/vsr/a.ts',
-      `export * from '../raft/b.ts'`,
-      'cluster/vsr may not import cluster/raft; see ARCHITECTURE.md',
-    ],
-    [
-      'src/cluster/kimberlite/a.ts',
-      `export { b } from '../aitbc/b.ts'`,
-      'cluster/kimberlite may not import cluster/aitbc; see ARCHITECTURE.md',
-    ],
-    [
-      'src/faults/a.ts',
-      `type B = import('../cluster/vsr/b.ts').B`,
-      'faults may not import cluster/vsr; see ARCHITECTURE.md',
-    ],
-    [
-      'src/cluster/vsr/properties/a.ts',
-      `import { b } from '../b.ts'`,
-      'cluster/<protocol>/properties may import only types of cluster/vsr; see ARCHITECTURE.md',
-    ],
-    [
-      'src/report/a.ts',
-      `const b = await import('../scenarios/b.ts')`,
-      'report may not import scenarios; see ARCHITECTURE.md',
-    ],
-    [
-      'src/platform/alerts/a.ts',
-      `import b = require('../../campaign/storage/database/b.ts')`,
-      'platform/alerts may not import campaign/storage/database; see ARCHITECTURE.md',
-    ],
-    [
-      'src/report/tui/a.ts',
-      `new URL('../../cli/b.ts', import.meta.url)`,
-      'report/tui may not import cli; see ARCHITECTURE.md',
-    ],
-    ['src/cli/a.ts', `import '../../test/b.ts'`, 'cli may not import test/b.ts; see ARCHITECTURE.md'],
-    ['src/sim/a.ts', `import 'node:fs'`, 'sim may not import node:fs; see ARCHITECTURE.md'],
-    ['src/scenarios/plan.ts', `import 'fs/promises'`, 'scenarios may not import node:fs; see ARCHITECTURE.md'],
-    ['src/cli/a.ts', `import { RE2JS } from 're2js'`, 'cli may not import re2js; see ARCHITECTURE.md'],
-    [
-      'src/cli/a.ts',
-      `import 'left-pad'`,
-      'left-pad is not listed in test/tidy/layers.ts: say there which layers may import it',
-    ],
-    [
-      'src/cli/gate/a.ts',
-      `import '../fuzz/b.ts'`,
-      'the command gate may not import the command fuzz; move what they share to a lower layer',
-    ],
-    ['src/system/a.ts', `import '../replicated/b.ts'`, 'system may not import replicated; see ARCHITECTURE.md'],
-    ['src/system/http/a.ts', `import '../run/b.ts'`, 'system/http may not import system/run; see ARCHITECTURE.md'],
-    ['src/system/run/a.ts', `import '../odd/b.ts'`, 'system/odd is not listed in ARCHITECTURE.md'],
-    ['src/odd/a.ts', `import './b.ts'`, 'src/odd/a.ts stands in no layer; see ARCHITECTURE.md and test/tidy/layers.ts'],
-  ])('%s: %s', (path, text, message) => {
-    expect(judge(path, text)).toEqual([message]);
-  });
-
-  it.each([
-    ['src/plan/a.ts', `import type { Us } from '../sim/time.ts'`],
-    ['src/plan/a.ts', `import { type Us, type Event } from '../sim/time.ts'`],
-    ['src/cluster/vsr/properties/a.ts', `export type { B } from '../b.ts'`],
-    ['src/cluster/vsr/properties/a.ts', `import { b } from '../observe.ts'`],
-    [
-      'src/cluster/kimberlite/a.ts',
-      `import '../vsr/b.ts'; import '../storage/b.ts'; import './c.ts'; import '../../engine/system.ts'`,
-    ],
-    ['src/scenarios/a.ts', `import 're2js'; import '../platform/alerts/b.ts'`],
-    ['src/cli/a.ts', `import 'node:fs'; const b = await import('../report/tui/b.ts')`],
-  ])('but not %s: %s', (path, text) => {
-    expect(judge(path, text)).toEqual([]);
-  });
-
-  it('an import whose name is computed', () => {
-    expect(() => importsOf(parse('src/cli/a.ts', 'const b = await import(name)'))).toThrow(
-      'src/cli/a.ts:1 imports a computed name',
-    );
-  });
-});
 
 describe('the shape tests refuse', () => {
   const lines = (count: number) =>

@@ -35,13 +35,13 @@ for (const file of typed) {
 }
 for (const file of globSync('dist/**/*.d.ts', { cwd: root })) if (!typed.has(join(root, file))) rmSync(root + file);
 // These are compiled or loaded on the user's machine, for the programs that are installed there.
-for (const file of globSync('{servers,linux,system}/**/*.{c,h,lds,lua,java}', { cwd: `${root}src` })) {
+for (const file of globSync('{programs,system}/**/*.{c,h,lds,lua,java}', { cwd: `${root}src` })) {
   cpSync(`${root}src/${file}`, `${root}dist/${file}`);
 }
 const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);
 (await import(`${new URL('../../dist/', import.meta.url)}scenarios/selection/prebuilt.js`)).prebuild();
-await (await import(`${new URL('../../dist/', import.meta.url)}node/realm/guest-script.js`)).prebuildGuest();
+await (await import(`${new URL('../../dist/', import.meta.url)}programs/node/realm/guest-script.js`)).prebuildGuest();
 
 const page = await build({
   absWorkingDir: root,

@@ -39,7 +39,7 @@ const JUDGE = `import { defineSystem } from 'firedrill/node';
     globalThis.judged = defineSystem({ ...definition, substitutes });
   }`;
 
-const hasJobs = (root) => existsSync(join(root, 'dist/commands/explore/jobs.js'));
+const hasJobs = (root) => ['dist/commands', 'dist'].some((folder) => existsSync(join(root, folder, 'explore/jobs.js')));
 
 async function measure(root) {
   const library = pathToFileURL(join(root, 'dist/library/node.js')).href;

@@ -51,7 +51,7 @@ function cpuMs(pid) {
 /** In a child: prepares one system, and runs the seeds that it is sent as `explore` would. */
 async function serve(store, which) {
   const defined = (await load(`test/fixtures/${store}/measured.mjs`))[which](values.variant || undefined);
-  const { runSeed, systemOf } = await load('src/commands/explore/seeds.ts');
+  const { runSeed, systemOf } = await load('src/commands/explore/seeds.ts').catch(() => load('src/explore/seeds.ts'));
   const { explore } = await load('src/library/node.ts');
   const system = await systemOf(defined);
   const races = async () => {

@@ -4,7 +4,7 @@ import type { Source } from '../tidy/source.ts';
 
 const COMMAND = 'src/cli/main.ts';
 /** Other files of the product than these are read, compiled or bundled, and no import shows by whom. */
-const IMPORTED = /^src\/(?!node\/guest\/|report\/page\/).*\.tsx?$/;
+const IMPORTED = /^src\/(?!programs\/node\/guest\/|report\/page\/).*\.tsx?$/;
 const PRODUCT = /^(src|scenarios|corpus|scripts\/build)\//;
 const SET_UP =
   /^(package(-lock)?\.json|vitest\.config\.ts|test\/support\/(runner|reporter|global-setup|own-systems)\.ts)$/;

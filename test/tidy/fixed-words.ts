@@ -10,7 +10,7 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   [/report\/explain\/needed-hits|plan\/site-words/, ['an error', ' at the ', ', after the ']],
   [/gate\/verify|plan\/attested-keys/, ['the limits, policies and groups of the pod ', 'not simulated: ', 'the key ']],
   [/system\/faults\/planted-syncs|servers\/redis\/store|linux\/last-words/, ['sync at ', 'before a command', 'system call ']],
-  [/setup\/record\//, ['a text of unknown format', '-- The tables of a MySQL database.', '-- The tables of a SQLite database.']],
+  [/web\/record\//, ['a text of unknown format', '-- The tables of a MySQL database.', '-- The tables of a SQLite database.']],
   // What users' programs and their runtimes print.
   [/linux\/(crash-place|crash-watch|last-words|runtimes)/, [
     'Fatal Python error: ', ': runtime error: ', 'runtime error: ', 'fatal error: ', ' not supported', 'index out of bounds',
@@ -22,16 +22,16 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   ]],
   [/system\/explain\/(excerpt|printed-words)/, ['could not', 'too long', 'fatal error:', 'not defined', 'is now']],
   [/supervisor\/assertions/, ['Go application under test compiled with CGO enabled']],
-  [/setup\/init\/(complaints|repairs\/start|sender|symptoms|values|variables)/, [
+  [/web\/init\/(complaints|repairs\/start|sender|symptoms|values|variables)/, [
     'cannot be', 'not found', 'does not exist', '" does not exist', '" does not', ' not allowed', 'is not allowed', 'one of',
     ' values', 'in use', ' to be', 'not be', 'at least', 'at most', 'key length', 'must ',
   ]],
   // What real servers answer and store.
-  [/servers\/|bullmq\/connection|database\/open|setup\/record\/data/, [
+  [/servers\/|bullmq\/connection|database\/open|web\/record\/data/, [
     'dup key:', '" does not exist', 'type i', ' for job', 'SQLite format 3\0', 'PostgreSQL database dump',
   ]],
   // Users' sources, manifests and commands.
-  [/node\/loading\/|oncall\/platforms\/kubernetes|setup\/(init|record)\//, [
+  [/node\/loading\/|oncall\/platforms\/kubernetes|commands\/init\/|web\/(init|record)\//, [
     ' after', 'import ', 'from ', 'kind: ', 'docker save', 'npx firedrill', 'npm ci', 'const file = ', 'path, import',
   ]],
   [/runbook\/|operator\/ssh|platform\/|infrastructure\//, [

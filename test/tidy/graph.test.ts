@@ -10,10 +10,10 @@ describe('the graph tests refuse', () => {
   it('a way from a command to the code of web services, unless it is taken on demand', () => {
     const found = webImportsOfLogs(
       files({
-        'src/cli/main.ts': `import('./fuzz/fuzz.ts'); import('../assembly/journeys.ts'); import('../races/a.ts')`,
-        'src/cli/fuzz/fuzz.ts': `import type { A } from '../../races/a.ts'; import '../../system/run/a.ts'`,
-        'src/commands/assembly/journeys.ts': `import '../races/a.ts'`,
-        'src/system/run/a.ts': `import '../../servers/a.ts'`,
+        'src/cli/main.ts': `import('./fuzz/fuzz.ts'); import('../commands/assembly/journeys.ts'); import('../web/races/a.ts')`,
+        'src/cli/fuzz/fuzz.ts': `import type { A } from '../../web/races/a.ts'; import '../../system/run/a.ts'`,
+        'src/commands/assembly/journeys.ts': `import '../../web/races/a.ts'`,
+        'src/system/run/a.ts': `import '../../programs/servers/a.ts'`,
       }),
     );
     expect(found.map(({ path }) => path)).toEqual(['src/system/run/a.ts']);

@@ -99,7 +99,7 @@ export function deadFiles(paths: readonly string[], imports: readonly Import[]):
 }
 
 const LAZY_ONLY =
-  /^(src\/(sim|cluster|faults|engine|platform|scenarios|selfcheck|campaign|records|runner|fuzz|gate|report\/(tui|recording|assemble|scenarios))\/|ink$|react$|better-sqlite3$|bullmq$)/;
+  /^(src\/(sim|cluster|faults|engine|platform|scenarios|campaign|commands\/(selfcheck|totals|runner|fuzz|gate|report)|report\/(tui|recording|scenarios))\/|ink$|react$|better-sqlite3$|bullmq$)/;
 
 /** What the command loads before it has looked at its arguments: `cli` imports every layer lazily. */
 export function eagerImports(imports: readonly Import[]): Finding[] {
@@ -115,13 +115,13 @@ export function eagerImports(imports: readonly Import[]): Finding[] {
     }));
 }
 
-const OF_WEB_SERVICES = /^src\/(races|servers)\//;
+const OF_WEB_SERVICES = /^src\/(web\/races|programs\/servers)\//;
 
 /** Files that may load those layers. A lazy import leads to each, and `fuzz` on a log makes none of those imports. */
 const ON_DEMAND = [
   OF_WEB_SERVICES,
   // For a definition with journeys, a server, an outside API or SQLite.
-  /^src\/(assembly\/journeys|system\/(databases\/prepare-\w+|run\/outside|sqlite\/run|work\/statements))\.ts$/,
+  /^src\/(commands\/assembly\/journeys|web\/(databases\/prepare-\w+|sqlite\/run)|system\/(run\/outside|work\/statements))\.ts$/,
   // For an operator, whose tools include psql and redis-cli.
   /^src\/(runbooks|replicated\/incidents)\/subject\.ts$/,
   // For the commands that are also about web services. `boot` shares the templates of `init`.

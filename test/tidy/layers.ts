@@ -1,36 +1,11 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Import } from './imports.ts';
-import { type Finding, ROOT } from './source.ts';
+import { FOLDERS, LAYERS, PROTOCOLS, SYSTEM_FOLDERS } from './layer-table.ts';
+import type { Finding } from './source.ts';
 
-/** A layer imports itself and what stands in its row; `types` with `import type` only. */
-interface Row {
-  readonly layer: string;
-  readonly values: readonly string[];
-  readonly types: readonly string[];
-}
-
-const PAGE = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8');
-
-const namesIn = (text = ''): string[] => [...text.matchAll(/`([^`]+)`/g)].map(([, name]) => name ?? '');
-
-/** Folders that share the row `cluster/<protocol>`. Those that share a row never import each other. */
-const PROTOCOLS = namesIn(/`<protocol>` is ([^.]*)\./.exec(PAGE)?.[1]).map((name) => `cluster/${name}`);
-
-/** The layer table of ARCHITECTURE.md. */
-export const LAYERS: Row[] = [];
-for (const [, layer = '', text = '', types] of PAGE.matchAll(/^\| `([^`|]+)` \|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm)) {
-  const named = namesIn(text);
-  const inherited = LAYERS.flatMap((row) => (text.includes(`\`${row.layer}\` and its imports`) ? row.values : []));
-  const others = LAYERS.flatMap((row) => (named.includes(row.layer) ? [] : [row.layer]));
-  LAYERS.push({ layer, values: text.includes('all above') ? others : [...named, ...inherited], types: namesIn(types) });
-}
-
-/** The folders of src/system as ARCHITECTURE.md numbers them. Each may import only those before it. */
-const SYSTEM_FOLDERS = [...PAGE.matchAll(/^\| \d+ \| `system\/(\w+)` \|/gm)].map(([, folder]) => folder);
+const SEE = 'see test/tidy/layer-table.ts';
 
 /** The layers of users' systems that may meet files and processes. */
-const USERS_SYSTEMS = /^src\/(system|runbooks(?!\/oncall\/)|replicated|races|assembly|explore|setup)\//;
+const USERS_SYSTEMS = /^src\/(system|runbooks(?!\/oncall\/)|replicated|web|commands\/(assembly|explore|init))\//;
 
 /** Observation types that checkers may also import as values (their constants and guards). */
 const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
@@ -41,9 +16,9 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|records|runner|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign)\//,
+      /^src\/(cli|commands\/(totals|runner|report|fuzz|gate)|programs|campaign)\//,
       USERS_SYSTEMS,
-      /^src\/report\/(tui\/|assemble\/|recording\/saved-odds)/,
+      /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
       /^src\/plan\/input\/(text|write-file|packed-json)/,
@@ -67,33 +42,33 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   { name: /^node:(fs|module)$/, from: [/^src\/cluster\/infrastructure\/sql\/grammar/] },
   { name: /^yaml$/, from: [/^src\/platform\/host\/yaml-documents/] },
   { name: /^jmespath$/, from: [/^src\/platform\/host\//] },
-  { name: /^(esbuild)$/, from: [/^src\/node\//] },
+  { name: /^(esbuild)$/, from: [/^src\/programs\/node\//] },
   {
     name: /^(acorn|bcryptjs|cjs-module-lexer|@noble\/hashes|oxc-(resolver|transform))$/,
-    from: [/^src\/node\/loading\//],
+    from: [/^src\/programs\/node\/loading\//],
   },
   { name: /^es-module-lexer$/, from: [/^src\/campaign\/loading\//] },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
-  { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/races\/journeys\//] },
-  { name: /^tar(\/.*)?$/, from: [/^src\/containers\/images\/tar-file/] },
-  { name: /^(yaml|zod)$/, from: [/^src\/containers\//] },
-  { name: /^iced-x86$/, from: [/^src\/linux\//] },
+  { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/web\/races\/journeys\//] },
+  { name: /^tar(\/.*)?$/, from: [/^src\/programs\/containers\/images\/tar-file/] },
+  { name: /^(yaml|zod)$/, from: [/^src\/programs\/containers\//] },
+  { name: /^iced-x86$/, from: [/^src\/programs\/linux\//] },
   { name: /^dotenv$/, from: [/^src\/system\/definition\/dotenv/] },
-  { name: /^@secretlint\//, from: [/^src\/setup\/record\//] },
-  { name: /^letterparser$/, from: [/^src\/servers\/smtp\//] },
-  { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/setup\/record\//] },
-  { name: /^openapi-sampler$/, from: [/^src\/setup\/init\//] },
+  { name: /^@secretlint\//, from: [/^src\/web\/record\//] },
+  { name: /^letterparser$/, from: [/^src\/programs\/servers\/smtp\//] },
+  { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/web\/record\//] },
+  { name: /^openapi-sampler$/, from: [/^src\/web\/init\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/storage\/database\/))\//] },
   {
     name: /^zod$/,
     from: [
-      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/storage\/database\/)|gate\/policy|servers|supervisor)\//,
+      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/storage\/database\/)|commands\/gate\/policy|programs\/(servers|supervisor))\//,
       USERS_SYSTEMS,
     ],
   },
   { name: /^markdown-it$/, from: [/^src\/plan\/input\//] },
-  { name: /^jsonc-parser$/, from: [/^src\/(plan\/input|node)\//] },
+  { name: /^jsonc-parser$/, from: [/^src\/(plan\/input|programs\/node)\//] },
   {
     name: /^yaml$/,
     from: [
@@ -139,20 +114,23 @@ export function layerFindings(imports: readonly Import[]): Finding[] {
   return findings;
 }
 
+const heightOf = (layer: string): number => FOLDERS.indexOf(layer.split('/')[0]!);
+
 function judgeOwn({ from, target, kind }: Import): string | undefined {
   const fromLayer = layerOf(from);
-  if (fromLayer === undefined) return `${from} stands in no layer; see ARCHITECTURE.md and test/tidy/layers.ts`;
+  if (fromLayer === undefined) return `${from} stands in no layer; ${SEE}`;
   const layer = target.startsWith('src/') ? layerOf(target) : undefined;
-  if (layer === undefined) return `${fromLayer} may not import ${target}; see ARCHITECTURE.md`;
+  if (layer === undefined) return `${fromLayer} may not import ${target}; ${SEE}`;
+  if (heightOf(layer) > heightOf(fromLayer)) return `${fromLayer} may not import ${layer}, which is above it; ${SEE}`;
   if (layer === 'cli' && fromLayer === 'cli') return judgeInCli(from, target);
   if (layer === fromLayer) return layer === 'system' ? judgeInSystem(from, target) : undefined;
   if (fromLayer === 'cluster/<protocol>/properties' && OBSERVATIONS.test(target)) return undefined;
   const row = rows.get(rowOf(fromLayer));
   if (row?.values.includes(rowOf(layer))) return undefined;
-  if (row?.types?.includes(rowOf(layer))) {
-    return kind === 'type' ? undefined : `${fromLayer} may import only types of ${layer}; see ARCHITECTURE.md`;
+  if (row?.types.includes(rowOf(layer))) {
+    return kind === 'type' ? undefined : `${fromLayer} may import only types of ${layer}; ${SEE}`;
   }
-  return `${fromLayer} may not import ${layer}; see ARCHITECTURE.md`;
+  return `${fromLayer} may not import ${layer}; ${SEE}`;
 }
 
 /** Every folder of src/cli but `terminal` is that of a command. */
@@ -171,14 +149,14 @@ function judgeInSystem(from: string, target: string): string | undefined {
   const importing = systemFolderOf(from);
   const imported = systemFolderOf(target);
   const unknown = [importing, imported].find((folder) => !SYSTEM_FOLDERS.includes(folder));
-  if (unknown !== undefined) return `system/${unknown} is not listed in ARCHITECTURE.md`;
+  if (unknown !== undefined) return `system/${unknown} is not listed in test/tidy/layer-table.ts`;
   if (SYSTEM_FOLDERS.indexOf(imported) <= SYSTEM_FOLDERS.indexOf(importing)) return undefined;
-  return `system/${importing} may not import system/${imported}; see ARCHITECTURE.md`;
+  return `system/${importing} may not import system/${imported}; ${SEE}`;
 }
 
 function judgePackage({ from, target }: Import): string | undefined {
   const rules = PACKAGES.filter(({ name }) => name.test(target));
   if (rules.length === 0) return `${target} is not listed in test/tidy/layers.ts: say there which layers may import it`;
   if (rules.some((rule) => rule.from.some((pattern) => pattern.test(from)))) return undefined;
-  return `${layerOf(from) ?? from} may not import ${target}; see ARCHITECTURE.md`;
+  return `${layerOf(from) ?? from} may not import ${target}; see test/tidy/layers.ts`;
 }

@@ -2,7 +2,7 @@
 import type { Source } from './source.ts';
 
 /** The texts of other folders are parts of runs, or imitate real tools. */
-const FOLDERS = /^src\/(cli|report|records|runner|gate|fuzz|explore|selfcheck|campaign|plan|setup)\//;
+const FOLDERS = /^src\/(cli|report|commands(?!\/assembly)|campaign|plan|web\/(init|record))\//;
 const PLURAL = /\$\{([^{}]*)\} (?:runs|failures|faults|seeds|scenarios|operations|events|plans|shards)\b(?!\/)/g;
 /** Names, after which "runs" is a verb, and constants. */
 const NO_COUNT = /name|file|kind|refusedBy|[A-Z_]{4}|'/;

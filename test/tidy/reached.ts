@@ -18,7 +18,7 @@ export function reachedFindings(source: Source): Finding[] {
     if (node.callee.type === 'Identifier' && node.callee.name === 'reached') refuse(node, 'a bare call of reached()');
     if (
       node.callee.type !== 'MemberExpression' ||
-      /^src\/(cluster|kernel|linux|platform\/host|supervisor)\//.test(source.path)
+      /^src\/(cluster|platform\/host|programs\/(kernel|linux|supervisor))\//.test(source.path)
     )
       return;
     if (literalName(node.callee.property, node.callee.computed) === 'reached') {

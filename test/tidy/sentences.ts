@@ -4,7 +4,8 @@ import { isFixed } from './fixed-words.ts';
 import { at, type Finding, literalName, type Source, walk } from './source.ts';
 
 /** These imitate other programs, so their words are not firedrill's. */
-const IMITATIONS = /^src\/(platform\/|cluster\/infrastructure\/|node\/guest\/(?!trace)|scenarios\/operator\/linux)/;
+const IMITATIONS =
+  /^src\/(platform\/|cluster\/infrastructure\/|programs\/node\/guest\/(?!trace)|scenarios\/operator\/linux)/;
 
 /** Older files have only sentences. */
 const OLDER_FILES = /\/older-files\.ts$/;
