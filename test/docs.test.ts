@@ -11,7 +11,7 @@ import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
 import { knownNames } from '../src/scenarios/selection/known-names.ts';
 import { checkPlanNames } from '../src/scenarios/selection/plan-files.ts';
-import { LAYERS } from './tidy/layer-table.ts';
+import { FOLDERS, LAYERS } from './tidy/layer-table.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
@@ -20,7 +20,8 @@ const PAGES = [
   'examples/counter/README.md',
   ...['docs', 'scenarios'].flatMap(filesUnder).filter((path) => path.endsWith('.md')),
 ];
-const FOLDER_PAGES = ['examples/orders/README.md', 'reports/README.md', 'scripts/README.md'];
+const SOURCE_PAGES = FOLDERS.map((folder) => `src/${folder}/README.md`);
+const FOLDER_PAGES = ['examples/orders/README.md', 'reports/README.md', 'scripts/README.md', ...SOURCE_PAGES];
 /** Users' files, reports and links name these paths. Each page only points to another. */
 const POINTERS = [
   'docs/checks.md',
@@ -143,6 +144,16 @@ describe('the pages', () => {
     const [written] = pageText('docs/README.md').split('## Generated lists');
     const words = pagesLinkedIn('docs/README.md', written).flatMap((path) => pageText(path).trim().split(/\s+/));
     expect(words.length).toBeLessThanOrEqual(35_000);
+  });
+
+  it.each(['ARCHITECTURE.md', 'CONTRIBUTING.md'])('%s has at most 1,800 words', (path) => {
+    expect(pageText(path).trim().split(/\s+/).length).toBeLessThanOrEqual(1_800);
+  });
+
+  it.each(SOURCE_PAGES)('%s: each file that it names by a short path is there', (path) => {
+    const files = filesUnder('src');
+    const named = [...pageText(path).matchAll(/`((?!src\/|test\/)[\w/-]+\.tsx?)`/g)].map(([, name]) => `/${name}`);
+    expect(named.filter((name) => !files.some((file) => file.endsWith(name)))).toEqual([]);
   });
 
   it("paths that are named in users' projects and reports still resolve", () => {

@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 const ROOT = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
-it('ARCHITECTURE.md names one entry for each folder of src/campaign, which begins with an overview', () => {
-  const section = read('ARCHITECTURE.md').split('### Inside `src/campaign`')[1]!.split('\n#')[0]!;
+it('its README names one entry for each folder of src/campaign, which begins with an overview', () => {
+  const section = read('src/campaign/README.md').split('\n#')[0]!;
   const entries = [...section.matchAll(/\| `(src\/campaign\/([\w-]+)\/[^`]+)` \|/g)];
   const folders = readdirSync(join(ROOT, 'src/campaign')).filter((name) => !name.includes('.'));
   expect(entries.map(([, , folder]) => folder).sort()).toEqual(folders.sort());

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs the commands of test/platform/host/recorded/NAME.txt with the real tools and writes what they print back into it;
-# `options` writes src/platform/host/real-options.ts from their help. What must be installed: CONTRIBUTING.md.
+# `options` writes src/platform/host/real-options.ts from their help. What must be installed: docs/internals/recipes-for-models.md.
 #
 #   sudo scripts/compare/real-tools/record.sh host|services|kubernetes|docker|aws|options
 #

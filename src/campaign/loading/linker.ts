@@ -1,5 +1,6 @@
 /**
  * Links our modules to each other without Node's loader, which takes most of a millisecond for each of a thousand files.
+ * Unlike a bundle, it leaves each module at its own path, by which scripts and other releases of firedrill load it.
  * Our modules have no import cycles, so each can run to its end before its importer begins.
  */
 import { dirname } from 'node:path';
