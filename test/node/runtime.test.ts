@@ -1,15 +1,15 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
 import { program, runAlone } from './programs.ts';
 
-const FOUND = join(import.meta.dirname, '../../../shared/found/node');
-const SAMPLES = existsSync(FOUND) ? readdirSync(FOUND).filter((name) => /js$/.test(name)) : [];
+const FOUND = join(import.meta.dirname, '../fixtures/node/samples');
+const SAMPLES = readdirSync(FOUND).filter((name) => /js$/.test(name));
 
-describe.skipIf(SAMPLES.length === 0 || !process.version.startsWith('v24.'))(
-  'the samples of ../shared/found/node (skipped without that folder, or on another Node than 24)',
+describe.skipIf(!process.version.startsWith('v24.'))(
+  'programs with their output in Node 24 (skipped on another Node)',
   () => {
     it.each([...SAMPLES.map((name) => [name, 'node'] as const), ['fetch-keep-alive-hint.mjs', 'portable'] as const])(
       '%s prints what Node prints, with http: %s',

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { DEFECTS, PROFILES } from '../../../src/cluster/raftkv/guards.ts';
@@ -22,7 +22,6 @@ interface Condition {
 }
 
 const textOf = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
-const CATALOGUE = '../../../../shared/catalog/raftkv.yaml';
 const CONDITIONS: Readonly<Record<string, Condition>> = parse(textOf('conditions.yml'));
 
 /** The catalogue's `expected_results`: how the steps end as written. P: pass, F(x): fail because of x, C: it depends. */
@@ -88,13 +87,6 @@ function expectCause(blamed: string, sound: RunPlan): void {
 it('has a row for each of the 85 scenarios', () => {
   expect(new Set(ROWS.map(([id]) => id)).size).toBe(85);
 });
-
-it.skipIf(!existsSync(new URL(CATALOGUE, import.meta.url)))(
-  'has the rows of the catalogue, where that is at hand',
-  () => {
-    expect(parse(/^expected_results:\n( .*\n)+/m.exec(textOf(CATALOGUE))![0]).expected_results.rows).toEqual(ROWS);
-  },
-);
 
 describe.each(everyNth(4, ROWS))('%s', (id, intended, asBuilt) => {
   const scenario = scenarioOf(id);

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { run } from './kit.ts';
 
 interface Recorded {
@@ -29,16 +29,13 @@ it.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('recorded:
   expect(wrong).toEqual([]);
 });
 
-const shared = new URL('../../../../shared/shell/cases.json', import.meta.url);
-// skipped: the shared cases lie beside the repository in some checkouts only
-describe.skipIf(!existsSync(shared))('the shared cases', () => {
-  it('end as in bash, all of them', () => {
-    const cases = existsSync(shared) ? read(shared) : [];
-    const wrong = cases.filter(({ script, stdout, code }) => {
-      const ran = run(script);
-      return Buffer.from(ran.stdout, 'latin1').toString('utf8') !== stdout || ran.code !== code;
-    });
-    expect(cases.length).toBeGreaterThan(100);
-    expect(wrong.map(({ name }) => name)).toEqual([]);
+// The output and the exit code of each are those of GNU bash 5.2 with the tools of Debian 12, as root in /root.
+it('the snippets of runbooks end as in bash', () => {
+  const cases = read(new URL('./snippets.json', import.meta.url));
+  const wrong = cases.filter(({ script, stdout, code }) => {
+    const ran = run(script);
+    return Buffer.from(ran.stdout, 'latin1').toString('utf8') !== stdout || ran.code !== code;
   });
+  expect(cases.length).toBeGreaterThan(100);
+  expect(wrong.map(({ name }) => name)).toEqual([]);
 });
