@@ -37,7 +37,6 @@ export interface EmbeddedDatabase {
 export interface Checked {
   readonly engine: Engine;
   readonly exchanges: Exchanges;
-  readonly services: readonly number[];
   kernel(host: number): Kernel | undefined;
   sessions(): readonly (SessionState & { readonly server: string; readonly isEmbedded?: true })[];
   waitFor(isOver: () => boolean, untilUs: Us): void;

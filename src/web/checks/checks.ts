@@ -240,14 +240,15 @@ export class BuiltInChecks implements ServiceChecks {
 
   /** For each service, its connections but those from the hosts of clients, which are ours by now. */
   private connections(): object[][] {
-    const { services } = this.run;
+    const services = this.run.engine.subject.servers;
     const isOfClient = (peer: number): boolean => this.run.engine.subject.surface.clientHosts.includes(peer);
     return services.map((host) => this.held(host).filter(({ peer }) => !isOfClient(peer)));
   }
 
   /** Most runs need one round: no connection that was opened in it is left at its end. */
   private mustStopGrowing(requests: readonly Exchange[], start: object[][]): void {
-    const { engine, services } = this.run;
+    const { engine } = this.run;
+    const services = engine.subject.servers;
     if (!engine.advance(this.nowUs + ROUND_US)) return;
     const first = this.connections();
     let growing = [...services.keys()].filter((at) => first[at]!.some((each) => !start[at]!.includes(each)));
