@@ -1,3 +1,29 @@
+/**
+ * Runs the threads of a host's Linux programs. They are real threads, and Linux would interleave them differently in
+ * each run. So all of them are kept stopped under ptrace, and this file resumes one at a time.
+ *
+ * A thread runs until its next stop, which is usually a system call. The call's handler (calls/table.ts) returns a
+ * result or a `Wait` (waiting.ts). A waiting thread comes back into the queue when it is notified or its deadline has
+ * come, and its call is then tried again. The seed chooses which thread of the queue is next, and whether a thread that
+ * could go on gives way. Threads change only at stops, so a race between two plain instructions shows only if a
+ * breakpoint holds a thread there.
+ *
+ * Each stop costs a round figure of simulated time, however long the thread has computed. The host's fine clock
+ * (clock.ts) may get a little ahead of the world. Then the scheduler lets the world catch up, so that a busy host
+ * cannot keep packets, timers and faults from happening.
+ *
+ * These rules always hold:
+ *   - At most one thread runs, and no other event of the world happens meanwhile.
+ *   - Each choice comes from the seed, the host and its simulated time (`choose` in host.ts). Real time may decide when
+ *     a spinning thread is looked at, but never in which state it is held (tasks/spinning.ts).
+ *   - The result of each call enters the run's hash, so that a replay notices a difference.
+ *   - When a program exceeds a limit of the simulation, the run is given up with that reason. It is no failure of the
+ *     program.
+ *
+ * Read waiting.ts and calls/table.ts next, and then tasks/code.ts, which resumes a thread and handles its breakpoints.
+ * busy-time.ts and lateness.ts add the delays of a real machine.
+ */
+
 import { SYSTEM_CALLS } from '../../plan/work-marks.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';

@@ -1,4 +1,28 @@
-/** Follows each value to the disks, and notes the moments at which a power loss could take it. This changes nothing in a run. */
+/**
+ * Follows each value of the workload to the nodes' disks. A cluster that answers before a majority has synced loses
+ * data only if the power fails in that brief gap, and the right nodes return first. Random faults seldom do both. So
+ * this file finds such moments, and a further run cuts the power at one of them.
+ *
+ * Each written value has a name of its own, such as `v114`, which can be found in stored bytes without knowing the
+ * format of the files (scan.ts). A disk holds a value if even the worst power loss would leave it there (holdings.ts,
+ * remains.ts). A value is at risk if the cluster still owes it (written.ts) and a majority of the voters does not hold
+ * it. That is tested when the value is acknowledged, and whenever a disk loses its copy. A rename that stays unsynced
+ * during a whole write is a risk too (risks.ts).
+ *
+ * These rules always hold:
+ *   - Following only reads the disks' structures, and changes nothing in a run. So a run with an added power cut comes
+ *     to the same moment again.
+ *   - A risk is a suspicion and never a finding, because the system may keep the value in a form that the scan cannot
+ *     see. Only the ordinary checks after a power cut can fail a run.
+ *   - The search hears of no risk unless most acknowledged values were seen on a disk. Compression or encryption hides
+ *     them.
+ *   - No risk is noted once a disk is damaged. No value is at risk while it is in doubt who the voters are.
+ *
+ * Read the files in the order above. Then src/replicated/search/risk-runs.ts adds the fault to a passed run, and
+ * power-cut.ts carries it out. A recorded run also keeps where the copies of a value were, for the explanation of its
+ * loss.
+ */
+
 import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { masked } from '../../plan/secrets/masking.ts';

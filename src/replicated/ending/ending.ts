@@ -1,3 +1,29 @@
+/**
+ * The last checks of a cluster's run. A correct history proves little by itself: a member may have lost data or stopped
+ * following, while its peers gave all the answers. So each member must show its own state and data. That happens after
+ * the faults (`afterFaults`), and again after all nodes have lost power (`afterRestart`), when only durable data is
+ * left. src/system/run/phases.ts decides when.
+ *
+ * The cluster must first accept a write. `checkEverything` then lists the checks of each member: its data, dump, state,
+ * leases, watch, process and list of voters, as far as the config has them. After the restart, keys are also read
+ * before that write, because a put would hide a lost one. A member may lag, so a check is repeated until its time is
+ * over. The checks between faults use some of the same checks (`catchUp`, `compareDumps`).
+ *
+ * These rules always hold:
+ *   - Each check of a member ends as proved, as exempt because of a named fact, or as the failure of the run. The facts
+ *     are listed in src/plan/read-back.ts, and the result names the members whose data was not read back.
+ *   - Until some node has returned all data, the data may be gone. Only a damaged quorum then exempts a member from
+ *     showing it.
+ *   - An answer proves something only about the node that gave it. A client library may turn to another node, so the
+ *     packets decide who has answered (wire.ts).
+ *   - An answer that lacks data counts as final only when the time is over. The checker of the history then names the
+ *     loss.
+ *   - The checks are made in their order, so the first that fails names the finding.
+ *
+ * Read check.ts for what a check is, and final-checks.ts for the loop that repeats it. The checks themselves are in
+ * data-check.ts, member-checks.ts and voters-check.ts. reader.ts sends their requests.
+ */
+
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { EXCUSES, marksOfReadBack } from '../../plan/read-back.ts';

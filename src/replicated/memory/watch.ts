@@ -1,4 +1,28 @@
-/** Reads the nodes' states from their memory, at each message and whenever a node comes to rest. It adds no event to the run. */
+/**
+ * Reads the nodes' roles, terms, votes and log positions from their memory. A status request shows a node only now and
+ * then, and is itself work for that node. Memory can be read at each message and whenever the node comes to rest, so it
+ * also shows the brief states on which elections turn. The binary's debug information says where the variables are.
+ *
+ * The difficulty is that a thread may be between the two halves of an update, such as a new term and the role that goes
+ * with it. So a reading is trusted in degrees:
+ *   - Faults and views get the latest reading, because they only aim and show.
+ *   - At a message, single counters are checked, which must not go back.
+ *   - Variables are compared with each other only when they have settled. That is when they have stayed the same while
+ *     all threads waited of their own accord, for longer than an update may take. A wait for the disk, a pause and an
+ *     injected sleep do not count.
+ *
+ * These rules always hold:
+ *   - Reading adds no event to the run and holds no thread, so it does not change what the nodes do.
+ *   - A node may forget a term or a vote that nobody has heard of. Its loss in a restart fails the run only if the
+ *     state of another node shows that it was sent.
+ *   - A state that cannot be read is not passed over in silence. Wrong variables are the user's error, and a run in
+ *     which no state has settled says so.
+ *
+ * Read locator.ts for the process and the object, node-reader.ts for the checks of one node, rest.ts for settling, and
+ * ballots.ts for terms and votes across restarts. variable-reader.ts and formulas.ts turn bytes into a state, and
+ * presets.ts names the variables of known libraries.
+ */
+
 import type { Engine } from '../../engine/engine.ts';
 import { loggedMark } from '../../plan/logged-marks.ts';
 import type { FaultPlan } from '../../plan/plan.ts';

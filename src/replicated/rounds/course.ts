@@ -1,4 +1,29 @@
-/** The course of one round, from a healthy cluster to the check that follows it. */
+/**
+ * A round takes one node of a healthy cluster through an absence and a return. Many bugs of replicated logs need such a
+ * sequence, which faults at random times seldom produce. So each step waits for a state of the cluster, and then
+ * injects ordinary faults. `play` has the order, and each step has a file:
+ *
+ *   1. leaving.ts    A node is chosen by its role, and a fault takes it away.
+ *   2. missing.ts    The others go on. They write, and may change their leader or their members.
+ *   3. returning.ts  The node comes back, and further faults may disturb it while it catches up.
+ *   4. proofs.ts     The node may have to restart, lead or complete the quorum, which shows errors that peers hide.
+ *
+ * A plan has one fault `cluster.round` for each round. Its parameters, the levels (src/plan/rounds.ts), choose the
+ * variant of each step. The steps are generators, which kind.ts resumes between the events of hosts. The rounds of a
+ * run take turns. In most steps the clients send only what the round asks for, because further writes would hide much
+ * of the harm.
+ *
+ * These rules always hold:
+ *   - A round gives no verdict. When a wait ends in vain, the round goes on or ends. The usual checks find the failure,
+ *     among them the demand for a recovery after the round (src/replicated/between/quiet-stretches.ts).
+ *   - It injects only kinds of faults that the config allows, for at most `faultMsMax`, and ends them when it is over.
+ *   - A level is reported only if it has taken effect (`reach`), so the search does not count a mere attempt.
+ *   - Each step has its own random numbers, so that shrinking one level leaves the choices of the other steps alone.
+ *
+ * Read round.ts next, which has the waits and faults that the steps use, and then the steps and kind.ts. sleeping.ts
+ * replaces the four steps where only some threads are away. src/replicated/search/round-runs.ts chooses the levels.
+ */
+
 import { MS, type Us } from '../../sim/time.ts';
 import { PROMOTE } from '../../system/definition/hosts.ts';
 import { act, admit, outsiders } from './actions.ts';

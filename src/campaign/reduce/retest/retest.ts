@@ -1,4 +1,28 @@
-/** Answers whether a stored failure is fixed in the present build. `replay`, `corpus run`, the gate and `bisect` all ask here. */
+/**
+ * Answers whether a stored failure is fixed in the present build. `replay`, `corpus run`, the gate and `bisect` all ask
+ * here.
+ *
+ * A plan repeats its run only on the same build. Any edit of a real program shifts its schedule, so the stored plan may
+ * pass although the bug is still there. A retest therefore goes on with two sorts of runs:
+ *   - Variations have the same faults with other seeds and times (variations.ts). measure.ts has counted how many of
+ *     them fail on the build with the bug. That rate says how many must pass now (chance.ts).
+ *   - The neighbourhood aims the faults at other passes and places, because the edit may have moved the dangerous call
+ *     (neighbours.ts, with site-candidates.ts for crash points and code-candidates.ts for places in the code).
+ *
+ * These rules always hold:
+ *   - One run with the failure is enough for `fails`. sought.ts recognises it, although lines and addresses have
+ *     changed.
+ *   - A variation counts as passed only if its trigger, the faults that the failure needs, has taken effect.
+ *   - A doubt is never a pass. The answer is `unsure` after another failure that is not accepted, a lost run or the end
+ *     of the time. It is also `unsure` if a needed place is untried, or if the measured rate makes a miss too likely.
+ *   - Without a measurement the runs can still pass, and the text then says that the rate is unknown.
+ *   - Unless the time ends, the answer does not depend on the number of workers, because results are taken in the order
+ *     of a single one.
+ *
+ * Read experiments.ts next, which chooses each further run, and then the files above. docs/internals/retests.md has the
+ * numbers of runs and the rules for places that have moved.
+ */
+
 import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';

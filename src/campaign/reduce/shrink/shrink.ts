@@ -1,7 +1,28 @@
 /**
- * Makes a failing plan smaller. Each pass proposes simpler plans, and search.ts keeps those that fail in the same way.
- * The folder retest looks for a stored failure in another build, and the folder bisect finds the commit that caused it.
+ * Makes a failing plan smaller. A search finds a failure among many faults and operations, of which it needs only a
+ * few. Which ones cannot be read from the run, because removing anything changes what follows. So each pass proposes
+ * simpler plans, and search.ts runs them and keeps those that fail in the same way.
+ *
+ * `passes` has the order. The cheap and large cuts come first, such as the faults that never took effect. The run's
+ * random decisions, such as each lost packet, are then listed in the plan, so that they can be removed like faults
+ * (lists.ts). The passes over decisions, faults, load, times and numbers repeat, because a gain in one often allows
+ * another. Where a failure needs a coincidence that no smaller step keeps, other seeds are tried (reseed.ts). At the
+ * end, neighbours.ts looks for the nearest plans that pass.
+ *
+ * These rules always hold:
+ *   - A candidate is taken only if it is a valid plan, and its own run has the same property, check and reason
+ *     (src/plan/same-failure.ts). Otherwise shrinking could drift to another bug.
+ *   - With a mutant, the same candidate without the mutant must not fail. Otherwise a cluster could be shrunk into one
+ *     that fails by itself.
+ *   - The best plan so far always has the failure, so the budget or the user may end the search at any point. The
+ *     result is small, but it is not proved to be the smallest.
+ *   - The same budget in runs gives the same plan. A limit in real time does not.
+ *
+ * Read search.ts next, whose `compare` says what is smaller, and then ddmin.ts and the passes. faults-only.ts is the
+ * short form that a campaign uses. The folder retest looks for a stored failure in another build, and the folder bisect
+ * finds the commit that caused it.
  */
+
 import { systemOf } from '../../../engine/systems/known.ts';
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';

@@ -1,4 +1,28 @@
-/** The `thread.sleep` faults of one run. Each waits for a thread at its place, or chooses one and writes it into the plan. */
+/**
+ * The `thread.sleep` faults of one run. A thread may check a fact, such as "this node leads", and act on it when it is
+ * no longer true. A pause of the whole process does not show that, because the other threads must go on and change the
+ * fact. So this fault stops a single thread or goroutine for up to seconds, while the rest of its node runs.
+ *
+ * A thread sleeps only at a place in the user's own code where that is harmless to its runtime, such as before a lock
+ * or after a wait. The places get breakpoints while a fault waits for them. A fault either names its place and the pass
+ * at which it begins, or it takes one of the least tried places that its node passes. The search supplies the tries so
+ * far (`sleepTries`). The run without faults only finds out which services pass a place while they have several
+ * threads.
+ *
+ * These rules always hold:
+ *   - A sleep only delays. A correct program must survive it, because Linux may keep a thread from running for any
+ *     time.
+ *   - A fault takes effect when a thread falls asleep, and not when it is armed. It stops at most one thread.
+ *   - A choice is written into the plan (`writtenInto`), also the choice of no place. So a replay needs no table of
+ *     tries.
+ *   - The name of a place has no address and no line, so that it can be found in another build.
+ *   - A sleep consists of short naps, so the thread wakes soon after its fault has ended.
+ *
+ * Read src/programs/linux/symbols/sleep-places.ts for the safe instructions, places.ts for their names, least-tried.ts
+ * for the choice, and watched-code.ts for the sleep itself. src/replicated/rounds/sleeping.ts brings about an election
+ * or another event during the sleep, and src/replicated/search/sleep-runs.ts plans those rounds.
+ */
+
 import type { Engine } from '../../../engine/engine.ts';
 import { isKeyOfShard } from '../../../faults/search/targets.ts';
 import type { InjectionResult, Strike } from '../../../faults/strike.ts';
