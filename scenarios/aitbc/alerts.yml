@@ -1,5 +1,5 @@
 groups:
-  # As the project deploys them, defects included: docs/models/aitbc.md.
+  # As the project deploys them, defects included: scenarios/aitbc/README.md.
   - name: deployed
     rules:
       - alert: CoordinatorDown

@@ -1,4 +1,4 @@
-/** What the device will do to the next write-back of a sector (armed by a fault; see `disk-faults.ts`). */
+/** What the device will do to the next write-back of a sector (armed by a fault; see `faults.ts`). */
 export interface DeviceMark {
   readonly kind: 'lose' | 'tear' | 'misdirect';
   readonly label: string;
