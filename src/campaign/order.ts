@@ -19,7 +19,7 @@ export interface Slot extends CampaignCase {
 }
 
 /** Seeds of one case that follow each other before the next case has its turn. */
-const ROUND_SEEDS = 16;
+const BLOCK_SEEDS = 16;
 
 const SEEDS_OF_RANGE_MAX = 1_000_000_000;
 
@@ -46,10 +46,10 @@ export class CampaignOrder {
   }
 
   slot(index: number): Slot {
-    const round = Math.floor(index / (ROUND_SEEDS * this.cases.length));
-    const before = round * ROUND_SEEDS;
+    const block = Math.floor(index / (BLOCK_SEEDS * this.cases.length));
+    const before = block * BLOCK_SEEDS;
     const rest = index - before * this.cases.length;
-    const width = Math.min(ROUND_SEEDS, this.seedCount - before);
+    const width = Math.min(BLOCK_SEEDS, this.seedCount - before);
     const { scenario, variant } = this.cases[Math.floor(rest / width)]!;
     return { index, scenario, variant, seed: (this.seedFrom + (before + (rest % width)) * this.shard.count) >>> 0 };
   }

@@ -85,7 +85,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   });
 
   it.each([
-    ['returns', 'vote-by-length sessions-not-in-snapshot lease-on-wall-clock read-before-first-commit'],
+    ['rounds', 'vote-by-length sessions-not-in-snapshot lease-on-wall-clock read-before-first-commit'],
     ['copies', 'recovered-log-not-synced sync-error-ignored short-write-ignored'],
     ['takeover', 'vote-not-saved newer-term-ignored'],
   ])('the strategy %s stops %s', REPETITION, (strategy, bugs) => {

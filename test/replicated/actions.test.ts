@@ -46,7 +46,7 @@ it('other actions, and those of a plan without the parameter, keep their nodes',
   expect(await actionsOf(['tidy'], 'maintenance')).toEqual(await actionsOf(['tidy'], 'maintenance', asStored));
 });
 
-it.each(['maintenance', 'rounds'])('most additions of the strategy %s are of a removed node', async (strategy) => {
+it.each(['maintenance', 'activities'])('most additions of the strategy %s are of a removed node', async (strategy) => {
   const wereOutside = (await actionsOf(['remove', 'add'], strategy)).flatMap((actions) =>
     actions.flatMap((each, at) => {
       const [name, node] = each.split(' ');

@@ -134,7 +134,7 @@ it('a node that was removed need not catch up, and a majority is never removed',
 
 it('the search removes a member under load, runs the other actions on it and hits the leader', async () => {
   const system = await systemOf(raftSystem(true, { faults: ['action.remove', 'action.snapshot', 'process.crash'] }));
-  const { draw } = system.generators!.find(({ name }) => name === 'rounds')!;
+  const { draw } = system.generators!.find(({ name }) => name === 'activities')!;
   const plans = Array.from({ length: 400 }, (_, at) => draw(at + 1));
   let removals = 0;
   const isAboutRemoval = ({ faults }) =>

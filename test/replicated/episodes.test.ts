@@ -57,7 +57,7 @@ async function withKinds(kinds: string[], refuses?: string) {
 describe('the episodes of a cluster', () => {
   it('each have their own faults, which come in their turn', async () => {
     const system = await systemOf(definitionOf({}));
-    for (const strategy of ['swarm', 'rounds']) {
+    for (const strategy of ['swarm', 'activities']) {
       const plan = strategyOf(strategy, { system })(1);
       const { result } = await runOn(system, plan, { recording: false });
       const episodes = episodesIn(plan).map(({ faults }) => faults.map(({ label }) => label));
@@ -93,7 +93,7 @@ describe('the episodes of a cluster', () => {
 
   it('are not added to checked rounds', async () => {
     const system = await systemOf(definitionOf({ faults: ['process.crash', 'host.power-loss'] }));
-    const counts = ['copies', 'rounds'].map((name) => episodesIn(strategyOf(name, { system })(1)).length);
+    const counts = ['copies', 'activities'].map((name) => episodesIn(strategyOf(name, { system })(1)).length);
     expect(counts).toEqual([1, 3]);
   });
 

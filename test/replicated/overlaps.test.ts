@@ -37,7 +37,7 @@ it('a run counts the faults that meet an action or a catch-up, and no others', a
 
 it('rounds have delays between peers and several bursts, and some restart nothing', async () => {
   const system = await cluster();
-  const plans = Array.from({ length: 20 }, (_, seed) => strategyOf('rounds', { system })(seed + 1));
+  const plans = Array.from({ length: 20 }, (_, seed) => strategyOf('activities', { system })(seed + 1));
   const countsOf = (kind: string) => plans.map(({ faults }) => faults.filter((each) => each.kind === kind).length);
   expect(plans.flatMap(({ faults }) => faults.map(({ params }) => params['links']))).toContain('peers');
   expect(Math.max(...countsOf('load.burst'))).toBeGreaterThan(1);
@@ -51,7 +51,7 @@ it('rounds add a spare while a fault lasts', async () => {
   const system = await systemOf(
     sketched({ size: 4, more: { faults: ['process.pause', 'action.add'], spares: ['n4'] } }),
   );
-  const { result, subject } = await run(system, strategyOf('rounds', { system })(1));
+  const { result, subject } = await run(system, strategyOf('activities', { system })(1));
   const actions = subject.evidence.attempts.filter(({ input }) => input.op === 'action');
   expect(actions.map(({ node }) => node)).toContain('n4');
   expect(result.reached.map(([mark]) => mark)).toContain('work:overlap action.add process.pause follower');
@@ -62,7 +62,7 @@ it('rounds promote only a learner, and add it first if it is a spare', async () 
   const system = await systemOf(sketched({ size: 4, more }));
   const seen = new Set<string>();
   for (const seed of [1, 2, 3, 4]) {
-    const { subject } = await run(system, strategyOf('rounds', { system })(seed));
+    const { subject } = await run(system, strategyOf('activities', { system })(seed));
     const actions = subject.evidence.attempts.filter(({ input }) => input.op === 'action');
     expect(actions[0]!.input.name).toBe('add');
     for (const { input, node } of actions) seen.add(`${input.name} ${node}`);

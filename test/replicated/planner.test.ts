@@ -135,7 +135,7 @@ it('the search repeats an action, and hits it at one crash point after another',
 it('no fault of a round waits for a client to reach something', async () => {
   const faults = ['process.crash', 'net.partition'] as const;
   const system = await store('none', { services: { a: entry, b: entry, c: entry }, faults });
-  const plans = ['storm', 'rounds'].flatMap((name) => seeds(200).map(strategyOf(name, { system })));
+  const plans = ['storm', 'activities'].flatMap((name) => seeds(200).map(strategyOf(name, { system })));
   const ofReachers = plans.flatMap(({ faults }) => faults).filter(({ target }) => target.role === 'reacher');
   expect(ofReachers.length).toBeGreaterThan(100);
   expect(ofReachers.filter(({ trigger }) => /^struck:.*load\./.test(trigger.mark))).toEqual([]);

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
+import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { RoundSum } from '../../src/plan/round-sum.ts';
@@ -28,12 +29,21 @@ const runWith = (rounds, more = {}) => ({
 
 /** A plan of the strategy, with these rounds in place of its own. */
 function planWith(system, ...rounds) {
-  const plan = strategyOf('returns', { system })(1);
+  const plan = strategyOf('rounds', { system })(1);
   return { ...plan, faults: rounds.map((params, at) => ({ ...plan.faults[at], params })) };
 }
 
 const resultOf = async (system, plan) => (await runOn(system, plan, { recording: false })).result;
 const kindsIn = ({ reached }) => reached.flatMap(([mark]) => /^fault:(.*)/.exec(mark)?.[1] ?? []);
+
+it('has the strategies rounds and returns for the same plans of rounds, and activities for plans without any', async () => {
+  const system = await systemOf(defineSystem(definition));
+  const planOf = (name) => strategyOf(name, { system })(3);
+  expect(new Set(planOf('rounds').faults.map(({ kind }) => kind))).toEqual(new Set([ROUND]));
+  expect(planOf('returns')).toEqual(planOf('rounds'));
+  expect(strategyOfSeed(system, 'returns', 3)).toBe('rounds');
+  expect(planOf('activities').faults.map(({ kind }) => kind)).not.toContain(ROUND);
+});
 
 function watch(type, method) {
   const spy = vi.spyOn(type.prototype, method);
@@ -107,7 +117,7 @@ describe('the covering array', () => {
   it('has the three repairs of a log in each plan', async () => {
     const system = await systemOf(sketched({ state: () => ({}), more: { faults: USUAL_FAULTS.slice(0, 9) } }));
     for (const seed of [1, 2, 3]) {
-      const rounds = strategyOf('returns', { system })(seed).faults.map(({ params }) => ({ ...PLAIN, ...params }));
+      const rounds = strategyOf('rounds', { system })(seed).faults.map(({ params }) => ({ ...PLAIN, ...params }));
       const repairs = [0, 2, 4].map((at) => `${rounds[at].who} ${rounds[at].writes} ${rounds[at].restart}`);
       expect(repairs.sort()).toEqual(['follower many yes', 'long-tail many yes', 'short-tail few yes']);
     }
@@ -247,7 +257,7 @@ describe('a round', () => {
     const workload = { kind: 'key-value', cas: false, burstMax: 12 };
     const system = await systemOf(sketched({ size: 5, workload, more: { faults, ...more } }));
     const results = [];
-    for (const seed of [1, 2]) results.push(await resultOf(system, strategyOf('returns', { system })(seed)));
+    for (const seed of [1, 2]) results.push(await resultOf(system, strategyOf('rounds', { system })(seed)));
     expect(results.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
     expect(results.flatMap((result) => roundsIn(result, 'round').flat())).toContain(level);
   });

@@ -72,7 +72,7 @@ it('a learner does not count among the three voters that a walk needs', async ()
 
 it('some plans of every default strategy walk, but none of two nodes', async () => {
   const [three, two] = [await cluster(3), await cluster(2)];
-  for (const name of ['swarm', 'maintenance', 'storm', 'rounds', 'ordeal'])
+  for (const name of ['swarm', 'maintenance', 'storm', 'activities', 'ordeal'])
     expect(
       new Set(
         seeds(60)

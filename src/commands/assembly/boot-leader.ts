@@ -7,9 +7,9 @@ import { readExposition } from '../../system/http/exposition.ts';
 import type { ProgramsSubject } from '../../system/run/programs-subject.ts';
 
 const PATH = '/metrics';
-const ROUND_US = 500 * MS;
+const POLL_US = 500 * MS;
 /** The first election may be some seconds away. */
-const ROUNDS_MAX = 8;
+const POLLS_MAX = 8;
 const LEADS = /(^|_)(leader|leading|primary|master)(_|$)/i;
 const ROLE = /(role|(raft|node|server)_state)$/i;
 /** These may be 1 on the first leader alone, and say nothing about a later one. */
@@ -66,9 +66,9 @@ export function findLeaderGauge(engine: Engine, subject: ProgramsSubject): Leade
   const open = hosts.map((id) => subject.installations[id]!.kernel?.sockets.ports ?? []);
   let ports = hosts.length < 2 ? [] : open[0]!.filter((port) => open.every((each) => each.includes(port)));
   let last: LeaderGauge | undefined;
-  for (let round = 0; round < ROUNDS_MAX && ports.length > 0 && engine.running; round++) {
+  for (let poll = 0; poll < POLLS_MAX && ports.length > 0 && engine.running; poll++) {
     const pages = new Map(ports.map((port) => [port, askAll(subject, hosts, port)]));
-    engine.advance(engine.world.nowUs + ROUND_US);
+    engine.advance(engine.world.nowUs + POLL_US);
     const hasMetrics = (page: string): boolean => page !== '' && typeof readExposition(page, []) !== 'string';
     ports = ports.filter((port) => [...pages.get(port)!.values()].filter(hasMetrics).length === hosts.length);
     const [gauge] = ports.flatMap((port) => leaderGaugeIn(pages.get(port)!, port) ?? []);

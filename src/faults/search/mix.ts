@@ -69,7 +69,7 @@ export function mix<Script extends FaultScript<string>>(
 }
 
 /**
- * A phase comes in rounds: a round begins at a time, and its other moves are tied to what its first one sets off. As in
+ * A phase comes in waves: a wave begins at a time, and its other moves are tied to what its first one sets off. As in
  * swarm testing, each phase uses only a few kinds of move, so that the same kind comes often. Returns when it ends.
  */
 function addPhase<Script extends FaultScript<string>>(
@@ -83,7 +83,7 @@ function addPhase<Script extends FaultScript<string>>(
   const steps = operations.length === 0 ? [] : Array.from({ length: draw.int(0, 3) }, () => draw.pick(operations));
   const isOperation = (chance: number): boolean => steps.length > 0 && draw.chance(chance, 4);
   let delayUs = fromUs;
-  for (let rounds = draw.int(1, 4); rounds > 0; rounds--) {
+  for (let waves = draw.int(1, 4); waves > 0; waves--) {
     const place = { trigger: after(delayUs), target: anyTarget(draw, servers), lastsUs: anyDurationUs(draw) };
     const operates = isOperation(3);
     const first = draw.pick(operates ? steps : blows)(script, place);

@@ -58,7 +58,7 @@ export const SEEDS_OF = {
   swarmWithOwnFaults: 9,
   maintenance: 2,
   storm: 3,
-  rounds: 2,
+  activities: 2,
   ordeal: 1,
   // Only a system with pods has this one.
   replacement: 4,

@@ -72,7 +72,7 @@ export class FinalChecks {
     const outcomes = this.outcomes.get(check)!;
     const [fromUs, forUs] = [world.nowUs, engine.subject.restUsMax + (check.extraMs ?? 0) * MS];
     const pendingAtFirst = this.pending(check).length;
-    for (let round = 1; engine.running; round++) {
+    for (let attempt = 1; engine.running; attempt++) {
       const untilUs = Math.max(fromUs, evidence.exits.putOff.restartedUs) + forUs;
       const isLast = world.nowUs >= untilUs;
       for (const [node, outcome] of check.attempt(this.pending(check), isLast)) outcomes.set(node, outcome);
@@ -85,7 +85,7 @@ export class FinalChecks {
         for (const node of pending) outcomes.set(node, 'damaged-quorum');
         return;
       }
-      const pauseUs = Math.min(round * PAUSE_US, PAUSE_US_MAX);
+      const pauseUs = Math.min(attempt * PAUSE_US, PAUSE_US_MAX);
       waitFor(() => check.isMet?.() === true, Math.min(untilUs, world.nowUs + pauseUs));
       if (this.pending(check).length !== pendingAtFirst) return;
     }

@@ -43,7 +43,7 @@ export function stateCheck(cluster: Nodes, states: NodeStates): Check {
   };
 }
 
-/** The dumps of one round must all be equal. */
+/** The dumps that are taken together must all be equal. */
 export function dumpCheck({ cluster, reader }: CheckContext): Check {
   const { clients } = reader;
   const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));

@@ -1,18 +1,22 @@
-/** What the rounds of each strategy are chosen from. docs/internals/search.md describes them. */
+/** What the activities and faults of each strategy are chosen from. docs/internals/search.md describes them. */
 import { inLine } from '../../faults/script.ts';
 import { SECOND } from '../../sim/time.ts';
 import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { REMOVE } from '../../system/definition/hosts.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
+import type { Script } from '../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../system/planner/strategy.ts';
 import { action, BURSTING, CATCHING_UP, ELECTING, RESTARTING, SYNCING } from './activities.ts';
+import { type Mixture, writeMeetings } from './meetings.ts';
 import type { Repertoire } from './repertoire.ts';
-import { type Mixture, writeRounds } from './rounds.ts';
 
 const NONE = [''];
 
 /** The rows of `series` get their faults from the search's table of crash points. */
-export type RowsName = 'maintenance' | 'rounds' | 'ordeal' | 'storm' | 'syncs' | 'series';
+export type RowsName = 'maintenance' | 'activities' | 'ordeal' | 'storm' | 'syncs' | 'series';
+
+/** A strategy keeps the random stream of its former name, so that its seeds keep their plans. */
+const STREAMS: Partial<Record<RowsName, string>> = { activities: 'rounds' };
 
 /** A strategy for each row of this name. */
 export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[] {
@@ -24,11 +28,12 @@ export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[]
       // A dear run must not be wasted on settings with which the system takes no snapshot.
       ...((isHeavy || name === 'series') && firstSettings(definition)),
       // The wait for a catch-up must not be taken for the end of the faults.
-      ...(isHeavy && mixture.rounds > 1 && { [CALM]: 3 * SECOND }),
+      ...(isHeavy && mixture.meetings > 1 && { [CALM]: 3 * SECOND }),
       // On ext4 a rename stays unsynced for longer than on XFS, so a run passes more crash points.
       ...(name === 'series' && !('fileSystem' in definition) && { fileSystem: 'ext4' }),
     };
-    return repertoire.moves.strategy(name, 0, (script) => writeRounds(script, repertoire, mixture), settings);
+    const write = (script: Script): void => writeMeetings(script, repertoire, mixture);
+    return { ...repertoire.moves.strategy(STREAMS[name] ?? name, 0, write, settings), name };
   });
 }
 
@@ -39,9 +44,9 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
   const errors = moves.allowed('disk.full', ...DISK_ERRORS);
   const delays = moves.allowed('net.degrade');
   const catchUps = (most: number): number => Math.min(most, burstsMax);
-  const row = (rounds: number, all: Mixture['activities'], faults: Mixture['faults'], more?: Partial<Mixture>) => {
+  const row = (meetings: number, all: Mixture['activities'], faults: Mixture['faults'], more?: Partial<Mixture>) => {
     const activities = all.filter((each) => each.isPossible(repertoire));
-    return activities.length > 0 && faults.flat().length > 0 ? [{ rounds, activities, faults, ...more }] : [];
+    return activities.length > 0 && faults.flat().length > 0 ? [{ meetings, activities, faults, ...more }] : [];
   };
   const interruptions = [crashPoint, crashPoint, crashPoint, endings, errors];
   // The rare crash points of a system without actions belong to snapshots, new segments and the like.
@@ -55,7 +60,7 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
     ...row(4, [CATCHING_UP], [NONE], { loads: ['quiet'], nodes: [inLine(0)] }),
     ...far,
   ];
-  const rounds = row(8, anything, [moves.kinds, moves.kinds, absences, delays, crashPoint], {
+  const ofAnySort = row(8, anything, [moves.kinds, moves.kinds, absences, delays, crashPoint], {
     roles: ['own node', 'leader', 'follower'],
     loads: ['quiet', 'usual', 'usual'],
     mayKeepMemory: true,
@@ -65,13 +70,13 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
       roles: ['own node', 'own node', 'own node', 'everybody'],
       loads: ['quiet', 'quiet', 'usual'],
     }),
-    rounds,
+    activities: ofAnySort,
     ordeal: row(6, [RESTARTING, RESTARTING, ELECTING, BURSTING], [...interruptions, moves.kinds], {
       roles: ['own node', 'own node', 'follower'],
       loads: ['quiet', 'usual', 'usual'],
     }),
     // Where no situation is possible, as on one node without files, the strategy still needs plans.
-    storm: situations.length > 0 ? situations : rounds,
+    storm: situations.length > 0 ? situations : ofAnySort,
     syncs,
     series: [
       ...row(catchUps(10), [CATCHING_UP], [NONE], { loads: ['heavy'] }),

@@ -65,7 +65,7 @@ export interface Course {
   readonly node?: Target;
   /** From when it passes crash points, and about how many. */
   readonly points?: { readonly from: Trigger; readonly within: number };
-  /** Present if it takes so long that the next round has to wait for it. */
+  /** Present if it takes so long that the next activity has to wait for it. */
   readonly over?: Trigger;
 }
 
@@ -163,7 +163,7 @@ export class Repertoire {
   }
 
   /** How many writes the run without faults has acknowledged in a third of a second, and at least three. */
-  get writesPerRound(): number {
+  get writesPerMeeting(): number {
     const marks = this.ground.baseline.marks.filter(({ mark }) => mark === MOMENTS.acknowledgement);
     return Math.max(3, Math.floor((marks.reduce((sum, { count }) => sum + count, 0) * SECOND) / (3 * this.workUs)));
   }

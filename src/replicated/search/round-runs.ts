@@ -15,7 +15,9 @@ import { actionsOf, kindsOfWay, possibleLevels } from '../rounds/levels.ts';
 import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
 
-const STRATEGY = 'returns';
+const STRATEGY = 'rounds';
+/** Command lines and policies may have this name. It also names the random stream, so that seeds keep their plans. */
+const FORMER_NAME = 'returns';
 /** These ways take any node away at once. A leader with a tail is cut off anyway. */
 const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
 
@@ -71,12 +73,12 @@ export class RoundPlans {
   /** Without `given`, the levels follow from the seed alone. */
   strategy(given?: readonly Levels[]): Strategy {
     const plan = (blank: RunPlan): RunPlan => {
-      const draw = stream(blank.seed, STRATEGY);
+      const draw = stream(blank.seed, FORMER_NAME);
       const rounds = given ?? this.choose(new CoveringArray(), draw, new Targets());
       const faults = rounds.map((levels, at) => this.faultOf(levels, at, draw));
       return this.repertoire.moves.withTime({ ...blank, faults, rarities: true, settings: this.settings(draw) });
     };
-    return { name: STRATEGY, share: 0, isLong: true, plan };
+    return { name: STRATEGY, formerName: FORMER_NAME, share: 0, isLong: true, plan };
   }
 
   choose(array: CoveringArray, draw: Stream, targets: Targets): Levels[] {

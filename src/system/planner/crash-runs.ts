@@ -154,7 +154,7 @@ export class CrashRuns implements Deriver {
     return beginsAnywhere ? purpose : { ...purpose, first, expected: [first, ...purpose.expected] };
   }
 
-  /** What a fault does at a site may depend on the data, so the least tried points come round again. */
+  /** What a fault does at a site may depend on the data, so the least tried points are tried again. */
   private again(all: readonly Target[], draw: Stream): Purpose | undefined {
     const isWaiting = [...this.underWay.values()].some(({ first }) => first !== undefined);
     if (isWaiting || this.isExhaustive || this.plans.hasOwnClients || this.recent.length === 0) return undefined;

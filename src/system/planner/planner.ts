@@ -86,7 +86,10 @@ export function plannerOf(planning: Planning): Planner {
     return planOf(name, seed, turn);
   };
   const strategyOf = (seed: number): string => turnOf(strategies, seed).name;
-  const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
+  const named = strategies.flatMap(({ name, formerName }): Generator[] => {
+    const own = { name, share: 0, draw: (seed: number) => planOf(name, seed, seed) };
+    return formerName === undefined ? [own] : [own, { ...own, name: formerName, strategyOf: () => name }];
+  });
   const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
   const activities = series.map((each) => (seed: number) => derivedPlan(each, seed));
   const exhaustive: Generator = {
@@ -128,14 +131,14 @@ function digestOf(definition: Ground['definition']): string {
 
 /**
  * Runs of real programs are few, so the strategies take turns instead of being chosen at random. Their order changes from
- * round to round, so that none of them always gets the same kind of seed.
+ * cycle to cycle, so that none of them always gets the same kind of seed.
  */
 function turnOf(strategies: readonly Strategy[], seed: number): { name: string; turn: number } {
   const lots = weighted(strategies.map((each) => [each, each.share]));
-  const [round, place] = [Math.floor(seed / lots.length), seed % lots.length];
-  const order = stream(round, 'strategies').shuffle(lots);
+  const [cycle, place] = [Math.floor(seed / lots.length), seed % lots.length];
+  const order = stream(cycle, 'strategies').shuffle(lots);
   const { name, share } = order[place]!;
-  return { name, turn: round * share + order.slice(0, place).filter((each) => each.name === name).length };
+  return { name, turn: cycle * share + order.slice(0, place).filter((each) => each.name === name).length };
 }
 
 type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'series' | 'derivers'> & Pick<System, 'branch'>>;

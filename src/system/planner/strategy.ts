@@ -15,9 +15,11 @@ export interface Ground {
 /** A pure function. It takes its random choices from a stream of its own, so that it changes no other step's. */
 export type Step = (plan: RunPlan) => RunPlan;
 
-/** A way to choose faults. `--strategy NAME` takes it alone, and the default gives it `share` seeds of each round. */
+/** A way to choose faults. `--strategy NAME` takes it alone, and the default gives it `share` seeds of each cycle. */
 export interface Strategy {
   readonly name: string;
+  /** `--strategy` also takes this name. */
+  readonly formerName?: string;
   readonly share: number;
   /** Its plans wait for several recoveries anyway, so they get no further episodes. */
   readonly isLong?: true;

@@ -112,7 +112,7 @@ function onLaterNodes(fault: FaultPlan, nodes: readonly number[], places: number
 }
 
 /** A copy of the faults that begins after `previous`. They keep their distances, and wait for each other as before. */
-function roundOf(faults: readonly FaultPlan[], previous: FaultPlan, suffix: string, laterUs: Us): FaultPlan[] {
+function copyOf(faults: readonly FaultPlan[], previous: FaultPlan, suffix: string, laterUs: Us): FaultPlan[] {
   const firstUs = Math.min(...faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : Infinity)));
   const within = (moment: Moment): Moment => ({
     ...moment,
@@ -135,19 +135,19 @@ function roundOf(faults: readonly FaultPlan[], previous: FaultPlan, suffix: stri
   }));
 }
 
-export function repeated(plan: RunPlan, roundsMax: number, changesNodes: boolean): RunPlan | undefined {
+export function repeated(plan: RunPlan, timesMax: number, changesNodes: boolean): RunPlan | undefined {
   const faults = plan.faults.filter(isRepeatable);
-  const rounds = Math.min(roundsMax, Math.floor(FAULTS_MAX / faults.length));
-  if (faults.length === 0 || rounds < 2) return undefined;
+  const times = Math.min(timesMax, Math.floor(FAULTS_MAX / faults.length));
+  if (faults.length === 0 || times < 2) return undefined;
   const periodUs = Math.max(...faults.map(timeOfHit)) + 1;
   const copies: FaultPlan[] = [];
-  for (let round = 1; round < rounds; round++) {
+  for (let turn = 1; turn < times; turn++) {
     // The number of faults keeps apart the labels of a plan that is repeated twice.
     const suffix = `-again-${plan.faults.length + copies.length}`;
     const moved = faults.map((fault) =>
-      changesNodes && !namesHost(fault) ? onLaterNodes(fault, nodesOf(plan), round) : fault,
+      changesNodes && !namesHost(fault) ? onLaterNodes(fault, nodesOf(plan), turn) : fault,
     );
-    copies.push(...roundOf(moved, copies.at(-1) ?? faults.at(-1)!, suffix, round * periodUs));
+    copies.push(...copyOf(moved, copies.at(-1) ?? faults.at(-1)!, suffix, turn * periodUs));
   }
   const labels = new Set(plan.faults.map(({ label }) => label));
   return copies.some(({ label }) => labels.has(label)) ? undefined : extended(plan, copies);

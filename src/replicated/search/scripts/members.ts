@@ -1,4 +1,4 @@
-/** Rounds in which the members really change, while faults, writes and the other actions meet the change. */
+/** Scripts in which the members really change, while faults, writes and the other actions meet the change. */
 import { delayed, endOf, following, inLine, next, REACHER } from '../../../faults/script.ts';
 import type { Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
@@ -6,7 +6,7 @@ import { ACTION, ADD, PROMOTE, REMOVE } from '../../../system/definition/hosts.t
 import { actionMarks, MOMENTS } from '../../../system/definition/roles.ts';
 import { onHost, type Script } from '../../../system/planner/moves.ts';
 import type { Repertoire } from '../repertoire.ts';
-import { type Check, type CheckedRound, LEADER, PAUSE_US_MAX, within } from './round.ts';
+import { type Check, type CheckedScript, LEADER, PAUSE_US_MAX, within } from './checked-script.ts';
 
 const STEP_US: Us = 1_500 * MS;
 /** The trouble begins so long before the change, because clients notice a burst only when their pause ends. */
@@ -91,7 +91,7 @@ function strainMembers(
 }
 
 /** A voter leaves and joins again. It is added twice, because a fault may defeat the first attempt. */
-const rejoining = (leaders: number): CheckedRound => ({
+const rejoining = (leaders: number): CheckedScript => ({
   needs: [ACTION + REMOVE, ACTION + ADD],
   votersMin: 3,
   write(script, repertoire, start, check) {
@@ -114,7 +114,7 @@ const rejoining = (leaders: number): CheckedRound => ({
 });
 
 /** A voter leaves for good. */
-const LEAVING: CheckedRound = {
+const LEAVING: CheckedScript = {
   needs: [ACTION + REMOVE],
   votersMin: 3,
   write(script, repertoire, start, check) {
@@ -126,7 +126,7 @@ const LEAVING: CheckedRound = {
 };
 
 /** A spare is added, a learner is promoted, or one node gets both. */
-const joining = (host: number, names: readonly string[]): CheckedRound => ({
+const joining = (host: number, names: readonly string[]): CheckedScript => ({
   needs: [],
   votersMin: 1,
   write(script, repertoire, start, check) {
@@ -138,7 +138,7 @@ const joining = (host: number, names: readonly string[]): CheckedRound => ({
   },
 });
 
-export function memberRounds({ newcomers, canAdd, voterCount }: Repertoire): CheckedRound[] {
+export function memberScripts({ newcomers, canAdd, voterCount }: Repertoire): CheckedScript[] {
   const ofNewcomers = newcomers.map(({ host, names }) => joining(host, names));
   if (canAdd) return [...ofNewcomers, ...[voterCount, 1, 1].map(rejoining)];
   // A majority of the voters must stay.

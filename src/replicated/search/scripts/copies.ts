@@ -1,4 +1,4 @@
-/** Rounds in which each copy counts. A minority is away, one of the other nodes has trouble, and then the power fails. */
+/** Scripts in which each copy counts. A minority is away, one of the other nodes has trouble, and then the power fails. */
 import { delayed, EVERYBODY, endOf, following, inLine, next } from '../../../faults/script.ts';
 import type { Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
@@ -7,12 +7,12 @@ import { CRASH } from '../../../system/faults/call-kinds.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { POWER_CUT } from '../../copies/risks.ts';
 import type { Repertoire } from '../repertoire.ts';
-import { type CheckedRound, PAUSE_US_MAX } from './round.ts';
+import { type CheckedScript, PAUSE_US_MAX } from './checked-script.ts';
 
 /** Adds the trouble of a node, and returns from when and for how long the power loss waits for a value to be at risk. */
 type Trouble = (script: Script, repertoire: Repertoire, start: Trigger, node: Target) => [Trigger, Us];
 
-function roundWith(needs: readonly string[], trouble: Trouble): CheckedRound {
+function scriptWith(needs: readonly string[], trouble: Trouble): CheckedScript {
   return {
     needs: ['host.power-loss', ...needs],
     votersMin: 1,
@@ -31,8 +31,8 @@ function roundWith(needs: readonly string[], trouble: Trouble): CheckedRound {
 }
 
 /** A snapshot would soon cover what the error has done to the log, so the power fails after a few writes. */
-const withError = (kind: string): CheckedRound =>
-  roundWith([kind], (script, { moves }, trigger, target) => {
+const withError = (kind: string): CheckedScript =>
+  scriptWith([kind], (script, { moves }, trigger, target) => {
     const error = script.add(kind, trigger, target, {}, Math.min(PAUSE_US_MAX, moves.longestUs));
     script.end([error], following(error));
     // This also comes if the error has found nothing to hit.
@@ -41,7 +41,7 @@ const withError = (kind: string): CheckedRound =>
   });
 
 /** The node comes back with a write that is only in its page cache, and no further write makes it sync. */
-const KILLED_BEFORE_SYNC = roundWith(['process.crash'], (script, repertoire, start, node) => {
+const KILLED_BEFORE_SYNC = scriptWith(['process.crash'], (script, repertoire, start, node) => {
   const idle = repertoire.idle(script, start, 2 * SECOND);
   script.add(CRASH, following(idle, 300 * MS), node, { call: 'fsync' });
   repertoire.burst(script, following(idle, 301 * MS), 1);
@@ -49,7 +49,7 @@ const KILLED_BEFORE_SYNC = roundWith(['process.crash'], (script, repertoire, sta
 });
 
 /** Snapshots and compactions give up copies. */
-const TIDYING = roundWith([], (script, repertoire, start, node) => {
+const TIDYING = scriptWith([], (script, repertoire, start, node) => {
   const { burstMax, actions } = repertoire;
   const burst = repertoire.burst(script, start, Math.max(1, Math.min(burstMax, 100)));
   for (const name of script.draw.shuffle(actions).slice(0, 2))
@@ -57,12 +57,12 @@ const TIDYING = roundWith([], (script, repertoire, start, node) => {
   return [start, 1_500 * MS];
 });
 
-const SLOW_DISK = roundWith(['disk.slow'], (script, repertoire, start, node) => {
+const SLOW_DISK = scriptWith(['disk.slow'], (script, repertoire, start, node) => {
   repertoire.hit(script, ['disk.slow'], start, node, SECOND);
   return [start, 500 * MS];
 });
 
-export const COPY_ROUNDS: readonly CheckedRound[] = [
+export const COPY_SCRIPTS: readonly CheckedScript[] = [
   KILLED_BEFORE_SYNC,
   KILLED_BEFORE_SYNC,
   TIDYING,

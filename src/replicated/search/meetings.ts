@@ -1,4 +1,4 @@
-/** A plan is a list of rounds. In each, a fault meets one activity of the cluster, on a node with some role. */
+/** A plan of activities is a list of meetings. In each, a fault meets one activity of the cluster, on a node with some role. */
 import { delayed, EVERYBODY, inLine, REACHER } from '../../faults/script.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
@@ -9,7 +9,7 @@ import { onHost, type Script } from '../../system/planner/moves.ts';
 import { type Activity, action, type Place, RESTARTING } from './activities.ts';
 import { type Course, isLasting, keepsMemory, type Repertoire } from './repertoire.ts';
 
-interface Round {
+interface Meeting {
   readonly activity: Activity;
   /** A kind of fault, `SWEEP` for a crash point, or '' for none. */
   readonly fault: string;
@@ -17,13 +17,13 @@ interface Round {
   readonly role: 'own node' | 'leader' | 'follower' | 'everybody';
 }
 
-/** What the rounds of a plan are chosen from. What stands in a list twice is twice as likely. */
+/** What the meetings of a plan are chosen from. What stands in a list twice is twice as likely. */
 export interface Mixture {
-  readonly rounds: number;
+  readonly meetings: number;
   readonly activities: readonly Activity[];
   /** One of these groups is chosen, and then one of its kinds. */
   readonly faults: readonly (readonly string[])[];
-  readonly roles?: readonly Round['role'][];
+  readonly roles?: readonly Meeting['role'][];
   readonly loads?: readonly Place['load'][];
   readonly nodes?: readonly Target[];
   /** Half of its plans restart nothing, so that state builds up in memory. */
@@ -31,9 +31,9 @@ export interface Mixture {
 }
 
 /** Most systems notice within this time that a node is away. A long `faultMsMax` says that it may take twice as long. */
-const ROUND_US: Us = 3 * SECOND;
+const MEETING_US: Us = 3 * SECOND;
 
-export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mixture): void {
+export function writeMeetings(script: Script, repertoire: Repertoire, mixture: Mixture): void {
   const { draw } = script;
   const { moves, spares } = repertoire;
   const { roles = ['own node'], loads = ['usual'], nodes } = mixture;
@@ -41,30 +41,30 @@ export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mix
   const allowed = (kinds: readonly string[]): string[] => kinds.filter((kind) => !isMild || keepsMemory(kind));
   const groups = mixture.faults.map(allowed).filter(({ length }) => length > 0);
   const activities = mixture.activities.filter((each) => !isMild || each !== RESTARTING);
-  const anyRound = (): Round => ({
+  const anyMeeting = (): Meeting => ({
     activity: draw.pick(activities),
     fault: draw.pick(draw.pick(groups)),
     role: draw.pick(roles),
   });
-  const rounds = Array.from({ length: mixture.rounds }, anyRound);
-  // Most rounds concern one node, because what one leaves behind often does harm only in a later one.
+  const meetings = Array.from({ length: mixture.meetings }, anyMeeting);
+  // Most meetings concern one node, because what one leaves behind often does harm only in a later one.
   const joins = spares.length > 0 && activities.some(({ name }) => name === ACTION + ADD) && draw.chance(1, 3);
   const favourite = onHost(draw.pick(joins ? spares : moves.nodes));
-  if (joins) rounds[0] = { ...rounds[0]!, activity: action(ADD) };
+  if (joins) meetings[0] = { ...meetings[0]!, activity: action(ADD) };
   // At fixed times, most actions would find the nodes still recovering from the last fault.
   const isPacedByWrites = activities.every(({ name }) => name.startsWith(ACTION));
   let start = repertoire.early(script);
-  for (const [place, round] of rounds.entries()) {
+  for (const [place, meeting] of meetings.entries()) {
     const usualUs = Math.min(
       moves.longestUs,
-      draw.int(SECOND, moves.longestUs > 4 * ROUND_US ? 2 * ROUND_US : ROUND_US),
+      draw.int(SECOND, moves.longestUs > 4 * MEETING_US ? 2 * MEETING_US : MEETING_US),
     );
     const lastsUs = isPacedByWrites ? draw.int(10 * MS, SECOND) : usualUs;
     const node = draw.pick(nodes ?? [favourite, favourite, favourite, repertoire.anyVoter(script)]);
     const where = { start, node, lastsUs, absences: allowed(repertoire.absences), load: draw.pick(loads) };
-    const { over } = writeRound(script, repertoire, round, where);
-    const nth = (place + 2) * repertoire.writesPerRound;
-    // A round may begin before the last one has ended, so that absences overlap.
+    const { over } = writeMeeting(script, repertoire, meeting, where);
+    const nth = (place + 2) * repertoire.writesPerMeeting;
+    // A meeting may begin before the last one has ended, so that absences overlap.
     const nextUs = draw.int(lastsUs >> 1, lastsUs + SECOND);
     if (isPacedByWrites) start = { kind: 'on', mark: MOMENTS.acknowledgement, nth, host: -1, delayUs: 0 };
     else start = over === undefined ? delayed(start, nextUs) : delayed(over, 2 * SECOND);
@@ -74,7 +74,12 @@ export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mix
   if (!script.faults.some(({ kind }) => moves.kinds.includes(kind))) repertoire.hit(script, kinds, start, favourite);
 }
 
-function writeRound(script: Script, repertoire: Repertoire, { activity, fault, role }: Round, place: Place): Course {
+function writeMeeting(
+  script: Script,
+  repertoire: Repertoire,
+  { activity, fault, role }: Meeting,
+  place: Place,
+): Course {
   const { draw } = script;
   const { moves } = repertoire;
   const follower = inLine(draw.int(1, Math.max(1, moves.nodes.length - 1)) % moves.nodes.length);

@@ -1,14 +1,14 @@
-/** Rounds in which an action goes to a node that stays away for longer than the promised outage. */
+/** Scripts in which an action goes to a node that stays away for longer than the promised outage. */
 import { delayed, endOf, following, inLine, REACHER } from '../../../faults/script.ts';
 import type { Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
 import { ADD, changesMembers, PROMOTE, REMOVE } from '../../../system/definition/hosts.ts';
 import { onHost } from '../../../system/planner/moves.ts';
 import type { Repertoire } from '../repertoire.ts';
-import type { CheckedRound } from './round.ts';
+import type { CheckedScript } from './checked-script.ts';
 
 /** The node is away once for each action. An addition or a promotion is repeated when it is back. */
-const whileAway = (names: readonly string[], first: Target): CheckedRound => ({
+const whileAway = (names: readonly string[], first: Target): CheckedScript => ({
   needs: [],
   votersMin: 3,
   write(script, repertoire, start) {
@@ -25,16 +25,16 @@ const whileAway = (names: readonly string[], first: Target): CheckedRound => ({
   },
 });
 
-/** These rounds are long, and only a promise can fail in them. */
+/** These scripts are long, and only a promise can fail in them. */
 const areWanted = ({ ground, absences }: Repertoire): boolean =>
   ground.definition.promises?.outageMs !== undefined && absences.length > 0;
 
-export function actionsOnAbsentNodes(repertoire: Repertoire): CheckedRound[] {
+export function actionsOnAbsentNodes(repertoire: Repertoire): CheckedScript[] {
   if (!areWanted(repertoire)) return [];
   return repertoire.actions.filter((name) => !changesMembers(name)).map((name) => whileAway([name], inLine(1)));
 }
 
-export function changesOfAbsentNodes(repertoire: Repertoire): CheckedRound[] {
+export function changesOfAbsentNodes(repertoire: Repertoire): CheckedScript[] {
   if (!areWanted(repertoire)) return [];
   const { canRemove, canAdd, newcomers } = repertoire;
   const ofVoter = canRemove ? [whileAway(canAdd ? [REMOVE, ADD] : [REMOVE], inLine(1))] : [];

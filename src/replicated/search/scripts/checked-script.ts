@@ -1,4 +1,4 @@
-/** A checked round is scripted, and begins in a healthy cluster. A quiet stretch follows it, in which the cluster must recover. */
+/** A checked script is a fixed sequence of faults that begins in a healthy cluster. A quiet stretch follows it, in which the cluster must recover. */
 import { endOf, inLine } from '../../../faults/script.ts';
 import type { RunPlan, Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
@@ -8,13 +8,13 @@ import { ACTION_TIMEOUT, CALM, type Strategy } from '../../../system/planner/str
 import { QUIET } from '../../between/quiet-stretches.ts';
 import type { Repertoire } from '../repertoire.ts';
 
-/** No round waits longer than this between two of its faults. */
+/** No script waits longer than this between two of its faults. */
 export const PAUSE_US_MAX: Us = 3 * SECOND;
 
-/** Adds a quiet stretch within a round, and returns the moment at which the round can go on. */
+/** Adds a quiet stretch within a script, and returns the moment at which the script can go on. */
 export type Check = (from: Trigger) => Trigger;
 
-export interface CheckedRound {
+export interface CheckedScript {
   /** It is left out unless the definition allows these kinds of faults, and has so many voters. */
   readonly needs: readonly string[];
   readonly votersMin: number;
@@ -25,8 +25,8 @@ export interface CheckedRound {
 export const LEADER = inLine(0);
 export const [KILL, PAUSE, POWER_LOSS] = ['process.crash', 'process.pause', 'host.power-loss'];
 
-/** A round that takes a node of three or more away. */
-export const roundWith = (needs: readonly string[], write: CheckedRound['write']): CheckedRound => ({
+/** A script that takes a node of three or more away. */
+export const scriptWith = (needs: readonly string[], write: CheckedScript['write']): CheckedScript => ({
   needs: ['net.partition', ...needs],
   votersMin: 3,
   write,
@@ -39,25 +39,25 @@ export function restart(script: Script, repertoire: Repertoire, kind: string, tr
   return script.add(KILL, trigger, node, { cause: 'oom-kill' }, within(repertoire, 50 * MS));
 }
 
-/** The strategy whose plans have each possible round once, in a random order. The list is empty if none is possible. */
+/** The strategy whose plans have each possible script once, in a random order. The list is empty if none is possible. */
 export function checkedStrategy(
   name: string,
-  all: readonly CheckedRound[],
+  all: readonly CheckedScript[],
   repertoire: Repertoire,
   own: RunPlan['settings'] = {},
 ): Strategy[] {
   const { moves, ground, voterCount, hasFiles } = repertoire;
   const { definition } = ground;
   const allowed: readonly string[] = [...moves.kinds, ...(definition.faults ?? [])];
-  const rounds = all.filter(
+  const possible = all.filter(
     ({ needs, votersMin }) => voterCount >= votersMin && needs.every((kind) => allowed.includes(kind)),
   );
   const write = (script: Script): void => {
     const quiet = (trigger: Trigger): string => script.setting(QUIET, trigger, inLine(0), { writes: 'sent' });
     const after = (stretch: string): Trigger => endOf(stretch, script.draw.int(10, 400) * MS);
     let stretch = quiet(moves.after(0));
-    for (const round of script.draw.shuffle(rounds)) {
-      const over = round.write(script, repertoire, after(stretch), (from) => after(quiet(from)));
+    for (const each of script.draw.shuffle(possible)) {
+      const over = each.write(script, repertoire, after(stretch), (from) => after(quiet(from)));
       stretch = quiet(over);
     }
   };
@@ -73,7 +73,7 @@ export function checkedStrategy(
     ...plan,
     faultPhaseUs: plan.faultPhaseUs + plan.faults.filter(({ kind }) => kind === QUIET).length * moves.longestUs,
   });
-  return rounds.length === 0
+  return possible.length === 0
     ? []
     : [{ ...strategy, isLong: true, plan: (blank, turn) => withTime(strategy.plan(blank, turn)) }];
 }

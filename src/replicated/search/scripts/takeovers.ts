@@ -1,4 +1,4 @@
-/** Rounds with faults inside an election. */
+/** Scripts with faults inside an election. */
 import { delayed, endOf, following, inLine, type Moment, next, REACHER } from '../../../faults/script.ts';
 import type { Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
@@ -8,16 +8,16 @@ import { ELECTION_STEPS } from '../../between/election-steps.ts';
 import { FIREWALL } from '../../between/firewall.ts';
 import type { Repertoire } from '../repertoire.ts';
 import {
-  type CheckedRound,
+  type CheckedScript,
   KILL,
   LEADER,
   PAUSE,
   PAUSE_US_MAX,
   POWER_LOSS,
   restart,
-  roundWith,
+  scriptWith,
   within,
-} from './round.ts';
+} from './checked-script.ts';
 
 const { getsAnswer, stands, votes, getsVote } = ELECTION_STEPS;
 
@@ -36,7 +36,7 @@ function hideWinner(script: Script, repertoire: Repertoire, after: string, kind:
 }
 
 /** The old leader misses an election, and then holds it again with voters that have lost power. */
-const REPEATED_ELECTION = roundWith([POWER_LOSS], (script, repertoire, start) => {
+const REPEATED_ELECTION = scriptWith([POWER_LOSS], (script, repertoire, start) => {
   const old = script.cut(silence(script, repertoire, start), LEADER, repertoire.moves.longestUs);
   script.end([old], hideWinner(script, repertoire, old, POWER_LOSS));
   restart(script, repertoire, POWER_LOSS, endOf(old), REACHER);
@@ -44,7 +44,7 @@ const REPEATED_ELECTION = roundWith([POWER_LOSS], (script, repertoire, start) =>
 });
 
 /** The first candidate sleeps while a second one wins. It goes on when the voters have restarted. */
-const TWO_CANDIDATES = roundWith([KILL, PAUSE], (script, repertoire, start) => {
+const TWO_CANDIDATES = scriptWith([KILL, PAUSE], (script, repertoire, start) => {
   const { longestUs } = repertoire.moves;
   const old = restart(script, repertoire, KILL, silence(script, repertoire, start), LEADER);
   const asleep = script.add(PAUSE, next(getsAnswer, old), REACHER, { jump: 1 }, longestUs);
@@ -56,7 +56,7 @@ const TWO_CANDIDATES = roundWith([KILL, PAUSE], (script, repertoire, start) => {
 });
 
 /** A candidate is cut off as it raises its term, and the old leader goes on. */
-const LOST_CANDIDATE = roundWith([PAUSE], (script, repertoire, start) => {
+const LOST_CANDIDATE = scriptWith([PAUSE], (script, repertoire, start) => {
   const old = script.add(PAUSE, silence(script, repertoire, start), LEADER, { jump: 0 }, repertoire.moves.longestUs);
   script.cut(next(stands, old), REACHER, within(repertoire, SECOND));
   script.end([old], next(stands, old));
@@ -64,7 +64,7 @@ const LOST_CANDIDATE = roundWith([PAUSE], (script, repertoire, start) => {
 });
 
 /** The answers to a candidate come when it may have stood again, or when another has. */
-const LATE_ANSWERS = roundWith(['net.degrade'], (script, repertoire, start) => {
+const LATE_ANSWERS = scriptWith(['net.degrade'], (script, repertoire, start) => {
   const old = script.cut(silence(script, repertoire, start), LEADER, repertoire.moves.longestUs);
   const latencyUsMin = within(repertoire, script.draw.int(300, 1_500) * MS);
   const delay = { links: 'peers', direction: 'in', latencyUsMin, latencyUsMean: latencyUsMin };
@@ -73,14 +73,14 @@ const LATE_ANSWERS = roundWith(['net.degrade'], (script, repertoire, start) => {
   return endOf(old, 2 * SECOND);
 });
 
-const BEHIND_FIREWALL = roundWith([], (script, { moves }, start) => {
+const BEHIND_FIREWALL = scriptWith([], (script, { moves }, start) => {
   const isLeader = script.draw.chance(2, 3);
   const wall = script.add(FIREWALL.kind, start, inLine(isLeader ? 0 : 1), {}, moves.longestUs);
   script.end([wall], next(MOMENTS.acknowledgement, wall, isLeader ? 0 : 2 * SECOND, 8));
   return endOf(wall);
 });
 
-export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
+export const TAKEOVER_SCRIPTS: readonly CheckedScript[] = [
   // It shows something only if the old leader is the first to stand again, so a plan has it twice.
   REPEATED_ELECTION,
   REPEATED_ELECTION,
