@@ -6,7 +6,6 @@ import type { Finding } from '../plan/result.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
-import { USUAL_FAULTS } from '../system/definition/definition.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { Conditions } from './conditions.ts';
 
@@ -42,7 +41,7 @@ export class Circumstances {
   constructor({ engine, definition }: ClusterRun, nodes: readonly Machine[], latest: () => Action | undefined) {
     const { world, nemesis } = engine;
     this.conditions = new Conditions(engine, nodes);
-    const endsWithPowerLoss = (definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
+    const endsWithPowerLoss = definition.faults.includes('host.power-loss');
     const actionOn = (hosts: readonly number[]): Interrupted | undefined => {
       const { name, node, answeredUs } = latest() ?? {};
       if (name === undefined || !hosts.some((host) => world.machines[host]?.name === node)) return undefined;

@@ -1,4 +1,5 @@
 /** How the load of a workload differs from seed to seed. All of it is in the plan, so that it replays and shrinks. */
+
 import { operationsOf } from '../engine/histories/workloads/check.ts';
 import { type FaultKind, HOUR_US, number, partOf } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
@@ -8,7 +9,7 @@ import { ROUND } from '../plan/rounds.ts';
 import { stream } from '../sim/random.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { Workload } from '../system/definition/cluster.ts';
-import type { Definition } from '../system/definition/definition.ts';
+import type { Resolved } from '../system/definition/defaults.ts';
 import { clientNames, partsOf } from '../system/definition/hosts.ts';
 import { withChosenSettings } from '../system/definition/settings.ts';
 import type { Baseline } from '../system/planner/draw.ts';
@@ -51,21 +52,16 @@ export const LOAD_KINDS: readonly FaultKind[] = [
   }),
 ];
 
-/** Without `fill` each write is recorded and read back, which an adapter may not be built for. */
-export function burstMaxOf({ burstMax, fill }: Workload<unknown>): number {
-  return burstMax ?? (fill ? 10_000 : 200);
-}
-
-function onFirstClient(definition: Definition<unknown>): Pick<FaultPlan, 'target' | 'durationUs'> {
+function onFirstClient(definition: Resolved): Pick<FaultPlan, 'target' | 'durationUs'> {
   const host = partsOf(definition).findIndex(([name]) => name === clientNames(definition.workload!)[0]);
   return { target: { kind: 'hosts', hosts: [host] }, durationUs: 0 };
 }
 
-function burstFault(definition: Definition<unknown>, label: string, trigger: Trigger, writes: number): FaultPlan {
+function burstFault(definition: Resolved, label: string, trigger: Trigger, writes: number): FaultPlan {
   return { label, kind: 'load.burst', trigger, ...onFirstClient(definition), params: { writes: Math.max(1, writes) } };
 }
 
-function idleFault(definition: Definition<unknown>, label: string, trigger: Trigger, forUs: Us): FaultPlan {
+function idleFault(definition: Resolved, label: string, trigger: Trigger, forUs: Us): FaultPlan {
   return { label, kind: 'load.idle', trigger, ...onFirstClient(definition), params: { forUs: Math.max(1, forUs) } };
 }
 
@@ -80,14 +76,14 @@ function habitsOf({ seed }: RunPlan, workload: Workload<unknown>): RunPlan['sett
 }
 
 /** The plan with the seed's choice of settings, clients and value sizes, and sometimes with a burst or an idle stretch. */
-export function withLoad(given: RunPlan, definition: Definition<unknown>, { fromUs, untilUs }: Baseline): RunPlan {
+export function withLoad(given: RunPlan, definition: Resolved, { fromUs, untilUs }: Baseline): RunPlan {
   const plan = withChosenSettings(given, definition);
   const { workload } = definition;
   if (workload === undefined) return plan;
   const draw = stream(plan.seed, 'load');
   const all = clientNames(workload).length;
   const clients = draw.chance(1, 4) ? draw.int(1, all) : all;
-  const valueBytes = draw.chance(1, 2) ? (workload.valueBytesMax ?? 0) >> draw.pick([0, 3, 6]) : 0;
+  const valueBytes = draw.chance(1, 2) ? workload.valueBytesMax >> draw.pick([0, 3, 6]) : 0;
   const settings = {
     ...plan.settings,
     clients: plan.settings?.['clients'] ?? clients,
@@ -104,7 +100,7 @@ export function withLoad(given: RunPlan, definition: Definition<unknown>, { from
     atUs: Math.max(fromUs, draw.pick([...times, draw.int(fromUs, untilUs)]) - draw.int(0, leadUs)),
   });
   // Large bursts are rare, because they cost as much as many runs.
-  const writes = Math.ceil(burstMaxOf(workload) / draw.int(1, workload.fill ? 32 : 8));
+  const writes = Math.ceil(workload.burstMax / draw.int(1, workload.fill ? 32 : 8));
   if (draw.chance(1, 5) && writes > 0) faults.push(burstFault(definition, 'burst', shortlyBefore(SECOND / 20), writes));
   const idleUs = Math.ceil((untilUs - fromUs) / draw.int(2, 5));
   if (draw.chance(1, 5)) faults.push(idleFault(definition, 'idle', shortlyBefore(idleUs), idleUs));

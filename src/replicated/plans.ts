@@ -5,7 +5,7 @@ import { EVERYBODY, following, inLine, LASTING_LABEL, REACHER } from '../faults/
 import type { FaultPlan, RunPlan, Target, Trigger } from '../plan/plan.ts';
 import { type Stream, stream } from '../sim/random.ts';
 import { MS, SECOND } from '../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../system/definition/definition.ts';
+import type { Resolved } from '../system/definition/defaults.ts';
 import { ACTION, nodeHostsOf } from '../system/definition/hosts.ts';
 import { MOMENTS, ROLES } from '../system/definition/roles.ts';
 import { isStorageFault } from '../system/definition/storage-faults.ts';
@@ -14,7 +14,7 @@ import { damagedNodesMax, limitsDamage } from './damage.ts';
 import { QUORUM_HEALED } from './healed-quorum.ts';
 
 /** A definition without a workload, `state` or storage faults keeps its plan as it is. */
-export function forCluster({ plan, unaimed }: Generated, definition: Definition<unknown>, baseline: Baseline): RunPlan {
+export function forCluster({ plan, unaimed }: Generated, definition: Resolved, baseline: Baseline): RunPlan {
   const draw = stream(plan.seed, 'cluster');
   const nodes = nodeHostsOf(definition);
   const damaged = limitsDamage(definition) ? draw.shuffle(nodes).slice(0, damagedNodesMax(definition)) : [];
@@ -31,7 +31,7 @@ export function forCluster({ plan, unaimed }: Generated, definition: Definition<
   return { ...plan, faults };
 }
 
-export function withLastingFaults(plan: RunPlan, definition: Definition<unknown>): RunPlan {
+export function withLastingFaults(plan: RunPlan, definition: Resolved): RunPlan {
   if (!definition.healQuorum) return plan;
   const added = lasting(nodeHostsOf(definition).length, definition, stream(plan.seed, 'lasting'));
   return { ...plan, faults: [...plan.faults, ...added] };
@@ -40,12 +40,7 @@ export function withLastingFaults(plan: RunPlan, definition: Definition<unknown>
 const onHost = (fault: FaultPlan, host: number): FaultPlan => ({ ...fault, target: { kind: 'hosts', hosts: [host] } });
 
 /** A node meets damage only when it reads the disk itself, so a power loss follows where the definition allows one. */
-function revealed(
-  fault: FaultPlan,
-  host: number,
-  { faults = USUAL_FAULTS }: Definition<unknown>,
-  draw: Stream,
-): FaultPlan[] {
+function revealed(fault: FaultPlan, host: number, { faults }: Resolved, draw: Stream): FaultPlan[] {
   const damage = onHost(fault, host);
   if (!faults.includes('host.power-loss') || draw.chance(1, 4)) return [damage];
   const trigger = following(fault.label, draw.int(MS, SECOND));
@@ -59,7 +54,7 @@ function revealed(
 function aimed(
   fault: FaultPlan,
   previous: FaultPlan | undefined,
-  { faultMsMax = 8_000 }: Definition<unknown>,
+  { faultMsMax }: Resolved,
   { marks, hasLeader }: Baseline,
   draw: Stream,
 ): FaultPlan {
@@ -83,7 +78,7 @@ function aimed(
 }
 
 /** Faults without an end on a minority, which in half of the runs has the leader in it. */
-function lasting(nodes: number, { faults = USUAL_FAULTS }: Definition<unknown>, draw: Stream): FaultPlan[] {
+function lasting(nodes: number, { faults }: Resolved, draw: Stream): FaultPlan[] {
   const partition = (shape: string, direction = 'both') => ({ kind: 'net.partition', params: { shape, direction } });
   const choices = [
     partition('one-way', 'in'),

@@ -1,4 +1,5 @@
 /** Connects the programs of a run to its workload and to the states of its nodes. */
+
 import type { Engine } from '../engine/engine.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Closable } from '../programs/kernel/calls.ts';
@@ -6,7 +7,7 @@ import type { Kernel } from '../programs/supervisor/kernel.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { StateInMemory, StatusRequest } from '../system/definition/cluster.ts';
-import type { Definition } from '../system/definition/definition.ts';
+import type { Resolved } from '../system/definition/defaults.ts';
 import { ADMIN } from '../system/definition/hosts.ts';
 import type { ProgramFaults } from '../system/faults/program-faults.ts';
 import type { Answering } from '../system/run/replication.ts';
@@ -37,7 +38,7 @@ export class ClusterPrograms {
     engine: Engine,
     cluster: Cluster,
     kernels: ClusterPrograms['kernels'],
-    definition: Definition<unknown>,
+    definition: Resolved,
     faults: ProgramFaults,
   ) {
     const state = definition.state as ClusterPrograms['state'];
@@ -46,7 +47,7 @@ export class ClusterPrograms {
     this.kernels = kernels;
     this.state = state;
     this.sleeping = new SleepingNodes(engine);
-    this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.workload!);
+    this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.given.workload!);
     const { clients, demands } = cluster;
     if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
     if (state === undefined) return;

@@ -336,7 +336,8 @@ export class ScenarioSubject extends DeployedSubject {
   /** Ends the load, and then checks what any run of the system is checked for after its last restart. */
   private finish(): void {
     const { engine, world, atEnd } = this;
-    const { operations, settleMs = 0 } = this.prepared.definition;
+    const { operations } = this.prepared.definition;
+    const { settleMs } = this.definition;
     this.isFinishing = true;
     heal(engine);
     for (const unit of this.clientUnits) Object.assign(unit, { restart: 'no' });

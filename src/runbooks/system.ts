@@ -10,6 +10,7 @@ import { readText } from '../plan/input/text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { binariesOf } from '../system/code/own-binary.ts';
+import { resolved } from '../system/definition/defaults.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
 import { keyDigestsOf } from '../system/definition/identity.ts';
@@ -84,7 +85,7 @@ function faultsOf(
 const settingsOf = (seed: number, definition: SystemDefinition): NonNullable<RunPlan['settings']> => ({
   ...diskSettings(seed, definition),
   ...podSettings(seed, definition),
-  ...diskErrorSettings(definition),
+  ...diskErrorSettings(resolved(definition)),
 });
 
 export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {

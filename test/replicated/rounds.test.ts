@@ -12,6 +12,7 @@ import { Round } from '../../src/replicated/rounds/round.ts';
 import { CoveringArray } from '../../src/replicated/search/covering-array.ts';
 import { KnownFailures } from '../../src/replicated/search/known-failures.ts';
 import { stream } from '../../src/sim/random.ts';
+import { resolved } from '../../src/system/definition/defaults.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { alone, handOn } from '../campaign/searches.ts';
 import { definition } from '../fixtures/incidents/config.ts';
@@ -19,7 +20,10 @@ import { sketched } from './members-store.ts';
 
 const SEEN = { hasLeader: true, hasCrashPoints: true, hasTransfer: false };
 const KINDS = [...USUAL_FAULTS, ...DISK_ERRORS];
-const ALL = possibleLevels({ workload: { kind: 'log' }, faults: [...KINDS, 'action.add', 'action.remove'] }, SEEN);
+const ALL = possibleLevels(
+  resolved({ workload: { kind: 'log' }, faults: [...KINDS, 'action.add', 'action.remove'] }),
+  SEEN,
+);
 
 const runWith = (rounds, more = {}) => ({
   verdict: 'passed',
@@ -58,7 +62,10 @@ describe('the levels', () => {
 
   it('are only those that the config allows', () => {
     const nothing = { hasLeader: false, hasCrashPoints: false, hasTransfer: false };
-    const levels = possibleLevels({ workload: { kind: 'lock', burstMax: 0 }, faults: ['process.pause'] }, nothing);
+    const levels = possibleLevels(
+      resolved({ workload: { kind: 'lock', burstMax: 0 }, faults: ['process.pause'] }),
+      nothing,
+    );
     const unusual = keysOf(levels).filter((key) => !keysOf(PLAIN).includes(key));
     expect(unusual).toEqual(['away=pause', 'request=in-flight', 'traffic=usual']);
   });

@@ -9,8 +9,8 @@ import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { resolved } from '../../system/definition/defaults.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
-import { USUAL_FAULTS } from '../../system/definition/definition.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { HostDiagnosis } from '../../system/run/diagnosis.ts';
 import { afterLastRestart } from '../../system/work/first-run.ts';
@@ -49,7 +49,7 @@ function withoutWorkload({
     ...(state !== undefined && state !== 'adapter' && { state }),
     ...(ready !== undefined && ready !== 'first-write' && { ready }),
     // This decides whether the last restart is a power loss.
-    faults: (rest.faults ?? USUAL_FAULTS).includes('host.power-loss') ? ['host.power-loss'] : [],
+    faults: resolved(rest).faults.includes('host.power-loss') ? ['host.power-loss'] : [],
     healQuorum: false,
   };
 }

@@ -1,16 +1,17 @@
 /** Measures what the start of a system and its work cost in `firedrill boot`, and finds the changes that would save most. */
+
 import { JVM_MARK, NO_ARCHIVE_MARK } from '../../plan/jvm-marks.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { countText } from '../../report/explain/words.ts';
 import { CALL_ROW } from '../../sim/call-results.ts';
 import { MS, SECOND } from '../../sim/time.ts';
+import { resolved } from '../../system/definition/defaults.ts';
 import { clientNames } from '../../system/definition/hosts.ts';
 import { companionsOf, type Pod } from '../../system/definition/pods.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { cpuSecondsOfRuns } from '../../system/programs/cpu-time.ts';
 import type { ProgramsSubject } from '../../system/run/programs-subject.ts';
 
-const DURATION_MS = 10_000;
 /** A shorter run has hardly room for a fault and the recovery from it. */
 const SHORT_MS = 2_000;
 const CHANGES_MAX = 3;
@@ -114,7 +115,7 @@ export class CostMeter {
 
   /** To be called while the programs still run, and after {@link isUp}. */
   cost(): Cost {
-    const { workload, finalRestart, durationMs = DURATION_MS } = this.definition;
+    const { workload, finalRestart, durationMs } = resolved(this.definition);
     const [up, end] = [this.up!, this.now()];
     const start = between(this.began, up);
     const work = workload === undefined ? null : between(up, end);

@@ -16,6 +16,7 @@ import { cut } from '../../report/explain/words.ts';
 import { findingText } from '../../report/findings.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
+import { resolved } from '../../system/definition/defaults.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { declareSecretsOf } from '../../system/definition/secrets.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
@@ -231,7 +232,7 @@ async function attempt(name: string, definition: SystemDefinition, forUs: Us, pr
 /** Many servers do not sync a file that they write only once. A further boot shows whether that is the whole problem. */
 async function withRemedy(name: string, definition: SystemDefinition, booted: Booted): Promise<Booted> {
   const { ending, atUs, isBadInput } = booted;
-  const hasWaited = (definition.bootMs ?? 0) >= WRITTEN_BACK_MS;
+  const hasWaited = resolved(definition).bootMs >= WRITTEN_BACK_MS;
   if (!ending?.problem || ending.restart !== 'power loss' || isBadInput || hasWaited) return booted;
   const bootMs = WRITTEN_BACK_MS + Math.floor(atUs / (5 * SECOND)) * 5_000;
   announceWait(`${name} fails after a power loss, and boots again to see whether bootMs: ${bootMs} helps`);

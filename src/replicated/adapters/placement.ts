@@ -1,6 +1,8 @@
 /** What the host of a workload's client runs, for each kind of adapter. */
+
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
+import { resolvedWorkload } from '../../system/definition/defaults.ts';
 import { ADMIN, lanesOf } from '../../system/definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
@@ -44,12 +46,13 @@ function filesOfRealNode(): GivenFile[] {
 export function withDriver(program: Compiled, host: string, definition: SystemDefinition): Compiled {
   const { commands, path } = program.image;
   const isRealNode = runtimeOf(adapterOf(definition)) === 'real';
-  const lanes = lanesOf(definition.workload!, host);
+  const workload = resolvedWorkload(definition.workload!);
+  const lanes = lanesOf(workload, host);
   const settings: DriverSettings = {
     command: isRealNode ? [basename(process.execPath), `${FOLDER}/real-node${EXTENSION}`, path] : program.command,
     isRealNode,
     ...(lanes > 1 && { lanes }),
-    stateEveryMs: host === ADMIN && definition.state === 'adapter' ? (definition.workload!.everyMs ?? 250) : undefined,
+    stateEveryMs: host === ADMIN && definition.state === 'adapter' ? workload.everyMs : undefined,
   };
   // The host starts the driver, and the command is a tool of that.
   const image = Object.create(program.image, { commands: { value: commands && { ...commands, argv: undefined } } });

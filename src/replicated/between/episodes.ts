@@ -28,7 +28,7 @@ export function workInEpisodes(run: ClusterRun, cluster: Working): void {
   for (const { faults, next } of episodesIn(engine.plan)) {
     const firedBefore = nemesis.fired.length;
     const beganUs = Math.max(world.nowUs, subject.bootUs ?? 0);
-    const untilUs = world.nowUs + (definition.durationMs ?? 10_000) * MS;
+    const untilUs = world.nowUs + definition.durationMs * MS;
     if (stretches === undefined) engine.advance(untilUs);
     else stretches.waitFor(() => false, untilUs);
     const { waitFor } = stretches ?? run;

@@ -134,7 +134,7 @@ export class Outages {
     const { writes, history } = this.clients;
     if (writes.at(-1)!.callUs <= this.disturbedUs) return false;
     const committed = (this.committed ??= states?.committed ?? -1);
-    const isLongAgo = this.nowUs - this.disturbedUs > (definition.faultMsMax ?? 8_000) * MS;
+    const isLongAgo = this.nowUs - this.disturbedUs > definition.faultMsMax * MS;
     return voters.every(({ name }) => {
       const own = states?.current.get(name)?.commit_number;
       if (own !== undefined) return own >= committed;
@@ -157,7 +157,7 @@ export class Outages {
     const { history, active } = this.clients;
     const sent = writesSince(history, this.dueUs, servers);
     if (sent.length === 0) return false;
-    const patienceUs = (this.run.definition.workload!.timeoutMs ?? 2_000) * MS;
+    const patienceUs = this.run.definition.workload!.timeoutMs * MS;
     if (this.nowUs - sent[0]!.callUs >= Math.min(patienceUs, this.promisedUs)) return true;
     const failed = sent.filter((each) => !active.some(({ open }) => open === each));
     return servers.every(({ name }) => failed.some(({ node }) => node === name));

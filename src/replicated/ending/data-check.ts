@@ -95,7 +95,7 @@ export class DataCheck implements Check {
     const open = (what: string): Open => unanswered(node, downtimeOf(run, node) || `${node.name} ${what}`, error);
     const hasState = states?.current.has(node.name) === true;
     // Without a state, only the definition's own timeout says how long a start may take.
-    const startUs = Math.max(START_US, hasState ? 0 : (run.definition.timeoutMs ?? 0) * MS);
+    const startUs = Math.max(START_US, hasState ? 0 : (run.definition.given.timeoutMs ?? 0) * MS);
     const hasRunLong = run.engine.world.nowUs - node.startedUs >= startUs;
     const isSteady = isLast || this.failures.get(node)! > 1;
     if (members.isPassive(node))

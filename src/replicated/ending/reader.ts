@@ -99,7 +99,7 @@ export class Reader {
   }
 
   private get timeoutUs(): Us {
-    return (this.run.definition.workload!.timeoutMs ?? 2_000) * MS;
+    return this.run.definition.workload!.timeoutMs * MS;
   }
 
   private *ask(node: Machine, sinceUs: Us, isBrief: boolean): Steps<Asked> {

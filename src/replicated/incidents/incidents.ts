@@ -1,12 +1,11 @@
 import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
 import type { Incidents } from '../../runbooks/system.ts';
-import { USUAL_FAULTS } from '../../system/definition/definition.ts';
+import { resolved } from '../../system/definition/defaults.ts';
 import { maintenanceOf, nodeHostsOf } from '../../system/definition/hosts.ts';
 import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
-import { burstMaxOf } from '../load.ts';
 import type { ClusterSubject } from './subject.ts';
 import {
   CRASH_IN_MAINTENANCE,
@@ -40,6 +39,7 @@ function setsOf(definition: SystemDefinition): Pick<NonNullable<NonNullable<Syst
 }
 
 function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<System['own']>, 'replicated'> {
+  const { faults, workload } = resolved(definition);
   const services = Object.keys(definition.services);
   const nodes = definition.nodes ?? nodeHostsOf(definition).map((host) => services[host]!);
   const tags = [...(releases.get(nodes[0]!)?.keys() ?? [])];
@@ -48,9 +48,9 @@ function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<Syst
       nodes: nodeHostsOf(definition),
       ...setsOf(definition),
       caveats: definition.state === undefined ? WITHOUT_STATE : [],
-      faults: definition.faults ?? USUAL_FAULTS,
+      faults,
       hasActions: maintenanceOf(definition).length > 0,
-      tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, burstMaxOf(definition.workload!)) },
+      tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, workload!.burstMax) },
       release: firstReleaseOf(definition, nodes[0]!),
       releases: tags.filter((tag) => nodes.every((host) => releases.get(host)?.has(tag))),
     },

@@ -12,7 +12,6 @@ import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-kinds.ts';
 import type { Cluster } from '../cluster.ts';
-import { burstMaxOf } from '../load.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
@@ -173,7 +172,7 @@ export class ClusterSubject extends ScenarioSubject {
     const isUsualBurst = this.engine.plan.scenario === 'lagging-follower' && workload.burstMax === undefined;
     return [
       ...gapsOf(this.definition, this.cluster.states),
-      ...(isUsualBurst ? [shortBurstText(burstMaxOf(workload))] : []),
+      ...(isUsualBurst ? [shortBurstText(workload.burstMax)] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
       ...(loss ? [lossText(loss)] : []),
     ];

@@ -3,7 +3,6 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { ADD, REMOVE } from '../../system/definition/hosts.ts';
 import { paramsOf, recipesOf } from '../../system/planner/draw.ts';
-import { burstMaxOf } from '../load.ts';
 import { STRONG_PARAMS } from '../search/repertoire.ts';
 import { act, admit, beginAction, canAct, learners, outsiders, targetOf } from './actions.ts';
 import { actionsOf, CUT, KILL, kindsOfWay, PAUSE, POWER_LOSS } from './levels.ts';
@@ -116,7 +115,7 @@ function tailOf({ params, draw, definition }: Round): number {
   // In an election, a tail matters if it makes the longest log.
   const meetsElection = params.back === 'election' || params.back === 'brief-leaders';
   if (params.who === 'short-tail') return meetsElection ? SHORT_TAILS.at(-1)! : draw.pick(SHORT_TAILS);
-  return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
+  return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * definition.workload!.burstMax) + 5) : 0;
 }
 
 export function keepAway(round: Round, node: Machine): string {
@@ -128,7 +127,7 @@ function* writeUntilHit(round: Round, fault: string): Waiting {
   const { timings, params, definition } = round;
   yield* write(round, 3, undefined, timings.writesUs(3));
   // The rare crash points belong to snapshots and new segments.
-  const more = params.away === 'crash-point' ? Math.min(100, burstMaxOf(definition.workload!)) : 0;
+  const more = params.away === 'crash-point' ? Math.min(100, definition.workload!.burstMax) : 0;
   for (let sent = 0; sent < more && !round.hasHit(fault); sent += 10)
     if (!(yield* write(round, 10, undefined, timings.writesUs(10)))) return;
 }

@@ -1,10 +1,10 @@
 /** Which levels of a round a config allows. */
+
 import { partOf } from '../../faults/kind.ts';
 import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
-import { type Definition, USUAL_FAULTS } from '../../system/definition/definition.ts';
+import type { Resolved } from '../../system/definition/defaults.ts';
 import { ACTION, ADD, actionFaultsOf, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { isStorageFault } from '../../system/definition/storage-faults.ts';
-import { burstMaxOf } from '../load.ts';
 
 export const CUT = 'net.partition';
 export const KILL = 'process.crash';
@@ -40,22 +40,22 @@ const WAYS: Readonly<Record<string, readonly Levels['away'][]>> = {
 export const kindsOfWay = (kinds: readonly string[], way: Levels['away']): string[] =>
   kinds.filter((kind) => !isStorageFault(kind) && (WAYS[kind] ?? WAYS[partOf(kind)])?.includes(way));
 
-export const actionsOf = (definition: Definition<unknown>): string[] =>
+export const actionsOf = (definition: Resolved): string[] =>
   actionFaultsOf({ ...definition, strikes: [] }).map((kind) => kind.slice(ACTION.length));
 
 /** A level that is not named is always possible. */
 type Conditions = { readonly [Name in Dimension]?: Partial<Record<Levels[Name], boolean>> };
 
-export function possibleLevels(definition: Definition<unknown>, observed: Observed): Choices {
+export function possibleLevels(definition: Resolved, observed: Observed): Choices {
   const { hasLeader, hasCrashPoints, hasTransfer } = observed;
   const { spares = [], learners = [] } = definition;
-  const kinds: readonly string[] = definition.faults ?? USUAL_FAULTS;
+  const kinds: readonly string[] = definition.faults;
   const workload = definition.workload!;
   const actions = actionsOf(definition);
   const [canCut, canKill, canRemove] = [kinds.includes(CUT), kinds.includes(KILL), actions.includes(REMOVE)];
   const canAdd = actions.includes(ADD) && (spares.length > 0 || canRemove);
   const canPromote = actions.includes(PROMOTE) && learners.length > 0;
-  const canBurst = burstMaxOf(workload) > 0;
+  const canBurst = workload.burstMax > 0;
   const hasData = workload.kind !== 'lock';
   const ways = levelsOf('away') as Levels['away'][];
   const conditions: Conditions = {

@@ -3,7 +3,6 @@ import { PLAIN } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
-import { burstMaxOf } from '../load.ts';
 import { act, canAct, canSpareVoter, learners, outsiders, tidyingActions } from './actions.ts';
 import { keepsTail } from './brief-leaders.ts';
 import { type Absence, isAway } from './leaving.ts';
@@ -90,7 +89,7 @@ function* writeAhead(round: Round): Waiting<boolean> {
   const { draw, params, clients } = round;
   if (params.writes === 'many') {
     // It is not known how many entries the system keeps for its followers.
-    const most = burstMaxOf(round.definition.workload!);
+    const most = round.definition.workload!.burstMax;
     if (!(yield* write(round, draw.int(Math.ceil(0.7 * most), most)))) return false;
     if (draw.chance(1, 2)) clients.remove();
     for (const name of draw.shuffle(tidyingActions(round)).slice(0, draw.pick([0, 3])))

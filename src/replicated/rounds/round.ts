@@ -1,4 +1,5 @@
 /** What the steps of one round work with: its levels, the nodes, its faults and its waits. */
+
 import type { Engine } from '../../engine/engine.ts';
 import { avoids } from '../../plan/avoided.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
@@ -8,7 +9,7 @@ import type { Message } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../../system/definition/definition.ts';
+import type { Resolved } from '../../system/definition/defaults.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Cluster } from '../cluster.ts';
 import { CUT, KILL, POWER_LOSS } from './levels.ts';
@@ -36,7 +37,7 @@ export class Round {
   readonly params: RoundParams;
   readonly cluster: Cluster;
   readonly engine: Engine;
-  readonly definition: Definition<unknown>;
+  readonly definition: Resolved;
   readonly clients: WorkloadClients;
   readonly timings: Timings;
   /** The kinds of faults that it may inject. */
@@ -61,7 +62,7 @@ export class Round {
     this.definition = definition;
     this.clients = cluster.clients!;
     this.timings = timings;
-    this.kinds = (definition.faults ?? USUAL_FAULTS).filter((kind) => !avoids(engine.plan, kind));
+    this.kinds = definition.faults.filter((kind) => !avoids(engine.plan, kind));
     this.wake = wake;
   }
 

@@ -8,7 +8,6 @@ import { NAP_US, THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { hasData } from '../ending/wire.ts';
-import { burstMaxOf } from '../load.ts';
 import { act, beginAction, canAct, targetOf, tidyingActions } from './actions.ts';
 import { keepAway } from './leaving.ts';
 import { changeWithQuorum } from './missing.ts';
@@ -97,7 +96,7 @@ function* getWriter(round: Round, node: Machine): Waiting<boolean> {
 
 function* takeSnapshot(round: Round, node: Machine): Waiting {
   if (!(yield* getWriter(round, node))) return;
-  yield* write(round, burstMaxOf(round.definition.workload!));
+  yield* write(round, round.definition.workload!.burstMax);
   for (const name of round.draw.shuffle(tidyingActions(round)).slice(0, 3))
     for (const each of new Set([round.leader, node])) yield* beginAction(round, name, each);
   // The action may wait for the sleeper.

@@ -1,5 +1,5 @@
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { Definition } from '../../system/definition/definition.ts';
+import type { Resolved } from '../../system/definition/defaults.ts';
 
 /** Something that takes so many times longer than it has before is not waited for. */
 const MARGIN = 3;
@@ -18,7 +18,7 @@ export class Timings {
   heartbeatBytes = 0;
   private slowestElectionUs: Us | undefined;
 
-  constructor({ faultMsMax = 8_000 }: Definition<unknown>) {
+  constructor({ faultMsMax }: Resolved) {
     this.faultUs = Math.ceil(faultMsMax * MS);
   }
 

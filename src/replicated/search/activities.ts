@@ -36,7 +36,7 @@ export interface Activity {
 export const action = (name: string): Activity => ({
   name: ACTION + name,
   isPossible: ({ moves, ground }) =>
-    ground.definition.faults?.includes(`${ACTION}${name}`) === true && (name !== REMOVE || moves.nodes.length > 2),
+    ground.definition.faults.includes(`${ACTION}${name}`) && (name !== REMOVE || moves.nodes.length > 2),
   write(script, repertoire, place) {
     const { draw } = script;
     const { admissions, actions, spares } = repertoire;

@@ -9,7 +9,6 @@ import { type Dimension, levelKey, ROUND } from '../../plan/rounds.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { Stream } from '../../sim/random.ts';
 import { SECOND } from '../../sim/time.ts';
-import { USUAL_FAULTS } from '../../system/definition/definition.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { choicesOf } from '../../system/definition/settings.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
@@ -44,7 +43,7 @@ export class GoingAround implements Deriver {
   private readonly costs = new Map<string, number>();
 
   constructor(repertoire: Repertoire, planOfSeed: (seed: number) => RunPlan) {
-    const { faults = USUAL_FAULTS, strikes = [] } = repertoire.ground.definition;
+    const { faults, strikes } = repertoire.ground.definition;
     this.repertoire = repertoire;
     this.planOfSeed = planOfSeed;
     this.sure = repertoire.moves.kinds.filter((kind) => hitsOf(kind) === 'always');

@@ -25,7 +25,6 @@ import { recipesOf } from '../../system/planner/draw.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
 import { AFTERMATH_US } from '../circumstances.ts';
-import { burstMaxOf } from '../load.ts';
 import { ABSENCES } from './overlaps.ts';
 
 /** The parameters with which a fault surely disturbs its node. */
@@ -99,7 +98,7 @@ export class Repertoire {
     this.crashPoint = this.endings.length > 0 && new CrashPlans(ground).areWanted ? [SWEEP] : [];
     this.spares = this.newcomersFor(ADD);
     this.learners = this.newcomersFor(PROMOTE);
-    this.burstMax = burstMaxOf(definition.workload!);
+    this.burstMax = definition.workload!.burstMax;
   }
 
   /** A moment when the nodes have some data. */
@@ -116,11 +115,11 @@ export class Repertoire {
   }
 
   get canRemove(): boolean {
-    return this.ground.definition.faults?.includes(`${ACTION}${REMOVE}`) === true;
+    return this.ground.definition.faults.includes(`${ACTION}${REMOVE}`);
   }
 
   get canAdd(): boolean {
-    return this.ground.definition.faults?.includes(`${ACTION}${ADD}`) === true;
+    return this.ground.definition.faults.includes(`${ACTION}${ADD}`);
   }
 
   /** The spares and learners, each with the allowed actions that bring it in. */
@@ -159,7 +158,7 @@ export class Repertoire {
   }
 
   get workUs(): Us {
-    return Math.ceil((this.ground.definition.durationMs ?? 10_000) * MS);
+    return Math.ceil(this.ground.definition.durationMs * MS);
   }
 
   /** How many writes the run without faults has acknowledged in a third of a second, and at least three. */

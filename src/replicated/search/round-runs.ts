@@ -140,7 +140,7 @@ export class RoundPlans {
       ...(hasFiles && draw.chance(2, 3) && { unsynced: 'lost' }),
       clients: clientNames(workload).length,
       // An adapter may first ask the node that is away.
-      [ACTION_TIMEOUT]: actionTimeoutMs + (workload.timeoutMs ?? 2_000),
+      [ACTION_TIMEOUT]: actionTimeoutMs + workload.timeoutMs,
     };
   }
 }

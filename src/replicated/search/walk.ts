@@ -71,5 +71,5 @@ export function walk(script: Script, repertoire: Repertoire): void {
 /** Where not all nodes are sure to vote, one is away at a time. */
 function minorityOf({ ground, moves }: Repertoire): number {
   const { groups, learners, faults } = ground.definition;
-  return groups || learners || faults?.includes(`${ACTION}${REMOVE}`) ? 1 : (moves.nodes.length - 1) >> 1;
+  return groups || learners || faults.includes(`${ACTION}${REMOVE}`) ? 1 : (moves.nodes.length - 1) >> 1;
 }

@@ -1,7 +1,9 @@
 /** The keys of a definition that are about a replicated system. */
+
 import { z } from 'zod';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { READY } from './cluster.ts';
+import { resolved } from './defaults.ts';
 import type { Definition } from './definition.ts';
 import { actionFaultsOf, nodeHostsOf, workloadHostsOf } from './hosts.ts';
 import { formBy, STATE_IN_MEMORY } from './memory-form.ts';
@@ -126,7 +128,7 @@ function* mistakesOfMembers(definition: Definition<unknown>): Generator<string> 
 
 /** A promise that no run could break would look as if it had been checked. */
 function* mistakesOfPromises(definition: Definition<unknown>): Generator<string> {
-  const { promises, workload, state, properties, faultMsMax = 8_000 } = definition;
+  const { promises, workload, state, properties, faultMsMax } = resolved(definition);
   if (promises === undefined) return;
   if (workload === undefined || nodeHostsOf(definition).length < 3)
     yield 'promises needs a `workload` and at least three nodes';

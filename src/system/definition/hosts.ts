@@ -1,5 +1,6 @@
 import { hasWatches } from '../../engine/histories/workloads/check.ts';
 import type { Workload } from './cluster.ts';
+import { resolvedWorkload } from './defaults.ts';
 import type { Definition } from './definition.ts';
 
 /** The client that runs the adapter's actions, and reads the states through it. */
@@ -14,8 +15,8 @@ export const REMOVE = 'remove';
 export const ADD = 'add';
 export const PROMOTE = 'promote';
 
-export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
-  return Array.from({ length: clients }, (_, at) => `workload-${at + 1}`);
+export function clientNames(workload: Workload<unknown>): string[] {
+  return Array.from({ length: resolvedWorkload(workload).clients }, (_, at) => `workload-${at + 1}`);
 }
 
 /** For messages: the adapter with its file or executable. */
@@ -63,7 +64,7 @@ export function withWorkloadHosts<Given extends Definition<unknown>>(
 
 /** How many operations a host of the workload has under way at once. */
 export function lanesOf(workload: Workload<unknown>, host: string): number {
-  return clientNames(workload).includes(host) ? (workload.inFlight ?? 1) : 1;
+  return clientNames(workload).includes(host) ? resolvedWorkload(workload).inFlight : 1;
 }
 
 /** All hosts of a definition in the order of their numbers. */

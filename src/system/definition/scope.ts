@@ -1,6 +1,8 @@
 /** What the runs of a definition check, and what it has turned off, in the words of a verdict. */
+
 import type { Scope } from '../../engine/system.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
+import { resolved } from './defaults.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from './definition.ts';
 import type { SystemDefinition } from './programs.ts';
 import { uncheckedInvariants } from './unchecked.ts';
@@ -18,7 +20,7 @@ export function scopeOf(
   exposed?: Readonly<Record<string, readonly number[]>>,
   reported?: readonly string[],
 ): Scope {
-  const { workload, clients, journeys, auditors, state, properties = {}, faults = USUAL_FAULTS } = definition;
+  const { workload, clients, journeys, auditors, state, properties = {}, faults } = resolved(definition);
   const hasClient = workload !== undefined || countOf(clients) + countOf(journeys) + countOf(auditors) > 0;
   const lacks = (kind: string): boolean => !faults.some((each) => each === kind);
   const missing = USUAL_FAULTS.filter(lacks);

@@ -8,7 +8,7 @@ import type { Conditions } from '../../programs/supervisor/facilities.ts';
 import type { Installation } from '../../programs/supervisor/kernel.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { CodeWatcher } from '../code/watcher.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import { CallFaults } from './call-faults.ts';
 import { CALL_FAULTS } from './call-kinds.ts';
 import { CrashPoints } from './crash-points/crash-points.ts';
@@ -38,10 +38,10 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   onLookup: Conditions['onLookup'];
   onMessage: ((host: number, peer: number, isSent: boolean) => void) | undefined;
 
-  constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
+  constructor(engine: Engine, definition: Resolved, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
-    this.code = new CodeWatcher(engine, definition.faults?.includes(THREAD_SLEEP) === true);
+    this.code = new CodeWatcher(engine, definition.faults.includes(THREAD_SLEEP));
     this.delays = new ThreadDelays(engine);
     const kernelOf = (host: number) => this.installations[host]!.kernel!;
     const threadOf = (call: CallInProgress) => this.code.threadOf(call);

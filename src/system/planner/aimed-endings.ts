@@ -1,7 +1,7 @@
 import type { FaultPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import { programFault } from '../faults/fault-kinds.ts';
 import type { Baseline, Reached } from './draw.ts';
 import type { Step } from './strategy.ts';
@@ -28,11 +28,11 @@ function momentOf(points: readonly Reached[], draw: Stream): { point: Reached; n
  * which draws the answer and its write apart.
  */
 export function endingsAtAnswers(
-  definition: Definition<unknown>,
+  definition: Resolved,
   hosts: readonly number[],
   { marks, fromUs, untilUs }: Baseline,
 ): Step {
-  const allowed: readonly string[] = definition.faults ?? USUAL_FAULTS;
+  const allowed: readonly string[] = definition.faults;
   const services = Object.keys(definition.services).length;
   const endings = ENDINGS.filter(({ kind }) => allowed.includes(kind));
   const own = marks.filter(({ host }) => host < services && hosts.includes(host));

@@ -5,12 +5,11 @@ import type { Point } from '../../faults/search/branch.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import { type Baseline, drawPlan, type Generated } from './draw.ts';
 
 /** The first seeds find the shallow bugs, whose traces are simplest without aimed faults. */
 export const FIRST_AIMED_SEED = 16;
-const FAULT_MS_MAX = 8_000;
 
 /** What the hosts send each other: segments of TCP, or the messages of a protocol, which may come twice. */
 export type Traffic = 'tcp' | 'messages';
@@ -20,7 +19,7 @@ export type Traffic = 'tcp' | 'messages';
  * handshake. These are aimed at a coverage point instead, and often stretch the step there before the next fault comes.
  */
 export class Aimed {
-  private readonly definition: Definition<unknown>;
+  private readonly definition: Resolved;
   private readonly baseline: Baseline;
   private readonly code: Baseline['marks'];
   private readonly others: Baseline['marks'];
@@ -30,14 +29,14 @@ export class Aimed {
   /** Packets are held back or repeated only where the definition lets links lose and repeat them. */
   private readonly hasBadLinks: boolean;
 
-  constructor(definition: Definition<unknown>, baseline: Baseline, traffic: Traffic) {
+  constructor(definition: Resolved, baseline: Baseline, traffic: Traffic) {
     this.definition = definition;
     this.baseline = baseline;
     this.code = baseline.marks.filter(({ mark }) => mark.startsWith(CODE_MARK));
     this.others = baseline.marks.filter(({ mark }) => !mark.startsWith(CODE_MARK));
     this.named = { ...baseline, marks: this.others.filter(({ mark }) => !mark.startsWith(IO_MARK)) };
     this.traffic = traffic;
-    this.hasBadLinks = (definition.faults ?? USUAL_FAULTS).includes('net.degrade');
+    this.hasBadLinks = definition.faults.includes('net.degrade');
   }
 
   draw(blank: RunPlan): Generated {
@@ -105,7 +104,7 @@ export class Aimed {
 
   /** Over TCP mostly the data: connections then open and close as usual, and every exchange stays half done. */
   private hold(draw: Stream, host: number): FaultPlan {
-    const ceilingUs = Math.ceil(((this.definition.faultMsMax ?? FAULT_MS_MAX) * MS) / (1 << draw.int(0, 4)));
+    const ceilingUs = Math.ceil((this.definition.faultMsMax * MS) / (1 << draw.int(0, 4)));
     const durationUs = draw.int(Math.ceil(ceilingUs / 2), ceilingUs);
     const params = {
       ...(this.traffic === 'tcp' && draw.chance(3, 4) && { kind: 'data' }),

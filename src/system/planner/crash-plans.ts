@@ -5,7 +5,7 @@ import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Definition } from '../definition/definition.ts';
 import { hasStartup, type Startup } from '../definition/startup.ts';
 import { INLINED_SITES, POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
 import type { Ground, Step } from './strategy.ts';
@@ -40,7 +40,7 @@ export class CrashPlans {
 
   constructor(ground: Ground) {
     const { definition, baseline } = ground;
-    const { faults = USUAL_FAULTS } = definition;
+    const { faults } = definition;
     this.ground = ground;
     this.families = faults.flatMap((kind) => FAMILIES[kind] ?? []);
     this.hasOwnClients = hasOwnClients(definition);
@@ -118,7 +118,7 @@ export class CrashPlans {
   private get earliestUs(): Us {
     const { definition, baseline } = this.ground;
     if (this.hasOwnClients) return baseline.fromUs;
-    return hasStartup(definition as Startup<unknown>) ? 0 : Math.ceil((definition.bootMs ?? 0) * MS);
+    return hasStartup(definition as Startup<unknown>) ? 0 : Math.ceil(definition.bootMs * MS);
   }
 
   private workFromUs(plan: RunPlan): Us {

@@ -6,7 +6,8 @@ import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { IoEvent } from '../../sim/events.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { type Definition, type Strike, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
+import type { Strike } from '../definition/definition.ts';
 import { ACTION, nodeHostsOf } from '../definition/hosts.ts';
 import { dueMark, isRole, ROLES } from '../definition/roles.ts';
 import { DATA_ZONE, isStorageFault } from '../definition/storage-faults.ts';
@@ -45,7 +46,7 @@ export interface Generated {
 }
 
 /** A definition with what only systems of programs have. */
-type Faulty = Definition<unknown> & { readonly clientFaults?: readonly string[] };
+type Faulty = Resolved & { readonly clientFaults?: readonly string[] };
 
 type AnyRecipe = Pick<KindRecipe, 'durationUs'> & { readonly kind: string };
 
@@ -69,7 +70,7 @@ export const endOf = ({ atMs, forMs = STRIKE_MS }: Strike): Us => (atMs + forMs)
 const SIGSTOP = { jump: 1 };
 
 /** The plan with the faults that the definition lays down. */
-export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: Definition<unknown>): RunPlan {
+export function withStrikes(plan: RunPlan, { strikes, services, clients }: Resolved): RunPlan {
   if (strikes.length === 0) return plan;
   const draw = stream(plan.seed, 'strikes');
   const faults = strikes.map(({ fault, host, atMs, after, call, nth = 1, forMs = STRIKE_MS }, index): FaultPlan => {
@@ -99,7 +100,7 @@ export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: 
 
 /** The blank plan with faults of a few kinds, by the engine's recipes. */
 export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline): RunPlan {
-  const { faults: kinds = USUAL_FAULTS, faultMsMax = 8_000 } = definition;
+  const { faults: kinds, faultMsMax } = definition;
   const services = blank.cluster.replicaCount;
   const victims = victimsOf(definition, blank.cluster, baseline);
   if (victims.size === 0) return blank;
@@ -144,7 +145,7 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
     faults.push({
       label: 'rough',
       kind: 'net.degrade',
-      trigger: { kind: 'at', atUs: (definition.bootMs ?? 0) * MS },
+      trigger: { kind: 'at', atUs: definition.bootMs * MS },
       target,
       durationUs: baseline.untilUs,
       params: rough,
@@ -154,7 +155,7 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
 }
 
 /** In a cluster a sleep needs an event to span, which only a round gives it. So allowing it changes no seed there. */
-export const isLeftToRounds = (kind: string, definition: Definition<unknown>): boolean =>
+export const isLeftToRounds = (kind: string, definition: Resolved): boolean =>
   kind === THREAD_SLEEP && definition.workload !== undefined && nodeHostsOf(definition).length >= 3;
 
 /** For each kind that is to be drawn, the hosts that it may hit. */
@@ -163,7 +164,7 @@ function victimsOf(
   { replicaCount: serviceCount, clientCount }: RunPlan['cluster'],
   { exposed }: Baseline,
 ): Map<string, readonly number[]> {
-  const { faults = USUAL_FAULTS, clientFaults = [], clients = {} }: Faulty = definition;
+  const { faults, clientFaults = [], clients = {} }: Faulty = definition;
   const services = Array.from({ length: serviceCount }, (_, host) => host);
   const clientHosts = Object.keys(clients).map((_, index) => serviceCount + index);
   const wanted = [...new Set<string>([...faults, ...clientFaults])].map((kind) => {

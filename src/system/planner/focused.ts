@@ -8,9 +8,8 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import type { Passage } from '../../programs/servers/faults.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MINUTE, MS, type Us } from '../../sim/time.ts';
-import { USUAL_FAULTS } from '../definition/definition.ts';
 import { markOf } from '../faults/of-servers.ts';
-import { type Choice, type Drawn, FAULT_MS_MAX, type Ground, on } from './server-choices.ts';
+import { type Choice, type Drawn, type Ground, on } from './server-choices.ts';
 
 /** What happens again after so long a silence was started by a timer. */
 const SILENCE_US = 250 * MS;
@@ -43,12 +42,12 @@ export class Focused {
 
   constructor(ground: Ground, choices: readonly Choice[]) {
     this.ground = ground;
-    this.faultUsMax = (ground.definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    this.faultUsMax = ground.definition.faultMsMax * MS;
     this.choices = choices;
     this.breaks = choices.filter((choice) => choice.occasions > 0 && !choice.isDelay);
     this.schedules = schedulesOf(ground);
     this.expiring = ground.passages.filter(({ expiries }) => expiries.some(({ inUs }) => this.outlasts(inUs)));
-    const isWanted = (kind: string): boolean => ground.definition.faults?.some((each) => each === kind) ?? true;
+    const isWanted = (kind: string): boolean => ground.definition.given.faults?.some((each) => each === kind) ?? true;
     this.midMessage = ground.hosts
       .filter(({ host }) => ground.passages.some((each) => each.host === host))
       .flatMap(({ host, server }) =>
@@ -106,7 +105,7 @@ export class Focused {
     const { nth, inUs } = random.pick(passage.expiries.filter((each) => this.outlasts(each.inUs)));
     const durationUs = random.int(inUs + MS, Math.min(this.faultUsMax, inUs + JITTER_US + Math.floor(inUs / 2)));
     const trigger = { kind: 'on', mark: markOf(passage), host: passage.host, nth, delayUs: 0 } as const;
-    const { faults = USUAL_FAULTS, services } = this.ground.definition;
+    const { faults, services } = this.ground.definition;
     const ofPeer = { trigger, target: on(passage.peer), durationUs };
     const isService = passage.peer < Object.keys(services).length;
     const delays: Drawn[] = this.choices
@@ -126,7 +125,7 @@ export class Focused {
    */
   private atDistantExpiry(random: Stream): (Drawn | FaultPlan)[] {
     const { definition, passages } = this.ground;
-    const { faults = USUAL_FAULTS, services, clients = {} } = definition;
+    const { faults, services, clients = {} } = definition;
     const hosts = Object.keys(clients).map((_, index) => Object.keys(services).length + index);
     const waitUsMax = this.schedules.length === 0 ? WAIT_US_MAX : WAIT_WITH_TIMERS_US_MAX;
     // A client that has taken a lock would stand still while it holds that. Scripts mostly take the locks of a queue.

@@ -7,7 +7,6 @@ import type { Move } from '../../faults/search/moves.ts';
 import type { RunPlan, Target, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { USUAL_FAULTS } from '../definition/definition.ts';
 import { ACTION, nodeHostsOf } from '../definition/hosts.ts';
 import { MOMENTS } from '../definition/roles.ts';
 import { isStorageFault } from '../definition/storage-faults.ts';
@@ -37,7 +36,7 @@ export class Moves {
 
   constructor(ground: Ground) {
     const { definition, baseline } = ground;
-    const { faults = USUAL_FAULTS, faultMsMax = 8_000, services, spares = [] } = definition;
+    const { faults, faultMsMax, services, spares = [] } = definition;
     this.ground = ground;
     this.nodes = nodeHostsOf(definition).filter((host) => !spares.includes(Object.keys(services)[host]!));
     this.longestUs = Math.ceil(faultMsMax * MS);

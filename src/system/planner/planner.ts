@@ -12,6 +12,7 @@ import { SEEDS_OF } from '../../faults/search/weights.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
+import type { Definition } from '../definition/definition.ts';
 import { Aimed } from './aimed.ts';
 import { CrashPlans } from './crash-plans.ts';
 import { CrashRuns } from './crash-runs.ts';
@@ -115,14 +116,14 @@ export function plannerOf(planning: Planning): Planner {
     hasten,
     generators,
     derivers,
-    ...((crashPlans.areWanted || definition.workload) && { planningDigest: digestOf(definition) }),
+    ...((crashPlans.areWanted || definition.workload) && { planningDigest: digestOf(definition.given) }),
     // The runs of a cluster are dear, and no benchmark needs its branches.
     ...(definition.workload === undefined && { branch }),
   };
 }
 
 /** Covers what a definition allows its plans. The programs and the paths of a checkout may change from night to night. */
-function digestOf(definition: Ground['definition']): string {
+function digestOf(definition: Definition<unknown>): string {
   const { services, clients, auditors, workload } = definition;
   const hosts = Object.keys({ ...services, ...clients, ...auditors });
   const rules = Object.entries(definition).filter(([key]) => PLANNED.includes(key));

@@ -63,7 +63,7 @@ export function podStrategies({ definition, baseline }: Ground, moves: Moves): S
   if (hosts.length === 0 || !moves.kinds.includes(DELETION)) return [];
   const eachUs = Math.max(...hosts.map((host) => replacementUs(pods[host]!)));
   // The nodes must have some data, and the clients must still be at work.
-  const workUs = Math.min(baseline.untilUs - baseline.fromUs, (definition.durationMs ?? Infinity) * MS);
+  const workUs = Math.min(baseline.untilUs - baseline.fromUs, (definition.given.durationMs ?? Infinity) * MS);
   const earlyUs = Math.floor(Math.min(2 * SECOND, 0.8 * workUs));
   const name = 'replacement';
   const plan: Strategy['plan'] = (blank, turn) => {

@@ -1,10 +1,11 @@
 /** The faults that the servers of a system can suffer, each with a way to generate it. */
+
 import type { FaultPlan, Trigger } from '../../plan/plan.ts';
 import type { Passage } from '../../programs/servers/faults.ts';
 import type { Server, ServerFault } from '../../programs/servers/server.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import { markOf } from '../faults/of-servers.ts';
 import type { Baseline } from './draw.ts';
 
@@ -17,7 +18,7 @@ export interface Suffering {
 
 /** What the generator knows: the definition, and where the run without faults was at work. */
 export interface Ground {
-  readonly definition: Definition<unknown>;
+  readonly definition: Resolved;
   readonly hosts: readonly Suffering[];
   readonly baseline: Baseline;
   readonly passages: readonly Passage[];
@@ -33,16 +34,17 @@ export interface Choice {
   draw(random: Stream): Drawn;
 }
 
-export const FAULT_MS_MAX = 8_000;
 export const on = (host: number): FaultPlan['target'] => ({ kind: 'hosts', hosts: [host] });
 
 export function wantedOf({ definition }: Ground, { server }: Suffering): ServerFault[] {
-  return server.faults.filter(({ kind, isOptIn }) => definition.faults?.some((each) => each === kind) ?? !isOptIn);
+  return server.faults.filter(
+    ({ kind, isOptIn }) => definition.given.faults?.some((each) => each === kind) ?? !isOptIn,
+  );
 }
 
 export function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
   const { host } = suffering;
-  const { faultMsMax = FAULT_MS_MAX } = ground.definition;
+  const { faultMsMax } = ground.definition;
   const passages = ground.passages.filter((each) => each.host === host);
   return wantedOf(ground, suffering).flatMap(({ kind, when, draw, params = [] }): Choice[] => {
     const common = (random: Stream) => ({ kind, target: on(host), params: draw?.(random, faultMsMax) ?? {} });
@@ -69,7 +71,7 @@ export function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
 export function crashChoices({ definition, passages }: Ground): Pick<Choice, 'draw'>[] {
   const services = Object.keys(definition.services).length;
   const fitting = passages.filter(({ peer }) => peer >= 0 && peer < services);
-  if (definition.faults?.includes('process.crash') === false) return [];
+  if (!definition.faults.includes('process.crash')) return [];
   return [...Map.groupBy(fitting, ({ host, point }) => `${host} ${point}`).values()].map((group) => ({
     draw(random) {
       const passage = random.pick(group);

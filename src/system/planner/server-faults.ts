@@ -5,7 +5,7 @@ import { MS } from '../../sim/time.ts';
 import { FIRST_AIMED_SEED } from './aimed.ts';
 import { endOf } from './draw.ts';
 import { Focused, WAIT_LABEL } from './focused.ts';
-import { choicesOf, crashChoices, FAULT_MS_MAX, type Ground, on, wantedOf } from './server-choices.ts';
+import { choicesOf, crashChoices, type Ground, on, wantedOf } from './server-choices.ts';
 
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
@@ -33,8 +33,7 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const mayBeFocused = plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
     const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
-    const phaseUs =
-      count === 0 && outage === null ? 0 : baseline.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    const phaseUs = count === 0 && outage === null ? 0 : baseline.untilUs + 2 * definition.faultMsMax * MS;
     // Clients that wait for an expiry do the rest of their work so much later.
     const waitUs = drawn.find(({ label }) => label === WAIT_LABEL)?.durationUs;
     return {
@@ -44,7 +43,7 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
         plan.faultPhaseUs,
         phaseUs,
         waitUs === undefined ? 0 : waitUs + Math.max(plan.faultPhaseUs, phaseUs),
-        ...(definition.strikes ?? []).map(endOf),
+        ...definition.strikes.map(endOf),
       ),
     };
   };
@@ -61,7 +60,7 @@ function longOutage(ground: Ground, random: Stream): FaultPlan | null {
   );
   if (lasting.length === 0 || !random.chance(1, 8)) return null;
   const { host, kind, draw } = random.pick(lasting);
-  const { faultMsMax = FAULT_MS_MAX } = definition;
+  const { faultMsMax } = definition;
   return {
     label: 'f101',
     kind,
@@ -74,7 +73,7 @@ function longOutage(ground: Ground, random: Stream): FaultPlan | null {
 
 /** The server faults that the definition schedules. One that has a point hits the first occasion from its time on. */
 function strikesOf({ definition, hosts }: Ground, random: Stream): FaultPlan[] {
-  return (definition.strikes ?? []).flatMap((strike, index): FaultPlan[] => {
+  return definition.strikes.flatMap((strike, index): FaultPlan[] => {
     const target = hosts.find(({ name }) => name === strike.host);
     const fault = target?.server.faults.find(({ kind }) => kind === strike.fault);
     if (target === undefined || fault === undefined) return [];
@@ -86,7 +85,7 @@ function strikesOf({ definition, hosts }: Ground, random: Stream): FaultPlan[] {
         trigger: { kind: 'at', atUs },
         target: on(target.host),
         durationUs: fault.when === 'lasting' ? endOf(strike) - atUs : 0,
-        params: fault.draw?.(random, definition.faultMsMax ?? FAULT_MS_MAX) ?? {},
+        params: fault.draw?.(random, definition.faultMsMax) ?? {},
       },
     ];
   });

@@ -1,9 +1,10 @@
 /** Which seeds of a large system share a boot, and how their faults are generated. */
+
 import { OWN_BOOT } from '../../engine/shared-boot.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Passage } from '../../programs/servers/faults.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import type { Reached } from './draw.ts';
@@ -38,11 +39,7 @@ export const BOOT_SETTINGS = { ...OWN_BOOT, lastRestart: 'always' };
  * Lets most seeds share a boot. `general` is the definition without the servers' faults. With `mustRestart`, something
  * looks at the services after the last restart, so no seed leaves it out.
  */
-export function sharedBootFor(
-  general: Definition<unknown>,
-  first: Ground,
-  mustRestart: boolean,
-): Planning['sharedBoot'] {
+export function sharedBootFor(general: Resolved, first: Ground, mustRestart: boolean): Planning['sharedBoot'] {
   const bootUs = Math.max(HEAD_START_US - 1, first.baseline.fromUs - MARGIN_US);
   const baseline = { ...first.baseline, marks: first.baseline.marks.flatMap((each) => after(bootUs, each)) };
   const passages = first.passages.flatMap((each) => after(bootUs, each).map((left) => withItsExpiries(left, each)));

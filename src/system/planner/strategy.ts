@@ -1,13 +1,13 @@
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { Definition } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import type { Traffic } from './aimed.ts';
 import type { Baseline, Generated } from './draw.ts';
 
 /** What the planner knows of a system. */
 export interface Ground {
-  readonly definition: Definition<unknown>;
+  readonly definition: Resolved;
   readonly baseline: Baseline;
   readonly traffic: Traffic;
 }

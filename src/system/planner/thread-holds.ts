@@ -1,13 +1,13 @@
 import type { FaultPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
 import { HOLDS_MAX, THREAD_HOLD, TWO_CORES } from '../faults/program-faults.ts';
 import type { Baseline } from './draw.ts';
 import type { Step } from './strategy.ts';
 
 /** A third of the seeds hold threads, where `thread.delay` is allowed. Go needs a second core for that, and gets half as many. */
-export function threadHolds({ faults = USUAL_FAULTS, bootMs = 0 }: Definition<unknown>, baseline: Baseline): Step {
+export function threadHolds({ faults, bootMs }: Resolved, baseline: Baseline): Step {
   const { fromUs, untilUs, exposed, goHosts = [] } = baseline;
   const hosts = faults.includes('thread.delay') ? [...(exposed?.[THREAD_HOLD.kind] ?? []), ...goHosts] : [];
   return (plan) => {

@@ -7,6 +7,7 @@ import { saveRemembered } from '../../programs/node/loading/remembered.ts';
 import { saveScripts } from '../../programs/node/realm/cached-scripts.ts';
 import type { Passage } from '../../programs/servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
+import { resolved } from '../definition/defaults.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
 import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
@@ -180,7 +181,8 @@ async function planningOf(
   learned: LearnedOfPrograms,
   common: Planning,
 ): Promise<Planning> {
-  const { definition, general, outside, hosts, servers } = parts;
+  const { outside, hosts, servers } = parts;
+  const definition = resolved(parts.definition);
   const { baseline, passages } = learned;
   const ground = { baseline, passages, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   const single = { ...common, withServerFaults: serverFaultGenerator(ground) };
@@ -191,8 +193,8 @@ async function planningOf(
   return {
     ...single,
     // This comes first, because trying the episodes may load more files, and does not happen in every process.
-    sharedBoot: sharesBoots(definition, hosts) ? sharedBootFor(general, ground, mustRestart) : undefined,
-    episodes: await episodesFor({ ...system, ...plannerOf(single) }, definition, hosts),
+    sharedBoot: sharesBoots(definition, hosts) ? sharedBootFor(common.definition, ground, mustRestart) : undefined,
+    episodes: await episodesFor({ ...system, ...plannerOf(single) }, definition.given, hosts),
     swarmSteps: [endingsAtAnswers(definition, ofLinux, baseline)],
     steps: [
       (plan) => fromSavedDisks(plan, definition),

@@ -11,6 +11,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
+import { resolved } from '../definition/defaults.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
@@ -143,7 +144,7 @@ export function systemFrom(
 ): System & { readonly planning: Planning } {
   const { definition, replication } = runnable;
   const system = blankSystem(runnable, baseline);
-  const planning = { blank: system.draw, definition, baseline, traffic, replication };
+  const planning = { blank: system.draw, definition: resolved(definition), baseline, traffic, replication };
   lend(system);
   return { ...system, ...plannerOf(planning), ...shown, planning };
 }

@@ -31,7 +31,8 @@ import { UserError } from '../../plan/user-error.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { StartupRun } from '../boot/startup.ts';
-import { type Definition, USUAL_FAULTS, type World as View } from '../definition/definition.ts';
+import type { Resolved } from '../definition/defaults.ts';
+import type { World as View } from '../definition/definition.ts';
 import { ADMIN } from '../definition/hosts.ts';
 import { SETUP_HOST } from '../definition/startup.ts';
 import { lastErrorIn } from '../explain/last-error.ts';
@@ -52,7 +53,7 @@ const SEE_BOOT = '`firedrill boot` shows what each node does; if the boot only n
 /** What the phases need of the system that they drive. */
 export interface PhasedSubject extends Subject {
   readonly engine: Engine;
-  readonly definition: Definition<unknown>;
+  readonly definition: Resolved;
   readonly evidence: Evidence;
   /** What `atEnd` sees. */
   readonly view: View;
@@ -127,7 +128,7 @@ export class Phases {
   /** Waits for the steps and the condition, starts the clients, and waits for the workload's first write. */
   private awaitReady(startup: StartupRun): void {
     const { engine, world, definition, clients, cluster } = this.subject;
-    const earliestUs = Math.max(HEAD_START_US, (definition.bootMs ?? 0) * MS);
+    const earliestUs = Math.max(HEAD_START_US, definition.bootMs * MS);
     // It may read the states that `ready` waits for.
     world.machine(ADMIN)?.scheduleStart(earliestUs);
     if (!engine.advance(earliestUs) || !this.awaitBootStep(startup, () => startup.pending())) return;
@@ -181,7 +182,7 @@ export class Phases {
       if (isLast) this.endAllFaults();
       else this.endFaultsInForce();
       if (!this.awaitHosts(firedBefore)) return false;
-      if (isLast) return engine.advance(world.nowUs + (definition.settleMs ?? 0) * MS);
+      if (isLast) return engine.advance(world.nowUs + definition.settleMs * MS);
       if (!engine.advance(world.nowUs + RECOVERY_US)) return false;
       this.beginEpisode();
       beganUs = world.nowUs - HEAD_START_US;
@@ -192,7 +193,9 @@ export class Phases {
   private workUnderFaults(beganUs: Us): void {
     const { engine, definition, clients, cluster } = this.subject;
     const { nemesis } = engine;
-    const { durationMs = clients.length === 0 ? 10_000 : 0, strikes = [] } = definition;
+    const { strikes, workload, given } = definition;
+    // The episodes of a workload keep to its default duration themselves.
+    const durationMs = workload && given.durationMs === undefined ? 0 : definition.durationMs;
     cluster?.work();
     engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map((each) => nemesis.originUs + endOf(each))));
     // Each fault gets its whole duration. Otherwise a shrunk trace could show its end while it still holds requests back.
@@ -291,18 +294,18 @@ export class Phases {
     if (later.length > 0 && definition.atEnd === undefined) return;
     if (!this.restart(later) || !this.checkData()) return;
     if (later.length > 0) {
-      if (evidence.passesAtEnd(definition, view)) return;
+      if (evidence.passesAtEnd(definition.given, view)) return;
       for (const host of later) world.machines[host]!.powerOn(HEAD_START_US);
       if (!this.awaitStart(later)) return;
     }
-    subject.judging = evidence.atEnd(definition, view);
+    subject.judging = evidence.atEnd(definition.given, view);
   }
 
   /** The hosts in `leftOff` are stopped like the others, but not started again. Returns whether the run goes on. */
   restart(leftOff: readonly number[] = []): boolean {
     const { world, definition, servers } = this.subject;
     if (definition.finalRestart === false) return true;
-    const losesPower = (definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
+    const losesPower = definition.faults.includes('host.power-loss');
     noteLastRestart(world, losesPower);
     this.subject.lastRestart = losesPower ? 'power loss' : 'kill';
     for (const host of servers) {

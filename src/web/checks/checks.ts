@@ -1,7 +1,9 @@
 /** The built-in checks. docs/guides/checks.md says what each one does and assumes. */
+
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Checks } from '../../system/definition/checks.ts';
+import type { Resolved } from '../../system/definition/defaults.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Checked, ServiceChecks } from '../../system/run/parts.ts';
 import type { Exchange } from '../../system/work/exchanges.ts';
@@ -46,8 +48,8 @@ export class BuiltInChecks implements ServiceChecks {
   private healedUs: Us = 0;
   private watched = 0;
 
-  constructor(run: Checked, definition: SystemDefinition, baseline: Baseline, isBaseline: boolean) {
-    const { checks, faultMsMax = 8_000, atEnd, auditors } = definition;
+  constructor(run: Checked, definition: Resolved<SystemDefinition>, baseline: Baseline, isBaseline: boolean) {
+    const { checks, faultMsMax, atEnd, auditors } = definition;
     this.run = run;
     this.options = typeof checks === 'object' ? checks : {};
     this.baseline = baseline;

@@ -48,7 +48,7 @@ export function checkedStrategy(
 ): Strategy[] {
   const { moves, ground, voterCount, hasFiles } = repertoire;
   const { definition } = ground;
-  const allowed: readonly string[] = [...moves.kinds, ...(definition.faults ?? [])];
+  const allowed: readonly string[] = [...moves.kinds, ...(definition.given.faults ?? [])];
   const possible = all.filter(
     ({ needs, votersMin }) => voterCount >= votersMin && needs.every((kind) => allowed.includes(kind)),
   );
