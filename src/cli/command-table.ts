@@ -240,7 +240,7 @@ const REPLAY: CommandRow = {
       'write the Linux program of --node to this new core file, as it is at --until, at its crash or at the end',
     ),
     value('from', 'show the trace from this simulated time on, such as 12.5s or 300ms'),
-    value('until', 'show it up to this simulated time'),
+    value('until', 'show it up to this simulated time; a run of Linux programs stops there'),
     value('node', 'only this host, by name or number'),
     flag('pack', "run only the programs in the bundle's pack, even if this machine has a build of its own"),
     flag('no-pack', 'run only the files of this machine'),

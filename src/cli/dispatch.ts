@@ -130,7 +130,7 @@ async function adderOf(command: Command, tell: (text: string) => void): Promise<
 /** Commands that may compute for a while before their first word, and let no timer through: they say so first. */
 const SILENT: ReadonlyMap<Command['name'], string> = new Map([
   ['replay', 'running the plan again'],
-  ['report', 'reading, and running again what is shown in full'],
+  ['report', 'making the report'],
   ['check-history', 'looking for an order that explains the history'],
   ['corpus', 'running'],
   ['bench', 'measuring'],

@@ -79,7 +79,7 @@ it('--exec sees a node as it is at that moment, and says what keeps it from work
     on('replay', '--node', 'n2', '--until', until, '--exec', ...words);
   const document = JSON.parse((await exec('1.5s', 'cat count | tr 2 b; echo $API_KEY >&2; exit 5', '--json')).out);
   expect(document).toMatchObject({
-    reproduced: true,
+    stoppedUs: 1_500_000,
     exec: { atUs: 1_500_000, exitCode: 5, stdout: 'b\n', stderr: '<secret:API_KEY>\n' },
   });
   // The power loss is held back for the command.

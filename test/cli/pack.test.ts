@@ -104,13 +104,14 @@ describe.skipIf(!needs())('a pack', () => {
   it('does not hide a fix', async () => {
     const folder = elsewhere();
     buildLibrary(folder, 0);
-    const both = await replayIn(folder, '--runs', '1');
+    const both = await replayIn(folder, '--runs', '2');
     expect(both.out).toMatch(/^reproduced with the bundle's own programs.*: passed\n.*ENDS OTHERWISE NOW/s);
     expect(both.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
     const packed = JSON.parse((await replayIn(folder, '--pack', '--json')).out);
     expect(packed).toMatchObject({ reproduced: true, fromPack: ['/app/libanswer.so'] });
-    const own = JSON.parse((await replayIn(folder, '--no-pack', '--json', '--runs', '1')).out);
-    expect([own.verdict, own.onPack]).toEqual(['passed', undefined]);
+    const own = JSON.parse((await replayIn(folder, '--no-pack', '--json', '--runs', '2')).out);
+    const single = JSON.parse((await replayIn(folder, '--json', '--runs', '1')).out);
+    for (const { verdict, onPack } of [own, single]) expect([verdict, onPack]).toEqual(['passed', undefined]);
   });
 
   it('is refused when a file in it is damaged', async () => {

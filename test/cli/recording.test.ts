@@ -74,16 +74,16 @@ describe.skipIf(!needs())('a recording', () => {
   });
 
   it.each([
-    [['--logs'], 'tick 3'],
-    [['--strace', '--logs', '--node', 'n2', '--from', '1s', '--until', '2.6s'], 'n2 [1000] write(1'],
-  ])('gives replay %j the lines of a run, without the config', async (words, line) => {
+    [['--logs'], 'tick 3', 'exactly reproduced: hash'],
+    [['--strace', '--logs', '--node', 'n2', '--from', '1s', '--until', '2.6s'], 'n2 [1000] write(1', 'STOPPED at 2.6'],
+  ])('gives replay %j the lines of a run, without the config', async (words, line, ending) => {
     const read = await firedrill('replay', bundle, ...words, ...NO_CONFIG);
     const run = await firedrill('replay', bundle, ...words, '--rerun', ...CONFIG);
     expect([read.code, run.code], read.err).toEqual([1, 1]);
     expect(withoutLastLine(read.out)).toEqual(withoutLastLine(run.out).map(withoutData));
     expect(read.out).toContain(line);
     expect(read.out).toMatch(/\nrecorded: hash .*Nothing was run/);
-    expect(run.out).toContain('exactly reproduced: hash');
+    expect(run.out).toContain(ending);
   });
 
   it('gives the documents and the terminal view of a run', async () => {

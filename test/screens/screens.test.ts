@@ -74,7 +74,7 @@ describe('one failure', () => {
       tested: undefined,
       onPack: undefined,
     };
-    const report = { ...rest, ...same, bundle: saved.bundle, explained: explanation, isKept: true };
+    const report = { ...rest, ...same, bundle: saved.bundle, explained: explanation, isUnchecked: false };
     return expectScreen('replay', replayText(report, listen()));
   });
 

@@ -71,7 +71,7 @@ function write(thread: Thread, signal: number, file: string, atUs: Us): WrittenC
   return { file, executable: job.tree.loaded.get(executable) ?? executable, atUs, pid, threads: threads.size };
 }
 
-function dumpRunning(engine: Engine, file: string, node: number): WrittenCore {
+export function dumpRunning(engine: Engine, file: string, node: number): WrittenCore {
   const { machines, nowUs } = engine.world;
   const processes = programsOf(engine)?.code.processesOn(node) ?? [];
   // A server has more threads than the script that has started it, or at least it is younger.
@@ -134,7 +134,7 @@ async function dumpCrash(
 }
 
 /** When the node has ended, if that is what the run has failed by. */
-function crashedUs({ plan, findings }: RunResult, node: number): Us | undefined {
+export function crashedUs({ plan, findings }: RunResult, node: number): Us | undefined {
   const system = systemOf(plan.system);
   const { name } = system.hosts(plan)[node]!;
   const finding = findings.find(

@@ -118,7 +118,7 @@ function lackOfTool({ image }: Unit): Obstacle {
       };
 }
 
-function executeNow(engine: Engine, { command: line, node, limitUs = USUAL_LIMIT_US }: Request): Executed {
+export function executeNow(engine: Engine, { command: line, node, limitUs = USUAL_LIMIT_US }: Request): Executed {
   const { world } = engine;
   const { kernel, unit } = runningOn(engine, node);
   const { machine } = kernel;

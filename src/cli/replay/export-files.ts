@@ -50,7 +50,26 @@ function writeDisks(machines: readonly Machine[], folder: string, atUs: Us): Exp
   return { folder, atUs, files, unreadable, withSecrets };
 }
 
-/** Runs a plan until a moment, and writes the files of one host or of all as programs would read them then. */
+function write({ world }: Engine, folder: string, node: number | null, atUs: Us): Exported {
+  try {
+    return writeDisks(
+      world.machines.filter(({ id }) => node === null || id === node),
+      folder,
+      atUs,
+    );
+  } catch (error) {
+    throw new UserError(`cannot write to ${folder}: ${systemReason(error)}`, 'name another folder for --export');
+  }
+}
+
+/** Writes the files of one host or of all as programs would read them now. The run cannot go on afterwards. */
+export function exportNow(engine: Engine, folder: string, node: number | null, atUs: Us): Exported {
+  // What a program has stored through a mapping reaches the disk's cache when it ends.
+  for (const machine of engine.world.machines) machine.stop('oom-kill');
+  return write(engine, folder, node, atUs);
+}
+
+/** Runs a plan until a moment, and exports the files there. */
 export async function exportFiles(
   plan: RunPlan,
   runPlan: RunPlanFunction,
@@ -60,25 +79,12 @@ export async function exportFiles(
 ): Promise<Exported> {
   let engine: Engine | undefined;
   let exported: Exported | undefined;
-  const write = (atUs: Us): Exported => {
-    try {
-      return writeDisks(
-        engine!.world.machines.filter(({ id }) => node === null || id === node),
-        folder,
-        atUs,
-      );
-    } catch (error) {
-      throw new UserError(`cannot write to ${folder}: ${systemReason(error)}`, 'name another folder for --export');
-    }
-  };
   const act = (running: Engine, atUs: Us): void => {
     engine = running;
     if (atUs !== untilUs) return;
-    // What a program has stored through a mapping reaches the disk's cache when it ends.
-    for (const machine of engine.world.machines) machine.stop('oom-kill');
-    exported = write(atUs);
+    exported = exportNow(engine, folder, node, atUs);
     engine.giveUp('the files have been exported');
   };
   await runPlan(plan, { recording: false, pauses: { atUs: untilUs === null ? [-1] : [-1, untilUs], act } });
-  return exported ?? write(engine!.world.nowUs);
+  return exported ?? write(engine!, folder, node, engine!.world.nowUs);
 }

@@ -1,6 +1,7 @@
 /** The options of `replay` that look into the run, in place of explaining it. */
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import type { Engine } from '../../engine/engine.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { instantText } from '../../report/duration.ts';
 import type { Recorded } from '../../report/explain/explain.ts';
@@ -10,9 +11,9 @@ import { plainText } from '../../report/plain-text.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { outputOf } from '../../system/explain/output.ts';
-import { checkCoreFile, coreLines, dumpCore, type WrittenCore } from './core.ts';
-import { type Executed, execLines, execute } from './exec.ts';
-import { checkExportFolder, type Exported, exportFiles } from './export-files.ts';
+import { checkCoreFile, coreLines, dumpCore, dumpRunning, type WrittenCore } from './core.ts';
+import { type Executed, execLines, execute, executeNow } from './exec.ts';
+import { checkExportFolder, type Exported, exportFiles, exportNow } from './export-files.ts';
 import { logLines, logsWithin } from './logs.ts';
 
 export interface InspectOptions {
@@ -50,18 +51,33 @@ export function checkInspection({ exportTo, core, exec, execForUs }: InspectOpti
   if (exec !== undefined && node === null) throw new UserError('--exec needs a host', 'add --node NAME');
 }
 
+export function logsOf({ fromUs, untilUs }: InspectOptions, node: number | null, recorded: Recorded): OutputLine[] {
+  const { plan } = recorded.result;
+  const name = node === null ? null : traceHostName(plan, node);
+  return logsWithin(outputOf(systemOf(plan.system), recorded), fromUs, untilUs, name);
+}
+
+/** Looks into a run that ends at this moment. A command and an export would disturb each other, so the export is then left out. */
+export function inspectNow(engine: Engine, options: InspectOptions & { readonly node: number | null }): Inspected {
+  const { untilUs, exportTo, core, exec, execForUs, node } = options;
+  const seen: Inspected = {};
+  if (core !== undefined) seen.core = dumpRunning(engine, core, node!);
+  if (exec !== undefined) seen.exec = executeNow(engine, { command: exec, node: node!, untilUs, limitUs: execForUs });
+  else if (exportTo !== undefined) seen.exported = exportNow(engine, exportTo, node, engine.world.nowUs);
+  return seen;
+}
+
 export async function inspect(
   options: InspectOptions,
   node: number | null,
   recorded: Recorded,
   runPlan: RunPlanFunction,
 ): Promise<Inspected> {
-  const { fromUs, untilUs, logs, exportTo, core, exec, execForUs } = options;
+  const { untilUs, logs, exportTo, core, exec, execForUs } = options;
   const { result } = recorded;
   const { plan } = result;
-  const name = node === null ? null : traceHostName(plan, node);
   const seen: Inspected = {};
-  if (logs) seen.logs = logsWithin(outputOf(systemOf(plan.system), recorded), fromUs, untilUs, name);
+  if (logs) seen.logs = logsOf(options, node, recorded);
   if (exportTo !== undefined) seen.exported = await exportFiles(plan, runPlan, exportTo, node, untilUs);
   if (core !== undefined) seen.core = await dumpCore(result, runPlan, core, node!, untilUs);
   if (exec !== undefined)

@@ -2,6 +2,7 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { Watcher } from '../../scenarios/watcher.ts';
 import type { Us } from '../../sim/time.ts';
 import { ProgramFaults } from '../../system/faults/program-faults.ts';
 
@@ -11,9 +12,30 @@ export function programsOf({ subject }: Engine): ProgramFaults | undefined {
 }
 
 /** `built` gets the engine before its first event, and again if the run has to begin anew. */
+export function watcherOf(built: (engine: Engine) => void): Watcher {
+  return { built, monitored() {}, hired() {}, commandBegins() {}, commandPrints() {}, commandEnds() {} };
+}
+
 export async function runWith(plan: RunPlan, runPlan: RunPlanFunction, built: (engine: Engine) => void): Promise<void> {
-  const watcher = { built, monitored() {}, hired() {}, commandBegins() {}, commandPrints() {}, commandEnds() {} };
-  await runPlan(plan, { recording: false, watcher });
+  await runPlan(plan, { recording: false, watcher: watcherOf(built) });
+}
+
+/** Calls `visit` once, after all events up to `untilUs`, and ends the run there. The returned function does so at once. */
+export function stopAfter(engine: Engine, untilUs: Us, visit: () => void): () => void {
+  let hasVisited = false;
+  const stop = (): void => {
+    if (hasVisited || engine.mustRepeat) return;
+    hasVisited = true;
+    visit();
+    engine.giveUp('the replay has stopped here');
+  };
+  // An appointment in the queue would make it another run.
+  const advance = engine.advance.bind(engine);
+  engine.advance = (toUs) => {
+    if (toUs > untilUs && advance(untilUs)) stop();
+    return advance(toUs);
+  };
+  return stop;
 }
 
 /** Calls `visit` after all events up to `untilUs`, or at the end of the run if that comes first. The run ends there. */
@@ -25,22 +47,12 @@ export async function visitAt<Seen>(
 ): Promise<Seen> {
   let seen: Seen | undefined;
   await runWith(plan, runPlan, (engine) => {
-    let hasVisited = false;
-    const stop = (): void => {
-      if (hasVisited || engine.mustRepeat) return;
-      hasVisited = true;
+    const stop = stopAfter(engine, untilUs ?? Infinity, () => {
       seen = visit(engine);
-      engine.giveUp('the replay has stopped here');
-    };
+    });
     const programs = programsOf(engine);
     if (programs === undefined) stop();
     else programs.code.onEnd = stop;
-    // An appointment in the queue would make it another run.
-    const advance = engine.advance.bind(engine);
-    engine.advance = (toUs) => {
-      if (untilUs !== null && toUs > untilUs && advance(untilUs)) stop();
-      return advance(toUs);
-    };
   });
   return seen!;
 }

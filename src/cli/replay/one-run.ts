@@ -85,8 +85,9 @@ async function compared(systems: readonly Defined[], named: string, choice: Pack
 
 export function adderFor(options: ReplayOptions): typeof addSystems {
   preparation = undefined;
-  // Somebody who looks into a run with a new build of their program wants to see that build.
-  const prefersOwn = !options.record && Boolean(needsRun(options) || options.logs || options.strace || options.raw);
+  // Somebody who looks into a run with a new build of their program wants to see that build. So does one who allows one run.
+  const { record, logs, strace, raw, runs, untilUs } = options;
+  const prefersOwn = !record && Boolean(needsRun(options) || logs || strace || raw || untilUs !== null || runs === 1);
   return async (systems) => add(await compared(systems, options.bundle, { pack: options.pack, prefersOwn }));
 }
 

@@ -20,3 +20,6 @@ export interface ReplayOptions extends InspectOptions, PartOptions {
   /** Only makes the bundle's recording. */
   readonly record?: boolean;
 }
+
+/** The options once `--node` has been looked up among the hosts. */
+export type HostOptions = ReplayOptions & { readonly node: number | null };

@@ -7,6 +7,7 @@ import type { Engine } from '../../commands/runner/engine.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Account, isAccount } from '../../report/account.ts';
+import type { Explanation } from '../../report/explanation.ts';
 import { runWords } from '../../report/failure.ts';
 import { type Painter, painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
@@ -116,9 +117,13 @@ function bodyLines({ bundle, summary }: SavedRun, { logs, systemCalls, trace = [
 }
 
 /** The document of a replay. Nothing was compared, so `reproduced` and the actual hash are null. */
-function documentOf(
+export function documentOf(
   { plan, expected, firedrill, node }: BundleContent,
-  { explanation, isExpected, virtualUs }: SavedRun['summary']['account'],
+  {
+    explanation,
+    isExpected,
+    virtualUs,
+  }: Pick<Account, 'isExpected' | 'virtualUs'> & { explanation: Explanation | null },
   options: ReplayOptions,
   { versions }: Engine,
 ): object {

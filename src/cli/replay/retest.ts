@@ -1,5 +1,4 @@
 /** A failure that another build does not show in one run may still be there. */
-import { basename, dirname, join } from 'node:path';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
 import { firedrill } from '../../campaign/project.ts';
@@ -7,14 +6,14 @@ import { isRetested, type Retest, retest, retestText } from '../../campaign/redu
 import { type Limits, oneByOne } from '../../campaign/reduce/retest/runner.ts';
 import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts';
 import { isVariationOf } from '../../campaign/reduce/retest/variations.ts';
-import { type BundleContent, bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { isUserError } from '../../plan/user-error.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { orWarn, pathBeside } from './keep.ts';
 
 export interface Retested extends Retest {
   /** The bundle of the variation that has failed. */
@@ -26,17 +25,6 @@ interface Replayed extends Limits {
   readonly file: string;
   readonly bundle: BundleContent;
   readonly result: RunResult;
-}
-
-/** A replay works without the corpus, and in a folder that cannot be written. */
-function orWarn<Value>(out: CommandOutput, action: () => Value): Value | undefined {
-  try {
-    return action();
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    out.stderr(`firedrill: warning: ${error.message}\n`);
-    return undefined;
-  }
 }
 
 function howToMeasure(file: string, { project }: BundleContent): string[] {
@@ -74,7 +62,7 @@ export async function retestBundle(
   if (tested.failure === undefined) return measured ? tested : { ...tested, advice: howToMeasure(file, bundle) };
   const failed = tested.failure.result;
   const saved = orWarn(out, () => {
-    const path = join(dirname(file), basename(bundlePath('', failed)));
+    const path = pathBeside(file, failed);
     writeBundle(path, bundleOf(failed, engine.versions));
     return path;
   });

@@ -1,6 +1,6 @@
 import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import { beginsAsDatabase } from '../../campaign/storage/database/open.ts';
-import { bundleModel, cannotRun, keptModel } from '../../commands/report/bundle.ts';
+import { bundleModel, hasLinuxPrograms, keptModel } from '../../commands/report/bundle.ts';
 import { campaignModel } from '../../commands/report/campaign.ts';
 import type { ReportContext } from '../../commands/report/context.ts';
 import { modelOfRuns } from '../../commands/report/of-runs.ts';
@@ -19,12 +19,11 @@ export async function reportModel(
   context: ReportContext | SavedRun,
   otherBuild?: string,
 ): Promise<ReportModel> {
-  const { what, campaign } = options;
+  const { what, campaign, rerun = false } = options;
   const mutants = options.mutants === null ? [] : readMutants(options.mutants);
   if (campaign !== null && context instanceof SavedRun) refuseCampaign(what);
   if (context instanceof SavedRun) return recordedModel(context, what, mutants, otherBuild);
-  if (isDatabase(what))
-    return campaignModel({ db: what, campaign, mutants, runsAgain: options.format === 'html' }, context);
+  if (isDatabase(what)) return campaignModel({ db: what, campaign, mutants, rerun }, context);
   const source = readReportSource(what);
   if (campaign !== null) refuseCampaign(what);
   switch (source.kind) {
@@ -41,8 +40,11 @@ export async function reportModel(
         },
       );
     case 'bundle': {
-      const wantsRun = options.rerun || (['html', 'json'].includes(options.format) && !cannotRun(what));
-      return (wantsRun ? undefined : await keptModel(what, context, mutants)) ?? bundleModel(what, context, mutants);
+      const showsTrace = ['html', 'json'].includes(options.format);
+      // Only Linux programs have recordings, so the trace of any other system needs a run.
+      const wantsRun = rerun || (showsTrace && !hasLinuxPrograms(what));
+      const kept = wantsRun ? undefined : await keptModel(what, context, mutants, showsTrace);
+      return kept ?? bundleModel(what, context, mutants, rerun);
     }
   }
 }

@@ -7,7 +7,7 @@ export interface ReportOptions {
   readonly out: string | null;
   /** Shows the file that was written. */
   readonly open?: boolean;
-  /** Runs a bundle's plan even if it has a recording. */
+  /** Runs and explains the failures anew, whatever is stored of them. */
   readonly rerun?: boolean;
   /** Of a database; null: the newest. */
   readonly campaign: number | null;

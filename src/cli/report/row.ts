@@ -1,6 +1,6 @@
 import { UserError } from '../../plan/user-error.ts';
 import { readInteger } from '../argument-values.ts';
-import { flag, isSet, RERUN_FLAG, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
+import { flag, isSet, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { ReportFormat, ReportOptions } from './options.ts';
 
 /** Formats of a report; those that draw a single run need a bundle. */
@@ -29,7 +29,7 @@ export const REPORT: Row<{ readonly name: 'report'; readonly options: ReportOpti
     value('campaign', 'the campaign to report, if the database has several'),
     value('reports', 'folder whose subfolder runs holds the bundles (default: reports)'),
     value('mutants', 'the output of mutants --json, to add a table of the mutants'),
-    RERUN_FLAG,
+    flag('rerun', 'run the failures again, check which faults they need, and save their recordings'),
   ],
   examples: [
     ['$0 report reports/campaigns.db --out report.html', 'the newest campaign as one page'],

@@ -4,7 +4,6 @@ import { firedrill } from '../../campaign/project.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
-import { hasRecording } from '../../campaign/storage/bundles/recording-file.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
@@ -70,7 +69,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const untilMs = (engine.beganMs ?? performance.now()) + given.secondsMax * 1_000;
   const saved = save(path, result.traceHash, odds, out);
   const explanation = (await explainWithin(recorded, new Variations(await engine.runPlan()), untilMs, odds))!;
-  if (saved !== null && parted.length === 0 && hasRecording(path)) {
+  if (saved !== null && parted.length === 0) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, accountOf(system, recorded, explanation), engine);
     writeRecording(path, bundle, recording);

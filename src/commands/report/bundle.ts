@@ -1,14 +1,15 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { completeSystem } from '../../campaign/config.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
-import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { type BundleContent, readBundle, readIntact, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { UserError, unlessUserError } from '../../plan/user-error.ts';
+import { Variations } from '../../plan/variations.ts';
 import { isAccount } from '../../report/account.ts';
 import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
@@ -16,6 +17,7 @@ import { savedOdds } from '../../report/recording/saved-odds.ts';
 import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
 import { listingsOf } from '../../system/explain/account.ts';
 import { checkedDetail } from '../runner/detail.ts';
+import { explainTraced } from '../runner/explained.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
 import { withProject } from './context.ts';
@@ -31,11 +33,28 @@ export async function tracedBundle(
   return { bundle, traced: await traceRun(bundle.plan, await engine.runPlan()) };
 }
 
+/** Explains a failure of Linux programs, and saves that as the bundle's recording. Only `rerun` allows further runs. */
+async function recordedDetail(
+  path: string,
+  bundle: BundleContent,
+  traced: TracedRun,
+  { engine }: ReportContext,
+  rerun: boolean,
+): Promise<Omit<ReportDetail, 'run'>> {
+  const variations = new Variations(await engine.runPlan());
+  const odds = savedOdds(path, bundle.expected.hash);
+  const { detail, recording } = await explainTraced(traced, variations, engine, rerun ? Infinity : 0, odds);
+  // A report can also be made of a folder that cannot be written.
+  unlessUserError(() => writeRecording(path, bundle, recording), undefined);
+  return detail;
+}
+
 /** A report of one run: what failed, with everything around it. */
 export async function bundleModel(
   path: string,
   context: ReportContext,
   mutants: readonly MutantFate[],
+  rerun: boolean,
 ): Promise<ReportModel> {
   const { bundle, traced } = await tracedBundle(path, context);
   const parted = differences(bundle.expected, fingerprint(traced.result));
@@ -56,10 +75,11 @@ export async function bundleModel(
     ],
   } as const;
   const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded));
-  return {
-    ...(await assembly.model(parts, () => checkedDetail(traced, run, context.engine))),
-    ...(listings && { listings }),
-  };
+  const detailOf = async (): Promise<ReportDetail> =>
+    traced.watched !== undefined && parted.length === 0
+      ? { run, ...(await recordedDetail(path, bundle, traced, context, rerun)) }
+      : checkedDetail(traced, run, context.engine);
+  return { ...(await assembly.model(parts, detailOf)), ...(listings && { listings }) };
 }
 
 /** Markdown, JUnit and annotations show none of these parts. */
@@ -74,10 +94,9 @@ const NO_TRACE: Omit<ReportDetail, 'run'> = {
   logs: { hosts: [], rows: [], firstDisagreement: -1, rowsLeftOut: 0 },
 };
 
-/** Whether this is a bundle of Linux programs, and their system could not be prepared. */
-export function cannotRun(path: string): boolean {
-  return activeConfig()?.problem !== undefined && readIntact(path).content['environment'] !== undefined;
-}
+export const hasLinuxPrograms = (path: string): boolean => readIntact(path).content['environment'] !== undefined;
+
+const cannotRun = (path: string): boolean => activeConfig()?.problem !== undefined && hasLinuxPrograms(path);
 
 const NOT_RUN = 'The plan cannot run here, and the bundle has no recording beside it. So this report has no trace.';
 
@@ -86,6 +105,7 @@ export async function keptModel(
   path: string,
   present: ReportContext,
   mutants: readonly MutantFate[],
+  showsTrace: boolean,
 ): Promise<ReportModel | undefined> {
   const isAlone = cannotRun(path);
   const bundle = isAlone ? (readIntact(path).content as unknown as BundleContent) : readBundle(path);
@@ -109,7 +129,9 @@ export async function keptModel(
   const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${plan.system}` : undefined);
   assembly.add(run);
   const title = runTitle(plan);
-  const parts = { kind: 'bundle', title, source: path, mutants, problems: isAlone ? [NOT_RUN] : [] } as const;
+  const lack = `The bundle has no recording beside it, so this report has no trace. This command adds one: ${run.replay} --record`;
+  const problems = isAlone ? [NOT_RUN] : showsTrace ? [lack] : [];
+  const parts = { kind: 'bundle', title, source: path, mutants, problems } as const;
   const model = await assembly.model(parts, async () => ({ ...NO_TRACE, run, explanation }));
   return {
     ...model,

@@ -19,7 +19,7 @@ import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
-import { findSystem } from '../../engine/systems/known.ts';
+import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
@@ -30,6 +30,7 @@ import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { recordingBeside } from '../../report/recording/load.ts';
+import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../runner/explained.ts';
 import type { HandedOver } from '../runner/handed-over.ts';
 import { conclusionOf } from '../totals/campaign-conclusion.ts';
@@ -49,8 +50,8 @@ export interface CampaignReportOptions {
   /** Null: the newest of the database. */
   readonly campaign: number | null;
   readonly mutants: readonly MutantFate[];
-  /** The page checks each headline in full, and shows what `why` has found since. Other formats take what is stored. */
-  readonly runsAgain?: boolean;
+  /** Runs each failure that is shown, and checks its headline in full. Otherwise the report takes what is stored. */
+  readonly rerun: boolean;
 }
 
 /** Reads a campaign, and writes the bundles of the first failures of its worst signatures. */
@@ -70,9 +71,8 @@ async function modelOf(
 ): Promise<ReportModel> {
   const record = campaignOf(store, options);
   const accepted = isLoaded(record) ? await Accepted.read(activeConfig()?.file) : undefined;
-  if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
+  if (options.rerun) await completeSystem(record.spec.system);
   const context = contextOf(record, options.db, present);
-  const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
   const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
   if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
   const { summary, work, indexOf, notes, races, hasTested, lack } = addRuns(assembly, store, record, context, accepted);
@@ -93,7 +93,7 @@ async function modelOf(
     problems,
   } as const;
   const model = await assembly.model(parts, (run) =>
-    detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
+    detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, options.rerun),
   );
   const signatures = triaged(model.signatures, store, record, accepted, notes);
   const binaries = store.binariesOf(record.id);
@@ -276,7 +276,7 @@ function explanationOf({ verdict, property, reason, detail }: RunRow): string {
   return pending === '' ? meaning : `${meaning} (${pending})`;
 }
 
-/** A failure runs again only if there is no time limit and no recording, or if the campaign has not explained it. */
+/** A user's system runs only for `rerun`. A built-in model also runs if nothing is stored, because that takes a moment. */
 async function detailOfRow(
   store: CampaignStore,
   record: CampaignRecord,
@@ -284,7 +284,7 @@ async function detailOfRow(
   found: ReportRun,
   context: CampaignContext,
   problems: string[],
-  untilMs: number,
+  rerun: boolean,
 ): Promise<ReportDetail | null> {
   const { id } = record;
   const [row] = store.runs(id, index, index);
@@ -294,21 +294,15 @@ async function detailOfRow(
   const { events, virtualUs } = handed?.shrunk?.after ?? found;
   const run = { ...found, events, virtualUs, traceHash: handed?.shrunk ? handed.bundle.expected.hash : row.traceHash };
   const bundle = context.bundleOf({ plan, traceHash: run.traceHash }, handed?.shrunk !== undefined);
-  const stored = handed?.detail ? { ...handed, detail: handed.detail } : recordedBeside(bundle);
-  if (stored === undefined && !isLoaded(record)) {
-    problems.push(
-      `The campaign has not explained the failure ${run.traceHash.slice(0, 8)}, and that needs the config and the programs`,
-    );
+  const stored = recordedBeside(bundle) ?? (handed?.detail && { ...handed, detail: handed.detail });
+  const mayRun = isLoaded(record) && (rerun || (stored === undefined && isBuiltIn(plan.system)));
+  const runsAgain = mayRun && (stored === undefined || !isOtherBuild(stored.bundle, context.engine.versions));
+  if (stored === undefined && !runsAgain) {
+    problems.push(unexplainedText(run.traceHash, bundle, plan, store.path, context));
     return null;
   }
-  const runsAgain =
-    stored === undefined ||
-    (untilMs === Infinity &&
-      isLoaded(record) &&
-      !hasRecording(bundle) &&
-      !isOtherBuild(stored.bundle, context.engine.versions));
-  if (runsAgain) await completeSystem(plan.system);
-  const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
+  const untilMs = rerun ? Infinity : checksEndMs(0);
+  const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored!;
   if (explained === null) {
     problems.push(
       `${run.id}: made again, the run differs from the stored one (${storedFinding(row)}); was it another build?`,
@@ -324,7 +318,22 @@ async function detailOfRow(
   };
 }
 
-/** A report does not change the database, so what an earlier one has explained is only in the recording. */
+function unexplainedText(
+  hash: string,
+  bundle: string,
+  plan: RunPlan,
+  db: string,
+  { firedrill }: ReportContext,
+): string {
+  const lack = `The campaign has not explained the failure ${hash.slice(0, 8)}`;
+  const forAll = `${commandFor('report', db, firedrill)} --rerun`;
+  if (findSystem(plan.system) === undefined) return `${lack}, and that needs the config and the programs: ${forAll}`;
+  const command =
+    isRecorded(plan) && existsSync(bundle) ? `${commandFor('replay', bundle, firedrill)} --record` : forAll;
+  return `${lack}. This command adds its steps: ${command}`;
+}
+
+/** Later commands do not change the database, so what they have explained or checked is only in the recording. */
 function recordedBeside(bundle: string): Explained | undefined {
   try {
     const saved = recordingBeside(bundle);

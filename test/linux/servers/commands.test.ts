@@ -35,7 +35,7 @@ it('a replay prints system calls, exports files at a moment, and names a changed
   const { out } = firedrillIn(folder, 'replay', '--strace', '--until', '500ms', '--export', 'reports/files');
   expect(out).toMatch(/^0\.\d{6} db \[1000\] write\(1<\/app\/data>, "early\\n", 6\) = 6$/m);
   expect(out).not.toContain('"late\\n"');
-  expect(out).toContain('reproduced: hash');
+  expect(out).toContain('STOPPED at 0.500000 s');
   expect(found.out + out).not.toContain('48213377');
   expect(out.match(/\S+(?= holds a secret)/g)).toEqual(['reports/files/db/app/pin']);
   expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');

@@ -1,0 +1,59 @@
+/** The one run of a replay, with everybody who listens to it. */
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
+import type { RunOutcome } from '../../engine/run.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { runForRecording } from '../../report/recording/save.ts';
+import type { TracedRun } from '../../report/recording/trace-of-run.ts';
+import type { HostOptions } from './options.ts';
+import { type Stopped, Stopper } from './stopped.ts';
+import { collectCalls } from './system-calls.ts';
+
+interface Purpose {
+  /** The run is watched, so that it can be saved as a recording. */
+  readonly records: boolean;
+  /** Its system calls are compared with those of a recording. */
+  readonly compares: boolean;
+  /** It ends at `--until`. */
+  readonly stops: boolean;
+}
+
+export interface Ran {
+  readonly outcome: RunOutcome;
+  readonly traced?: TracedRun | undefined;
+  /** The calls that `--strace` shows. */
+  readonly calls: readonly string[];
+  /** All calls, if they are compared. */
+  readonly heard: readonly string[];
+  /** Absent if the run has come to its end. */
+  readonly stopped?: Stopped | undefined;
+}
+
+export async function runOnce(
+  plan: RunPlan,
+  options: HostOptions,
+  runPlan: RunPlanFunction,
+  { records, compares, stops }: Purpose,
+): Promise<Ran> {
+  const [calls, heard]: [string[], string[]] = [[], []];
+  const collect = options.strace ? collectCalls(plan, options, calls) : undefined;
+  const stopper = stops ? new Stopper(options) : undefined;
+  const listened: RunPlanFunction = (each, how) => {
+    // A run that had to begin anew is made once more for its watcher.
+    calls.length = heard.length = 0;
+    const onSystemCall = (line: string, atUs: number, host: number): void => {
+      if (stopper?.hasStopped) return;
+      if (compares) heard.push(line);
+      collect?.(line, atUs, host);
+      how.onSystemCall?.(line, atUs, host);
+    };
+    return runPlan(each, compares || collect ? { ...how, onSystemCall } : how);
+  };
+  if (stopper !== undefined) return { ...(await stopper.run(plan, listened)), calls, heard };
+  if (options.history !== undefined) {
+    const { runAndWriteHistory } = await import('../../report/recording/write-history.ts');
+    return { outcome: await runAndWriteHistory(options.history, plan, listened, { recording: true }), calls, heard };
+  }
+  if (!records) return { outcome: await listened(plan, { recording: true }), calls, heard };
+  const { recorded, traced } = await runForRecording(plan, listened);
+  return { outcome: recorded, traced, calls, heard };
+}
