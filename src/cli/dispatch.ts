@@ -15,6 +15,7 @@ import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
 import type { CommandOutput } from './terminal/output.ts';
+import { displayOf } from './terminal/progress.ts';
 
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
@@ -68,6 +69,9 @@ function limitOf({
     : undefined;
 }
 
+/** These write to the terminal by themselves, so a panel would be in their way. */
+const INTERACTIVE: readonly Command['name'][] = ['tui', 'shell', 'record', 'init', 'bisect'];
+
 async function startInTime(
   command: Command,
   places: ScenarioPlaces,
@@ -77,6 +81,8 @@ async function startInTime(
   const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
   const engine = ownEngine(versions, places, tell);
   const limit = limitOf(command);
+  const display = displayOf(out, INTERACTIVE.includes(command.name) || Object(command.options).json === true);
+  showRunProgress(tell, (line) => display.showRun(line));
   limitPreparation(lastMsOf(limit?.forMs, engine));
   try {
     return await start(command, places, out, engine, tell);
@@ -86,6 +92,7 @@ async function startInTime(
     throw error;
   } finally {
     limitPreparation(Infinity);
+    display.end();
   }
 }
 
@@ -96,7 +103,6 @@ async function start(
   engine: ReturnType<typeof ownEngine>,
   tell: (text: string) => void,
 ): Promise<number> {
-  showRunProgress(tell);
   const { blameConfig, loadConfig } = await import('./load-config.ts');
   const run = async (): Promise<number> => {
     // Listing a corpus needs no run without faults either.

@@ -1,11 +1,8 @@
-import { render } from 'ink-testing-library';
-import { createElement } from 'react';
 import { describe, expect, it } from 'vitest';
 import type { TriagedSignature } from '../../src/campaign/known-failures/triage.ts';
 import { markLines } from '../../src/cli/fuzz/details.ts';
 import { progressLine, progressLines, roundedText, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
-import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
 import type { FuzzProgressState } from '../../src/commands/fuzz/meter.ts';
 import { fuzzReport, type ReportParts } from '../../src/commands/fuzz/report.ts';
 import type { CampaignSummary } from '../../src/commands/totals/campaign-summary.ts';
@@ -55,8 +52,7 @@ describe('progress of a campaign', () => {
   });
 
   it('is drawn on a terminal, with the curve of coverage', () => {
-    const { lastFrame } = render(createElement(LinesView, { lines: progressLines(state) }));
-    expect(lastFrame()!.split('\n')).toEqual([
+    expect(progressLines(state)).toEqual([
       `fuzzing [${'#'.repeat(7)}${'.'.repeat(23)}] 500/2000, 39 s left`,
       '  38.3 runs/s, 956.3k events/s, 25 min 30 s of simulated time a second',
       '  coverage 4512 features ▁▄██',

@@ -14,6 +14,7 @@ import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { inProcess } from '../support/in-process.ts';
+import { progressOf } from '../support/progress.ts';
 import { userProject } from '../support/user-project.ts';
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
@@ -238,12 +239,22 @@ describe('a configuration fails by what happens', () => {
   });
 });
 
-it('says early how long the rest will take, and does not say so at every run', () => {
-  const estimate = new Estimate(11, 2, 0);
-  expect(estimate.add(6_000, 1)).toBe(
-    'at the pace of the first 1 of 11 runs, the other runs will take about 30 s, without retests and explanations',
+it('estimates its runs, its retests and its explanations', () => {
+  const estimate = new Estimate({ runs: 11, retests: [10, 20], jobs: 2, searchMs: 0 });
+  estimate.addRun('search', 6_000);
+  estimate.addPlannedRun();
+  expect(estimate.announcement(0)).toBe(
+    'at the pace of the first 1 of 11 runs, the gate needs about 30 s for the other runs, 1 min 30 s to retest 2 corpus entries, 11 s to explain failures, if it finds any',
   );
-  expect(estimate.add(6_000, 2)).toBeUndefined();
+  expect([estimate.announcement(0), estimate.leftText(0)]).toEqual([undefined, 'about 2 min left']);
+  // The short runs of a retest have a pace of their own.
+  estimate.addRun('retest', 2_000);
+  estimate.endRetest();
+  expect(estimate.leftText(0)).toBe('about 50 s left');
+  estimate.addFailure('INV-X @ y');
+  expect(estimate.leftText(0)).toBe('about 1 min 07 s left');
+  estimate.addRun('explanation', 9_000);
+  expect(estimate.leftText(0)).toBe('about 50 s left');
 });
 
 it("finds the project's policy, and says when there is none", async () => {
@@ -259,6 +270,10 @@ it("finds the project's policy, and says when there is none", async () => {
 it('does not count the second run of a plan as progress', async () => {
   const policy =
     'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
-  const { err } = await inProcess(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
-  expect(err.match(/(?<=runs [12]\/2: )[^,]+/g)!.sort()).toEqual(['random faults', 'scenario scn1-a-systemd']);
+  const cwd = userProject({ 'firedrill.gate.yaml': policy });
+  const shown = await progressOf(() => inProcess(cwd, 'gate', '--jobs', '1'));
+  expect([...new Set(shown.match(/(?<=runs [12]\/2(?: \(.*?\))?: )[^,]+/g))].sort()).toEqual([
+    'random faults',
+    'scenario scn1-a-systemd',
+  ]);
 });

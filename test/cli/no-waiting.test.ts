@@ -124,7 +124,7 @@ describe.skipIf(!needs())('on Linux programs', () => {
     const { places } = commandsOn('exec sleep 999', "atEnd: ({ fail }) => fail('always')");
     const { err } = await firedrill('run', '--seeds', '1..2', ...places);
     expect(err).toMatch(
-      /the run without faults fails: .*always.*fix it first.*failure in app with random faults, seed 1: .*replay .*running 2\/2/s,
+      /the run without faults fails: .*always.*fix it first.*failure in app with random faults, seed 1: .*replay /s,
     );
   });
 

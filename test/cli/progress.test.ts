@@ -1,54 +1,86 @@
-import { render } from 'ink-testing-library';
-import { createElement } from 'react';
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { canDraw, wantsColour } from '../../src/cli/terminal/output.ts';
-import { lineProgress, progressOn } from '../../src/cli/terminal/progress.ts';
-import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
-import { runLines } from '../../src/cli/terminal/progress-text.ts';
+import { Panel } from '../../src/cli/terminal/panel.ts';
+import { displayOf, progressOn } from '../../src/cli/terminal/progress.ts';
 import { listen } from './kit.ts';
 
-describe('progress', () => {
-  it('writes some twenty lines at most, the last one always, none before the first run', async () => {
-    for (const [total, lines] of [
-      [3, 3],
-      [20, 20],
-      [1_001, 20],
-    ] as const) {
-      const heard = listen();
-      const progress = lineProgress(heard);
-      for (let done = 0; done <= total; done++) progress.show({ label: 'running', total, done, latest: 'x' });
-      const written = heard.err.trimEnd().split('\n');
-      expect(written).toHaveLength(lines);
-      expect(written.at(-1)).toBe(`running ${total}/${total}: x`);
-      expect(heard.out).toBe('');
+afterEach(() => void vi.useRealTimers());
+
+/** A terminal that knows the few sequences of the panel. */
+function terminal(rows = 24) {
+  const lines = [''];
+  let [row, column] = [0, 0];
+  const write = (text: string): void => {
+    for (const [token, count, order] of text.matchAll(/\p{Cc}\[\??(\d*)(\w)|./gsu)) {
+      if (order === 'A') row -= Number(count);
+      else if (order === 'J') lines.splice(row, Infinity, lines[row]!.slice(0, column));
+      else if (token === '\r') column = 0;
+      else if (token === '\n') [column, lines[row + 1], row] = [0, lines[row + 1] ?? '', row + 1];
+      else if (order === undefined) lines[row] = lines[row]!.slice(0, column) + token + lines[row]!.slice(++column);
     }
-  });
+  };
+  const panel = new Panel(write, () => rows);
+  const out = { ...listen(), terminal: true, panel, stderr: (text: string) => panel.printAbove(text, write) };
+  return { out, lines };
+}
 
-  it('says what it does while the first run takes long, and only then', async () => {
+const stateAt = (done: number) => ({ label: 'running', total: 600, done, latest: 'x' });
+
+describe('progress', () => {
+  it('gives a log at most one line a minute, of the command and of its slow runs together', () => {
+    vi.useFakeTimers();
     const heard = listen();
-    const slow = lineProgress(heard, 5);
-    slow.show({ label: 'running', total: 2, done: 0, latest: '' });
-    await expect.poll(() => heard.err).toBe('running 0/2\n');
-    slow.end();
-    const quick = lineProgress(heard, 5);
-    quick.show({ label: 'again', total: 1, done: 0, latest: '' });
-    quick.end();
-    await new Promise((settle) => setTimeout(settle, 20));
-    expect(heard.err).toBe('running 0/2\n');
+    const progress = progressOn(heard, false);
+    for (let second = 0; second < 150; second++) {
+      if (second < 100) progress.show(stateAt(second));
+      if (second % 5 === 4) displayOf(heard, false).showRun('still running y');
+      vi.advanceTimersByTime(1_000);
+    }
+    expect(heard.err).toBe('running 1/600: x\nrunning 62/600: x\nrunning 99/600: x; still running y\n');
   });
 
-  it('draws a bar on a terminal', () => {
-    const state = { label: 'running', total: 4, done: 1, latest: 'scn' };
-    const { lastFrame } = render(createElement(LinesView, { lines: runLines(state) }));
-    expect(lastFrame()).toBe(`running [${'#'.repeat(7)}${'.'.repeat(23)}] 1/4 scn`);
+  it('gives the log of a quick command no line', () => {
+    vi.useFakeTimers();
+    const heard = listen();
+    const progress = progressOn(heard, false);
+    for (const done of [0, 600]) progress.show(stateAt(done));
+    progress.end();
+    vi.advanceTimersByTime(5_000);
+    expect(heard.err).toBe('');
   });
 
-  it('never draws with --json', async () => {
-    const heard = { ...listen(), terminal: true };
-    let lines = '';
-    const progress = await progressOn({ ...heard, stderr: (text) => void (lines += text) }, true);
-    progress.show({ label: 'running', total: 1, done: 1, latest: '' });
-    expect(lines).toBe('running 1/1\n');
+  it('is one panel on a terminal, below all that is printed meanwhile', () => {
+    vi.useFakeTimers();
+    const { out, lines } = terminal();
+    const progress = progressOn(out, false);
+    progress.show(stateAt(1));
+    displayOf(out, false).showRun('still running y');
+    out.stderr('a failure\n');
+    displayOf(out, false).showRun('still running z');
+    progress.show({ ...stateAt(150), left: 'about 3 min left' });
+    const bar = `running [${'#'.repeat(7)}${'.'.repeat(23)}] 150/600 (about 3 min left) x`;
+    expect(lines).toEqual(['a failure', bar, 'still running z']);
+    vi.advanceTimersByTime(10_000);
+    expect(lines).toEqual(['a failure', bar]);
+    progress.end();
+    expect(lines).toEqual(['a failure', '']);
+  });
+
+  it('is never higher than the terminal, and does not overwrite an unfinished line', () => {
+    const { out, lines } = terminal(3);
+    displayOf(out, false).show(['a', 'b\nc', 'd'], '');
+    expect(lines).toEqual(['a', 'b']);
+    out.stderr('Continue? ');
+    displayOf(out, false).show(['e'], '');
+    expect(lines).toEqual(['Continue? ']);
+  });
+
+  it('is not drawn with --json', () => {
+    vi.useFakeTimers();
+    const { out, lines } = terminal();
+    progressOn(out, true).show(stateAt(1));
+    vi.advanceTimersByTime(2_000);
+    expect(lines).toEqual(['running 1/600: x', '']);
   });
 
   it.each([

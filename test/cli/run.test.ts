@@ -8,6 +8,7 @@ import { list } from '../../src/cli/list/list.ts';
 import { type RunCommandOptions, run } from '../../src/cli/run/run.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { FOLDER_KEY } from '../campaign/fake-run.ts';
+import { progressOf } from '../support/progress.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
@@ -53,12 +54,11 @@ const bundles = () => (existsSync(join(folder, 'reports/runs')) ? readdirSync(jo
 
 describe('run', () => {
   it('without arguments runs every scenario and variant with the default seed, drawn plans not, and exits 0', async () => {
-    const { code, out, err } = await start();
+    const { code, out } = await start();
     expect(code).toBe(0);
     expect(out.split('\n')[0]).toBe('seed 1');
     expect(out).toMatch(/fake-loses +│ literal +│ 1 +│ failed +│ yes +│ 4\.2 s +│ 3 min 00 s +│ INV-DURABLE-ACK/);
     expect(out).toContain('5 runs: 3 passed, 2 failed, 0 inconclusive; all as expected');
-    expect(err).toContain('running 5/5');
     expect(bundles()).toEqual([]);
   });
 
@@ -70,10 +70,9 @@ describe('run', () => {
     expect(many.out).toMatch(
       /^seed 1\nThe replicated log: (.+\n)+\n {2}quorum-loss {2}passed.*\n {2}clock-skew +passed/,
     );
-    expect(many.err).toMatch(/running 2\/2\n.*running 20\/20/s);
     expect(many.out).toContain('ran 22 scenarios');
-    const { err } = await start({ scenarios: [loses!.id], variant: 'literal', seeds: seeds(1, 1) });
-    expect(err).toContain('fake-loses with the runbook as written, seed 1 done');
+    const shown = await progressOf(() => start({ scenarios: [loses!.id], variant: 'literal', seeds: seeds(1, 1) }));
+    expect(shown).toContain('running 1/1: scenario fake-loses with the runbook as written, seed 1 done');
   });
 
   it('prints one JSON document in which runs are ordered by scenario, variant and seed, whatever jobs is', async () => {
@@ -273,10 +272,11 @@ describe('trouble of our own', () => {
   });
 
   it('--check-determinism passes equal runs', async () => {
-    const { code, out, err } = await start({ checkDeterminism: true, seeds: seeds(1, 2) });
+    const twice = () => start({ checkDeterminism: true, seeds: seeds(1, 2) });
+    const { code, out } = await twice();
     expect(code).toBe(0);
     expect(out).toContain('determinism: 10 plans ran twice with equal hashes');
-    expect(err).toContain('running again 10/10');
+    expect(await progressOf(twice)).toContain('running again 10/10');
   });
 
   it('--check-determinism exits 3 where another process gives another hash, and says where the traces part', async () => {

@@ -12,19 +12,18 @@ const PREFIX = 'still running ';
 const TAG = 'progress:';
 /** Well below the time after which a campaign takes a worker for hung. */
 const EVERY_MS = 5_000;
-const SHOWN_EVERY_MS = 15_000;
+/** A command that ends sooner says nothing of its single runs. */
+const SHOWN_AFTER_MS = 15_000;
 
 let listener: ((line: string) => void) | undefined;
 let announcer: ((line: string) => void) | undefined;
 
-/** For a command. Tests that use the library stay silent. */
-export function showRunProgress(tell: (line: string) => void): void {
+/** For a command. `show` gets the progress, and decides how much of it to print. Tests that use the library stay silent. */
+export function showRunProgress(tell: (line: string) => void, show = tell): void {
   announcer = tell;
-  let shownMs = performance.now();
+  const fromMs = performance.now() + SHOWN_AFTER_MS;
   listener = (line) => {
-    if (performance.now() - shownMs < SHOWN_EVERY_MS) return;
-    shownMs = performance.now();
-    tell(line);
+    if (performance.now() >= fromMs) show(line);
   };
 }
 

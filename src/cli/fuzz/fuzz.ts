@@ -73,7 +73,7 @@ export async function fuzz(
     if (options.coverage === true) counting = new CoverageFolder(systemOf(spec.system));
     announce(campaign, options, out);
     if (spec.shard !== undefined) withdrawShard('fuzz', options.reports, campaign.order.shard);
-    const beginProgress = (): Promise<FuzzProgress> => fuzzProgressOn(out, options.json);
+    const beginProgress = (): FuzzProgress => fuzzProgressOn(out, options.json);
     const concluded = await runSession(campaign, workers, {
       ...context,
       store,

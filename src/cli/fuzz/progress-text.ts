@@ -39,7 +39,7 @@ export function progressLines(state: FuzzProgressState): string[] {
     `  ${speedParts(state).join(', ')}`,
     ...(features === 0 ? [] : [`  coverage ${features} features ${sparkline(curve)}`]),
     ...crashPointTexts(state).map((text) => `  ${text}`),
-    `  ${inconclusive} inconclusive, failures: ${isConfirming(state) ? 'one is being confirmed' : signatures.length > 0 ? '' : 'none'}`,
+    `  ${inconclusive} inconclusive, failures: ${isConfirming(state) ? 'one is being confirmed' : signatures.length > 0 ? '' : 'none'}`.trimEnd(),
     ...signatures
       .slice(0, SIGNATURES_MAX)
       .map(

@@ -145,7 +145,7 @@ async function makeRuns(
   out: CommandOutput,
   failures: InterruptedFailures,
 ): Promise<void> {
-  const progress = await progressOn(out, options.json);
+  const progress = progressOn(out, options.json);
   const run = (workers: CampaignEngine): Promise<void> =>
     new GateCampaign({
       work,

@@ -54,7 +54,7 @@ export async function runOpening(
   failures: InterruptedFailures,
 ): Promise<PoolRun[]> {
   if (jobs.length === 0) return [];
-  const progress = await progressOn(out, false, 1);
+  const progress = progressOn(out, false);
   const unnamed: Progress = { ...progress, show: (state) => progress.show({ ...state, latest: '' }) };
   const runs = await runJobs(jobs, 'running', options, engine, unnamed, failures).finally(() => progress.end());
   out.stdout(

@@ -66,8 +66,6 @@ export interface RunCommandOptions extends Selection {
 
 /** With more scenarios than this the table no longer fits a screen, and a summary takes its place. */
 const TABLE_SCENARIOS_MAX = 20;
-/** Lines of progress in a log above a summary; together they fit a screen. */
-const SUMMARY_PROGRESS_LINES = 3;
 
 /** Runs plans, judges them against what they declare, reports, and returns the exit code. */
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
@@ -85,7 +83,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   let course: string | null;
   try {
     runs = await runOpening(opening, options, engine, out, failures);
-    progress = await progressOn(out, options.json, isBrief ? SUMMARY_PROGRESS_LINES : undefined);
+    progress = progressOn(out, options.json);
     runs = runs.concat(await runJobs(others, 'running', options, engine, progress, failures));
     if (options.checkDeterminism) {
       // Backwards and in new processes: nothing may depend on what ran before, or where.

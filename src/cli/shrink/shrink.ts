@@ -152,7 +152,7 @@ async function search(
   engine: Engine,
 ): Promise<Shrunk | null> {
   const { plan } = whole.result;
-  const progress = await progressOn(out, options.json);
+  const progress = progressOn(out, options.json);
   const interrupt = interruptOfProcess();
   try {
     return await shrink(plan, await engine.runPlan(), {

@@ -3,11 +3,14 @@ import { maskedDocument } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { plainPainted, plainText, withoutOrders } from '../../report/plain-text.ts';
 import type { TextKind, TextOutput } from '../../report/text-output.ts';
+import { Panel } from './panel.ts';
 
 export interface CommandOutput extends TextOutput {
   /** Whether stdout may carry colours, and whether stderr is a terminal on which progress may be drawn. */
   readonly colour: boolean;
   readonly terminal: boolean;
+  /** That terminal's panel, above which `stdout` and `stderr` print. */
+  readonly panel?: Panel | undefined;
   /** Whether somebody reads stdout off a screen. */
   readonly toTerminal?: boolean;
   /** How wide a table may be; not said: as wide as it is. */
@@ -115,7 +118,12 @@ export function processOutput(): CommandOutput {
   // A terminal that is gone takes no keys either; whoever closed standard error does not want to hear.
   if (process.stdout.isTTY) process.stdout.on('error', () => process.exit(EXIT.usage));
   process.stderr.on('error', () => {});
+  const writeError = (text: string): void => void process.stderr.write(text);
+  const panel = canDraw(process.stderr, TERM) ? new Panel(writeError, () => process.stderr.rows) : undefined;
+  const print = (text: string, write: (text: string) => void): void =>
+    panel ? panel.printAbove(text, write) : write(text);
   process.on('exit', (code) => {
+    panel?.show([]);
     const problem = outlet.untold();
     if (problem === null) return;
     process.stderr.write(`firedrill: ${problem.message}\n`);
@@ -123,11 +131,13 @@ export function processOutput(): CommandOutput {
   });
   const colour = wantsColour({ NO_COLOR, TERM }, process.stdout.isTTY === true);
   return {
-    stdout: (text, kind) => outlet.write(printable(text, kind === 'painted' && !colour ? 'plain' : kind)),
-    stderr: (text) => void process.stderr.write(printable(text)),
+    stdout: (text, kind) =>
+      print(printable(text, kind === 'painted' && !colour ? 'plain' : kind), (safe) => outlet.write(safe)),
+    stderr: (text) => print(printable(text), writeError),
     toTerminal: process.stdout.isTTY === true,
     columns: columnsFor(COLUMNS, process.stdout.columns),
     colour,
-    terminal: canDraw(process.stderr, TERM),
+    terminal: panel !== undefined,
+    panel,
   };
 }

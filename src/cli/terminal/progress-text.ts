@@ -7,6 +7,8 @@ export interface ProgressState {
   readonly done: number;
   /** The latest run, in a few words. */
   readonly latest: string;
+  /** How long the rest will take, if that is known. */
+  readonly left?: string;
 }
 
 const BAR_CELLS = 30;
@@ -17,7 +19,14 @@ export function barText(done: number, total: number): string {
   return `[${'#'.repeat(filled)}${'.'.repeat(BAR_CELLS - filled)}]`;
 }
 
+const countOf = ({ total, done, left }: ProgressState): string => `${done}/${total}${left ? ` (${left})` : ''}`;
+
 /** A bar, the count and the latest run. */
-export function runLines({ label, total, done, latest }: ProgressState): string[] {
-  return [plainText(`${label} ${barText(done, total)} ${done}/${total} ${latest}`)];
+export function runLines(state: ProgressState): string[] {
+  return [plainText(`${state.label} ${barText(state.done, state.total)} ${countOf(state)} ${state.latest}`)];
+}
+
+/** The same for a log. */
+export function runLine(state: ProgressState): string {
+  return `${state.label} ${countOf(state)}${state.latest === '' ? '' : `: ${state.latest}`}`;
 }

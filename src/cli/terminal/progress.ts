@@ -1,5 +1,7 @@
-import type { CommandOutput } from './output.ts';
-import { type ProgressState, runLines } from './progress-text.ts';
+/** All progress of a command goes to one display: a panel on a terminal, and otherwise at most one line a minute. */
+import { type CommandOutput, printable } from './output.ts';
+import type { Panel } from './panel.ts';
+import { type ProgressState, runLine, runLines } from './progress-text.ts';
 
 /** Where progress is shown. */
 export interface Progress {
@@ -8,45 +10,97 @@ export interface Progress {
   end(): void;
 }
 
-/** Plain lines that a long command writes at most. */
-const LINES_MAX = 20;
-
-/**
- * Progress on stderr: drawn with ink on a terminal, otherwise plain lines, some twenty at most. With `json` nothing is
- * drawn either: stdout is then read by a program, and its user watches a log.
- */
-export async function progressOn(out: CommandOutput, json: boolean, linesMax = LINES_MAX): Promise<Progress> {
-  if (out.terminal && !json) {
-    const { inkProgress } = await import('./progress-ink.ts');
-    return inkProgress(process.stderr, runLines);
-  }
-  return lineProgress(out, SILENT_MS_MAX, linesMax);
+interface Display {
+  /** How far the command is, as a panel and as the line of a log. */
+  show(lines: readonly string[], line: string): void;
+  /** How far a single slow run is. */
+  showRun(line: string): void;
+  end(): void;
 }
 
-/** Nobody waits longer without a word of what is done. */
+/** Nobody waits longer for the first word of what is done. A quicker command needs no progress in its log. */
 const SILENT_MS_MAX = 1_500;
+const LINE_EVERY_MS = 60_000;
+/** A slow run reports every five seconds, so it has ended if it is silent for longer. */
+const RUN_SHOWN_MS = 7_000;
 
-/** A line for every twentieth part; the last run always gets one, and whoever waits for the first hears what it is. */
-export function lineProgress(
-  out: Pick<CommandOutput, 'stderr'>,
-  silentMsMax = SILENT_MS_MAX,
-  linesMax = LINES_MAX,
-): Progress {
-  let silence: NodeJS.Timeout | undefined;
-  const tell = ({ label, total, done, latest }: ProgressState): void => {
-    clearTimeout(silence);
-    out.stderr(`${label} ${done}/${total}${latest === '' ? '' : `: ${latest}`}\n`);
-  };
-  return {
-    show(state) {
-      const { total, done } = state;
-      const step = Math.max(1, Math.ceil(total / linesMax));
-      if (done > 0 && (done % step === 0 || done === total)) tell(state);
-      else if (done === 0) {
-        clearTimeout(silence);
-        silence = setTimeout(tell, silentMsMax, state);
-      }
-    },
-    end: () => clearTimeout(silence),
-  };
+class PanelDisplay implements Display {
+  private readonly panel: Panel;
+  private lines: readonly string[] = [];
+  private run: readonly string[] = [];
+  private expiry: NodeJS.Timeout | undefined;
+
+  constructor(panel: Panel) {
+    this.panel = panel;
+  }
+
+  show(lines: readonly string[]): void {
+    this.lines = lines;
+    this.panel.show([...lines, ...this.run].flatMap((line) => printable(line).split('\n')));
+  }
+
+  showRun(line: string): void {
+    this.run = [line];
+    this.show(this.lines);
+    clearTimeout(this.expiry);
+    this.expiry = setTimeout(() => this.forgetRun(this.lines), RUN_SHOWN_MS).unref();
+  }
+
+  end(): void {
+    this.forgetRun([]);
+  }
+
+  private forgetRun(lines: readonly string[]): void {
+    clearTimeout(this.expiry);
+    this.run = [];
+    this.show(lines);
+  }
+}
+
+class LogDisplay implements Display {
+  private readonly out: CommandOutput;
+  private line = '';
+  private dueMs: number | undefined;
+  private first: NodeJS.Timeout | undefined;
+
+  constructor(out: CommandOutput) {
+    this.out = out;
+  }
+
+  show(_lines: readonly string[], line: string): void {
+    this.line = line;
+    if (this.dueMs === undefined) {
+      this.dueMs = performance.now() + SILENT_MS_MAX;
+      this.first = setTimeout(() => this.write(this.line), SILENT_MS_MAX);
+    } else if (performance.now() >= this.dueMs) this.write(line);
+  }
+
+  /** The line also says how far the command is, because it takes the turn of a line about that. */
+  showRun(line: string): void {
+    if (performance.now() >= (this.dueMs ?? 0)) this.write(this.line ? `${this.line}; ${line}` : `firedrill: ${line}`);
+  }
+
+  end(): void {
+    clearTimeout(this.first);
+    this.line = '';
+  }
+
+  private write(line: string): void {
+    clearTimeout(this.first);
+    this.dueMs = performance.now() + LINE_EVERY_MS;
+    this.out.stderr(`${line}\n`);
+  }
+}
+
+const displays = new WeakMap<CommandOutput, Display>();
+
+/** With `json` nothing is drawn: stdout is then read by a program, and its user watches a log. The first call decides. */
+export function displayOf(out: CommandOutput, json: boolean): Display {
+  if (!displays.has(out)) displays.set(out, out.panel && !json ? new PanelDisplay(out.panel) : new LogDisplay(out));
+  return displays.get(out)!;
+}
+
+export function progressOn(out: CommandOutput, json: boolean): Progress {
+  const display = displayOf(out, json);
+  return { show: (state) => display.show(runLines(state), runLine(state)), end: () => display.end() };
 }

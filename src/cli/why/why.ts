@@ -99,7 +99,7 @@ async function search(
   out: CommandOutput,
   engine: Engine,
 ): Promise<{ odds: Odds; runs: number }> {
-  const progress = await progressOn(out, json);
+  const progress = progressOn(out, json);
   const runPlan = await engine.runPlan();
   const { beganMs = performance.now() } = engine;
   const isOver = (): boolean => performance.now() - beganMs >= secondsMax * 1_000;

@@ -36,7 +36,7 @@ import { beginSearch } from './search.ts';
 interface SessionContext extends FuzzContext {
   readonly jobs: number;
   readonly signal: AbortSignal;
-  beginProgress(): Promise<FuzzProgress>;
+  beginProgress(): FuzzProgress;
 }
 
 interface Session extends SessionContext {
@@ -199,7 +199,7 @@ async function run(
   const { search, remember } = beginSearch(campaign, store, (line) => out.stderr(`firedrill: ${line}\n`));
   const advice = windowAdvice(campaign, search, workersOf(engine));
   if (advice !== undefined) out.stderr(`firedrill: ${advice}\n`);
-  const progress = await session.beginProgress();
+  const progress = session.beginProgress();
   const timers = [
     setInterval(() => show(progress, session), progress.everyMs),
     setInterval(() => quietly(() => meter.point(performance.now())), POINT_MS),

@@ -1,5 +1,6 @@
 /** Runs everything that a policy asks of one shard, side by side, and records it. Nothing is judged here. */
 
+import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { widerWindow } from '../../campaign/search/window.ts';
 import { TIMER_MS_MAX } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
@@ -16,7 +17,7 @@ import { ExplainRequests } from '../runner/explain-requests.ts';
 import { searchFirst } from '../runner/races.ts';
 import type { Builds } from './builds.ts';
 import { huntCanaries } from './canaries.ts';
-import { retestCorpus } from './corpus.ts';
+import { plannedRetests, retestCorpus } from './corpus.ts';
 import { Estimate } from './estimate.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
 import { type GateSearch, searchesOf, sizeOfShard, TIMED_SEEDS_MIN } from './searches.ts';
@@ -32,7 +33,12 @@ interface Setting {
   readonly own: Engine;
   readonly out: TextOutput;
   onFailure(result: RunResult): void;
-  onProgress(state: { readonly done: number; readonly total: number; readonly latest: string }): void;
+  onProgress(state: {
+    readonly done: number;
+    readonly total: number;
+    readonly latest: string;
+    readonly left: string;
+  }): void;
 }
 
 export class GateCampaign {
@@ -40,7 +46,9 @@ export class GateCampaign {
   private readonly stream: RunStream;
   private readonly searches: readonly GateSearch[];
   private readonly total: number;
+  private readonly estimate: Estimate | undefined;
   private done = 0;
+  private latest = '';
   /** The `time` of a policy begins when the scenarios have ended. */
   private searchEndsMs = Infinity;
 
@@ -60,11 +68,18 @@ export class GateCampaign {
       ...(shard.count === 1 && {
         explaining: { requests: new ExplainRequests(setting.own.versions), plans: this.total },
       }),
-      onRun: ({ wallMs }) => this.say(estimate?.add(wallMs, this.done + 1)),
+      onFailure: (result) => {
+        this.estimate?.addFailure(signatureOf(result));
+        setting.onFailure(result);
+      },
+      onRun: ({ wallMs }, purpose) => {
+        this.estimate?.addRun(purpose, wallMs);
+        this.showProgress();
+      },
     });
     // Workers behind a queue come and go.
-    const estimate =
-      workers.name === 'local' ? new Estimate(this.total, this.stream.workers, (drawn?.time ?? 0) / 1_000) : undefined;
+    const size = { runs: this.total, jobs: this.stream.workers, searchMs: (drawn?.time ?? 0) / 1_000 };
+    if (workers.name === 'local') this.estimate = new Estimate({ ...size, retests: plannedRetests(work, shard) });
     const isLate = (): boolean => performance.now() >= this.searchEndsMs;
     this.searches = searchesOf({ work, shard, stream: this.stream, isLate, onCounted: (result) => this.count(result) });
   }
@@ -108,7 +123,7 @@ export class GateCampaign {
       ...searches.map((search) => search.run()),
       huntCanaries({ work, stream, records, passes, searches }),
     ]);
-    await Promise.all([others, retestCorpus(work, stream, records, others)]);
+    await Promise.all([others, retestCorpus(work, stream, records, others, () => this.estimate?.endRetest())]);
     await stream.confirmed();
     const further = searches.reduce((sum, each) => sum + each.further, 0);
     if (further > 0)
@@ -165,9 +180,20 @@ export class GateCampaign {
   }
 
   private count(result: RunResult): RunResult {
-    const latest = `${runWords(result.plan)} ${result.verdict}`;
-    if (this.done < this.total) this.setting.onProgress({ done: ++this.done, total: this.total, latest });
+    if (this.done === this.total) return result;
+    this.latest = `${runWords(result.plan)} ${result.verdict}`;
+    this.done++;
+    this.estimate?.addPlannedRun();
+    this.showProgress();
     return result;
+  }
+
+  private showProgress(): void {
+    const { done, total, latest, estimate } = this;
+    const timeMs = (this.setting.work.policy.drawn?.time ?? 0) / 1_000;
+    const searchedMs = Math.max(0, timeMs - (this.searchEndsMs - performance.now()));
+    this.say(estimate?.announcement(searchedMs));
+    this.setting.onProgress({ done, total, latest, left: estimate?.leftText(searchedMs) ?? '' });
   }
 
   private say(line: string | undefined): void {

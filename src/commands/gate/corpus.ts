@@ -2,12 +2,13 @@
 
 import { type CorpusEntry, type KeptEntry, storedFailure } from '../../campaign/known-failures/corpus.ts';
 import { type KeyedFailure, waives } from '../../campaign/known-failures/waivers.ts';
+import { plannedRuns } from '../../campaign/reduce/retest/experiments.ts';
 import { isRetested, type Retest, retest, retestText } from '../../campaign/reduce/retest/retest.ts';
 import type { Execute } from '../../campaign/reduce/retest/runner.ts';
 import { WINDOW_DEFAULT } from '../../campaign/search/window.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { isInShard } from '../../plan/shard.ts';
+import { isInShard, type Shard } from '../../plan/shard.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
 import type { GateReason } from './rules/reason.ts';
@@ -29,12 +30,19 @@ function omissionLine(omission: string, entries: readonly KeptEntry[]): string {
 const groupsOf = ({ corpus, systems }: GateWork): Map<string, KeptEntry[]> =>
   Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
 
+/** For each entry that this shard retests, about how many runs a pass takes. */
+export function plannedRetests(work: GateWork, shard: Shard): number[] {
+  const entries = (groupsOf(work).get('') ?? []).filter((_, number) => isInShard(number, shard));
+  return entries.map(({ entry }) => plannedRuns(storedFailure(entry)));
+}
+
 /** The entries take turns, and their runs go first, because each has a limit of real time. `others` are the rest of the gate. */
 export async function retestCorpus(
   work: GateWork,
   stream: RunStream,
   records: GateRecords,
   others: Promise<unknown>,
+  onEntryEnd: () => void,
 ): Promise<void> {
   const { upgrade, policy, acceptedFailures } = work;
   const onCandidate = (plan: RunPlan): RunPlan =>
@@ -42,7 +50,11 @@ export async function retestCorpus(
       ? onRelease(plan, upgrade.to)
       : plan;
   const execute: Execute = (plans, endsAtMs) =>
-    Promise.all(plans.map(async (plan) => (await stream.run(onCandidate(plan), { isUrgent: true, endsAtMs })).result));
+    Promise.all(
+      plans.map(
+        async (plan) => (await stream.run(onCandidate(plan), { isUrgent: true, isRetest: true, endsAtMs })).result,
+      ),
+    );
   const isAccepted = (failure: KeyedFailure): boolean =>
     acceptedFailures.waiverOf(failure) !== undefined || policy.waivers.some((waiver) => waives(waiver, failure));
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
@@ -62,6 +74,7 @@ export async function retestCorpus(
     const first = await attempt();
     // Time that went to the gate's other runs must not cost the verdict.
     const tested = first.isOutOfTime && !wasAlone ? await alone.then(attempt) : first;
+    onEntryEnd();
     const text = `corpus entry ${name}: ${retestText(tested)}`;
     const hasAnswer = tested.answer === 'passes' || tested.answer === 'fails';
     records.retests.push({

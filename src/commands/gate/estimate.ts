@@ -1,31 +1,100 @@
+/** Says how long a gate will take, from the runs that it has made. No verdict depends on it. */
 import { countText } from '../../plan/count-text.ts';
 import { durationText } from '../../report/duration.ts';
+import { explainingMs } from '../runner/explaining-time.ts';
 
-/** An estimate is given after so much time of work, and again whenever that time has grown by a factor. */
+/** The estimate is first given after so much time of work. */
 const FIRST_MS = 2_000;
-const GROWTH = 8;
 
-/** Says how long a gate will take, from the runs that it has made. */
+export interface GateSize {
+  /** The runs of scenarios and searches. */
+  readonly runs: number;
+  /** For each corpus entry, in their order, the runs of a retest that passes. */
+  readonly retests: readonly number[];
+  /** The time that the policy gives to a search beyond its `runs`. */
+  readonly searchMs: number;
+  readonly jobs: number;
+}
+
+/** `search` also has the canaries and the runs that check determinism, which slow the planned runs down alike. */
+export type Purpose = 'search' | 'retest' | 'explanation';
+
+function roughText(ms: number): string {
+  const stepMs = ms < 120_000 ? 1_000 : 60_000;
+  return durationText(Math.max(1, Math.round(ms / stepMs)) * stepMs * 1_000).replace(/ 00 s$/, '');
+}
+
 export class Estimate {
-  private readonly total: number;
-  private readonly jobs: number;
-  private readonly searchMs: number;
-  private workedMs = 0;
-  private dueMs = FIRST_MS;
+  private readonly size: GateSize;
+  private readonly spent = { search: { runs: 0, ms: 0 }, retest: { runs: 0, ms: 0 }, explanation: { runs: 0, ms: 0 } };
+  /** The runs that each open retest still needs. */
+  private readonly retests: number[];
+  private readonly failures = new Set<string>();
+  private done = 0;
+  private hasSaid = false;
 
-  /** `searchMs` is the time that the policy gives to a search beyond the `total` runs. */
-  constructor(total: number, jobs: number, searchMs: number) {
-    this.total = total;
-    this.jobs = jobs;
-    this.searchMs = searchMs;
+  constructor(size: GateSize) {
+    this.size = size;
+    this.retests = [...size.retests];
   }
 
-  /** Counts the time of any run, when `done` of the planned ones have ended. Returns a line if one is due. */
-  add(wallMs: number, done: number): string | undefined {
-    this.workedMs += wallMs / this.jobs;
-    if (this.workedMs < this.dueMs || done === 0 || done >= this.total) return undefined;
-    this.dueMs = this.workedMs * GROWTH;
-    const leftMs = ((this.total - done) * this.workedMs) / done + this.searchMs;
-    return `at the pace of the first ${done} of ${countText(this.total, 'run')}, the other runs will take about ${durationText(Math.round(leftMs) * 1_000)}, without retests and explanations`;
+  addRun(purpose: Purpose, wallMs: number): void {
+    this.spent[purpose].runs++;
+    this.spent[purpose].ms += wallMs / this.size.jobs;
+    // A retest that takes longer than planned has at least one run left.
+    if (purpose === 'retest' && this.retests.length > 0) this.retests[0] = Math.max(1, this.retests[0]! - 1);
+  }
+
+  addPlannedRun(): void {
+    this.done++;
+  }
+
+  addFailure(signature: string): void {
+    this.failures.add(signature);
+  }
+
+  endRetest(): void {
+    this.retests.shift();
+  }
+
+  /** For a line of progress. Empty while too little has run. */
+  leftText(searchedMs: number): string {
+    const left = this.left(searchedMs);
+    const leftMs = left && left.searchMs + left.retestsMs + (this.unexplained > 0 ? left.explainingMs : 0);
+    return leftMs ? `about ${roughText(leftMs)} left` : '';
+  }
+
+  /** The parts of the estimate, which are said once. */
+  announcement(searchedMs: number): string | undefined {
+    const left = this.left(searchedMs);
+    if (left === undefined || this.hasSaid || left.searchMs + left.retestsMs === 0) return undefined;
+    this.hasSaid = true;
+    const entries = `${this.retests.length} corpus ${this.retests.length === 1 ? 'entry' : 'entries'}`;
+    const parts = [
+      ...(left.searchMs > 0 ? [`${roughText(left.searchMs)} for the other runs`] : []),
+      ...(left.retestsMs > 0 ? [`${roughText(left.retestsMs)} to retest ${entries}`] : []),
+      `${roughText(left.explainingMs)} to explain failures${this.unexplained > 0 ? '' : ', if it finds any'}`,
+    ];
+    const pace = `at the pace of the first ${this.done} of ${countText(this.size.runs, 'run')}`;
+    return `${pace}, the gate needs about ${parts.join(', ')}`;
+  }
+
+  private get unexplained(): number {
+    return Math.max(0, this.failures.size - this.spent.explanation.runs);
+  }
+
+  /** `searchedMs` is how much of the policy's time for the search has passed. */
+  private left(searchedMs: number) {
+    const { search, retest, explanation } = this.spent;
+    if (this.done === 0 || search.runs === 0 || search.ms + retest.ms < FIRST_MS) return undefined;
+    const { runs, jobs } = this.size;
+    const searchMs =
+      (Math.max(0, runs - this.done) * search.ms) / this.done + Math.max(0, this.size.searchMs - searchedMs);
+    const pace = retest.runs > 0 ? retest : search;
+    const retestsMs = (this.retests.reduce((sum, each) => sum + each, 0) * pace.ms) / pace.runs;
+    // Each failure gets one run for its steps, even when the share for further checks is used up.
+    const unexplainedMs = (this.unexplained * search.ms * jobs) / search.runs;
+    const shareMs = explainingMs(search.ms + searchMs + explanation.ms, explanation.ms, 0);
+    return { searchMs, retestsMs, explainingMs: unexplainedMs + shareMs };
   }
 }

@@ -14,6 +14,7 @@ import type { RunResult } from '../../plan/result.ts';
 import type { ExplainRequests } from '../runner/explain-requests.ts';
 import type { Builds } from './builds.ts';
 import { keepingWrites } from './durability.ts';
+import type { Purpose } from './estimate.ts';
 import type { GatePolicy } from './policy/policy.ts';
 import { FIRST_PLACE, type GateRecords, packRuns, unpackRuns } from './records.ts';
 import { type GatedRun, gatedRun } from './runs.ts';
@@ -28,7 +29,7 @@ export interface StreamSetting {
   readonly explaining?: { readonly requests: ExplainRequests; readonly plans: number };
   /** Hears of an unexpected failure at once, before its second run. */
   onFailure(result: RunResult): void;
-  onRun(run: PoolRun): void;
+  onRun(run: PoolRun, purpose: Purpose): void;
 }
 
 interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
@@ -36,6 +37,7 @@ interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
   readonly isUrgent?: boolean;
   /** A canary may be the candidate's own binary, and what only it has reached was not tested. */
   readonly isCanary?: boolean;
+  readonly isRetest?: boolean;
   readonly explain?: ExplainRequest | undefined;
 }
 
@@ -71,7 +73,7 @@ export class RunStream {
   /** One run that does not count by itself, such as that of a retest or a canary. */
   async run(
     plan: RunPlan,
-    { isUrgent = false, isCanary = false, endsAtMs, explain }: RunOptions = {},
+    { isUrgent = false, isCanary = false, isRetest = false, endsAtMs, explain }: RunOptions = {},
   ): Promise<PoolRun> {
     const { engine, builds, records, durability, onRun } = this.setting;
     if (isUrgent || this.underWay < engine.rangesMax) this.underWay++;
@@ -89,7 +91,7 @@ export class RunStream {
     builds.add(plan.system, run.files);
     if (run.code !== undefined) records.code.push(run.code);
     this.setting.explaining?.requests.heard(run);
-    onRun(run);
+    onRun(run, isRetest ? 'retest' : explain ? 'explanation' : 'search');
     return run;
   }
 

@@ -1,7 +1,7 @@
 /** The runs of one retest: which come next, and what those so far have shown. */
 import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
-import { hitsInOrder } from '../../../plan/crash-points.ts';
+import { hitsInOrder, isAtSite } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate } from './chance.ts';
@@ -175,4 +175,12 @@ export class Experiments {
       return { ...each, number, plan: variationOf(each.plan, number) };
     });
   }
+}
+
+/** About how many runs a retest takes to pass. A trigger that has moved needs more. */
+export function plannedRuns({ plan, sought, measured }: StoredFailure): number {
+  if (!measured?.failing.length) return RUNS_USUAL;
+  let passes = PASSES_MIN;
+  while (passes < RUNS_MAX && missChance(measured, passes) > MISS_CHANCE_WANTED) passes++;
+  return passes + rewritten(measured.plan, sought).length + (plan.faults.some(isAtSite) ? RUNS_AT_CALL.max : 0);
 }
