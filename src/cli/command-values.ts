@@ -61,6 +61,7 @@ const LISTS: readonly string[] = [
   'env',
   'header',
   'words',
+  'names',
   'plans',
 ];
 

@@ -3,7 +3,8 @@ import type { ProtocolDefinition } from '../replicated/protocols/definition.ts';
 import type { Process } from '../sim/api.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
 
-export { explore, replay } from '../commands/explore/explore.ts';
+export { explore, replay, testCorpus } from '../commands/explore/explore.ts';
+export type { CorpusTestOptions, TestedEntry } from '../commands/explore/test-corpus.ts';
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';

@@ -4,7 +4,8 @@ import { withCallersFolder, withDefinition } from '../system/definition/defined.
 import type { DefinedSystem } from '../system/definition/definition.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 
-export { explore, replay } from '../commands/explore/explore.ts';
+export { explore, replay, testCorpus } from '../commands/explore/explore.ts';
+export type { CorpusTestOptions, TestedEntry } from '../commands/explore/test-corpus.ts';
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { Compacted, ListStep, LogEntry, WatchEvent } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';

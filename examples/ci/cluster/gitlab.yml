@@ -1,4 +1,4 @@
-# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, and the gate on tags.
+# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, the gate on tags, and the corpus in merge requests.
 # A job that deploys extends .firedrill, needs firedrill-build and firedrill-gate, and begins with gate --verify.
 
 .firedrill:
@@ -21,6 +21,9 @@ firedrill-build:
   image: node:24
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
+    - &firedrill-merge-request
+      if: $CI_PIPELINE_SOURCE == "merge_request_event"
+      exists: ['**/corpus/*.json']
   script:
     # A tag can move between two jobs, and the merge refuses shards that had another Node or libc. So the other jobs get a digest.
     - apt-get update && apt-get install -y skopeo
@@ -147,3 +150,20 @@ firedrill-gate:
       - reports/gate/
     reports:
       junit: reports/gate/junit.xml
+
+# Runs the quick form of each fixed bug in the corpus. That is no full retest, which the gate makes.
+firedrill-corpus:
+  extends: .firedrill
+  needs: [firedrill-build]
+  rules:
+    - *firedrill-merge-request
+  script:
+    - test ! -d corpus || npx firedrill corpus run --quick --config firedrill.config.ts --junit reports/corpus/junit.xml
+  after_script:
+    - *firedrill-fit
+  artifacts:
+    when: always
+    paths:
+      - reports/corpus/
+    reports:
+      junit: reports/corpus/junit.xml

@@ -19,26 +19,37 @@ export interface CorpusVerdict {
   readonly bundle?: string | undefined;
 }
 
-/**
- * Retests the entries that call for it, and replays the others once. `save` writes the bundle of a failure, and `hear` gets
- * each verdict as soon as there is one.
- */
+interface Hooks {
+  /** Writes the bundle of a failure, and returns its path. */
+  save(result: RunResult): string | undefined;
+  /** Gets each verdict as soon as there is one. */
+  hear?(verdict: CorpusVerdict): void;
+  /** Gets the quick form of an entry whose fix is proved for the first time. */
+  onProof?(name: string, variations: readonly number[]): void;
+}
+
+/** Retests the entries that call for it, and replays the others once. With `isQuick`, a quick form replaces the retest. */
 export async function runCorpus(
   kept: readonly KeptEntry[],
   runner: Runner,
-  save: (result: RunResult) => string | undefined,
-  hear: (verdict: CorpusVerdict) => void = () => {},
+  { save, hear, onProof }: Hooks,
+  isQuick = false,
 ): Promise<CorpusVerdict[]> {
   const retested = kept.filter(({ entry }) => entry.expect === 'passes' && isRetested(entry.plan));
   const replayed = kept.filter((each) => !retested.includes(each));
   const verdicts: CorpusVerdict[] = [];
   const add = (verdict: CorpusVerdict): void => {
     verdicts.push(verdict);
-    hear(verdict);
+    hear?.(verdict);
   };
   await Promise.all(replayed.map(async (each) => add((await replayCorpus([each], runner.execute))[0]!)));
   for (const { name, entry } of retested) {
-    const tested = await retest(storedFailure(entry), runner);
+    const quick = isQuick && entry.measured ? entry.quick : undefined;
+    if (isQuick && quick === undefined)
+      runner.say?.(
+        `${name} gets a full retest, because ${entry.measured ? 'none has proved its fix yet' : 'it has no measurement'}`,
+      );
+    const tested = await retest({ ...storedFailure(entry), quick }, runner);
     const other = tested.others.find(({ verdict }) => verdict === 'failed');
     const document = retestDocument(tested);
     // The entry's own plan must not fail in any way.
@@ -48,6 +59,8 @@ export async function runCorpus(
     if (failed !== undefined) outcome = 'broken';
     if (tested.others.some(isLost)) outcome = 'lost';
     const instead = own !== undefined && failed === own ? insteadOfPassing(own) : document.text;
+    if (outcome === 'kept' && entry.quick === undefined && tested.quickForm.length > 0)
+      onProof?.(name, tested.quickForm);
     const shown = failed ?? tested.open ?? other;
     add({
       name,

@@ -37,6 +37,8 @@ export interface CorpusEntry {
   readonly plan: RunPlan;
   /** How often variations failed on the build that had the bug. */
   readonly measured?: Measurement;
+  /** The variations of its quick form. A retest that has passed has chosen them. */
+  readonly quick?: readonly number[] | undefined;
 }
 
 /** An entry with the file that it stands in. */
@@ -59,6 +61,7 @@ const form = z.strictObject({
   needs: z.array(line),
   plan: z.unknown(),
   measured: MEASUREMENT.optional(),
+  quick: z.array(z.int().min(1)).min(1).max(2).optional(),
 });
 
 /** Everything that makes an honest run of this plan impossible. */
@@ -72,8 +75,28 @@ export function entrySignature({ property, site }: Pick<CorpusEntry, 'property' 
 }
 
 /** The text of an entry: one spelling, so that equal entries are equal files. */
-export function entryText({ version, expect, note, property, site, needs, plan, measured }: CorpusEntry): string {
-  const head = { version, expect, note, property, site, needs, plan: JSON.parse(planText(plan)) as unknown, measured };
+export function entryText({
+  version,
+  expect,
+  note,
+  property,
+  site,
+  needs,
+  plan,
+  measured,
+  quick,
+}: CorpusEntry): string {
+  const head = {
+    version,
+    expect,
+    note,
+    property,
+    site,
+    needs,
+    plan: JSON.parse(planText(plan)) as unknown,
+    measured,
+    quick,
+  };
   return `${JSON.stringify(head, null, 1)}\n`;
 }
 
@@ -176,4 +199,12 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
     if (former !== undefined && former.name !== name) rmSync(join(folder, former.name));
   });
   return { name, isNew: true };
+}
+
+/** Adds one field, and leaves the others as an earlier release may have written them. Throws a `UserError` if it cannot. */
+export function keepQuickForm(path: string, quick: readonly number[]): true {
+  const { value } = parseJson(readText(path, 'corpus entry'), path);
+  const text = `${JSON.stringify({ ...Object(value), quick }, null, 1)}\n`;
+  orCannotWrite(`the corpus entry ${path}`, 'free or unlock the folder', () => writeWhole(path, text));
+  return true;
 }

@@ -4,45 +4,39 @@ import {
   CORPUS_VERSION,
   type CorpusEntry,
   entrySignature,
-  type KeptEntry,
   keepEntry,
   keptAs,
   needsOf,
   readCorpus,
 } from '../../campaign/known-failures/corpus.ts';
-import { type CorpusVerdict, runCorpus } from '../../campaign/known-failures/corpus-replay.ts';
 import { siteOf } from '../../campaign/known-failures/signature.ts';
 import { measure } from '../../campaign/reduce/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
 import { endOf, type Limits, type Runner } from '../../campaign/reduce/retest/runner.ts';
 import { soughtIn } from '../../campaign/reduce/retest/sought.ts';
-import { type BundleContent, readBundle, saveBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { type BundleContent, readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
-import { commandFor } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { countText } from '../../plan/count-text.ts';
-import { EXIT, worstExit } from '../../plan/exit-codes.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { UserError, unlessUserError } from '../../plan/user-error.ts';
-import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
-import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
+import { UserError } from '../../plan/user-error.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { type CorpusRunOptions, runEntries } from './run.ts';
 
-export interface CorpusOptions extends Limits {
+export interface CorpusOptions extends Limits, CorpusRunOptions {
   readonly action: 'add' | 'list' | 'run';
   /** Only for `add`. */
   readonly bundle: string | null;
   readonly note: string | null;
   readonly database: string | null;
-  readonly folder: string;
   /** null: as many as there are cores. */
   readonly jobs: number | null;
-  readonly json: boolean;
 }
 
 type Workers = Pick<Engine, 'worker' | 'watchdogMs' | 'versions'>;
@@ -64,7 +58,9 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
     say: (text) => out.stderr(`corpus: ${text}\n`),
   };
   try {
-    return await (options.action === 'add' ? add(options, out, runner) : replayAll(options, out, runner, engine));
+    return await (options.action === 'add'
+      ? add(options, out, runner)
+      : runEntries(options, out, runner, engine.versions));
   } finally {
     pool.close();
   }
@@ -201,59 +197,4 @@ function list({ folder, json }: CorpusOptions, out: CommandOutput): number {
 
 function sizeOf({ scenario, variant, seed, faults }: RunPlan): object {
   return { scenario, variant, seed, faults: faults.length };
-}
-
-async function replayAll(options: CorpusOptions, out: CommandOutput, runner: Runner, engine: Workers): Promise<number> {
-  const kept = readCorpus(options.folder);
-  if (kept.length === 0) {
-    throw new UserError(`the corpus ${options.folder} is empty`, 'add a failure: firedrill corpus add BUNDLE');
-  }
-  for (const { name, entry } of kept) checkPlanNames(entry.plan, `${join(options.folder, name)}: plan`);
-  const heard: CorpusVerdict[] = [];
-  const soFar = (): FoundSoFar => ({
-    lines: [...verdictLines(heard, kept), `${kept.length - heard.length} more were not tested to their end`],
-    isUnexpected: heard.some(({ outcome }) => outcome === 'broken'),
-  });
-  const verdicts = await reportingOnInterrupt(out, soFar, () =>
-    runCorpus(
-      kept,
-      runner,
-      (result) => save(result, engine),
-      (verdict) => heard.push(verdict),
-    ),
-  );
-  if (options.json) out.stdout(`${JSON.stringify({ entries: verdicts }, null, 2)}\n`);
-  else out.stdout(`${verdictLines(verdicts, kept).join('\n')}\n`);
-  return worstExit(
-    verdicts.map(({ outcome }) => {
-      if (outcome === 'lost') return EXIT.internal;
-      if (outcome === 'inconclusive') return EXIT.inconclusive;
-      return outcome === 'broken' ? EXIT.unexpected : EXIT.expected;
-    }),
-  );
-}
-
-const NO_LONGER_APPLIES =
-  'Its faults no longer find what they waited for, so it tests nothing. If your fix has removed that step, delete the file.';
-
-const replayLines = (bundle: string | undefined): string[] =>
-  bundle === undefined ? [] : [`  ${commandFor('replay', bundle)}`];
-
-function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): string[] {
-  const off = verdicts.filter(({ outcome }) => outcome !== 'kept');
-  const lines = off.flatMap(({ name, expect, signature, outcome, instead, retest: tested, bundle }) => [
-    `${name}: ${outcome === 'lost' ? 'lost' : `must ${expect === 'passes' ? 'pass' : 'fail'}`} (${signature}), ${instead}`,
-    `  ${kept.find((each) => each.name === name)?.entry.note ?? ''}`,
-    ...replayLines(bundle),
-    ...(instead.endsWith('vacuous') || tested?.answer === 'not-reached' ? [`  ${NO_LONGER_APPLIES}`] : []),
-  ]);
-  const passes = verdicts.flatMap(({ name, outcome, retest: tested, bundle }) =>
-    outcome === 'kept' && tested ? [`${name}: ${tested.text}`, ...replayLines(bundle)] : [],
-  );
-  return [...passes, ...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as expected`];
-}
-
-/** A bundle that cannot be written must not cost the verdict. */
-function save(result: RunResult, { versions }: Workers): string | undefined {
-  return unlessUserError(() => saveBundle('reports/corpus', result, versions), undefined);
 }

@@ -1,13 +1,13 @@
 import { UserError } from '../../plan/user-error.ts';
 import { readFor, readJobs, readRuns } from '../argument-values.ts';
-import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, text, value } from '../row.ts';
 import type { CorpusOptions } from './corpus.ts';
 
 const ACTIONS = ['add', 'list', 'run'] as const;
 
 export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOptions }> = {
   name: 'corpus',
-  usage: 'corpus <action> [bundle]',
+  usage: 'corpus <action> [names..]',
   summary: 'keep plans that once failed, and replay them all',
   brief: {
     summary: 'keep a failure as a regression test',
@@ -16,12 +16,14 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     notes: 'Commit the folder corpus. The gate then tests each of its failures again.',
   },
   positionals: [
-    ['action', 'add a failure, list the entries, or run them all'],
-    ['bundle', "for add: a failure's hash, or its file"],
+    ['action', 'add a failure, list the entries, or run them'],
+    ['names', "for add: a failure's hash, or its file; for run: the names of single entries"],
   ],
   options: [
     value('note', 'for add: one line on what went wrong'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
+    flag('quick', 'for run: only one or two short runs of each entry whose fix is proved, which is no full retest'),
+    value('junit', 'for run: also write the verdicts to this file, as JUnit XML'),
     value('corpus', 'folder of the entries (default: corpus)'),
     value('runs', 'for add: the variations to measure (default: up to 20); for run: the most runs of an entry'),
     value('for', 'the limit of real time for the variations of each entry (default: 15m)'),
@@ -31,6 +33,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   examples: [
     ['$0 corpus add aa6d6e0d --note "a retry was charged twice"', 'keep the plan of a bug, before you fix it'],
     ['$0 corpus run', 'exit with 1 if an entry no longer ends as expected'],
+    ['$0 corpus run d341982c --quick --junit junit.xml', 'a quick test of one fixed bug, for CI'],
   ],
   notes: [
     'An entry must pass once its bug is fixed. An entry with a mutant, a guard that is switched off or a literal',
@@ -45,7 +48,9 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
   if (action === undefined) {
     throw new UserError(`corpus has no action ${text(values, 'action')}`, `use one of ${ACTIONS.join(', ')}`);
   }
-  const bundle = text(values, 'bundle');
+  const named = list(values, 'names');
+  const [bundle, another] = action === 'run' ? [] : named;
+  if (another !== undefined) throw new UserError(`corpus ${action} takes no ${another}`, 'add one failure at a time');
   const note = text(values, 'note');
   if (action === 'add' && bundle === undefined) {
     throw new UserError(
@@ -58,7 +63,17 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
     const what = bundle ?? (note === undefined ? '--db' : '--note');
     throw new UserError(`corpus ${action} takes no ${what}`, 'leave it out, or use corpus add');
   }
+  const [quick, junit] = [isSet(values, 'quick'), text(values, 'junit')];
+  if (action !== 'run' && (quick || junit !== undefined))
+    throw new UserError(
+      `corpus ${action} takes no ${quick ? '--quick' : '--junit'}`,
+      'leave it out, or use corpus run',
+    );
+  if (junit === '') throw new UserError('--junit names no file', 'give one, as in --junit junit.xml');
   return {
+    ...(action === 'run' && named.length > 0 && { entries: named }),
+    ...(quick && { quick }),
+    ...(junit !== undefined && { junit }),
     action,
     bundle: bundle ?? null,
     note: note ?? null,

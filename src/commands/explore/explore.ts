@@ -2,6 +2,7 @@ import { fileInStack } from '../../engine/systems/defined.ts';
 import { maskedData, throwMasked } from '../../plan/secrets/masking.ts';
 import type { DefinedSystem } from '../../system/definition/definition.ts';
 import type { Explored, ExploreOptions, Replayed } from '../../system/results.ts';
+import type { CorpusTestOptions, TestedEntry } from './test-corpus.ts';
 
 /** The simulator is loaded when it is used: services import `sometimes` from the same entry in production. */
 
@@ -19,6 +20,14 @@ export async function explore(system: DefinedSystem | URL, options?: ExploreOpti
 /** Runs one seed as `explore` did, unshrunk. It resolves whatever the verdict is. */
 export async function replay(system: DefinedSystem | URL, seed: number): Promise<Replayed> {
   return (await import('./seeds.ts')).replaySeed(await definedAt(system), seed).catch(throwMasked);
+}
+
+/**
+ * Runs the quick forms of the fixed bugs in the config's corpus, as `firedrill corpus run --quick` does. That is no full
+ * retest. Rejects if an entry fails or is inconclusive, and if there is none.
+ */
+export async function testCorpus(system: DefinedSystem | URL, options?: CorpusTestOptions): Promise<TestedEntry[]> {
+  return (await import('./test-corpus.ts')).testEntries(system, options ?? {});
 }
 
 async function definedAt(system: DefinedSystem | URL): Promise<DefinedSystem> {

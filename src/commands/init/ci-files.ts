@@ -45,6 +45,7 @@ export function ciFiles(
     github: [
       ['github-nightly.yml', '.github/workflows/firedrill-nightly.yml'],
       ['github-gate.yml', '.github/workflows/firedrill-gate.yml'],
+      ...(cluster ? [['github-pull-request.yml', '.github/workflows/firedrill-pull-request.yml']] : []),
     ],
     gitlab: [['gitlab.yml', 'firedrill.gitlab-ci.yml']],
     none: [],
@@ -76,7 +77,9 @@ export function ciFiles(
       all.map((step) => stepText(step, head, here)).join('\n');
     const own = (ci === 'github' && cluster?.hasImages ? withoutContainer(text) : text)
       .replace(/^(.*)npm ci$/gm, (_, head) => linesOf(steps, head))
-      .replace(/^(.*)(mkdir .*build-start)$/m, (_, head, line) => linesOf([...cluster!.compilers, line], head))
+      .replace(/^(.*)(mkdir .*build-start|sh firedrill\.build\.sh)$/m, (_, head, line) =>
+        linesOf([...cluster!.compilers, line], head),
+      )
       .replaceAll('npx firedrill', commandOf(answers));
     if (!isBelow) return own;
     // Caches and artifacts are named from the root of the repository, commands from this folder.

@@ -3,6 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Answers } from '../../web/init/answers.ts';
+import { packagesOf } from '../../web/init/packages.ts';
 import { buildFolders } from './build-files.ts';
 import { ciFiles } from './ci-files.ts';
 import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
@@ -14,7 +15,12 @@ export const INSTALL_SCRIPT = 'firedrill.install.sh';
 interface Launched {
   readonly command?: readonly string[];
   readonly image?: string | URL;
+  readonly tools?: readonly string[];
 }
+
+/** The programs of an image come with it. */
+const namesIn = ({ command, image, tools = [] }: Launched): readonly string[] =>
+  image ? [] : [...(Array.isArray(command) ? command.slice(0, 1) : []), ...tools];
 
 /** A definition has only the rendered pods, so the text of the config must show what renders them. */
 function renderersOf(config: string): string[] {
@@ -49,7 +55,7 @@ function noToolchainNote(): string {
 
 /** The files of the jobs, and what the user must still arrange for them. */
 export function clusterJobs(
-  { services, workload }: SystemDefinition,
+  { services, workload, clients = {}, operations }: SystemDefinition,
   answers: Pick<Answers, 'ci' | 'tooling'>,
   config = '',
 ) {
@@ -63,6 +69,17 @@ export function clusterJobs(
   // GitHub's runners have Docker, helm and kustomize.
   if (!isGithub && hasImages) steps.push(aptStep(isGithub, ['skopeo']));
   const missing = answers.ci === 'none' ? [] : handOverProblems(script);
+  const launched: Launched[] = [
+    ...programs,
+    ...Object.values(clients).flat().map(Object),
+    { tools: operations?.tools ?? [] },
+  ];
+  const { packages, unknown } = packagesOf(answers.ci === 'none' ? [] : launched.flatMap(namesIn));
+  if (packages.length > 0) steps.push(aptStep(isGithub, packages));
+  if (unknown.length > 0)
+    missing.push(
+      `The jobs do not install ${unknown.join(', ')}, for which this machine knows no Debian package. Do that in ${INSTALL_SCRIPT}.`,
+    );
   if (answers.ci === 'gitlab') {
     const renderers = renderersOf(config);
     if (renderers.includes('helm') || /\bhelm /.test(script)) steps.push(helmStep());
@@ -78,6 +95,7 @@ export function clusterJobs(
       missing.push(`${BUILD_SCRIPT} runs ${tool}, which the image of the GitLab jobs lacks. Add it to the jobs.`);
   }
   return {
+    packages,
     texts: ciFiles(answers, { steps, compilers, hasImages }),
     missing,
     notes: lacksToolchain ? [noToolchainNote()] : [],

@@ -78,7 +78,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const missing = verdict === 'passed' ? [] : [...run.problems];
   if (written.includes(BUILD_SCRIPT) && executables !== '')
     missing.push(
-      `Make sure that ${BUILD_SCRIPT} builds ${executables}, or that ${INSTALL_SCRIPT} installs what is not built. Committed files need nothing.`,
+      `Make sure that ${BUILD_SCRIPT} builds ${executables}, or that ${INSTALL_SCRIPT} installs what is not built. Committed files need nothing.${jobs.packages.length === 0 ? '' : ` The jobs install ${jobs.packages.join(', ')} with apt-get.`}`,
     );
   if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
     missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');

@@ -23,6 +23,26 @@ export function junitReport(model: ReportModel): string {
   return xmlText(element('testsuites', { name: 'firedrill', ...sumOf(all) }, all));
 }
 
+interface PlainCase {
+  readonly name: string;
+  /** Undefined for a case that has passed. */
+  readonly mark: 'failure' | 'error' | 'skipped' | undefined;
+  readonly message: string;
+  readonly lines: readonly string[];
+}
+
+/** One suite, for a command that has verdicts and no report. */
+export function junitOfCases(name: string, given: readonly PlainCase[]): string {
+  const cases = given.map(({ mark, message, lines, ...each }) =>
+    testCase(name, each.name, '0.000', [
+      ...(mark === undefined ? [] : [element(mark, { message })]),
+      element('system-out', {}, [lines.join('\n')]),
+    ]),
+  );
+  const suites = [element('testsuite', { name, ...countsOf(cases) }, cases)];
+  return xmlText(element('testsuites', { name: 'firedrill', ...sumOf(suites) }, suites));
+}
+
 /** A campaign that was cut short, or that tested nothing, must not look like one whose tests all passed. */
 function shortfallSuite(model: ReportModel): XmlElement[] {
   const shortfall = shortfallOf(model);

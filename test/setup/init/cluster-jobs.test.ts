@@ -1,7 +1,7 @@
 import { execSync, spawnSync } from 'node:child_process';
-import { chmodSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { usualBuild } from '../../../src/commands/init/build-files.ts';
 import { ciFiles } from '../../../src/commands/init/ci-files.ts';
@@ -24,6 +24,9 @@ function jobs(ci: 'github' | 'gitlab', command = ['./server']): string[] {
   return texts.map(([, text]) => text);
 }
 
+/** The nightly workflow and the gate's. */
+const sharded = (): string[] => jobs('github').slice(0, 2);
+
 it.each([
   ['go.mod', 'module a\n\ngo 1.22\n', 'actions/setup-go', 'go1.22.0.linux-amd64'],
   ['Cargo.toml', '', 'rustup toolchain install', 'sh.rustup.rs'],
@@ -35,7 +38,7 @@ it.each([
   enter({ [file]: text });
   const building = (step: string) => expect.stringMatching(`${step}.*"sh firedrill.build.sh"`);
   const parsed = [...jobs('github'), ...jobs('gitlab')].map((job) => JSON.stringify(parse(job)));
-  expect(parsed).toEqual([building(github), building(github), building(gitlab)]);
+  expect(parsed).toEqual([building(github), building(github), building(github), building(gitlab)]);
 });
 
 it('the jobs after the build get its Node and the digest of one image', () => {
@@ -44,7 +47,7 @@ it('the jobs after the build get its Node and the digest of one image', () => {
     execSync(['docker() { test $1 = pull || echo a@1; }; skopeo() { echo a@1; }', ...lines].join('\n'), {
       env: { ...process.env, ...env, GITHUB_OUTPUT: 'out' },
     }).toString();
-  for (const workflow of jobs('github').map((text) => parse(text))) {
+  for (const workflow of sharded().map((text) => parse(text))) {
     const { build, ...others } = workflow.jobs;
     const pin = build.steps.find(({ id }: { id?: string }) => id === 'pin');
     expect(run([pin.run, 'cat out; rm out'], workflow.env)).toMatch(/^node=\d+\.\d+\.\d+\nimage=a@1\n$/);
@@ -57,7 +60,7 @@ it('the jobs after the build get its Node and the digest of one image', () => {
   const lines = [...build.script.slice(1, 3), `. ../${build.artifacts.reports.dotenv}`, `echo ${shared.image}`];
   expect(run(lines, {})).toBe('a@1\n');
   const { texts } = clusterJobs({ services: { n1: { image: 'a' } } }, { ci: 'github', tooling: toolingOf('npm') });
-  for (const [, text] of texts) {
+  for (const [, text] of texts.slice(0, 2)) {
     expect(text).not.toMatch(/container|image\b/i);
     expect(JSON.stringify(parse(text).jobs.shard)).toContain('needs.build.outputs.node');
   }
@@ -80,9 +83,47 @@ it.each([1, 3, 70])('on GitLab, each search that exits with %i fails the pipelin
   expect(jobs('github').join()).not.toContain('continue-on-error');
 });
 
+it('a pull request runs the quick forms, and fails with them once there is a corpus', () => {
+  enter({ 'log/go.mod': '' }, 'log');
+  const github = parse(jobs('github')[2]!);
+  const { 'firedrill-corpus': gitlab, 'firedrill-build': build } = parse(jobs('gitlab')[0]!);
+  expect(github.on).toHaveProperty('pull_request');
+  expect(build.rules).toContainEqual(gitlab.rules[0]);
+  expect([gitlab.rules[0].if, gitlab.artifacts.reports.junit]).toEqual([
+    expect.stringContaining('merge_request_event'),
+    'log/reports/corpus/junit.xml',
+  ]);
+  const ends = () =>
+    [github.jobs.corpus.steps.at(-2).run, ...gitlab.script].map((line) => {
+      const { status, stdout } = spawnSync('sh', ['-e', '-c', `npx() { echo "$2 $3 $4"; return 2; }; ${line}`]);
+      return `${status} ${stdout}`.trim();
+    });
+  expect(ends()).toEqual(['0', '0']);
+  mkdirSync('corpus');
+  expect(ends()).toEqual(['2 corpus run --quick', '2 corpus run --quick']);
+});
+
+it('every job installs the packages of the programs, and init names a program without one', () => {
+  const script = `#!/bin/sh
+    case "$*" in --search*/relay*) echo "relay-tools:amd64: $2" ;; --search*/nap*) echo "basics: $2" ;;
+      '--status basics') echo 'Essential: yes' ;; esac`;
+  const bin = scratch({ 'dpkg-query': script, relay: '', nap: '', homemade: '' });
+  chmodSync(join(bin, 'dpkg-query'), 0o755);
+  vi.stubEnv('PATH', `${bin}:${process.env['PATH']}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  enter({ server: '' });
+  const services = { n1: { command: ['./server'], tools: ['relay', 'nap', 'homemade', 'sh'] } };
+  for (const ci of ['github', 'gitlab'] as const) {
+    const { texts, missing } = clusterJobs({ services }, { ci, tooling: toolingOf('npm') });
+    const counts = texts.map(([, text]) => text.match(/apt-get install -y relay-tools$/gm)?.length);
+    expect(counts).toEqual(ci === 'github' ? [3, 3, 1] : [1]);
+    expect(missing.join()).toContain('do not install homemade, for which');
+  }
+});
+
 it('one job builds, and all install the runtime', () => {
   enter({ 'go.mod': '', 'pom.xml': '' });
-  for (const text of jobs('github'))
+  for (const text of sharded())
     expect([/setup-go/g, /sh firedrill.build.sh/g, /setup-java/g].map((step) => text.match(step)!.length)).toEqual([
       1, 1, 3,
     ]);
@@ -137,13 +178,13 @@ it('the jobs keep what the build has made, also in a subfolder', ({ skip }) => {
   for (const job of ['.firedrill-shard', 'firedrill-nightly', 'firedrill-gate'])
     expect(gitlab[job].after_script[0]).toBe('cd log');
   expect(gitlab['firedrill-build'].artifacts.paths).toContain('log/reports/binaries.tar.gz');
-  for (const text of jobs('github'))
+  for (const text of sharded())
     expect(text).toMatch(/go-version-file: "log\/go.mod".*upload-artifact.* log\/reports\/binaries.tar.gz/s);
 });
 
 it.each(['github', 'gitlab'] as const)('on %s, only the jobs of a web service run the corpus after the gate', (ci) => {
   enter({});
-  expect(jobs(ci).join()).not.toMatch(/corpus run|failures that were kept/);
+  expect(jobs(ci).join()).not.toMatch(/corpus run(?! --quick)|failures that were kept/);
   expect(ciFiles({ ci, tooling: toolingOf('npm') }).join()).toContain('corpus run');
 });
 

@@ -17,6 +17,8 @@ const PASSES_MIN = 10;
 /** The variations for a failure whose rate is unknown, and the most for a rare one. */
 const RUNS_USUAL = 30;
 const RUNS_MAX = 100;
+/** A variation of a quick form can miss the trigger, as the first does when that has moved. So many others may then step in. */
+const QUICK_SPARES = 2;
 /** The runs at a call that may have become the failing one. */
 const RUNS_AT_CALL = { min: 2, max: 8 };
 /** The runs of the neighbourhood have numbers, and so seeds, of their own. */
@@ -26,6 +28,8 @@ export interface StoredFailure {
   readonly plan: RunPlan;
   readonly sought: Sought;
   readonly measured?: Measurement | undefined;
+  /** With this, only these variations of the measured plan run. That is no full retest. */
+  readonly quick?: readonly number[] | undefined;
 }
 
 export interface Experiment {
@@ -50,6 +54,15 @@ export interface Counts {
   readonly unchecked: string | undefined;
   /** Why the failure's place may be none of those that were tried. */
   readonly doubt: string | undefined;
+  readonly isQuick: boolean;
+  /** The variations that would make the best quick form. There are none without a measurement. */
+  readonly quickForm: readonly number[];
+}
+
+interface Pass {
+  readonly number: number;
+  readonly events: number;
+  readonly fired: ReadonlySet<string>;
 }
 
 /** A run in which no fault took effect is inconclusive anyway. */
@@ -81,13 +94,13 @@ export class Experiments {
   private readonly numbers: number[];
   /** An edit may have made the measured plan a poor one, so each of these gets a run too. */
   private readonly otherPlans: RunPlan[];
-  private readonly firedInPasses: Set<string>[] = [];
+  private readonly passes: Pass[] = [];
   private readonly others: RunResult[] = [];
   private readonly runs = { usual: 0, nearby: 0 };
   private nearbyPassed = 0;
 
   constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, release }: Runner) {
-    const { plan, sought, measured } = stored;
+    const { plan, sought, measured, quick } = stored;
     this.stored = stored;
     this.runsMax = runsMax ?? Infinity;
     this.mayExceedRuns = mayExceedRuns;
@@ -97,13 +110,19 @@ export class Experiments {
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
     this.neighbours = new Neighbours(this.stems[0]!, measured, new Outline(plan, release), runsAtCall(measured));
     // The stored plan comes first, and then the variations that failed before.
-    const count = runsMax ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
-    this.numbers = [...new Set([0, ...(measured?.failing ?? []), ...Array(count).keys()])].slice(0, count);
+    const count = runsMax ?? (quick ? quick.length + QUICK_SPARES : measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
+    const all = Array.from({ length: count }, (_, at) => at + 1);
+    this.numbers = [...new Set([...(quick ?? [0]), ...(measured?.failing ?? []), ...all])].slice(0, count);
   }
 
   /** The next runs, as far as those before them tell. Variations and the neighbourhood take turns. */
   next(count: number): Experiment[] {
     const { usual, nearby } = this.runs;
+    const { quick } = this.stored;
+    if (quick)
+      return this.numbers
+        .slice(0, Math.min(count, Math.max(0, quick.length - this.reached.length)))
+        .map((each) => this.variation(each));
     if (usual === 0) return [{ number: 0, plan: this.stored.plan }];
     if (usual + nearby >= this.runsMax) return this.mayExceedRuns ? this.nearby(count, true) : [];
     const variations = this.needsVariations ? this.numbers.slice(0, count).map((each) => this.variation(each)) : [];
@@ -123,7 +142,7 @@ export class Experiments {
     if (number < FIRST_NEARBY) {
       this.runs.usual++;
       this.numbers.shift();
-      if (hasPassed) this.firedInPasses.push(firedIn(result));
+      if (hasPassed) this.passes.push({ number, events: result.events, fired: firedIn(result) });
       return;
     }
     this.runs.nearby++;
@@ -136,25 +155,42 @@ export class Experiments {
     const { movedTo, unchecked, doubt } = this.neighbours;
     return {
       runs: this.runs.usual + this.runs.nearby,
-      passed: this.passed,
+      passed: this.reached.length,
       nearby: this.nearbyPassed,
       before: this.stored.measured,
       others: this.others,
       movedTo,
       unchecked,
       doubt,
+      isQuick: this.stored.quick !== undefined,
+      quickForm: this.quickForm,
     };
   }
 
-  /** If a stored site turns up after all, the passes at the one that took its place no longer count. */
-  private get passed(): number {
+  /** The passes with the trigger. If a stored site turns up after all, the passes at the one that took its place no longer count. */
+  private get reached(): Pass[] {
     const moved = this.neighbours.movedSites;
     const trigger = triggerOf(this.stored).map((name) => name.replace(/(?<= at ).+/, (id) => moved.get(id) ?? id));
-    return this.firedInPasses.filter((fired) => trigger.every((name) => fired.has(name))).length;
+    return this.passes.filter(({ fired }) => trigger.every((name) => fired.has(name)));
+  }
+
+  /** The shortest passes, preferably of variations that failed with the bug. One is enough if all of them did. */
+  private get quickForm(): number[] {
+    if (this.stored.measured === undefined) return [];
+    const { failing, runs } = this.stored.measured;
+    const rank = ({ number }: Pass): number => (failing.includes(number) ? 0 : 1);
+    const best = this.passedVariations.sort((one, other) => rank(one) - rank(other) || one.events - other.events);
+    return best.slice(0, failing.length === runs ? 1 : 2).map(({ number }) => number);
+  }
+
+  /** The measured rate is that of the variations, and not of the stored plan. */
+  private get passedVariations(): Pass[] {
+    return this.reached.filter(({ number }) => number > 0);
   }
 
   private get needsVariations(): boolean {
-    const { passed, stored, runs, runsMax } = this;
+    const { stored, runs, runsMax } = this;
+    const passed = this.reached.length;
     if (passed === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;
     return !stored.measured || passed < PASSES_MIN || missChance(stored.measured, passed) > MISS_CHANCE_WANTED;
   }

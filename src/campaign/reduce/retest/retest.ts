@@ -64,7 +64,7 @@ async function* runsOf(experiments: Experiments, runner: Runner, endsAtMs: numbe
   while (Date.now() < endsAtMs) {
     const batch = experiments.next(runner.width);
     if (batch.length === 0) return;
-    if (batch[0]!.number > 0 && !hasSaid) {
+    if (batch[0]!.number > 0 && !hasSaid && !experiments.counts.isQuick) {
       runner.say?.('the plan itself does not have the failure; trying variations of it');
       hasSaid = true;
     }
@@ -104,6 +104,8 @@ export async function retest(stored: StoredFailure, runner: Runner, own?: RunRes
 function answerOf({ passed, nearby, others, before, open, ...left }: Omit<Retest, 'answer'>): Retest['answer'] {
   // Where most runs end in another failure, that one may hide the one that is sought.
   if (open !== undefined || others.length > passed + nearby || others.some(isLost)) return 'unsure';
+  // The few runs of a quick form do not show that the trigger is gone.
+  if (left.isQuick) return passed === 0 ? 'unsure' : 'passes';
   if (passed === 0) return 'not-reached';
   if (left.unchecked !== undefined || left.doubt !== undefined) return 'unsure';
   if (before === undefined) return 'passes';
@@ -127,12 +129,20 @@ function countsText({ passed, nearby, before, others, open, movedTo }: Retest): 
   ].join('; ');
 }
 
+function quickText({ answer, runs, passed, others, open = others[0] }: Retest): string {
+  if (answer === 'passes')
+    return `its quick form reached the trigger in ${countText(passed, 'run')} and passed, which is no full retest`;
+  if (open !== undefined) return `inconclusive: a run of its quick form ended with ${signatureOf(open)}`;
+  return `inconclusive: its quick form passed with the trigger in none of ${countText(runs, 'run')}; a full retest also tries other places`;
+}
+
 export function retestText(tested: Retest): string {
-  const { answer, runs, failure, isOutOfTime, open, unchecked, doubt } = tested;
+  const { answer, runs, failure, isOutOfTime, open, unchecked, doubt, isQuick } = tested;
   if (failure !== undefined)
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
   if (isOutOfTime)
     return `inconclusive: its time limit ended the retest after ${countText(runs, 'run')} without the failure`;
+  if (isQuick) return quickText(tested);
   if (answer === 'not-reached')
     return `inconclusive: the trigger is no longer reached, since none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
   if (answer === 'passes') return countsText(tested);
@@ -151,6 +161,7 @@ export function retestDocument(tested: Retest) {
     nearby,
     otherFailures: others.length,
     before: before === undefined ? null : { runs: before.runs, failed: before.failing.length },
+    ...(tested.isQuick && { quick: true }),
     text: retestText(tested),
   };
 }
