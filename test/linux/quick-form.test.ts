@@ -50,7 +50,8 @@ it('a fixed bug gets a quick form, which fails when the bug is back', { timeout:
   const quick = { runs: 1, quick: true, answer: 'passes', text: expect.stringContaining('no full retest') };
   expect(await retests(`${path.slice(-13, -5)} --quick`)).toMatchObject([quick]);
   expect(await retests(`other ${path} --quick`)).toMatchObject([quick, quick]);
-  expect((await retests('other'))[0].runs).toBeGreaterThan(2);
+  // Three variations would do, but this plan has no neighbourhood that could show a rarer failure.
+  expect(await retests('other')).toMatchObject([{ runs: 10, before: { runs: 7, failed: 7 } }]);
   expect(await run('corpus run missing')).toMatchObject({
     code: 64,
     err: expect.stringContaining('no entry missing'),

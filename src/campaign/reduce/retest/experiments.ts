@@ -12,7 +12,7 @@ import type { Runner } from './runner.ts';
 import type { Sought } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
-/** The failure may be rarer in this build than in the one where its rate was measured. */
+/** The failure may be rarer in this build than where its rate was measured. The passes of the neighbourhood count too. */
 const PASSES_MIN = 10;
 /** The variations for a failure whose rate is unknown, and the most for a rare one. */
 const RUNS_USUAL = 30;
@@ -192,7 +192,8 @@ export class Experiments {
     const { stored, runs, runsMax } = this;
     const passed = this.reached.length;
     if (passed === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;
-    return !stored.measured || passed < PASSES_MIN || missChance(stored.measured, passed) > MISS_CHANCE_WANTED;
+    if (!stored.measured || missChance(stored.measured, this.passedVariations.length) > MISS_CHANCE_WANTED) return true;
+    return passed + this.nearbyPassed + this.nearby(PASSES_MIN).length < PASSES_MIN;
   }
 
   private variation(number: number): Experiment {
@@ -216,7 +217,8 @@ export class Experiments {
 /** About how many runs a retest takes to pass. A trigger that has moved needs more. */
 export function plannedRuns({ plan, sought, measured }: StoredFailure): number {
   if (!measured?.failing.length) return RUNS_USUAL;
-  let passes = PASSES_MIN;
+  let passes = 1;
   while (passes < RUNS_MAX && missChance(measured, passes) > MISS_CHANCE_WANTED) passes++;
-  return passes + rewritten(measured.plan, sought).length + (plan.faults.some(isAtSite) ? RUNS_AT_CALL.max : 0);
+  const nearby = rewritten(measured.plan, sought).length + (plan.faults.some(isAtSite) ? RUNS_AT_CALL.max : 0);
+  return Math.max(PASSES_MIN, 1 + passes + nearby);
 }
