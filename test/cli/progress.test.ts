@@ -60,7 +60,7 @@ describe('progress', () => {
     progress.show({ ...stateAt(150), left: 'about 3 min left' });
     const bar = `running [${'#'.repeat(7)}${'.'.repeat(23)}] 150/600 (about 3 min left) x`;
     expect(lines).toEqual(['a failure', bar, 'still running z']);
-    vi.advanceTimersByTime(10_000);
+    vi.advanceTimersByTime(15_000);
     expect(lines).toEqual(['a failure', bar]);
     progress.end();
     expect(lines).toEqual(['a failure', '']);

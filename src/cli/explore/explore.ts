@@ -11,6 +11,7 @@ import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
 import { interruptOfProcess } from '../interrupt.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { displayOf } from '../terminal/progress.ts';
 
 export interface ExploreCommandOptions {
   readonly system: string | undefined;
@@ -65,14 +66,16 @@ export async function explore(
       // The systems that are left share the time that is left.
       const shareMs = (endsMs - performance.now()) / (chosen.length - at);
       const progress = (text: string): void => out.stderr(`firedrill: ${system.name}: ${text}\n`);
+      const status = (text: string): void => displayOf(out, options.json).showRun(`${system.name}: ${text}`);
       const tell = options.json ? progress : (text: string): void => out.stdout(`${system.name}: ${text}\n`);
       const caller = {
         variables: variablesOf(options),
-        watcher: { tell, progress, signal },
+        watcher: { tell, progress, status, signal },
         usesAllCores: true,
         endsMs: performance.now() + shareMs,
       };
       ends.push(await ended(system.name, exploreSeeds(system, how, caller)));
+      displayOf(out, options.json).end();
       if (!options.json) tell(ends.at(-1)!.message);
     }
   } finally {

@@ -13,7 +13,7 @@ export interface Progress {
 interface Display {
   /** How far the command is, as a panel and as the line of a log. */
   show(lines: readonly string[], line: string): void;
-  /** How far a single slow run is. */
+  /** How far a single slow run is, or other work that reports every few seconds. */
   showRun(line: string): void;
   end(): void;
 }
@@ -21,8 +21,8 @@ interface Display {
 /** Nobody waits longer for the first word of what is done. A quicker command needs no progress in its log. */
 const SILENT_MS_MAX = 1_500;
 const LINE_EVERY_MS = 60_000;
-/** A slow run reports every five seconds, so it has ended if it is silent for longer. */
-const RUN_SHOWN_MS = 7_000;
+/** Such work reports at least every ten seconds, so it has ended if it is silent for longer. */
+const RUN_SHOWN_MS = 12_000;
 
 class PanelDisplay implements Display {
   private readonly panel: Panel;

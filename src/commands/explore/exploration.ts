@@ -325,7 +325,8 @@ class Exploration {
       this.shownMs = elapsedMs;
       const { length } = this.findings.list;
       const time = `${Math.round(elapsedMs / 1_000)}${ofLimit(this.budget.timeMs / 1_000)} s`;
-      this.watcher.progress(`${done} in ${time}, ${length === 0 ? 'no failure' : countText(length, 'failure')} so far`);
+      const { progress, status = progress } = this.watcher;
+      status(`${done} in ${time}, ${length === 0 ? 'no failure' : countText(length, 'failure')} so far`);
     }
     if (this.watcher.signal !== undefined || elapsedMs > UNBROKEN_MS) await setImmediate();
   }

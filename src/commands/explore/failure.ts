@@ -43,6 +43,8 @@ export interface Watcher {
   /** A failure has been found, or is now explained. */
   tell(text: string): void;
   progress(text: string): void;
+  /** How far the search or the shrinking is. Each such line replaces the one before it. */
+  status?(text: string): void;
   /** Present where the user can interrupt. The search then lets signals in between two runs. */
   readonly signal?: AbortSignal;
 }
@@ -206,7 +208,9 @@ async function shrunkOf(
     savedFaults = counts.faults;
     shownMs = performance.now();
     const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;
-    watcher.progress(`shrinking: ${countText(counts.faults, 'fault')} left after ${countText(runs, 'run')}, ${time}`);
+    (watcher.status ?? watcher.progress)(
+      `shrinking: ${countText(counts.faults, 'fault')} left after ${countText(runs, 'run')}, ${time}`,
+    );
   };
   const run = (plan: RunPlan, how: RunOptions) => runOn(system, plan, how);
   const whole = await cutOffAt(lastMs, run)(result.plan, { recording: false, recordDecisions: true });
