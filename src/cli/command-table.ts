@@ -244,7 +244,10 @@ const REPLAY: CommandRow = {
     value('node', 'only this host, by name or number'),
     flag('pack', "run only the programs in the bundle's pack, even if this machine has a build of its own"),
     flag('no-pack', 'run only the files of this machine'),
-    value('runs', 'on another build, the most runs that look for the failure; with 1, only the plan itself runs'),
+    value(
+      'runs',
+      'on another build, the most runs that look for the failure; with 1, the plan runs once, on this build',
+    ),
     value('for', 'the limit of real time for those runs (default: 15m)'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
     value('history', 'write the client operations to this file, for check-history; as EDN if it ends in .edn'),

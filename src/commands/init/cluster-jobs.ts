@@ -3,9 +3,9 @@ import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Answers } from '../../web/init/answers.ts';
-import { packagesOf } from '../../web/init/packages.ts';
 import { buildFolders } from './build-files.ts';
 import { ciFiles } from './ci-files.ts';
+import { packagesOf } from './packages.ts';
 import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
 
 export const BUILD_SCRIPT = 'firedrill.build.sh';
