@@ -42,9 +42,9 @@ export function orWarn<Value>(out: CommandOutput, action: () => Value): Value | 
 }
 
 /** The path of a new failure that the replay of `file` has met. Only a folder called `runs` is searched for a hash. */
-export function pathBeside(file: string, result: RunResult): string {
+export function newBundlePath(file: string, result: RunResult): string {
   const folder = dirname(file);
-  return bundlePath(basename(folder) === 'runs' ? join(folder, '..') : folder, result);
+  return bundlePath(basename(folder) === 'runs' ? join(folder, '..') : 'reports', result);
 }
 
 async function filesOf({ outcome, traced, explanation, origin }: ExplainedRun, engine: Engine) {
@@ -80,7 +80,7 @@ export async function keepNewFailure(
   engine: Engine,
 ): Promise<string | undefined> {
   const { result } = run.outcome;
-  const path = pathBeside(file, result);
+  const path = newBundlePath(file, result);
   if (addsNothing(path, run)) return path;
   const { account, recording } = await filesOf(run, engine);
   return orWarn(out, () => {

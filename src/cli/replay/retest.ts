@@ -13,7 +13,7 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { orWarn, pathBeside } from './keep.ts';
+import { newBundlePath, orWarn } from './keep.ts';
 
 export interface Retested extends Retest {
   /** The bundle of the variation that has failed. */
@@ -62,7 +62,7 @@ export async function retestBundle(
   if (tested.failure === undefined) return measured ? tested : { ...tested, advice: howToMeasure(file, bundle) };
   const failed = tested.failure.result;
   const saved = orWarn(out, () => {
-    const path = pathBeside(file, failed);
+    const path = newBundlePath(file, failed);
     writeBundle(path, bundleOf(failed, engine.versions));
     return path;
   });
