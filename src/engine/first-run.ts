@@ -1,8 +1,8 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 
-/** What the run without faults of a user's system has shown. Its marks count the work that it did. */
-export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
+/** What the run without faults of a user's system has shown. Its facts count the work that it did. */
+export interface FirstRun extends Pick<RunResult, 'reached' | 'facts' | 'acknowledged'> {
   /** Why it did no work, as in "in the run without faults, all 12 requests got 401"; '' when it did some. */
   readonly noWork: string;
   readonly remedy: string;

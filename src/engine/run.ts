@@ -1,3 +1,4 @@
+import { factsIn } from '../plan/facts/fact-log.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
 import { errorOfRun } from '../plan/run-error.ts';
@@ -231,6 +232,7 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
     committed: subject.committed(),
     ...(coverage ? { coverage: subject.features?.() ?? [] } : {}),
     reached: [...world.marks].sort((left, right) => (left[0] < right[0] ? -1 : left[0] > right[0] ? 1 : 0)),
+    ...factsIn(world).result(),
     faultsFired: nemesis.fired,
     faultsSuppressed: nemesis.suppressed.map((entry) => entry.label),
     alerts: ending.alerts,

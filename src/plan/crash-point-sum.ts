@@ -1,6 +1,6 @@
 /** How many of the crash points that runs have reached they have also tried. */
 import { isSecondFault, POINT_FAULTS, pairOf, partsOfKey, pointsOf } from './crash-points.ts';
-import type { MarkedRun } from './tried.ts';
+import type { JudgedFacts } from './tried.ts';
 
 /** A crash point is the site of a file call together with one fault. Only sites that some run reached are counted. */
 export interface CrashPointCount {
@@ -23,7 +23,7 @@ export class CrashPointSum {
   private readonly tried = new Set<string>();
   private readonly secondFaults = new Set<string>();
 
-  add(run: MarkedRun): void {
+  add(run: JudgedFacts): void {
     const { sites, passed, tried } = pointsOf(run);
     for (const [id, words] of sites) this.sites.set(id, words);
     for (const key of tried.keys()) if (isSecondFault(key)) this.secondFaults.add(key);

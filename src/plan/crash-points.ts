@@ -1,10 +1,9 @@
 /**
  * A site is a file call of a service, with its stack. A crash point is a site together with one fault that can hit there.
- * Runs report both in their marks, so that the search and all reports count the same.
+ * Runs report both in their facts, so that the search and all reports count the same.
  */
 import type { FaultPlan } from './plan.ts';
-import { countsAsTried, type MarkedRun } from './tried.ts';
-import { workMark } from './work-marks.ts';
+import { countsAsTried, type JudgedFacts } from './tried.ts';
 
 /** The faults of crash points, with their words. */
 export const POINT_FAULTS = {
@@ -67,7 +66,7 @@ export const pairOf = (point: string): string => point.split('-', 1)[0]!;
 /** Whether a key is that of a point which was hit after another hit on the same host. */
 export const isSecondFault = (key: string): boolean => Object.hasOwn(POINT_FAULTS, key.split(' ')[2] ?? '');
 
-/** What the marks of one run say. */
+/** What the facts of one run say. */
 export interface PointsOfRun {
   /** The words for each site, by its id. */
   readonly sites: ReadonlyMap<string, string>;
@@ -79,21 +78,9 @@ export interface PointsOfRun {
   readonly tried: ReadonlyMap<string, number>;
 }
 
-const SITE = workMark('site', '');
-const PASSED = workMark('point', '');
-const TRIED = workMark('tried', '');
-
-export function pointsOf(run: MarkedRun): PointsOfRun {
-  const sites = new Map<string, string>();
-  const passed = new Map<string, number>();
-  const hit = new Map<string, number>();
-  for (const [mark, count] of run.reached) {
-    if (mark.startsWith(PASSED)) passed.set(mark.slice(PASSED.length), count);
-    else if (mark.startsWith(TRIED)) hit.set(mark.slice(TRIED.length), count);
-    else if (mark.startsWith(SITE)) {
-      const idEnd = mark.indexOf(' ', SITE.length);
-      sites.set(mark.slice(SITE.length, idEnd), mark.slice(idEnd + 1));
-    }
-  }
+export function pointsOf(run: JudgedFacts): PointsOfRun {
+  const sites = new Map(run.facts?.sites?.map(({ id, words }) => [id, words]));
+  const passed = new Map(run.facts?.passedPoints?.map(({ point, count }) => [point, count]));
+  const hit = new Map(run.facts?.hitPoints?.map(({ point, count }) => [point, count]));
   return { sites, passed, hit, tried: hit.size > 0 && countsAsTried(run) ? hit : new Map() };
 }

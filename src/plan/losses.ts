@@ -2,7 +2,6 @@
 
 import type { RunPlan } from './plan.ts';
 import type { Finding } from './result.ts';
-import { workMark } from './work-marks.ts';
 
 /** Stored entries have these words, so they must not change. */
 export const CLEAN_POWER_LOSS = 'a power loss that undoes nothing';
@@ -32,9 +31,6 @@ export const SPARES_FROM_US = 'sparesFromUs';
 
 /** With this setting, a run goes on after a service has crashed, and reports the crash at its end. */
 export const SPARES_CRASH = 'goesOnAfterCrash';
-
-/** The mark of a run in which a power loss has taken files in /dev/shm. */
-export const SHARED_MEMORY_LOST = workMark('total', 'shared memory lost');
 
 export const listIn = (lines: string | number | undefined): string[] => (lines ? `${lines}`.split('\n') : []);
 

@@ -1,7 +1,6 @@
 /** Bugs that firedrill can plant in an unchanged program, because it answers the program's calls and owns its disks. */
 import type { RunPlan } from './plan.ts';
 import { UserError } from './user-error.ts';
-import { workMark } from './work-marks.ts';
 
 /** The setting of a plan that names its bug: a built-in canary, or `ONE_SYNC` and the words of a site. */
 export const PLANTED = 'planted';
@@ -18,12 +17,6 @@ export const ONLY_RESTART = 'last-restart';
 
 /** Only the syncs at one site do nothing. Without a site all of them work, and the run only lists their sites. */
 export const ONE_SYNC = 'sync at ';
-
-/** The marks of such runs: the bug has taken effect, and a sync was called at a site. */
-export const PLANTED_FIRED = workMark('total', 'planted bug');
-/** After `old-disks`, a read has returned a value that no disk has any more. */
-export const READ_FROM_MEMORY = workMark('total', 'read from memory');
-export const SYNC_SITE = workMark('total', ONE_SYNC);
 
 export const plantedIn = ({ settings }: Pick<RunPlan, 'settings'>): string => String(settings?.[PLANTED] ?? '');
 

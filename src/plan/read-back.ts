@@ -1,5 +1,5 @@
-/** What the members of a cluster have proved at the end of a run. A run keeps it in its marks, like the counts of its work. */
-import { workMark } from './work-marks.ts';
+/** What the members of a cluster have proved at the end of a run. */
+import type { WithFacts } from './facts/facts.ts';
 
 /** The facts that excuse a node, each with the words that follow its name in a report. */
 export const EXCUSES = {
@@ -36,27 +36,11 @@ export interface ReadBack {
   readonly excused: readonly ExcusedItem[];
 }
 
-const COUNT = workMark('total', 'read back ');
-const EXCUSED = workMark('total', 'unproved ');
-
-export function marksOfReadBack({ proved, members, excused }: ReadBack): string[] {
-  return [
-    `${COUNT}${proved} of ${members}`,
-    ...excused.map(({ node, item, excuse }) => `${EXCUSED}${item} ${excuse} ${node}`),
-  ];
-}
-
 /** Returns undefined for a run without a workload, and for one that has not come to its end. */
-export function readBackIn(reached: Iterable<readonly [string, number]>): ReadBack | undefined {
-  const excused: ExcusedItem[] = [];
-  let counts: number[] | undefined;
-  for (const [mark] of reached) {
-    if (mark.startsWith(COUNT)) counts = mark.slice(COUNT.length).split(' of ').map(Number);
-    if (!mark.startsWith(EXCUSED)) continue;
-    const [item, excuse, ...name] = mark.slice(EXCUSED.length).split(' ');
-    excused.push({ node: name.join(' '), item, excuse } as ExcusedItem);
-  }
-  return counts && { proved: counts[0]!, members: counts[1]!, excused };
+export function readBackOf({ facts }: WithFacts): ReadBack | undefined {
+  const counts = facts?.readBack?.at(-1);
+  const excused = (facts?.unproved ?? []).map(({ node, item, excuse }) => ({ node, item, excuse }));
+  return counts && { proved: counts.proved, members: counts.members, excused };
 }
 
 export function readBackText({ proved, members }: Omit<ReadBack, 'excused'>): string {

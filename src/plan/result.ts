@@ -1,4 +1,5 @@
 import type { Us } from '../sim/time.ts';
+import type { WithFacts } from './facts/facts.ts';
 import { isFormerArg } from './former-finding.ts';
 import type { RunPlan } from './plan.ts';
 
@@ -93,7 +94,7 @@ export interface Course {
 }
 
 /** Everything that a run says of itself. Wall time is added outside. */
-export interface RunResult {
+export interface RunResult extends WithFacts {
   readonly plan: RunPlan;
   readonly verdict: Verdict;
   readonly reason: InconclusiveReason | '';

@@ -1,5 +1,5 @@
 import { combinationsOf, DIMENSIONS, dimensionOf, levelKey, levelsOf, roundsIn } from './rounds.ts';
-import { countsAsTried, type MarkedRun } from './tried.ts';
+import { countsAsTried, type JudgedFacts } from './tried.ts';
 
 interface Share {
   readonly tested: number;
@@ -34,11 +34,11 @@ export class RoundSum {
   private readonly triples = new Set<string>();
   private rounds = 0;
 
-  add(run: MarkedRun): void {
-    const possible = roundsIn(run, 'levels').flat();
+  add(run: JudgedFacts): void {
+    const possible = roundsIn(run, 'possibleLevels').flat();
     for (const key of possible) this.levels.set(key, this.levels.get(key) ?? 0);
     if (possible.length === 0 || !countsAsTried(run)) return;
-    for (const keys of roundsIn(run, 'round')) {
+    for (const keys of roundsIn(run, 'rounds')) {
       this.rounds++;
       for (const key of keys) this.levels.set(key, (this.levels.get(key) ?? 0) + 1);
       for (const pair of combinationsOf(keys, 2)) this.pairs.add(pair);

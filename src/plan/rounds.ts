@@ -1,10 +1,9 @@
 /**
  * In a round, a node goes away, misses something, comes back and must prove itself. Each dimension of the round has a
- * few levels, which are the parameters of its fault. Runs report the levels that took effect in their marks.
+ * few levels, which are the parameters of its fault. Runs report the levels that took effect in their facts.
  */
+import type { WithFacts } from './facts/facts.ts';
 import type { FaultPlan } from './plan.ts';
-import type { MarkedRun } from './tried.ts';
-import { workMark } from './work-marks.ts';
 
 export const ROUND = 'cluster.round';
 
@@ -120,16 +119,10 @@ export function combinationsOf(keys: readonly string[], size: number): string[] 
   return keys.flatMap((key, at) => combinationsOf(keys.slice(at + 1), size - 1).map((rest) => `${key} ${rest}`));
 }
 
-/** The levels that took effect in a round, those of a round that has not passed its check, and those that were possible. */
-export type RoundMark = 'round' | 'open-round' | 'levels';
-
-export const roundMark = (sort: RoundMark, levels: Partial<Levels> | Choices): string =>
-  workMark(sort, keysOf(levels).join(' '));
-
-/** The keys in each mark of this sort. */
-export function roundsIn({ reached }: MarkedRun, sort: RoundMark): string[][] {
-  const start = workMark(sort, '');
-  return [...reached].flatMap(([mark, count]) =>
-    mark.startsWith(start) ? Array<string[]>(count).fill(mark.slice(start.length).split(' ')) : [],
-  );
+/** The keys of the levels of each such round of a run. */
+export function roundsIn(
+  { facts }: WithFacts,
+  sort: 'rounds' | 'openRounds' | 'possibleLevels',
+): (readonly string[])[] {
+  return (facts?.[sort] ?? []).flatMap(({ levels, count }) => Array<readonly string[]>(count).fill(levels));
 }

@@ -1,7 +1,6 @@
 /** How plans and marks name the places at which the fault `thread.sleep` stops a goroutine or a thread. */
 import { functionMistakes, isNamed, type PlaceName, type UserBinary } from './own-code.ts';
-import { countsAsTried, type MarkedRun } from './tried.ts';
-import { workMark } from './work-marks.ts';
+import { countsAsTried, type JudgedFacts } from './tried.ts';
 
 export const THREAD_SLEEP = 'thread.sleep';
 
@@ -62,10 +61,8 @@ function lackOf(binary: UserBinary): string {
 export const sleepKey = (isLeader: boolean, name: PlaceName): string =>
   `${isLeader ? 'leader' : 'follower'} ${name.function} ${name.place}`;
 
-const SLEPT = workMark('slept', '');
-
 /** How often threads have slept in a run, by those keys. It is empty if nothing has checked what the sleeps did. */
-export function sleepsOf(run: MarkedRun): [key: string, count: number][] {
-  const marks = [...run.reached].filter(([mark]) => mark.startsWith(SLEPT));
-  return marks.length > 0 && countsAsTried(run) ? marks.map(([mark, count]) => [mark.slice(SLEPT.length), count]) : [];
+export function sleepsOf(run: JudgedFacts): [key: string, count: number][] {
+  const sleeps = run.facts?.sleeps;
+  return sleeps && countsAsTried(run) ? sleeps.map(({ place, count }) => [place, count]) : [];
 }

@@ -1,9 +1,8 @@
 /** The one rule by which searches, reports and policies count what a run has tried. */
-import { readBackIn } from './read-back.ts';
-import { FINISHED_AT_END } from './work-marks.ts';
+import type { WithFacts } from './facts/facts.ts';
+import { readBackOf } from './read-back.ts';
 
-export interface MarkedRun {
-  readonly reached: Iterable<readonly [string, number]>;
+export interface JudgedFacts extends WithFacts {
   readonly verdict?: string;
   /** The run has failed, and all of its failures are accepted or waived. */
   readonly isAccepted?: boolean | undefined;
@@ -13,11 +12,11 @@ export interface MarkedRun {
  * The crash points, overlaps and members of a run count only if its data was read back after them, or if they have led
  * to a failure that is not accepted. A system without a workload reads its data back in the checks at the end of a run.
  */
-export function countsAsTried({ reached, verdict, isAccepted = false }: MarkedRun): boolean {
+export function countsAsTried({ facts, verdict, isAccepted = false }: JudgedFacts): boolean {
   if (verdict === 'inconclusive') return false;
   if (verdict === 'failed' && !isAccepted) return true;
-  const readBack = readBackIn(reached);
-  if (readBack === undefined) return !isAccepted || [...reached].some(([mark]) => mark === FINISHED_AT_END);
+  const readBack = readBackOf({ facts });
+  if (readBack === undefined) return !isAccepted || facts?.hasFinishedAtEnd === true;
   return readBack.proved > 0 || readBack.excused.some(({ excuse }) => excuse === 'no-data');
 }
 
@@ -27,7 +26,7 @@ export class LastChecks {
   private inconclusive = 0;
   private wereReached = false;
 
-  add(run: MarkedRun): void {
+  add(run: JudgedFacts): void {
     this.wereReached ||= run.verdict === 'passed' || countsAsTried(run);
     if (run.isAccepted) this.cutShort++;
     if (run.verdict === 'inconclusive') this.inconclusive++;

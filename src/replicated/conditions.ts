@@ -3,6 +3,7 @@
 import type { Engine } from '../engine/engine.ts';
 import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtSite, pointsOf } from '../plan/crash-points.ts';
+import { factsIn } from '../plan/facts/fact-log.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
 import type { Undone } from '../sim/disk/undone.ts';
@@ -87,7 +88,7 @@ export class Conditions {
   }
 
   private hitsAmong(hits: Conditions['hits']): Condition[] {
-    const { sites } = pointsOf({ reached: this.engine.world.marks });
+    const { sites } = pointsOf({ facts: { sites: factsIn(this.engine.world).list('sites') } });
     return hits.map(({ site, isCrash }) => {
       const text = `${isCrash ? 'a crash' : 'an error'} at the ${sites.get(site) ?? site}`;
       return { file: '', text, need: withInnermost(text, CALLERS_KEPT) };

@@ -1,9 +1,10 @@
 /** Reports what is wrong with the history of a run, also when another failure has ended that run. */
+
 import type { Engine } from '../engine/engine.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
 import { checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/workloads/further.ts';
-import { FAILED_IN_WATCH } from '../plan/work-marks.ts';
+import { factsIn } from '../plan/facts/fact-log.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Circumstances } from './circumstances.ts';
 
@@ -23,7 +24,7 @@ export class HistoryChecks {
   report(found: Anomaly, history: readonly Attempt[]): void {
     this.first ??= { found, history };
     const isInWatch = found.attempts.some(({ input }) => isOfWatch(input as Attempt['input']));
-    if (isInWatch) this.engine.world.marks.set(FAILED_IN_WATCH, 1);
+    if (isInWatch) factsIn(this.engine.world).flags.add('hasFailedInWatch');
     this.enter(found, false);
   }
 

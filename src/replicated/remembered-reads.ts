@@ -2,9 +2,10 @@
  * The answers to writes can show the canary `old-disks` by themselves, as when an offset is given out again. A read of a
  * value that the canary has taken from all disks shows that the adapter does not get its reads from the nodes.
  */
+
 import type { Engine } from '../engine/engine.ts';
 import { type Attempt, isOk, only } from '../engine/histories/workloads/attempt.ts';
-import { READ_FROM_MEMORY } from '../plan/planted.ts';
+import { factsIn } from '../plan/facts/fact-log.ts';
 import type { Us } from '../sim/time.ts';
 import { valuesOf } from './copies/written.ts';
 
@@ -14,5 +15,5 @@ export function noteRememberedReads({ world }: Engine, history: readonly Attempt
   const lost = new Set(gone.flatMap(valuesOf).map((value) => `v${value}`));
   const reads = only(history, 'get', 'read', 'list', 'transact').filter((each) => isOk(each) && each.callUs > lostUs);
   const values = reads.flatMap(({ output }) => JSON.stringify(output).match(/\bv\d+\b/g) ?? []);
-  if (values.some((value) => lost.has(value))) world.marks.set(READ_FROM_MEMORY, 1);
+  if (values.some((value) => lost.has(value))) factsIn(world).flags.add('hasReadFromMemory');
 }

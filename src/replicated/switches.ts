@@ -1,7 +1,8 @@
 /** A correct design may break some checks. Each has a switch of its own in the definition, which its finding names. */
+
 import type { Engine } from '../engine/engine.ts';
 import { leaveNote } from '../engine/narrator.ts';
-import { loggedMark } from '../plan/logged-marks.ts';
+import { factsIn } from '../plan/facts/fact-log.ts';
 
 /** To be spread into the arguments of a finding. `edit` is the change to the definition that allows the behaviour. */
 export const switchHint = (edit: string): { readonly hint: string } => ({
@@ -13,7 +14,6 @@ export const propertyHint = (name: string): { readonly hint: string } =>
 
 /** Lists a behaviour that would have failed the run if the definition had this key under `promises`. */
 export function notice({ world }: Engine, text: string, promise: string): void {
-  const mark = loggedMark('observation', `${text}; promises.${promise} makes this a failure`);
-  world.marks.set(mark, (world.marks.get(mark) ?? 0) + 1);
+  factsIn(world).add('logged', { kind: 'observation', line: `${text}; promises.${promise} makes this a failure` });
   leaveNote(world, 'phase', `notices ${text}`);
 }

@@ -1,19 +1,14 @@
-/** What runs have exercised, from the counts in their marks. */
+/** What runs have exercised, from their facts. */
 
 import { countText } from '../plan/count-text.ts';
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
 import { excusedKeyOf } from '../plan/excused-line.ts';
-import { readBackIn } from '../plan/read-back.ts';
+import { FactLog } from '../plan/facts/fact-log.ts';
+import type { FactKind } from '../plan/facts/facts.ts';
+import { readBackOf } from '../plan/read-back.ts';
+import type { RunResult } from '../plan/result.ts';
 import { type RoundCount, RoundSum } from '../plan/round-sum.ts';
-import { countsAsTried, type MarkedRun } from '../plan/tried.ts';
-import {
-  type Counted,
-  isWorkMark,
-  QUIET_CHECKS,
-  VALUES_ACKNOWLEDGED,
-  VALUES_SEEN,
-  workMark,
-} from '../plan/work-marks.ts';
+import { countsAsTried, type JudgedFacts } from '../plan/tried.ts';
 import { crashPointLines } from './crash-points.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
 
@@ -24,8 +19,21 @@ export const NO_ANSWER = 'none';
 /** The items that a list names in the terminal. */
 const NAMED_MAX = 3;
 const ROUTES_MAX = 200;
-/** The marks that count only in a run which has tried its faults. */
-const OF_OVERLAPS = [workMark('overlap', ''), workMark('total', 'actions'), workMark('total', 'disturbed actions')];
+/** The facts that are added up as they are. */
+const SUMMED: readonly FactKind[] = [
+  'servers',
+  'statements',
+  'commits',
+  'commands',
+  'writes',
+  'calls',
+  'faultsAtWork',
+  'futileActions',
+  'excusedCrashes',
+  'excusedLines',
+  'avoided',
+];
+const FAULT_MARK = 'fault:';
 
 /** A method and a path, with `:id` for the parts that look generated. */
 interface ExercisedRoute {
@@ -102,12 +110,11 @@ export interface Exercised {
   readonly lines: readonly string[];
 }
 
-interface Run extends MarkedRun {
-  readonly acknowledged: number;
-}
+type Run = JudgedFacts & Pick<RunResult, 'reached' | 'acknowledged'>;
 
 export class ExerciseSum {
-  private readonly counts = new Map<string, number>();
+  private readonly sum = new FactLog();
+  private readonly faults = new Map<string, number>();
   private readonly routes = new Set<string>();
   private readonly readBack = new ReadBackSum();
   private readonly points = new CrashPointSum();
@@ -117,46 +124,36 @@ export class ExerciseSum {
   private operations = 0;
 
   add(run: Run): this {
-    const { reached, acknowledged } = run;
+    const { reached, acknowledged, facts = {} } = run;
     this.points.add(run);
     this.rounds.add(run);
     this.runs++;
     const isTried = countsAsTried(run);
     if (run.isAccepted && !isTried) this.cutShort++;
-    if (run.verdict !== 'inconclusive') this.readBack.add(readBackIn(reached));
+    if (run.verdict !== 'inconclusive') this.readBack.add(readBackOf(run));
     this.operations += acknowledged;
-    for (const [mark, count] of reached) {
-      if (!isWorkMark(mark) && !mark.startsWith('fault:')) continue;
-      // Nearly each round has a mark of its own.
-      if (mark.startsWith(workMark('round', ''))) continue;
-      if (!isTried && OF_OVERLAPS.some((start) => mark.startsWith(start))) continue;
-      const [, head, route] = /^(work:request \w+ |work:changed )(.*)/s.exec(mark) ?? [];
-      if (route !== undefined && this.routes.size < ROUTES_MAX) this.routes.add(route);
-      const name = route === undefined || this.routes.has(route) ? mark : head + OTHER_ROUTES;
-      this.counts.set(name, (this.counts.get(name) ?? 0) + count);
-    }
+    for (const [mark, count] of reached)
+      if (mark.startsWith(FAULT_MARK)) this.faults.set(mark, (this.faults.get(mark) ?? 0) + count);
+    if (run.facts === undefined) return this;
+    // Overlaps and actions count only in a run that has tried its faults.
+    if (isTried) this.sum.addAll(facts, [...SUMMED, 'overlaps']);
+    else this.sum.addAll({ ...facts, actions: 0, disturbedActions: 0 }, SUMMED);
+    for (const { route, count } of facts.changingRoutes ?? [])
+      this.sum.add('changingRoutes', { route: this.listed(route) }, count);
+    for (const { status, route, count } of facts.requests ?? [])
+      this.sum.add('requests', { status, route: this.listed(route) }, count);
     return this;
   }
 
   result(): Exercised {
-    const total = (name: string): number => this.count('total', name);
-    // Runs that an earlier release has stored do not name the kind of a server.
-    const servers = (usual: string, statements: Counted, commits: Counted): ExercisedServer[] =>
-      this.after(workMark(statements, '')).map(([name, count]) => ({
-        name,
-        kind: this.after(workMark('store', `${name} `))[0]?.[0] ?? usual,
-        statements: count,
-        commits: this.count(commits, name),
-      }));
-    const excused = this.after(workMark('excused', ''));
+    const { sum } = this;
+    const { totals } = sum;
+    const excused = sum.list('excusedCrashes').map(({ reason, count }) => [reason, count] as const);
     const crashPoints = this.points.result();
     const rounds = this.rounds.result();
-    const pairs = this.after(workMark('overlap', '')).length;
-    const overlaps = { pairs, actions: total('actions'), disturbedActions: total('disturbed actions') };
-    const avoided = this.after(workMark('avoided', '')).map(([name, runs]) => {
-      const cut = name.lastIndexOf('\n');
-      return { failure: name.slice(0, cut), what: name.slice(cut + 1), runs };
-    });
+    const pairs = sum.list('overlaps').length;
+    const overlaps = { pairs, actions: totals.actions, disturbedActions: totals.disturbedActions };
+    const avoided = sum.list('avoided').map(({ failure, what, count }) => ({ failure, what, runs: count }));
     const counts = {
       ...(avoided.length > 0 && { avoided }),
       ...(pairs + overlaps.actions > 0 && { overlaps }),
@@ -167,57 +164,65 @@ export class ExerciseSum {
       ...(rounds && { rounds }),
       ...(this.cutShort > 0 && { cutShort: this.cutShort }),
       runs: this.runs,
-      isCounted: total('runs') > 0,
+      isCounted: totals.meteredRuns > 0,
       routes: this.routeList(),
-      otherChanges: total('changes'),
+      otherChanges: totals.otherChanges,
       operations: this.operations,
-      messages: total('messages'),
-      fileWrites: total('files'),
+      messages: totals.messages,
+      fileWrites: totals.fileWrites,
       servers: [
-        ...servers('postgres', 'statements', 'commits'),
-        ...servers('redis', 'commands', 'writes'),
-        ...servers('outside', 'calls', 'writes'),
+        ...this.serverList('postgres', 'statements', 'commits'),
+        ...this.serverList('redis', 'commands', 'writes'),
+        ...this.serverList('outside', 'calls', 'writes'),
       ],
       faults: this.faultList(),
     };
     return { ...counts, lines: exercisedLines(counts, NAMED_MAX) };
   }
 
+  private listed(route: string): string {
+    if (this.routes.size < ROUTES_MAX) this.routes.add(route);
+    return this.routes.has(route) ? route : OTHER_ROUTES;
+  }
+
+  /** Runs that an earlier release has stored do not name the kind of a server. */
+  private serverList(
+    usual: string,
+    all: 'statements' | 'commands' | 'calls',
+    writing: 'commits' | 'writes',
+  ): ExercisedServer[] {
+    const known = this.sum.list('servers');
+    return this.sum.list(all).map(({ server, count }) => ({
+      name: server,
+      kind: known.find((each) => each.server === server)?.definedBy ?? usual,
+      statements: count,
+      commits: this.sum.countOf(writing, { server }),
+    }));
+  }
+
   /** An action that could change nothing, such as the addition of a member, does not count. */
   private faultList(): ExercisedFault[] {
-    const list = this.after('fault:').flatMap(([kind, count]): ExercisedFault[] => {
-      const futile = this.count('futile', kind);
-      const metWork = Math.max(0, this.count('met', kind) - futile);
-      return count === futile
-        ? []
-        : [{ kind, tookEffect: count - futile, ...(this.count('total', 'runs') > 0 && { metWork }) }];
+    const { sum } = this;
+    const list = [...this.faults.keys()].sort().flatMap((mark): ExercisedFault[] => {
+      const kind = mark.slice(FAULT_MARK.length);
+      const futile = sum.countOf('futileActions', { kind });
+      const tookEffect = this.faults.get(mark)! - futile;
+      const metWork = Math.max(0, sum.countOf('faultsAtWork', { kind }) - futile);
+      return tookEffect === 0 ? [] : [{ kind, tookEffect, ...(sum.totals.meteredRuns > 0 && { metWork }) }];
     });
     return list.sort((one, other) => (other.metWork ?? other.tookEffect) - (one.metWork ?? one.tookEffect));
   }
 
   private clusterCounts(): Pick<Exercised, 'values' | 'quietChecks'> {
-    const [acknowledged, onDisks = 0, quietChecks] = [VALUES_ACKNOWLEDGED, VALUES_SEEN, QUIET_CHECKS].map((mark) =>
-      this.counts.get(mark),
-    );
-    return { ...(acknowledged && { values: { acknowledged, onDisks } }), ...(quietChecks && { quietChecks }) };
-  }
-
-  private count(counted: Counted, name: string): number {
-    return this.counts.get(workMark(counted, name)) ?? 0;
-  }
-
-  /** The counts whose names begin so, by the rest of their names, in an order that does not depend on that of the runs. */
-  private after(start: string): [name: string, count: number][] {
-    const names = [...this.counts.keys()].filter((mark) => mark.startsWith(start)).sort();
-    return names.map((mark) => [mark.slice(start.length), this.counts.get(mark)!]);
+    const { values: acknowledged, valuesOnDisks: onDisks, quietChecks } = this.sum.totals;
+    return { ...(acknowledged > 0 && { values: { acknowledged, onDisks } }), ...(quietChecks > 0 && { quietChecks }) };
   }
 
   private excusedList(): ExcusedLine[] {
     const distinct = new Map<string, ExcusedLine>();
-    for (const [name, count] of this.after(workMark('excused-line', ''))) {
-      const cut = name.indexOf(': ');
-      const key = excusedKeyOf(name);
-      const first = distinct.get(key) ?? { reason: name.slice(0, cut), line: name.slice(cut + 2), count: 0 };
+    for (const { reason, line, count } of this.sum.list('excusedLines')) {
+      const key = excusedKeyOf(`${reason}: ${line}`);
+      const first = distinct.get(key) ?? { reason, line, count: 0 };
       distinct.set(key, { ...first, count: first.count + count });
     }
     return [...distinct.values()].sort((one, other) => other.count - one.count);
@@ -225,14 +230,13 @@ export class ExerciseSum {
 
   private routeList(): ExercisedRoute[] {
     const routes = new Map<string, Record<string, number>>();
-    for (const [name, count] of this.after(workMark('request', ''))) {
-      const cut = name.indexOf(' ');
-      routes.set(name.slice(cut + 1), { ...routes.get(name.slice(cut + 1)), [name.slice(0, cut)]: count });
-    }
+    for (const { status, route, count } of this.sum.list('requests'))
+      routes.set(route, { ...routes.get(route), [status]: count });
     const list = [...routes].map(([route, statuses]) => {
       const requests = sumOf(Object.values(statuses));
       // A job in the background may happen to commit during a read, but not during most of them.
-      const changedData = this.count('changed', route) > (/^(GET|HEAD|OPTIONS) /.test(route) ? requests / 2 : 0);
+      const changes = this.sum.countOf('changingRoutes', { route });
+      const changedData = changes > (/^(GET|HEAD|OPTIONS) /.test(route) ? requests / 2 : 0);
       return { route, requests, statuses, changedData };
     });
     return list.sort((one, other) => other.requests - one.requests);

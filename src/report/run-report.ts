@@ -1,5 +1,6 @@
 import type { LiteralFinding, Procedure } from '../plan/classified.ts';
-import { type ReadBack, readBackIn } from '../plan/read-back.ts';
+import { toStoredMarks } from '../plan/facts/stored.ts';
+import { type ReadBack, readBackOf } from '../plan/read-back.ts';
 import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, ServiceTimes } from '../plan/result.ts';
 import { incidentNotes } from './incident-notes.ts';
 
@@ -41,7 +42,7 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
-  /** Names of the marks reached, sorted. */
+  /** The names of the marks that were reached and of the run's facts, sorted. */
   readonly reached: readonly string[];
   readonly alerts: readonly AlertRecord[];
   readonly commands: readonly CommandRecord[];
@@ -71,7 +72,7 @@ export interface Totals {
 
 export function runReport({ result, expected, wallMs, bundle, again, finding, procedure }: JudgedRun): RunReport {
   const notes = incidentNotes(result);
-  const readBack = readBackIn(result.reached);
+  const readBack = readBackOf(result);
   return {
     system: result.plan.system,
     scenario: result.plan.scenario,
@@ -86,7 +87,7 @@ export function runReport({ result, expected, wallMs, bundle, again, finding, pr
     events: result.events,
     virtualUs: result.virtualUs,
     wallMs,
-    reached: result.reached.map(([name]) => name),
+    reached: toStoredMarks(result).map(([name]) => name),
     alerts: result.alerts,
     commands: result.commands,
     ...(result.restsOn && { restsOn: result.restsOn }),

@@ -7,7 +7,6 @@ import { derivedName } from '../../src/campaign/storage/run-row.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import type { Deriver } from '../../src/engine/deriver.ts';
-import { SYSTEM_CALLS } from '../../src/plan/work-marks.ts';
 import { scratch } from '../support/scratch.ts';
 import { campaignIn, PretendedEngine, SPEC, summaryOf } from './coordinator-kit.ts';
 import { searchOf } from './searches.ts';
@@ -65,5 +64,5 @@ it.each(['read', 'open'] as const)('%s tells the derived runs of a database of v
 });
 
 it('the cost of a run counts its events and its system calls', () => {
-  expect(costOf({ events: 10, reached: [[SYSTEM_CALLS, 500]] })).toBe(510);
+  expect(costOf({ events: 10, facts: { systemCalls: 500 } })).toBe(510);
 });

@@ -7,7 +7,6 @@ import { CampaignStore } from '../../src/campaign/storage/database/campaign-stor
 import type { CampaignSpec, RunRow } from '../../src/campaign/storage/database/rows.ts';
 import { Tally } from '../../src/commands/explore/tally.ts';
 import { pruneEarlierAttempts, pruneToFit } from '../../src/commands/fuzz/pruning.ts';
-import { FINISHED_AT_END } from '../../src/plan/work-marks.ts';
 import { failedRow, passedRow, SPEC } from '../campaign/store/rows.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
@@ -45,7 +44,7 @@ it('a night is no pass unless a run has reached its last checks', async () => {
   expect(await report(id, 'junit')).toMatch(/<error message=".*no run reached its last checks/);
   expect(await report(id, 'github')).toContain('no run reached its last checks');
   expect(await report(add([cutShort, passedRow(1)]))).toMatch(/^# As expected/);
-  expect(await report(add([{ ...cutShort, reached: [[FINISHED_AT_END, 1]] }]))).toMatch(/^# As expected/);
+  expect(await report(add([{ ...cutShort, facts: { hasFinishedAtEnd: true } }]))).toMatch(/^# As expected/);
 });
 
 it('nor is one whose runs have all gone beyond the fault budget', async () => {

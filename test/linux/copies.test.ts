@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { pointsOf } from '../../src/plan/crash-points.ts';
+import { fromStoredMarks } from '../../src/plan/facts/stored.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
-import { risksIn } from '../../src/replicated/copies/risks.ts';
+import { risksOf } from '../../src/replicated/copies/risks.ts';
 import { valuesIn } from '../../src/replicated/copies/scan.ts';
 import { RiskRuns } from '../../src/replicated/search/risk-runs.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
@@ -60,7 +61,7 @@ describe('a store in C', () => {
 
   it('that answers before it syncs its mapping loses a key in the derived run, and passes it when fixed', async () => {
     const { result, run, derived } = await passedRun('mapped', 'key-value');
-    expect([risksIn(result.reached), derived.length]).toEqual([[{ moment: 'answer', file: '' }], 3]);
+    expect([risksOf(result), derived.length]).toEqual([[{ moment: 'answer', file: '' }], 3]);
     expect(readPlan(derived[0]).kind).toBe('plan');
     expect((await run(derived[0])).result.property).toBe('INV-WORKLOAD');
 
@@ -73,7 +74,11 @@ describe('a store in C', () => {
     const { result } = await passedRun('correct');
     const source = new RiskRuns(1e6);
     const learn = (...marks: string[]) =>
-      source.learn({ ...result, reached: marks.map((mark) => [`work:${mark}`, 1]), plan: () => result.plan });
+      source.learn({
+        ...result,
+        ...fromStoredMarks(marks.map((mark) => [`work:${mark}`, 1])),
+        plan: () => result.plan,
+      });
     const points = ['a power-keeps-rename', 'b power-undoes-rename', 'c kill'].map((point) => `point ${point}`);
     learn(...points);
     learn(...points, 'tried b power-undoes-rename');
@@ -87,7 +92,7 @@ describe('a store in C', () => {
 
   it('that empties its file for a moment loses the values, and a recorded run says what removed them', async () => {
     const { result, run, derived } = await passedRun('emptied');
-    expect(risksIn(result.reached)).toContainEqual({ moment: 'removal', file: 'lines' });
+    expect(risksOf(result)).toContainEqual({ moment: 'removal', file: 'lines' });
     const failed = await run(derived[0], true);
     expect(failed.result.findings[0]!.site).toBe('lost');
     expect(failed.records.find(({ event }) => event?.type === 'value-life')!.event).toMatchObject({

@@ -4,6 +4,7 @@ import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { LoggedErrorSum } from '../../src/commands/totals/logged-errors.ts';
 import { endOf, FaultScript, following } from '../../src/faults/script.ts';
 import { USUAL_FAULTS } from '../../src/library/node.ts';
+import { loggedOf } from '../../src/plan/facts/facts.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
@@ -67,7 +68,7 @@ describe('a quiet stretch', () => {
       quiet(script, endOf(script.cut(at(9), onHost(2), 2e6)), 'withheld');
     });
     expect(endingOf(result)).toBe(ending);
-    expect(result.reached.some(([mark]) => mark.includes('promises.idleCatchUp'))).toBe(!idleCatchUp);
+    expect(loggedOf(result).some(({ line }) => line.includes('promises.idleCatchUp'))).toBe(!idleCatchUp);
     if (ending !== 'passed') expect(result.findings[0]!.args['hint']).toContain('promises.idleCatchUp');
   });
 });

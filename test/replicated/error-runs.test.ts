@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { workMark } from '../../src/plan/work-marks.ts';
 import { CrashRuns } from '../../src/system/planner/crash-runs.ts';
 import { alone } from '../campaign/searches.ts';
 
@@ -7,7 +6,11 @@ const planOf = (seed) => ({ seed, faults: [{ trigger: { kind: 'at', atUs: 0 } }]
 
 function runThrough(seed, sites) {
   const points = sites.flatMap((site) => [`${site} kill`, `${site} error`]);
-  return { plan: () => planOf(seed), reached: points.map((point) => [workMark('point', point), 1]) };
+  return {
+    plan: () => planOf(seed),
+    reached: [],
+    facts: { passedPoints: points.map((point) => ({ point, count: 1 })) },
+  };
 }
 
 it("a cluster's first run for crash points has all I/O errors of the run with the rarest sites, and nothing else", () => {

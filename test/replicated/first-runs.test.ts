@@ -6,6 +6,7 @@ import { windowFor } from '../../src/campaign/search/window.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
 import { defineSystem } from '../../src/library/node.ts';
+import { fromStoredMarks } from '../../src/plan/facts/stored.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { searchOf } from '../campaign/searches.ts';
 import { program } from '../node/programs.ts';
@@ -25,8 +26,8 @@ function faultsOf({ faults }: RunPlan): string {
 function outcomeOf({ faults, crashTable }: RunPlan, index: number) {
   const point = `site${index % 5} kill`;
   const marks = [`seen:line ${index % 7}`, `work:point ${point}`, ...(crashTable ? [`work:tried ${point}`] : [])];
-  const reached = marks.map((mark) => [mark, 2] as const);
-  return { verdict: 'passed', reason: '', property: '', events: 2_000 + 100 * faults.length, reached };
+  const observed = fromStoredMarks(marks.map((mark) => [mark, 2]));
+  return { verdict: 'passed', reason: '', property: '', events: 2_000 + 100 * faults.length, ...observed };
 }
 
 const smallCluster = () =>

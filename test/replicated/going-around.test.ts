@@ -5,9 +5,9 @@ import type { Lesson } from '../../src/engine/deriver.ts';
 import type { System } from '../../src/engine/system.ts';
 import { defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { pointsOf } from '../../src/plan/crash-points.ts';
+import { fromStoredMarks } from '../../src/plan/facts/stored.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { FAILED_IN_WATCH, LAST_RESTARTS } from '../../src/plan/work-marks.ts';
 import { KnownFailures } from '../../src/replicated/search/known-failures.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { stream } from '../../src/sim/random.ts';
@@ -18,10 +18,9 @@ import { resultOfSketch, sketched } from './members-store.ts';
 import { richSystem } from './rich-stores.ts';
 
 function lesson(marks: readonly string[], signature = '', isAccepted = false): Lesson {
-  const reached = marks.map((mark) => [mark, 1] as const);
   return {
     verdict: signature === '' ? 'passed' : 'failed',
-    reached,
+    ...fromStoredMarks(marks.map((mark) => [mark, 1])),
     signature,
     isAccepted,
     cost: 1,
@@ -127,7 +126,7 @@ it('runs go to a known failure again when it has had little of the cost', async 
 it('a failure in a watch is gone around with and without the watches', async () => {
   const system = await systemOf(richSystem({ kind: 'key-value', revisions: true, watch: true }));
   const around = system.derivers!().find(({ amend }) => amend !== undefined)!;
-  around.learn!(lesson([LAST_RESTARTS, FAILED_IN_WATCH], 'goes back', true));
+  around.learn!({ ...lesson([], 'goes back', true), facts: { hasLastRestart: true, hasFailedInWatch: true } });
   const plans = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => around.amend!(system.draw(1), stream(seed, 'test')));
   const polls = new Map<string, boolean>();
   for (const [key, [plan]] of Map.groupBy(plans, ({ avoids }) => avoids![0]!.key)) {
@@ -144,9 +143,9 @@ it('a failure in a watch is gone around with and without the watches', async () 
 it('only a run that fails in a watch says so', async () => {
   const isInWatch = async (wrong: string): Promise<boolean> => {
     const answer = ({ op, from }) => (op === wrong && from === 0 ? [{ offset: 0, value: 'v99999' }] : undefined);
-    const { property, reached } = await resultOfSketch({ workload: { kind: 'log', watch: true }, answer });
+    const { property, facts } = await resultOfSketch({ workload: { kind: 'log', watch: true }, answer });
     expect(property).toBe('INV-WORKLOAD');
-    return new Map(reached).has(FAILED_IN_WATCH);
+    return facts!.hasFailedInWatch === true;
   };
   expect([await isInWatch('poll'), await isInWatch('read')]).toEqual([true, false]);
 });

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { defineSystem, replay } from '../../src/library/node.ts';
-import { readBackIn } from '../../src/plan/read-back.ts';
+import { readBackOf } from '../../src/plan/read-back.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { readShelf } from '../../src/scenarios/selection/shelf.ts';
 import { program } from '../node/programs.ts';
@@ -83,7 +83,7 @@ describe('quorum-loss', { timeout: 120_000 }, () => {
       controllers: { nodes: ['c1', 'c2', 'c3'], quorum: true, clients: false },
     };
     expect((await quorumLoss(nodes, { state: STATE, groups })).property).toBe('INV-WRITE-NEEDS-QUORUM');
-    const { verdict, course, restsOn, reached } = await quorumLoss(nodes, {
+    const { verdict, course, restsOn, facts } = await quorumLoss(nodes, {
       state: STATE,
       groups,
       writesNeedQuorum: false,
@@ -91,7 +91,7 @@ describe('quorum-loss', { timeout: 120_000 }, () => {
     expect([verdict, course!.faults[0]!.hosts]).toEqual(['passed', [3, 4]]);
     expect(course!.checked).not.toContain('INV-WRITE-NEEDS-QUORUM');
     expect(restsOn!.join()).toContain('INV-WRITE-NEEDS-QUORUM was not checked');
-    expect(readBackIn(reached)).toEqual({ proved: 2, members: 2, excused: [] });
+    expect(readBackOf({ facts })).toEqual({ proved: 2, members: 2, excused: [] });
   });
 });
 

@@ -1,7 +1,7 @@
 /** Several nodes in front of one correct store that survives restarts. A test says how each node deviates. */
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host, message, type NodeState, type WorkloadKind } from '../../src/library/firedrill.ts';
-import { readBackIn } from '../../src/plan/read-back.ts';
+import { readBackOf } from '../../src/plan/read-back.ts';
 import { adapter, type Json, LEASE_MS } from './stores.ts';
 
 export const SILENCE = Symbol('no answer');
@@ -104,9 +104,9 @@ export async function resultOfSketch(sketch: Sketch, seed = 1) {
 
 /** The check that has failed, or who was read back and who was excused. */
 export async function endOf(sketch: Sketch, seed = 1): Promise<string> {
-  const { findings, reached } = await resultOfSketch(sketch, seed);
+  const { findings, facts } = await resultOfSketch(sketch, seed);
   if (findings.length > 0) return findings[0]!.site;
-  const readBack = readBackIn(reached)!;
+  const readBack = readBackOf({ facts })!;
   const excuses = readBack.excused.map(
     ({ node, item, excuse }) => `${node} ${item === 'watch' ? 'watch ' : ''}${excuse}`,
   );

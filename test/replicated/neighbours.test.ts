@@ -10,7 +10,6 @@ import { register } from '../../src/engine/systems/known.ts';
 import { isAtSite, pointKey } from '../../src/plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { workMark } from '../../src/plan/work-marks.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { storeSystem } from './stores.ts';
 
@@ -41,16 +40,16 @@ async function retested(sites: Sites, failure: Failure, more: Partial<Runner> = 
   const sought = { property: CRASH };
   const rate = { runs: 7, failing: [1, 2, 3, 4, 5, 6, 7] };
   const measured = { ...rate, sought, plan, sites: FORMER, trigger: [`${hit.kind} at old`] };
-  const reached = Object.entries(sites).flatMap(([id, words]) => [
-    [workMark('site', `${id} ${words}`), 20],
-    [workMark('point', pointKey(id, 'kill')), 20],
-  ]);
+  const facts = {
+    sites: Object.entries(sites).map(([id, words]) => ({ id, words, count: 20 })),
+    passedPoints: Object.keys(sites).map((id) => ({ point: pointKey(id, 'kill'), count: 20 })),
+  };
   const run = (each: RunPlan): RunResult => {
     const { site, nth } = each.faults.find(isAtSite)!.params;
     const isHit = `${site}` in sites;
     const property = isHit && failure(`${site}`, Number(nth), each);
     const failed = property && { verdict: 'failed', property, findings: [{ property, site: 'x', atUs: 0, args: {} }] };
-    return { ...sample, plan: each, reached, faultsFired: isHit ? ['hit'] : [], ...failed } as RunResult;
+    return { ...sample, plan: each, reached: [], facts, faultsFired: isHit ? ['hit'] : [], ...failed } as RunResult;
   };
   const stored: StoredFailure = { plan, sought, measured };
   return retest(stored, { execute: async (plans) => plans.map(run), width: 1, ...more });

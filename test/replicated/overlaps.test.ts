@@ -28,9 +28,9 @@ it('a run counts the faults that meet an action or a catch-up, and no others', a
     fault('process.crash', 1, 2_500),
   ];
   const { result } = await run(system, { ...system.draw(1), faults });
-  expect(result.reached.filter(([mark]) => mark.startsWith('work:overlap'))).toEqual([
-    ['work:overlap action.tidy process.pause follower', 1],
-    ['work:overlap catch-up process.crash lagging', 1],
+  expect(result.facts!.overlaps).toEqual([
+    { activity: 'action.tidy', kind: 'process.pause', role: 'follower', count: 1 },
+    { activity: 'catch-up', kind: 'process.crash', role: 'lagging', count: 1 },
   ]);
   expect(new ExerciseSum().add(result).result().lines.join('\n')).toContain('1 of 2 actions met a fault');
 });
@@ -54,7 +54,9 @@ it('rounds add a spare while a fault lasts', async () => {
   const { result, subject } = await run(system, strategyOf('activities', { system })(1));
   const actions = subject.evidence.attempts.filter(({ input }) => input.op === 'action');
   expect(actions.map(({ node }) => node)).toContain('n4');
-  expect(result.reached.map(([mark]) => mark)).toContain('work:overlap action.add process.pause follower');
+  expect(result.facts!.overlaps).toContainEqual(
+    expect.objectContaining({ activity: 'action.add', kind: 'process.pause', role: 'follower' }),
+  );
 });
 
 it('rounds promote only a learner, and add it first if it is a spare', async () => {

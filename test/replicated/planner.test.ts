@@ -125,8 +125,8 @@ it('the search repeats an action, and hits it at one crash point after another',
   expect((await runOn(system, result.plan, { recording: false })).result.traceHash).toBe(result.traceHash);
 
   // When all points have been tried, some of them come round again.
-  const tried = result.reached.map(([mark]) => [mark.replace('work:point', 'work:tried'), 1] as const);
-  source.learn({ reached: [...tried, ...result.reached], plan: () => result.plan });
+  const hitPoints = result.facts!.passedPoints!.map(({ point }) => ({ point, count: 1 }));
+  source.learn({ reached: result.reached, facts: { ...result.facts, hitPoints }, plan: () => result.plan });
   const plans = ['crash-2', 'crash-3', 'crash-4'].map((name) => source.derive(name)!);
   const { open, tries } = plans.at(-1)!.crashTable!;
   expect(Object.keys(open).filter((point) => tries[point]! > 0)).not.toEqual([]);

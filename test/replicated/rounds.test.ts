@@ -5,7 +5,7 @@ import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { RoundSum } from '../../src/plan/round-sum.ts';
-import { combinationsOf, keysOf, PLAIN, ROUND, roundMark, roundsIn, storyOf } from '../../src/plan/rounds.ts';
+import { combinationsOf, keysOf, PLAIN, ROUND, roundsIn, storyOf } from '../../src/plan/rounds.ts';
 import { WorkloadClients } from '../../src/replicated/clients.ts';
 import { kindsOfWay, possibleLevels } from '../../src/replicated/rounds/levels.ts';
 import { Round } from '../../src/replicated/rounds/round.ts';
@@ -25,9 +25,11 @@ const ALL = possibleLevels(
   SEEN,
 );
 
+const once = (levels) => ({ levels: keysOf(levels), count: 1 });
 const runWith = (rounds, more = {}) => ({
   verdict: 'passed',
-  reached: [roundMark('levels', ALL), ...rounds.map((each) => roundMark('round', each))].map((mark) => [mark, 1]),
+  reached: [],
+  facts: { possibleLevels: [once(ALL)], rounds: rounds.map(once) },
   ...more,
 });
 
@@ -87,8 +89,8 @@ describe('the levels', () => {
   it('that have no alternative make no pairs', () => {
     const sum = new RoundSum();
     const possible = { who: ['follower'], away: ['cut', 'kill'], writes: ['few', 'many'] };
-    const marks = [roundMark('levels', possible), roundMark('round', { who: 'follower', away: 'cut', writes: 'few' })];
-    sum.add({ verdict: 'passed', reached: marks.map((mark) => [mark, 1]) });
+    const rounds = [once({ who: 'follower', away: 'cut', writes: 'few' })];
+    sum.add({ verdict: 'passed', facts: { possibleLevels: [once(possible)], rounds } });
     expect(sum.result().pairs).toEqual({ tested: 1, possible: 4 });
   });
 
@@ -96,7 +98,7 @@ describe('the levels', () => {
     const known = new KnownFailures([]);
     for (const back of ['cut', 'kill']) {
       const run = runWith([{ link: 'slow' }], { verdict: 'failed', signature: 'stall' });
-      run.reached.push([roundMark('open-round', { ...PLAIN, who: 'long-tail', back }), 1]);
+      run.facts.openRounds = [once({ ...PLAIN, who: 'long-tail', back })];
       known.learn(run);
     }
     expect(known.avoided().map(({ words }) => words)).toEqual(['rounds with who=long-tail']);
@@ -148,8 +150,8 @@ describe('a round', () => {
   it('counts no level that has not taken effect, and injects only allowed faults', async () => {
     const system = await systemOf(sketched({ more: { faults } }));
     const result = await resultOf(system, planWith(system, { who: 'leader', link: 'slow', restart: 'yes' }));
-    expect(roundsIn(result, 'round')).toEqual([expect.arrayContaining(['away=cut', 'restart=yes'])]);
-    expect(roundsIn(result, 'round').join()).not.toMatch(/who=|link=/);
+    expect(roundsIn(result, 'rounds')).toEqual([expect.arrayContaining(['away=cut', 'restart=yes'])]);
+    expect(roundsIn(result, 'rounds').join()).not.toMatch(/who=|link=/);
     expect([result.verdict, kindsIn(result)]).toEqual(['passed', [ROUND, ...faults]]);
   });
 
@@ -165,7 +167,7 @@ describe('a round', () => {
     const result = await resultOf(system, planWith(system, {}, { away: 'kill' }, {}));
     expect(result.findings[0].site).toBe('replicas differ');
     expect(result.faultsFired.filter((label) => !label.includes('/'))).toEqual(['round-1', 'round-2']);
-    expect(roundsIn(result, 'open-round')).toEqual([expect.arrayContaining(['away=kill'])]);
+    expect(roundsIn(result, 'openRounds')).toEqual([expect.arrayContaining(['away=kill'])]);
   });
 
   it('writes to another key once the node is back, so that nothing hides what it has applied', async () => {
@@ -221,7 +223,7 @@ describe('a round', () => {
     onTestFinished(() => spy.mockRestore());
     const result = await resultOf(system, planWith(system, params));
     expect(skews.map((us) => Math.abs(us) < 10_000)).toEqual([true]);
-    expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
+    expect(roundsIn(result, 'rounds')[0]).toEqual(expect.arrayContaining(keysOf(params)));
     expect(kindsIn(result)).toEqual(expect.arrayContaining(['net.reset', 'process.crash', 'process.pause']));
     expect(result.verdict).toBe('passed');
   });
@@ -236,8 +238,8 @@ describe('a round', () => {
     // The voter has no entry of the first winner, so the old leader has the better log.
     expect(second).toBe(old);
     expect(kills.calls.map(([{ name }]) => name)).toEqual([voter, voter]);
-    expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
-    expect(roundsIn(result, 'round').join()).not.toContain('writes=');
+    expect(roundsIn(result, 'rounds')[0]).toEqual(expect.arrayContaining(keysOf(params)));
+    expect(roundsIn(result, 'rounds').join()).not.toContain('writes=');
     expect(result.verdict).toBe('passed');
   });
 
@@ -247,8 +249,8 @@ describe('a round', () => {
   ])('counts no short-lived leaders if %s', async (_, more) => {
     const system = await systemOf(defineSystem({ ...definition, ...more }));
     const result = await resultOf(system, planWith(system, { who: 'short-tail', back: 'brief-leaders' }));
-    expect(roundsIn(result, 'round')[0]).toContain('who=short-tail');
-    expect(roundsIn(result, 'round').join()).not.toContain('back=');
+    expect(roundsIn(result, 'rounds')[0]).toContain('who=short-tail');
+    expect(roundsIn(result, 'rounds').join()).not.toContain('back=');
   });
 
   const groups = {
@@ -266,7 +268,7 @@ describe('a round', () => {
     const results = [];
     for (const seed of [1, 2]) results.push(await resultOf(system, strategyOf('rounds', { system })(seed)));
     expect(results.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
-    expect(results.flatMap((result) => roundsIn(result, 'round').flat())).toContain(level);
+    expect(results.flatMap((result) => roundsIn(result, 'rounds').flat())).toContain(level);
   });
 
   it('replays when its hits lie between those that are written into the plan', async () => {
@@ -282,7 +284,7 @@ describe('a round', () => {
     const params = { who: 'short-tail', away: 'kill', request: 'in-flight', back: 'crash-points', proof: 'quorum' };
     const plan = planWith(system, params);
     const result = await resultOf(system, plan);
-    expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
+    expect(roundsIn(result, 'rounds')[0]).toEqual(expect.arrayContaining(keysOf(params)));
     expect([result.verdict, result.plan]).toEqual(['passed', plan]);
     expect((await resultOf(system, result.plan)).traceHash).toBe(result.traceHash);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { FaultScript } from '../../src/faults/script.ts';
-import { loggedIn } from '../../src/plan/logged-marks.ts';
+import { loggedOf } from '../../src/plan/facts/facts.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { stream } from '../../src/sim/random.ts';
@@ -133,7 +133,7 @@ describe('writes that become slow in a fault', () => {
     const isLate = ({ upMs }: Moment): boolean => upMs > 10_000 && upMs < untilMs;
     const more = { faults: ['net.partition'], ...(promises && { promises }) };
     const result = await resultOf({ isLate, more }, (script) => script.cut(at(9), onHost(2), 2e6));
-    return [endingOf(result), ...result.reached.flatMap(([mark]) => loggedIn(mark)?.line ?? [])];
+    return [endingOf(result), ...loggedOf(result).map(({ line }) => line)];
   }
 
   it('are listed if they stay so, and fail only a promise', async () => {

@@ -7,6 +7,7 @@ import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, explore } from '../../src/library/node.ts';
 import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
 import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';
+import { fromStoredMarks } from '../../src/plan/facts/stored.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { countsAsTried } from '../../src/plan/tried.ts';
 import { crashPointLines } from '../../src/report/crash-points.ts';
@@ -236,7 +237,7 @@ describe('the table', () => {
     const newTable = () => alone(system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!);
     const lesson = { verdict: 'passed', reason: '', property: '', derived: undefined, plan: () => system.draw(1) };
     const first = newTable();
-    first.learn({ ...lesson, reached });
+    first.learn({ ...lesson, ...fromStoredMarks(reached) });
     const next = newTable();
     handOn(first.targets, next.targets);
     expect([aimOf(first, 'crash-1'), aimOf(first, 'crash-2')]).toEqual(['a power-after', undefined]);
@@ -253,12 +254,12 @@ describe('the table', () => {
     const table = alone(system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!);
     const lesson = { verdict: 'failed', reason: '', property: 'INV-NO-EXCEPTION', plan: () => system.draw(1) };
     const hitsOf = (name: string) => table.derive(name)?.faults.at(-1)?.params['hits'];
-    const all = [...reached, ['work:tried a power-after', 9]] as const;
-    table.learn({ ...lesson, derived: undefined, reached: all, isAccepted: true });
+    const all = fromStoredMarks([...reached, ['work:tried a power-after', 9]]);
+    table.learn({ ...lesson, derived: undefined, ...all, isAccepted: true });
     expect(hitsOf('crash-1')).toBeGreaterThan(5);
-    table.learn({ ...lesson, derived: 'crash-1', reached: all, isAccepted: true });
+    table.learn({ ...lesson, derived: 'crash-1', ...all, isAccepted: true });
     expect(hitsOf('crash-2')).toBe(5);
-    table.learn({ ...lesson, derived: 'crash-2', reached: all });
+    table.learn({ ...lesson, derived: 'crash-2', ...all });
     expect(hitsOf('crash-3')).toBeUndefined();
   });
 
@@ -270,7 +271,9 @@ describe('the table', () => {
   ])('counts the hits and overlaps of %s', (_, ending, counts, tried) => {
     const readBack = counts.map((count) => [`work:total read back ${count}`, 1] as const);
     const marks = [...reached, ...readBack, ['work:overlap election process.crash leader', 1] as const];
-    const { crashPoints, overlaps } = new ExerciseSum().add({ ...ending, reached: marks, acknowledged: 1 }).result();
+    const { crashPoints, overlaps } = new ExerciseSum()
+      .add({ ...ending, ...fromStoredMarks(marks), acknowledged: 1 })
+      .result();
     expect([crashPoints?.tried, overlaps?.pairs ?? 0]).toEqual([tried, tried]);
   });
 
@@ -287,8 +290,8 @@ describe('the table', () => {
 
   it('is reported with what is left, and a policy can demand a share', () => {
     const sum = new CrashPointSum();
-    sum.add({ reached, verdict: 'passed' });
-    sum.add({ reached: [...reached, ['work:tried a power-after', 1]], verdict: 'inconclusive' });
+    sum.add({ ...fromStoredMarks(reached), verdict: 'passed' });
+    sum.add({ ...fromStoredMarks([...reached, ['work:tried a power-after', 1]]), verdict: 'inconclusive' });
     expect(crashPointLines(sum.result(), 3)).toEqual([
       'Files: 1 of 2 crash points tried, at the one file call (site) that some run reached',
       'Pairs: 1 of 2 pairs of a site and a kind of fault tried, and one sequence of two faults on one host',

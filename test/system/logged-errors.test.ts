@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
 import { LoggedErrorSum } from '../../src/commands/totals/logged-errors.ts';
+import { FactLog } from '../../src/plan/facts/fact-log.ts';
 import { LoggedErrors } from '../../src/system/run/logged-errors.ts';
 import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
 function passedWith(text: string) {
-  const marks = new Map<string, number>();
-  const logged = new LoggedErrors(marks);
+  const facts = new FactLog();
+  const logged = new LoggedErrors(facts);
   for (const line of text.split('\n')) logged.hear(0, line, (each) => each.includes('harmless'));
-  return { verdict: 'passed', reached: [...marks] };
+  return { verdict: 'passed', ...facts.result() };
 }
 
 function listOf(...runs: ReturnType<typeof passedWith>[]): string[] {

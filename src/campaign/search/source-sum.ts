@@ -1,6 +1,6 @@
 /** What the sources of a campaign's runs have cost and found. */
 import { targetsOf } from '../../faults/search/targets.ts';
-import type { MarkedRun } from '../../plan/tried.ts';
+import type { JudgedFacts } from '../../plan/tried.ts';
 import type { RunRow } from '../storage/database/rows.ts';
 import { sourceOf } from '../storage/run-row.ts';
 import { costOf } from './cost.ts';
@@ -21,7 +21,7 @@ export class SourceSum {
   private readonly seen = new Set<string>();
 
   /** Takes the runs in their order. */
-  add(row: RunRow & MarkedRun): void {
+  add(row: RunRow & JudgedFacts): void {
     const [source, strategy] = [sourceOf(row), row.strategy ?? ''];
     const key = `${source} ${strategy}`;
     const count = this.counts.get(key) ?? { source, strategy, runs: 0, cost: 0, newTargets: 0, failures: 0 };

@@ -22,10 +22,10 @@ function goingOn(plan: RunPlan): RunPlan | undefined {
 /** The run that checks what an accepted failure may have hidden, if there is one. */
 export function sparedPlan(
   waivers: readonly Waiver[],
-  { isAccepted, property, reached }: Pick<RunFeedback, 'isAccepted' | 'property' | 'reached'>,
+  { isAccepted, property, facts }: Pick<RunFeedback, 'isAccepted' | 'property' | 'facts'>,
   planOf: () => RunPlan,
 ): RunPlan | undefined {
-  if (isAccepted && property === CRASH && !countsAsTried({ reached, isAccepted })) return goingOn(planOf());
+  if (isAccepted && property === CRASH && !countsAsTried({ facts, isAccepted })) return goingOn(planOf());
   if (!isAccepted || property !== 'INV-WORKLOAD') return undefined;
   const plan = planOf();
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));

@@ -23,7 +23,8 @@ export function settledRow(slot: Slot, strategy: string, settled: Settled): RunR
   if (!isAccepted || row.verdict !== 'failed') return row;
   // A run that went on after the accepted crash has checked the same faults.
   const checked = settled.find((each) => countsAsTried({ ...each.result, isAccepted: each.isAccepted }));
-  return withAcceptance({ ...row, reached: checked?.result.reached ?? row.reached });
+  const { reached, facts } = checked?.result ?? row;
+  return withAcceptance({ ...row, reached, facts });
 }
 
 function makersOf({ derived, scenario, seed }: Slot, asked: string): Required<Pick<RunRow, 'source' | 'strategy'>> {

@@ -115,7 +115,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
     );
   }
-  for (const line of new UnsupportedUses().addMarked(runs.flatMap(({ result }) => result.reached)).warning())
+  for (const line of runs.reduce((uses, { result }) => uses.addRun(result), new UnsupportedUses()).warning())
     out.stderr(`${line}\n`);
   const explanations = await addAccounts(judged, options.json, engine, out);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);

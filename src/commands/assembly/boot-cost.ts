@@ -1,6 +1,7 @@
 /** Measures what the start of a system and its work cost in `firedrill boot`, and finds the changes that would save most. */
 
-import { JVM_MARK, NO_ARCHIVE_MARK } from '../../plan/jvm-marks.ts';
+import type { FactLog } from '../../plan/facts/fact-log.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { countText } from '../../report/explain/words.ts';
 import { CALL_ROW } from '../../sim/call-results.ts';
@@ -85,8 +86,8 @@ function delaysOf(pod: Pod): { readonly probe: string; readonly seconds: number 
 }
 
 /** What firedrill has added to the commands of JVMs, as sentences. */
-export function jvmNotesIn(marks: ReadonlyMap<string, number>): string[] {
-  return [...marks.keys()].flatMap((mark) => (mark.startsWith(JVM_MARK) ? masked(mark.slice(JVM_MARK.length)) : []));
+export function jvmNotesIn(facts: FactLog): string[] {
+  return facts.list('jvms').map(({ sentence }) => masked(sentence));
 }
 
 export class CostMeter {
@@ -152,9 +153,9 @@ export class CostMeter {
 
   private *ofStart({ cpuSeconds, systemCalls }: Phase, ofStarts: number): Generator<Weighed> {
     const { definition, subject } = this;
-    const lacking = [...subject.world.marks.keys()].find((mark) => mark.startsWith(NO_ARCHIVE_MARK));
+    const [lacking] = factsIn(subject.world).list('missingArchives');
     if (lacking !== undefined) {
-      const text = `Let the JVM have a class archive. It has none, because ${masked(lacking.slice(NO_ARCHIVE_MARK.length))}.`;
+      const text = `Let the JVM have a class archive. It has none, because ${masked(lacking.reason)}.`;
       yield { kind: 'class-archive', text, seconds: ARCHIVE_SHARE * ofStarts };
     }
     const clients = definition.workload === undefined ? [] : clientNames(definition.workload);

@@ -5,6 +5,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
@@ -164,7 +165,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
     unchecked: uncheckedInvariants(parts.definition, subject.cluster?.states?.reported),
     states: Object.fromEntries([...subject.evidence.nodes].sort()),
     unsupported: new UnsupportedUses().addMarked(world.marks).list,
-    jvms: jvmNotesIn(world.marks),
+    jvms: jvmNotesIn(factsIn(world)),
     cost: meter && problem === '' ? meter.cost() : null,
     ending: null,
     leaderGauge: null,

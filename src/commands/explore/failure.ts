@@ -165,7 +165,7 @@ async function explained(
       ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]
       : []),
     ...(source.kept === undefined ? [] : [`This failure is kept in ${source.kept}.`]),
-    ...new UnsupportedUses().addMarked(recorded.result.reached).warning(),
+    ...new UnsupportedUses().addRun(recorded.result).warning(),
     ...saved.lines(source.seed, source.seeds),
   ];
   return lines.join('\n');

@@ -46,7 +46,7 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
   const system = await systemOf(defined);
   const { result, records, subject } = await runSeed(system, seed, true);
   const [finding] = result.findings;
-  const uses = new UnsupportedUses().addMarked(result.reached);
+  const uses = new UnsupportedUses().addRun(result);
   return {
     verdict: result.verdict,
     reason: finding === undefined ? explanation(result) : headline(finding),

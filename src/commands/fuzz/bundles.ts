@@ -11,10 +11,8 @@ import { kindOfLine } from '../../plan/line-kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import { workMark } from '../../plan/work-marks.ts';
 import type { HandedOver } from '../runner/handed-over.ts';
 
-const EXCUSED_LINE = workMark('excused-line', '');
 /** Lines with random words would otherwise give a bundle for every run. */
 const EXCUSED_BUNDLES_MAX = 100;
 const NAME_LENGTH_MAX = 100;
@@ -79,12 +77,12 @@ export class FuzzBundles {
 
   /** These have a folder of their own, because `replay` takes the newest bundle in `runs`, which should be a failure. */
   private keepExcused(result: RunResult): void {
-    for (const [mark] of result.reached) {
-      if (!mark.startsWith(EXCUSED_LINE) || this.excused.length >= EXCUSED_BUNDLES_MAX) continue;
-      const key = excusedKeyOf(mark);
+    for (const { reason, line } of result.facts?.excusedLines ?? []) {
+      if (this.excused.length >= EXCUSED_BUNDLES_MAX) continue;
+      const key = excusedKeyOf(`${reason}: ${line}`);
       if (this.excusedKeys.has(key)) continue;
       this.excusedKeys.add(key);
-      const words = kindOfLine(mark.slice(mark.indexOf(': '))) || 'no message';
+      const words = kindOfLine(`: ${line}`) || 'no message';
       const name = words.toLowerCase().replaceAll(' ', '-').slice(0, NAME_LENGTH_MAX);
       const stem = join(this.reports, 'excused', name);
       let path = `${stem}.json`;

@@ -3,7 +3,7 @@
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import type { System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
-import { type BuiltInCanary, ONLY_RESTART, PLANTED_FIRED, READ_FROM_MEMORY, withPlanted } from '../../plan/planted.ts';
+import { type BuiltInCanary, ONLY_RESTART, withPlanted } from '../../plan/planted.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
 import { withoutFaults } from '../../plan/without.ts';
 import { countText } from '../../report/explain/words.ts';
@@ -59,8 +59,8 @@ export async function huntBuiltIn(system: System, id: BuiltInCanary, hunt: Hunt)
     const failures = openFailures(result, hunt.work);
     const failure = failures.find(({ finding }) => finding.property === CHECK_OF_DATA || !needsData);
     if (isLost(result)) record.hasLostRun = true;
-    else if (!result.reached.some(([mark]) => mark === PLANTED_FIRED)) builtIn.unfired++;
-    else if (result.reached.some(([mark]) => mark === READ_FROM_MEMORY)) {
+    else if (!result.facts?.hasPlantedBugFired) builtIn.unfired++;
+    else if (result.facts.hasReadFromMemory) {
       builtIn.remembers = true;
       return;
     } else if (failure !== undefined) {

@@ -10,7 +10,7 @@ import { planOfSeed } from '../../engine/systems/generators.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
-import { readBackIn } from '../../plan/read-back.ts';
+import { readBackOf } from '../../plan/read-back.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, recordOf } from '../../plan/run-record.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -98,7 +98,7 @@ export class GateLedger {
     const isOpen = run.verdict === 'failed' && !run.expected && !isAccepted;
     const symptom = isOpen ? this.symptoms.numberOf(run.signature, symptomOf(result)) : 0;
     const { bundle, again } = this.keep(gated, symptom);
-    this.runs.push({ ...run, again, readBack: readBackIn(result.reached) });
+    this.runs.push({ ...run, again, readBack: readBackOf(result) });
     const shown = runOfResult(result, { expected, wallMs, bundle, again });
     const row: ReportRun = {
       ...shown,

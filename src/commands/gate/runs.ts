@@ -5,7 +5,6 @@ import { differingCallLines } from '../../campaign/settle/differing-call.ts';
 import { type ConfirmedRun, confirmedEnd } from '../../campaign/settle/settle.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
-import { SHARED_MEMORY_LOST } from '../../plan/losses.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { NONDETERMINISM } from '../../plan/run-record.ts';
@@ -138,7 +137,7 @@ export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>)
 
 function whyOf(result: RunResult): Pick<GateRun, 'why'> {
   if (result.reason === 'vacuous') return { why: explanation(result) };
-  if (result.verdict !== 'failed' || !result.reached.some(([mark]) => mark === SHARED_MEMORY_LOST)) return {};
+  if (result.verdict !== 'failed' || !result.facts?.hasLostSharedMemory) return {};
   return { why: 'a power loss in this run took the files in /dev/shm; if they hold data, keep it on a disk instead' };
 }
 

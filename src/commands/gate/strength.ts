@@ -6,7 +6,7 @@ import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { hashOf } from '../../campaign/workers/expand.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { ONE_SYNC, PLANTED, PLANTED_FIRED, SYNC_SITE, withPlanted } from '../../plan/planted.ts';
+import { ONE_SYNC, PLANTED, withPlanted } from '../../plan/planted.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
 import { WHOLE } from '../../plan/shard.ts';
 import { readSiteWords } from '../../plan/site-words.ts';
@@ -32,8 +32,6 @@ export interface SiteStrength {
   readonly replay?: string;
 }
 
-const hasMark = ({ reached }: RunResult, wanted: string): boolean => reached.some(([mark]) => mark === wanted);
-
 export class Strength {
   /** The failures of the unchanged release in the policy's runs, which count for no site. */
   readonly ownFailures = new Set<string>();
@@ -56,7 +54,7 @@ export class Strength {
     const run = async (plan: RunPlan): Promise<RunResult> => {
       const result = await this.runWithout('', plan);
       this.unchanged.set(hashOf(plan), result);
-      for (const [mark] of result.reached) if (mark.startsWith(SYNC_SITE)) sites.add(mark.slice(SYNC_SITE.length));
+      for (const { site } of result.facts?.syncSites ?? []) sites.add(site);
       for (const { exact } of openFailures(result, this.work)) this.ownFailures.add(exact);
       return result;
     };
@@ -72,9 +70,9 @@ export class Strength {
       runs++;
       const known = this.unchanged.get(hashOf(plan));
       // A run that never calls this sync is the same without it.
-      if (known !== undefined && !hasMark(known, SYNC_SITE + site)) return known;
+      if (known !== undefined && !known.facts?.syncSites?.some((each) => each.site === site)) return known;
       const result = await this.runWithout(site, plan);
-      if (!hasMark(result, PLANTED_FIRED)) return result;
+      if (!result.facts?.hasPlantedBugFired) return result;
       reached++;
       const failure = openFailures(result, this.work).find(({ exact }) => !this.ownFailures.has(exact));
       if (failure === undefined || openFailures(known ?? (await this.runWithout('', plan)), this.work).length > 0)

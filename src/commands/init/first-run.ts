@@ -37,7 +37,7 @@ export async function firstRun(config: string): Promise<FirstRun> {
     // With several users at once, a change of data could not be put down to one route.
     const alone = plan.settings?.['users'] === undefined ? plan : { ...plan, settings: { ...plan.settings, users: 1 } };
     const { result, subject } = await runOn(system, alone, { recording: true });
-    const uses = new UnsupportedUses().addMarked(result.reached);
+    const uses = new UnsupportedUses().addRun(result);
     const notes = uses.caveats;
     const lines = uses.warning().slice(notes.flatMap((note) => note.split('\n')).length);
     const warnings = lines.length === 0 ? [] : [lines.join('\n')];

@@ -75,6 +75,8 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   readonly sizes: readonly SizeMedian[];
   /** Marks with the number of runs that reached them, by name. */
   readonly marks: readonly (readonly [mark: string, runs: number])[];
+  /** What firedrill has added to the commands of JVMs, in sentences. It is absent if that is nothing. */
+  readonly jvms?: readonly string[];
   /** For each signature the first stored run that failed by it without having declared so; by index. */
   readonly firstUnexpected: readonly (readonly [signature: string, index: number])[];
   /** Of `crashed` and `hung` runs, and of runs whose repetition differed: the first ones. */
@@ -149,6 +151,7 @@ export class CampaignTotals extends RunTotals {
         sizeOf('faults that took effect', faults, 1, -1),
       ],
       marks: this.marksIn('runs'),
+      ...(this.jvms.size > 0 && { jvms: [...this.jvms].sort() }),
       lost: this.lost,
       nondeterministic: this.nondeterministic,
     };

@@ -1,9 +1,12 @@
 /** The errors that services logged in runs which passed, each with its count and the bundle of one such run. */
+
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LoggedKind } from '../../plan/facts/facts.ts';
+import { loggedOf } from '../../plan/facts/facts.ts';
+import { nameOfFact } from '../../plan/facts/names.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
-import { type LoggedKind, loggedIn } from '../../plan/logged-marks.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRecord } from '../../plan/run-record.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -33,24 +36,23 @@ export class LoggedErrorSum {
   private readonly firsts = new Map<string, RunResult>();
   private passed = 0;
 
-  add(run: Pick<RunRecord, 'verdict' | 'reached'>): void {
+  add(run: Pick<RunRecord, 'verdict' | 'facts'>): void {
     if (run.verdict !== 'passed') return;
     this.passed++;
-    for (const [mark, count] of run.reached) {
-      const logged = loggedIn(mark);
-      if (logged === undefined) continue;
-      const before = this.counts.get(mark) ?? { count: 0, runs: 0 };
-      this.counts.set(mark, { ...logged, count: before.count + count, runs: before.runs + 1 });
+    for (const { count, ...logged } of loggedOf(run)) {
+      const key = nameOfFact('logged', logged);
+      const before = this.counts.get(key) ?? { count: 0, runs: 0 };
+      this.counts.set(key, { ...logged, count: before.count + count, runs: before.runs + 1 });
     }
   }
 
   /** Keeps the run for a bundle, if it is the first with one of its lines. */
   offer(result: RunResult): void {
     if (result.verdict !== 'passed') return;
-    for (const [mark] of result.reached) {
-      const kind = this.firsts.has(mark) ? undefined : loggedIn(mark)?.kind;
-      if (kind === undefined || (this.firsts.size >= RUNS_KEPT_MAX && kind !== 'programming error')) continue;
-      this.firsts.set(mark, { ...result, reached: [], coverage: [] });
+    for (const logged of loggedOf(result)) {
+      const key = nameOfFact('logged', logged);
+      if (this.firsts.has(key) || (this.firsts.size >= RUNS_KEPT_MAX && logged.kind !== 'programming error')) continue;
+      this.firsts.set(key, { ...result, reached: [], facts: {}, coverage: [] });
     }
   }
 
@@ -58,12 +60,12 @@ export class LoggedErrorSum {
   report(reports: string, write: (path: string, result: RunResult) => void): { list: LoggedError[]; lines: string[] } {
     const all = [...this.counts]
       .filter(([, { kind, runs }]) => kind !== 'error line' || runs <= Math.max(1, RARE_SHARE * this.passed))
-      .sort(([mark, one], [otherMark, other]) => one.runs - other.runs || (mark < otherMark ? -1 : 1));
+      .sort(([key, one], [otherKey, other]) => one.runs - other.runs || (key < otherKey ? -1 : 1));
     const list = Object.entries(LISTED_MAX)
       .flatMap(([name, most]) => all.filter(([, { kind }]) => kind === name).slice(0, most))
-      .map(([mark, error]) => ({
+      .map(([key, error]) => ({
         ...error,
-        bundle: reports === '' ? null : this.saved(mark, error.line, reports, write),
+        bundle: reports === '' ? null : this.saved(key, error.line, reports, write),
       }));
     const more = all.length > list.length ? [`  and ${all.length - list.length} more, none of them rarer`] : [];
     const groups = Map.groupBy(list, ({ kind }) => (kind === 'observation' ? 'Noticed' : 'Logged'));
@@ -77,14 +79,14 @@ export class LoggedErrorSum {
 
   /** A resumed campaign no longer has its earlier runs, but it finds their bundles by these names. */
   private saved(
-    mark: string,
+    key: string,
     line: string,
     reports: string,
     write: (path: string, result: RunResult) => void,
   ): string | null {
     const words = kindOfLine(line).toLowerCase().replaceAll(' ', '-').slice(0, 40);
-    const path = join(reports, 'logged', `${words}-${hash('sha256', mark).slice(0, 8)}.json`);
-    const first = this.firsts.get(mark);
+    const path = join(reports, 'logged', `${words}-${hash('sha256', key).slice(0, 8)}.json`);
+    const first = this.firsts.get(key);
     try {
       if (first !== undefined) write(path, first);
     } catch (error) {

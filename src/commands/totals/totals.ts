@@ -5,7 +5,6 @@
  */
 import type { RunRecord } from '../../plan/run-record.ts';
 import { countsAsTried, LastChecks } from '../../plan/tried.ts';
-import { isWorkMark } from '../../plan/work-marks.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { VerdictCounts } from '../../report/verdict-counts.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
@@ -35,8 +34,10 @@ export class RunTotals {
   readonly exercised = new ExerciseSum();
   readonly logged = new LoggedErrorSum();
   readonly lastChecks = new LastChecks();
-  /** In the order in which they were first reached. The marks that count work are in `exercised`. */
+  /** In the order in which they were first reached. */
   readonly marks = new Map<string, MarkCount>();
+  /** What firedrill has added to the commands of JVMs, in sentences. */
+  readonly jvms = new Set<string>();
   readonly faults = { fired: 0, tried: 0 };
   accepted = 0;
 
@@ -50,8 +51,8 @@ export class RunTotals {
     if (!run.isRaceFinding) this.lastChecks.add(run);
     this.faults.fired += run.faultsFired;
     if (isTried) this.faults.tried += run.faultsFired;
+    for (const { sentence } of run.facts?.jvms ?? []) this.jvms.add(sentence);
     for (const [mark, times] of run.reached) {
-      if (isWorkMark(mark)) continue;
       const count = this.marks.get(mark) ?? { times: 0, runs: 0, checkedRuns: 0 };
       this.marks.set(mark, count);
       count.times += times;
@@ -65,7 +66,7 @@ export class RunTotals {
   }
 
   unsupportedUses(): UnsupportedUses {
-    return new UnsupportedUses().addMarked(this.marks);
+    return new UnsupportedUses().addMarked(this.marks).addNotices(this.jvms);
   }
 
   /** The marks that such runs have reached, by name. */

@@ -1,16 +1,15 @@
 /** A target is something that a search wants its runs to get to: a crash point, levels of a round that meet, or a coverage point. */
 
 import { pointsOf } from '../../plan/crash-points.ts';
+import { nameOfFact } from '../../plan/facts/names.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { combinationsOf, roundsIn } from '../../plan/rounds.ts';
 import { isInShard, type Shard, WHOLE } from '../../plan/shard.ts';
 import { sleepsOf } from '../../plan/sleeps.ts';
-import { countsAsTried, type MarkedRun } from '../../plan/tried.ts';
-import { workMark } from '../../plan/work-marks.ts';
+import { countsAsTried, type JudgedFacts } from '../../plan/tried.ts';
 import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
-
-const OVERLAP = workMark('overlap', '');
 
 /** A circumstance is a crash point together with what came before it, such as a kill. Only the databases of earlier releases have overlaps. */
 export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks', 'levels', 'sleep'] as const;
@@ -152,13 +151,13 @@ export function rarestFirst(targets: readonly Target[]): Target[] {
 }
 
 /** The crash points that a run has tried, the overlaps and pairs of levels that it has had, and the coverage points that it has met. */
-export function targetsOf(run: MarkedRun): string[] {
+export function targetsOf(run: JudgedFacts & Pick<RunResult, 'reached'>): string[] {
   const { passed, tried } = pointsOf(run);
-  const marks = [...run.reached].map(([mark]) => mark);
+  const marks = run.reached.map(([mark]) => mark);
   return [
     ...[...tried.keys()].filter((key) => passed.has(key)),
-    ...(countsAsTried(run) ? marks.filter((mark) => mark.startsWith(OVERLAP)) : []),
-    ...(countsAsTried(run) ? roundsIn(run, 'round').flatMap((keys) => combinationsOf(keys, 2)) : []),
+    ...(countsAsTried(run) ? (run.facts?.overlaps ?? []).map((each) => nameOfFact('overlaps', each)) : []),
+    ...(countsAsTried(run) ? roundsIn(run, 'rounds').flatMap((keys) => combinationsOf(keys, 2)) : []),
     ...sleepsOf(run).map(([key]) => key),
     ...marks.filter((mark) => isCoveragePoint(mark) && mark !== FAULT_EPISODE),
   ];

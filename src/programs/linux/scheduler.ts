@@ -24,7 +24,7 @@
  * busy-time.ts and lateness.ts add the delays of a real machine.
  */
 
-import { SYSTEM_CALLS } from '../../plan/work-marks.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
 import { describe } from './call-log.ts';
@@ -177,7 +177,7 @@ export class Scheduler {
     thread.repeats = number === thread.call ? thread.repeats + 1 : 0;
     thread.callBefore = thread.call;
     thread.call = number;
-    world.marks.set(SYSTEM_CALLS, (world.marks.get(SYSTEM_CALLS) ?? 0) + 1);
+    factsIn(world).totals.systemCalls++;
     if (this.strace.isOn) this.strace.begin(thread, describeCall(thread, call));
     const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
     if (file instanceof Socket) this.host.busy.socketCalls++;

@@ -1,8 +1,10 @@
 /** What firedrill knows about a kind of database without loading or starting it. `stores.ts` lists them all. */
-import type { Counted } from '../../plan/work-marks.ts';
+
+/** The facts of a run that count the work of a server. */
+type ServerCount = 'statements' | 'commits' | 'commands' | 'writes' | 'calls';
 
 export interface ServerWork {
-  readonly counted: readonly Counted[];
+  readonly counted: readonly ServerCount[];
   readonly changesData: boolean;
   /** Drivers send it by themselves, to set up a connection or to see whether it lives. */
   readonly isChatter: boolean;

@@ -33,7 +33,7 @@ export async function requireLoadableAdapter(parts: Parts): Promise<void> {
     if (!isUserError(error)) throw error;
   });
   // What is missing after a denial, such as a stand-in for an addon, may not be needed on the real node.
-  if (!run || new UnsupportedUses().addMarked(run.result.reached).list.length > 0) return;
+  if (!run || new UnsupportedUses().addRun(run.result).list.length > 0) return;
   const problem = run.subject.evidence.logs(0).find((line) => CERTAIN.test(line));
   if (problem === undefined) return;
   throw new UserError(

@@ -1,9 +1,10 @@
 /** Checks a cluster between its faults. The next fault, or the healing at the end, would cure many a stall. */
+
 import { reviveHosts } from '../../engine/liveness.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { fired, type InjectionResult, later, type Strike } from '../../faults/strike.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { ROUND } from '../../plan/rounds.ts';
-import { QUIET_CHECKS } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
@@ -109,7 +110,7 @@ export class QuietStretches {
     if (!engine.running || isHit()) return;
     // A node that a write does not help either has failed by now, in the usual way.
     if (lag !== undefined) this.reportLag(lag);
-    world.marks.set(QUIET_CHECKS, (world.marks.get(QUIET_CHECKS) ?? 0) + 1);
+    factsIn(world).totals.quietChecks++;
     this.steadiness.onHealthy();
     this.cluster.outages?.onHealthy();
   }

@@ -25,15 +25,16 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
+import { nameOfFact } from '../../plan/facts/names.ts';
 import { masked } from '../../plan/secrets/masking.ts';
-import { VALUES_ACKNOWLEDGED, VALUES_SEEN } from '../../plan/work-marks.ts';
 import type { DurableCopy } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { kindOfFile } from '../../system/faults/crash-points/sites.ts';
 import type { Membership } from '../membership.ts';
 import { Holdings } from './holdings.ts';
-import { markOfRisk, type Risk } from './risks.ts';
+import type { Risk } from './risks.ts';
 import { valuesOf, Written } from './written.ts';
 
 export interface Followed {
@@ -49,7 +50,7 @@ export class Copies {
   private readonly engine: Engine;
   private readonly cluster: Followed;
   private readonly hostNames: ReadonlySet<string>;
-  private readonly risks = new Set<string>();
+  private readonly risks = new Map<string, Risk>();
   /** By value: the periods in which a disk has held it. */
   private readonly lives = new Map<number, DurableCopy[]>();
   /** How many acknowledged values have been on some disk. */
@@ -93,13 +94,13 @@ export class Copies {
 
   /** No fault can follow from now on, so the search hears of the risks so far. */
   publish(): void {
-    const { marks } = this.engine.world;
+    const facts = factsIn(this.engine.world);
     const { size } = this.written.acknowledged;
     this.isOver = true;
     if (!this.engine.world.trace.recording) for (const { disk } of this.cluster.nodes) disk.watchDevice(null);
-    if (size > 0) marks.set(VALUES_ACKNOWLEDGED, size);
-    if (this.seen > 0) marks.set(VALUES_SEEN, this.seen);
-    if (this.seesValues) for (const mark of this.risks) marks.set(mark, 1);
+    facts.totals.values = size;
+    facts.totals.valuesOnDisks = this.seen;
+    if (this.seesValues) for (const risk of this.risks.values()) facts.note('risks', risk);
   }
 
   private look(host: number): void {
@@ -145,7 +146,7 @@ export class Copies {
   private note(moment: Risk['moment'], file: string, value: number): void {
     if (this.cluster.hasDamage) return;
     const risk = { moment, file };
-    this.risks.add(markOfRisk(risk));
+    this.risks.set(nameOfFact('risks', risk), risk);
     this.onRisk(risk, value);
   }
 

@@ -1,6 +1,5 @@
 /** A risk is a kind of moment at which a power loss looks harmful. It is only a suspicion, which a further run tests. */
-import type { RunResult } from '../../plan/result.ts';
-import { workMark } from '../../plan/work-marks.ts';
+import type { WithFacts } from '../../plan/facts/facts.ts';
 
 export const POWER_CUT = 'host.power-loss-at-risk';
 
@@ -16,11 +15,9 @@ export type Risk = {
   readonly file: string;
 };
 
-export const markOfRisk = ({ moment, file }: Risk): string => workMark('risk', `${moment} ${file}`);
-
-export function risksIn(reached: RunResult['reached']): Risk[] {
-  return RISKY_MOMENTS.flatMap((moment) => {
-    const start = markOfRisk({ moment, file: '' });
-    return reached.flatMap(([mark]) => (mark.startsWith(start) ? { moment, file: mark.slice(start.length) } : []));
-  });
+export function risksOf({ facts }: WithFacts): Risk[] {
+  const all = facts?.risks ?? [];
+  return RISKY_MOMENTS.flatMap((moment) =>
+    all.filter((each) => each.moment === moment).map(({ file }) => ({ moment, file })),
+  );
 }

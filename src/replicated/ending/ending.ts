@@ -25,9 +25,9 @@
  */
 
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { plantedIn } from '../../plan/planted.ts';
-import { EXCUSES, marksOfReadBack } from '../../plan/read-back.ts';
-import { LAST_RESTARTS } from '../../plan/work-marks.ts';
+import { EXCUSES } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
@@ -123,7 +123,7 @@ export class Ending {
     this.checkEverything(context, new DataCheck(context), trustedFromUs, definition.finalRestart === false);
     if (definition.finalRestart === false) return;
     members.freeze(states?.has('commit_number') === true);
-    if (engine.running) engine.world.marks.set(LAST_RESTARTS, 1);
+    if (engine.running) factsIn(engine.world).flags.add('hasLastRestart');
   }
 
   afterRestart(): void {
@@ -171,8 +171,10 @@ export class Ending {
     clients.check(isLast);
     if (!isLast || !engine.running) return;
     const readBack = results.readBack(data.nodes);
-    for (const mark of marksOfReadBack(readBack)) engine.world.marks.set(mark, 1);
+    const facts = factsIn(engine.world);
+    facts.note('readBack', { proved: readBack.proved, members: readBack.members });
     for (const { node, item, excuse } of readBack.excused) {
+      facts.note('unproved', { item, excuse, node });
       const scope = excuses.waited([engine.world.machine(node)!.id], engine.world.nowUs - context.sinceUs);
       const cover = { ...scope, evidence: `${node} ${EXCUSES[excuse]}` };
       excuses.coverOf({ ...scope, finding: `${node} has not proved its ${item}` }, [cover]);

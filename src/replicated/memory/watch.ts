@@ -24,7 +24,7 @@
  */
 
 import type { Engine } from '../../engine/engine.ts';
-import { loggedMark } from '../../plan/logged-marks.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -45,15 +45,6 @@ import { PRESETS } from './presets.ts';
 import { waitsFreely } from './rest.ts';
 
 const FAILING_DISK: readonly string[] = [...DISK_ERRORS, 'disk.error-in-call', 'disk.full', 'disk.full-in-call'];
-const NEVER_SETTLED = loggedMark(
-  'observation',
-  "no node's state in memory has settled, so the invariants that compare variables were not all checked",
-);
-const unprovenLoss = (property: string): string =>
-  loggedMark(
-    'observation',
-    `"${property}" is in doubt: a node lost what it had held for over a second, and no peer's state proved that it had been sent`,
-  );
 
 export class MemoryWatch {
   private readonly engine: Engine;
@@ -89,7 +80,7 @@ export class MemoryWatch {
     this.sleeping = new SleepingNodes(engine);
     this.nodes = new Map(members.quorumGroup.map((node) => [node.id, node]));
     this.locator = new Locator(query, (host, lack) => this.reject(host, lack));
-    const doubt = (property: string): void => void engine.world.marks.set(unprovenLoss(property), 1);
+    const doubt = (property: string): void => factsIn(engine.world).note('lossesInDoubt', { property });
     const ballots = new Ballots(states.invariants, mayForget, doubt);
     this.shared = { variables, source, states, ballots, votes: new VoteReader(variables.noVote) };
   }
@@ -114,7 +105,7 @@ export class MemoryWatch {
       afterEvent?.(host);
     };
     nemesis.fireListeners.push((fault, hosts) => this.onFault(fault, hosts));
-    world.marks.set(NEVER_SETTLED, 1);
+    factsIn(world).flags.add('isUnsettled');
   }
 
   private noteLack(host: number, lack: Lack | undefined): void {
@@ -159,7 +150,7 @@ export class MemoryWatch {
   private settle(host: number, reader: NodeReader): void {
     if (!reader.settle(this.engine.world.nowUs)) return;
     if (reader.mistake !== undefined) this.reject(host, reader.mistake);
-    this.engine.world.marks.delete(NEVER_SETTLED);
+    factsIn(this.engine.world).flags.delete('isUnsettled');
     this.areClaimsDue = true;
   }
 

@@ -1,15 +1,17 @@
 /** The fault `cluster.round`. The rounds of a run take turns, so that shrinking can drop any of them. */
+
 import { choice, type FaultKind, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, later, refused } from '../../faults/strike.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import {
   type Choices,
   DIMENSIONS,
+  keysOf,
   levelsOf,
   PLAIN,
   ROUND,
-  roundMark,
   SLEPT_EVENTS,
   sleepMistake,
   storyOf,
@@ -66,7 +68,7 @@ class Rounds {
     const round = new Round(this.cluster, fault, this.timings, () => engine.appoint(0, () => this.goOn(round)));
     this.round = round;
     this.course = play(round, this.voters);
-    engine.world.marks.set(roundMark('open-round', round.params), 1);
+    factsIn(engine.world).note('openRounds', { levels: keysOf(round.params) });
     const look = (): void => {
       this.goOn(round);
       if (!round.isOver) engine.appoint(engine.world.nowUs + LOOK_US, look);
@@ -107,7 +109,7 @@ class Rounds {
   }
 
   private release({ engine, params, clients }: Round): void {
-    engine.world.marks.delete(roundMark('open-round', params));
+    factsIn(engine.world).remove('openRounds', { levels: keysOf(params) });
     clients.isWorking = true;
     clients.script.chooseKeys?.('usual');
     this.round = undefined;
@@ -115,10 +117,10 @@ class Rounds {
   }
 
   private count(round: Round): void {
-    const { marks } = round.engine.world;
-    const mark = roundMark('round', round.reached);
-    marks.set(roundMark('levels', this.levelsFor(round)), 1);
-    if (round.hasHit(round.label) && Object.keys(round.reached).length > 0) marks.set(mark, (marks.get(mark) ?? 0) + 1);
+    const facts = factsIn(round.engine.world);
+    const levels = keysOf(round.reached);
+    facts.note('possibleLevels', { levels: keysOf(this.levelsFor(round)) });
+    if (round.hasHit(round.label) && Object.keys(round.reached).length > 0) facts.add('rounds', { levels });
   }
 
   private levelsFor({ definition, engine, params }: Round): Choices {

@@ -5,7 +5,6 @@ import { POINT_FAULTS, type PointFault, pointsOf } from '../../plan/crash-points
 import type { RunPlan } from '../../plan/plan.ts';
 import { keysOf, PLAIN, roundsIn } from '../../plan/rounds.ts';
 import { masked } from '../../plan/secrets/masking.ts';
-import { FAILED_IN_WATCH, LAST_RESTARTS } from '../../plan/work-marks.ts';
 import { CHOSEN, type Choice } from '../../system/definition/settings.ts';
 
 export type Avoided = NonNullable<RunPlan['avoids']>[number];
@@ -49,7 +48,7 @@ export class KnownFailures {
   }
 
   learn(lesson: Lesson): void {
-    const { verdict, signature = '', isAccepted = false } = lesson;
+    const { verdict, signature = '', isAccepted = false, facts = {} } = lesson;
     if (verdict === 'inconclusive') return;
     const { sites, hit } = pointsOf(lesson);
     const marks = new Map(lesson.reached);
@@ -59,17 +58,21 @@ export class KnownFailures {
       ...[0, 1, 2].flatMap((width) => [...hit.keys()].map((point) => keysOfPoint(point)[width]!)),
       ...[...this.choices].flatMap(([key, { setting, value }]) => (settings?.[setting] === value ? key : [])),
       // A failure is laid to its own round, and not to those that have passed their checks.
-      ...roundsIn(lesson, verdict === 'failed' ? 'open-round' : 'round')
+      ...roundsIn(lesson, verdict === 'failed' ? 'openRounds' : 'rounds')
         .flat()
         .filter((key) => !PLAIN_KEYS.includes(key)),
       ...this.kinds.filter((kind) => marks.has(`fault:${kind}`)),
-      ...(marks.has(LAST_RESTARTS) ? [LAST_RESTART_KEY] : []),
+      ...(facts.hasLastRestart ? [LAST_RESTART_KEY] : []),
     ]);
     for (const [id, words] of sites) this.sites.set(id, words);
     const weight = this.weigh(lesson);
     for (const key of keys) this.runs.set(key, (this.runs.get(key) ?? 0) + weight);
     if (verdict !== 'failed' || signature === '') return;
-    const failure = this.failures.get(signature) ?? { runs: [], isAccepted, isInWatch: marks.has(FAILED_IN_WATCH) };
+    const failure = this.failures.get(signature) ?? {
+      runs: [],
+      isAccepted,
+      isInWatch: facts.hasFailedInWatch === true,
+    };
     for (let count = 0; count < weight; count++) failure.runs.push(keys);
     this.failures.set(signature, failure);
   }

@@ -1,7 +1,9 @@
 /** Counts which faults of a run have met which activities of its cluster. */
+
 import type { Engine } from '../../engine/engine.ts';
+import type { FactLog } from '../../plan/facts/fact-log.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { workMark } from '../../plan/work-marks.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
@@ -26,14 +28,13 @@ export interface Overlap {
   readonly role: 'leader' | 'follower' | 'lagging';
 }
 
-const markOf = ({ activity, kind, role }: Overlap): string => workMark('overlap', `${activity} ${kind} ${role}`);
-
 interface Lasting extends Omit<Overlap, 'activity'> {
   readonly hosts: readonly number[];
 }
 
 export class Overlaps {
   private readonly engine: Engine;
+  private readonly facts: FactLog;
   private readonly clients: WorkloadClients;
   private readonly states: NodeStates | undefined;
   private readonly members: Membership;
@@ -46,10 +47,11 @@ export class Overlaps {
   constructor(engine: Engine, clients: WorkloadClients, states: NodeStates | undefined, members: Membership) {
     this.members = members;
     this.engine = engine;
+    this.facts = factsIn(engine.world);
     this.clients = clients;
     this.states = states;
     // Summaries say what their runs have left out, beside what they have tried.
-    for (const { words, failure } of engine.plan.avoids ?? []) this.count(workMark('avoided', `${failure}\n${words}`));
+    for (const { words, failure } of engine.plan.avoids ?? []) this.facts.add('avoided', { failure, what: words });
     engine.nemesis.fireListeners.push((fault, hosts) => this.onFault(fault, hosts));
     engine.nemesis.endListeners.push((fault) => this.onEnd(fault));
   }
@@ -65,12 +67,12 @@ export class Overlaps {
     const node = this.engine.world.machines[hosts[0]!]!;
     if (ordinary === 'action' && this.members.changesNothing(kind.slice(ACTION.length), node)) {
       this.action = { kind: '', hasMet: false };
-      this.count(workMark('futile', kind));
+      this.facts.add('futileActions', { kind });
       return;
     }
     if (ordinary === 'action') {
       this.action = { kind, hasMet: false };
-      this.count(workMark('total', 'actions'));
+      this.facts.totals.actions++;
     }
     if (ordinary === 'action' || kind === BURST) this.begin(kind);
     if (ordinary !== undefined) return;
@@ -109,14 +111,9 @@ export class Overlaps {
   }
 
   private meet(overlap: Overlap): void {
-    this.count(markOf(overlap));
+    this.facts.add('overlaps', overlap);
     if (overlap.activity !== this.action.kind || this.action.hasMet) return;
     this.action.hasMet = true;
-    this.count(workMark('total', 'disturbed actions'));
-  }
-
-  private count(mark: string): void {
-    const { marks } = this.engine.world;
-    marks.set(mark, (marks.get(mark) ?? 0) + 1);
+    this.facts.totals.disturbedActions++;
   }
 }

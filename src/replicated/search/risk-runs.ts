@@ -1,11 +1,13 @@
 /** The source that repeats a passed run, and cuts the power at a moment at which that run had a value or a file at risk. */
+
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { EVERYBODY } from '../../faults/script.ts';
 import { OF_CLUSTERS } from '../../faults/search/weights.ts';
 import { partsOfKey, pointsOf, SWEEP, URGENT_FAULTS } from '../../plan/crash-points.ts';
+import { nameOfFact } from '../../plan/facts/names.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Us } from '../../sim/time.ts';
-import { markOfRisk, POWER_CUT, type Risk, risksIn } from '../copies/risks.ts';
+import { POWER_CUT, type Risk, risksOf } from '../copies/risks.ts';
 
 /** A harmless risk comes again in most runs, so a search tests each only in so many. */
 const TRIES_MAX = 3;
@@ -33,7 +35,7 @@ export class RiskRuns implements Deriver {
   }
 
   learn(lesson: Lesson): void {
-    const risks = risksIn(lesson.reached);
+    const risks = risksOf(lesson);
     const { passed, hit } = pointsOf(lesson);
     const urgent = [...passed.keys()].filter((key) => URGENT_FAULTS.includes(partsOfKey(key).fault));
     for (const key of urgent) if (hit.has(key)) this.hit.add(key);
@@ -46,8 +48,8 @@ export class RiskRuns implements Deriver {
       this.waiting.push({ nth: 2, cost, point, plan: withHitAt(point, plan) });
     }
     for (const risk of plan.faults.some(({ kind }) => kind === POWER_CUT) ? [] : risks) {
-      const nth = (this.counts.get(markOfRisk(risk)) ?? 0) + 1;
-      this.counts.set(markOfRisk(risk), nth);
+      const nth = (this.counts.get(nameOfFact('risks', risk)) ?? 0) + 1;
+      this.counts.set(nameOfFact('risks', risk), nth);
       if (nth <= TRIES_MAX) this.waiting.push({ nth, cost, plan: this.withCutAt(risk, plan) });
     }
   }

@@ -161,7 +161,7 @@ export class RoundRuns implements Deriver {
   }
 
   learn(lesson: Lesson, targets: Targets): void {
-    const tried = new Set(countsAsTried(lesson) ? roundsIn(lesson, 'round').flatMap(pairsAndTriples) : []);
+    const tried = new Set(countsAsTried(lesson) ? roundsIn(lesson, 'rounds').flatMap(pairsAndTriples) : []);
     for (const key of tried) targets.get('levels', key).reach(1).try();
     for (const round of this.underWay.get(lesson.derived ?? '') ?? []) this.array.settle(round, tried);
     this.underWay.delete(lesson.derived ?? '');

@@ -14,8 +14,8 @@ const filesIn = (finding: Finding): string[] => Object.keys(causesOf(finding)?.f
 type Failed = Pick<RunResult, 'plan' | 'faultsFired'>;
 
 /** The power loss at the end of a run is no fault of its plan, so a run that survives it may be vacuous. */
-const survives = ({ verdict, reason, reached }: RunResult): boolean =>
-  (verdict === 'passed' || reason === 'vacuous') && countsAsTried({ reached });
+const survives = ({ verdict, reason, facts }: RunResult): boolean =>
+  (verdict === 'passed' || reason === 'vacuous') && countsAsTried({ facts });
 
 /**
  * A node that keeps a file may take another path, and so escape a later fault. Its run then passes only if the failure

@@ -1,6 +1,8 @@
 /** Turns the syncs of the services off, if the plan has such a bug. They still take their time. */
+
 import type { Engine } from '../../engine/engine.ts';
-import { ONE_SYNC, PLANTED_FIRED, plantedIn, SYNC_SITE } from '../../plan/planted.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
+import { ONE_SYNC, plantedIn } from '../../plan/planted.ts';
 import { withInnermost } from '../../plan/site-words.ts';
 import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
@@ -25,9 +27,9 @@ export class PlantedSyncs {
     const bug = plantedIn(plan);
     if (bug === '' || call.host >= plan.cluster.replicaCount) return;
     const site = bug.startsWith(ONE_SYNC) ? this.siteOf(call) : undefined;
-    if (site !== undefined) world.marks.set(SYNC_SITE + site, 1);
+    if (site !== undefined) factsIn(world).note('syncSites', { site });
     if (!call.isSync || !(bug === 'no-sync' || (site !== undefined && bug === ONE_SYNC + site))) return;
-    world.marks.set(PLANTED_FIRED, 1);
+    factsIn(world).flags.add('hasPlantedBugFired');
     call.skipSync();
   }
 

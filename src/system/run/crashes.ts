@@ -1,10 +1,10 @@
 import type { Engine } from '../../engine/engine.ts';
 import { excusedLineOf } from '../../plan/excused-line.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import type { Finding } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
-import { workMark } from '../../plan/work-marks.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
 import { FROM_FAULTS, LACKS_PEER } from '../../programs/supervisor/boot.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
@@ -131,18 +131,17 @@ export class Crashes implements CrashJudge {
   }
 
   private count(excuse: string, printed: string): void {
-    const { marks } = this.engine.world;
-    const line = excusedLineOf(masked(printed));
-    const name = `${excuse}: ${line || '(no output)'}`;
+    const facts = factsIn(this.engine.world);
+    const line = excusedLineOf(masked(printed)) || '(no output)';
+    const name = `${excuse}: ${line}`;
     if (this.excusedLines.size < EXCUSED_LINES_MAX) this.excusedLines.add(name);
-    const kept = this.excusedLines.has(name) ? name : `${excuse}: (further lines)`;
-    for (const mark of [workMark('excused', excuse), workMark('excused-line', kept)])
-      marks.set(mark, (marks.get(mark) ?? 0) + 1);
+    facts.add('excusedCrashes', { reason: excuse });
+    facts.add('excusedLines', { reason: excuse, line: this.excusedLines.has(name) ? line : '(further lines)' });
   }
 
   /** Checks a line that a service has printed. */
   printed(host: number, line: string, kernel: Kernel | undefined): void {
-    this.logged ??= new LoggedErrors(this.engine.world.marks);
+    this.logged ??= new LoggedErrors(factsIn(this.engine.world));
     this.logged.hear(host, line, (text) => this.isHarmless(text));
     if (this.logLines === undefined) return;
     const [plain, error] = [withoutColours(line), readableLine(line)];

@@ -2,11 +2,11 @@ import type { Engine } from '../../engine/engine.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { masked, maskedNumber } from '../../plan/secrets/masking.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
-import { FINISHED_AT_END } from '../../plan/work-marks.ts';
 import { withoutUsage } from '../../programs/linux/usage-text.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -241,7 +241,7 @@ export class Evidence {
   /** An `atEnd` that calls `fail` goes on with its other checks, unlike one that throws. */
   private noteFinished(): void {
     const { findings, world } = this.engine;
-    if (findings.some(({ property }) => property === 'INV-AT-END')) world.marks.set(FINISHED_AT_END, 1);
+    if (findings.some(({ property }) => property === 'INV-AT-END')) factsIn(world).flags.add('hasFinishedAtEnd');
   }
 }
 

@@ -1,8 +1,9 @@
 /** Counts the exceptions and error lines that services log. A server often catches a mistake of its own, and goes on. */
 
+import type { FactLog } from '../../plan/facts/fact-log.ts';
+import type { LoggedKind } from '../../plan/facts/facts.ts';
 import { levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { readableLine } from '../../plan/log-line.ts';
-import { type LoggedKind, loggedMark } from '../../plan/logged-marks.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import {
   framesIn,
@@ -45,14 +46,14 @@ const shortened = (line: string): string =>
     .slice(0, LINE_LENGTH_MAX);
 
 export class LoggedErrors {
-  private readonly marks: Map<string, number>;
+  private readonly facts: FactLog;
   private readonly kept = new Map<LoggedKind, Set<string>>();
   private readonly open = new Map<number, Open>();
   /** By host: the latest frame of a traceback of Python, whose error comes last. */
   private readonly tracebacks = new Map<number, string>();
 
-  constructor(marks: Map<string, number>) {
-    this.marks = marks;
+  constructor(facts: FactLog) {
+    this.facts = facts;
   }
 
   hear(host: number, printed: string, isHarmless: (line: string) => boolean): void {
@@ -90,10 +91,7 @@ export class LoggedErrors {
     const kept = this.kept.get(kind) ?? new Set();
     this.kept.set(kind, kept);
     const hasRoom = kept.has(line) || kept.size < LINES_MAX;
-    const mark = loggedMark(kind, hasRoom ? line : '(further lines)');
-    const count = (this.marks.get(mark) ?? 0) + change;
-    if (count > 0) this.marks.set(mark, count);
-    else this.marks.delete(mark);
+    const count = this.facts.add('logged', { kind, line: hasRoom ? line : '(further lines)' }, change);
     if (count === 0) kept.delete(line);
     else if (hasRoom) kept.add(line);
     return hasRoom;

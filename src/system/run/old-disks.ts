@@ -2,8 +2,9 @@
  * The canary `old-disks`. On empty disks many clusters would not start, or would lack their topic. On those of an early
  * moment they serve as usual, so only a check of the data can notice.
  */
+
 import type { Engine } from '../../engine/engine.ts';
-import { PLANTED_FIRED } from '../../plan/planted.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { Installation } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -38,8 +39,8 @@ export class OldDisks {
     if (image === undefined) return;
     this.images.delete(id);
     restoreDisk(disk, this.installations[id]!.inodes, image);
-    const { marks } = this.engine.world;
-    if (!marks.has(PLANTED_FIRED)) this.onLoss(this.savedUs);
-    marks.set(PLANTED_FIRED, 1);
+    const { flags } = factsIn(this.engine.world);
+    if (!flags.has('hasPlantedBugFired')) this.onLoss(this.savedUs);
+    flags.add('hasPlantedBugFired');
   }
 }

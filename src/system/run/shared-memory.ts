@@ -1,5 +1,5 @@
 /** The files of /dev/shm are kept on the simulated disk. On Linux they are in memory, so a power loss must take them. */
-import { SHARED_MEMORY_LOST } from '../../plan/losses.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { World } from '../../sim/world.ts';
 import type { Compiled } from '../programs/compiled.ts';
@@ -13,5 +13,5 @@ export function emptySharedMemory(world: World, { disk }: Machine, programs: rea
     programs.some(({ given }) => given.some(([path]) => name === path || name === `${path}/`));
   const names = disk.files().filter((name) => name.startsWith(FOLDER) && name !== FOLDER && !isGiven(name));
   for (const name of names.sort().reverse()) disk.removeFile(name);
-  if (names.length > 0) world.marks.set(SHARED_MEMORY_LOST, 1);
+  if (names.length > 0) factsIn(world).flags.add('hasLostSharedMemory');
 }

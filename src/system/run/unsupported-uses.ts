@@ -1,5 +1,5 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
-import { JVM_MARK } from '../../plan/jvm-marks.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { TIED_MARK, tieNotice } from '../../plan/tied.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../programs/node/sources.ts';
@@ -39,12 +39,20 @@ export class UnsupportedUses {
     return mark;
   }
 
+  addRun({ reached, facts }: Pick<RunResult, 'reached' | 'facts'>): this {
+    return this.addMarked(reached).addNotices(facts?.jvms?.map(({ sentence }) => sentence));
+  }
+
+  addNotices(sentences: Iterable<string> = []): this {
+    for (const sentence of sentences) this.marked.add(sentence);
+    return this;
+  }
+
   /** Takes the uses from the marks of a result. */
   addMarked(reached: Iterable<readonly [string, ...unknown[]]>): this {
     for (const [mark] of reached) {
       if (mark.startsWith(CAVEAT)) this.marked.add(mark.slice(CAVEAT.length));
       if (mark.startsWith(TIED_MARK)) this.marked.add(tieNotice(mark.slice(TIED_MARK.length)));
-      if (mark.startsWith(JVM_MARK)) this.marked.add(mark.slice(JVM_MARK.length));
       if (mark.startsWith(LOOSE_MARK)) this.addLoose(mark.slice(LOOSE_MARK.length));
       const [, site, what] = (mark.startsWith(MARK) && /^(.*?) uses (.*)$/s.exec(mark.slice(MARK.length))) || [];
       if (what !== undefined) this.add(what, site!);

@@ -79,6 +79,7 @@ export function judgedFirstRun(
     errors: [...errors, ...ending],
     findings: result.findings,
     reached: result.reached,
+    facts: result.facts,
     acknowledged: result.acknowledged,
   };
 }

@@ -1,7 +1,9 @@
 /** Counts the work of a run from outside. It adds no event and no record, so the run and its hash stay as they are. */
 
 import type { Engine } from '../../engine/engine.ts';
-import { type Counted, workMark } from '../../plan/work-marks.ts';
+import type { FactLog } from '../../plan/facts/fact-log.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
+import type { Totals } from '../../plan/facts/facts.ts';
 import type { Packet } from '../../programs/kernel/packet.ts';
 import type { ServerFaults } from '../../programs/servers/faults.ts';
 import { NO_ANSWER, OTHER_ROUTES } from '../../report/exercised.ts';
@@ -72,9 +74,9 @@ export class Meter {
     this.requests = new Requests(world, services, (request) => this.ended(request));
     const openSince = (): Us | null =>
       this.requests.open[0]?.exchange.startUs ?? (this.routes.size > 0 ? Infinity : null);
-    this.faults = new FaultMeter(engine, openSince, (kind) => this.count('met', kind));
+    this.faults = new FaultMeter(engine, openSince, (kind) => this.facts?.add('faultsAtWork', { kind }));
     if (programs !== undefined) programs.faults.listener = this;
-    this.count('total', 'runs');
+    this.count('meteredRuns');
     this.watchNetwork();
     this.watchDisks();
   }
@@ -104,10 +106,10 @@ export class Meter {
     if (isAsked || otherSinceUs < Infinity) this.reached.add(host);
     else if (open.length > 0) this.probed.add(host);
     const { name } = this.world.machines[host]!;
-    if (!this.used.has(host) && definedBy !== undefined) this.count('store', `${name} ${definedBy}`);
+    if (!this.used.has(host) && definedBy !== undefined) this.facts?.add('servers', { server: name, definedBy });
     this.used.add(host);
     this.hasEffects ||= host >= this.services;
-    for (const counted of work.counted) this.count(counted, name);
+    for (const counted of work.counted) this.facts?.add(counted, { server: name });
     if (work.changesData) this.changed(open);
   }
 
@@ -117,9 +119,13 @@ export class Meter {
       this.rejections.set(text, (this.rejections.get(text) ?? 0) + 1);
   }
 
-  private count(counted: Counted, name: string, more = 1): void {
-    const mark = workMark(counted, name);
-    if (this.isCounting) this.world.marks.set(mark, (this.world.marks.get(mark) ?? 0) + more);
+  /** It is undefined once the clients have ended. */
+  private get facts(): FactLog | undefined {
+    return this.isCounting ? factsIn(this.world) : undefined;
+  }
+
+  private count(total: keyof Totals, more = 1): void {
+    if (this.isCounting) factsIn(this.world).totals[total] += more;
   }
 
   private watchNetwork(): void {
@@ -149,7 +155,7 @@ export class Meter {
     this.faults.sawTraffic(to);
     if (!hasData) return;
     this.senders.add(from);
-    if (!isOfClient || !this.requests.isHttp(client, connection)) this.count('total', 'messages');
+    if (!isOfClient || !this.requests.isHttp(client, connection)) this.count('messages');
   }
 
   /** Programs write through the page cache, which their kernel marks. State machines send requests to the disk itself. */
@@ -177,7 +183,7 @@ export class Meter {
     if (!this.isCounting || host >= this.services) return;
     this.faults.sawDisk(host);
     if (this.programs?.servers.some((server) => server.host === host)) return;
-    this.count('total', 'files', writes);
+    this.count('fileWrites', writes);
     const suspects = this.programs?.isReplicated ? [] : this.requests.open;
     this.changed(suspects.filter(({ exchange }) => exchange.service === host));
   }
@@ -191,7 +197,7 @@ export class Meter {
     this.hasEffects = true;
     if (first !== undefined && isClear)
       ([first, ...others].find((each) => !each.hasChangedData) ?? first).hasChangedData = true;
-    else if (first !== undefined || this.hasRequests) this.count('total', 'changes');
+    else if (first !== undefined || this.hasRequests) this.count('otherChanges');
   }
 
   private ended(request: Request): void {
@@ -200,8 +206,8 @@ export class Meter {
     const route = this.routes.has(request.route) ? request.route : OTHER_ROUTES;
     this.hasRequests ||= !request.isProbe;
     if (status === null) this.orphanedUs = this.world.nowUs;
-    this.count('request', `${status === null ? NO_ANSWER : `${Math.floor(status / 100)}xx`} ${route}`);
-    if (request.hasChangedData) this.count('changed', route);
+    this.facts?.add('requests', { status: status === null ? NO_ANSWER : `${Math.floor(status / 100)}xx`, route });
+    if (request.hasChangedData) this.facts?.add('changingRoutes', { route });
     this.answers.add(request, route);
   }
 }

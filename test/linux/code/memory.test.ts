@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, type NodeState } from '../../../src/library/node.ts';
+import { loggedOf } from '../../../src/plan/facts/facts.ts';
 import { compiled } from '../kit.ts';
 
 const root = compiled({ voter: ['-g', '-O2', 'voter.c'], bare: ['voter.c'], stripped: ['-s', 'voter.c'] });
@@ -77,9 +78,13 @@ describe('there is no verdict', () => {
 });
 
 it('a ballot that was lost after a second, and that no peer shows, is listed', async () => {
-  const { verdict, reached } = await run('term=3 poll=1 send poll=1100 send exit term=2');
+  const { verdict, facts } = await run('term=3 poll=1 send poll=1100 send exit term=2');
   expect(verdict).toBe('passed');
-  expect([...reached].join()).toContain('"a restart keeps the term" is in doubt');
+  expect(
+    loggedOf({ facts })
+      .map(({ line }) => line)
+      .join(),
+  ).toContain('"a restart keeps the term" is in doubt');
 });
 
 it.each([

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { workMark } from '../../../src/plan/work-marks.ts';
 import { withoutNeedlessHits } from '../../../src/report/explain/needed-hits.ts';
 
 const needs = 'an error at the write of conf in save < apply < serve';
@@ -9,10 +8,10 @@ const faults = [
   { label: 'other site', params: { site: 's2' } },
   { label: 'no site', params: {} },
 ];
-const reached = ['s1 write of conf in save < apply < serve < main', 's2 write of log in append < main'].map((site) => [
-  workMark('site', site),
-  1,
-]);
+const sites = [
+  { id: 's1', words: 'write of conf in save < apply < serve < main', count: 1 },
+  { id: 's2', words: 'write of log in append < main', count: 1 },
+];
 
 it.each([
   ['the same failure', [finding], undefined],
@@ -24,6 +23,6 @@ it.each([
     tried.push(plan.faults.map(({ label }) => label));
     return { result: { findings } };
   };
-  const { args } = await withoutNeedlessHits({ plan: { faults }, reached, verdict: 'failed' }, finding, run);
+  const { args } = await withoutNeedlessHits({ plan: { faults }, facts: { sites }, verdict: 'failed' }, finding, run);
   expect([args['needs'], tried]).toEqual([kept, [['other site', 'no site']]]);
 });

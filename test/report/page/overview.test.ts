@@ -6,7 +6,7 @@ import type { CampaignSpec, CampaignState, RunRow } from '../../../src/campaign/
 import { withTrend } from '../../../src/commands/gate/report.ts';
 import { pageModel } from '../../../src/commands/report/page-model.ts';
 import { RoundSum } from '../../../src/plan/round-sum.ts';
-import { roundMark } from '../../../src/plan/rounds.ts';
+import { keysOf } from '../../../src/plan/rounds.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
 import { enterRecords, readJson, STORED } from '../../screens/records.ts';
 import { firedrill } from '../../support/firedrill.ts';
@@ -104,12 +104,9 @@ describe('in Chromium', () => {
     enterRecords();
     const model = await night('night-failed');
     const sum = new RoundSum();
-    const possible = [
-      roundMark('levels', { who: 'leader', away: 'cut' }),
-      roundMark('levels', { who: 'follower', away: 'kill' }),
-    ];
-    const marks = [...possible, roundMark('round', { who: 'leader', away: 'kill' })];
-    sum.add({ verdict: 'passed', reached: marks.map((mark) => [mark, 3]) });
+    const thrice = (levels) => ({ levels: keysOf(levels), count: 3 });
+    const possibleLevels = [thrice({ who: 'leader', away: 'cut' }), thrice({ who: 'follower', away: 'kill' })];
+    sum.add({ verdict: 'passed', facts: { possibleLevels, rounds: [thrice({ who: 'leader', away: 'kill' })] } });
     const { page, heard } = await opened({ ...model, exercised: { ...model.exercised!, rounds: sum.result()! } });
     expect(await page.locator('.level').allTextContents()).toEqual([
       'a follower 0',

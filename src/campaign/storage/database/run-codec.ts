@@ -1,3 +1,4 @@
+import { fromStoredMarks } from '../../../plan/facts/stored.ts';
 import type { RunRow } from './rows.ts';
 
 /** A row of `run`, joined with what was observed, its plan and its failure, as SQLite gives it. */
@@ -97,7 +98,7 @@ export function decodeRun(stored: StoredRun, markName: (id: number) => string): 
     wallMs: stored.wall_ms,
     expected: stored.expected === 1,
     coverage: unpackAscending(stored.coverage),
-    reached,
+    ...fromStoredMarks(reached),
     planJson: stored.json ?? '',
     detail: stored.detail ?? '',
   };

@@ -1,4 +1,5 @@
 import type Database from 'better-sqlite3';
+import { toStoredMarks } from '../../../plan/facts/stored.ts';
 import { type RunRow, UNREPEATED_END } from './rows.ts';
 import { packAscending, packNumbers, unpackNumbers } from './run-codec.ts';
 
@@ -103,7 +104,7 @@ export class RunWriter {
 
   private write(campaign: number, row: RunRow, reached: Map<number, number>): void {
     const marks: number[] = [];
-    for (const [name, count] of row.reached) marks.push(this.markId(name), count);
+    for (const [name, count] of toStoredMarks(row)) marks.push(this.markId(name), count);
     const { changes } = this.insertRun.run(
       campaign,
       row.index,

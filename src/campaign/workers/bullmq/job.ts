@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { z } from 'zod';
 import { countText } from '../../../plan/count-text.ts';
+import type { Facts } from '../../../plan/facts/facts.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { readPlan } from '../../../plan/plan-file.ts';
 import type { RangeJob } from '../engine.ts';
@@ -71,6 +72,8 @@ const rangeForm = z.strictObject({
 });
 
 const args = z.record(z.string(), z.union([z.number(), z.string()]));
+const listOfFacts = z.array(z.looseObject({ count }));
+const factsForm = z.record(z.string(), z.union([count, z.literal(true), listOfFacts])) as z.ZodType<Facts>;
 const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
   verdict: z.enum(['passed', 'failed', 'inconclusive']),
   reason: z.enum(['', 'vacuous', 'excused', 'out-of-budget', 'out-of-model', 'crashed', 'hung']),
@@ -84,6 +87,7 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
   acknowledged: count,
   committed: count,
   reached: z.array(z.tuple([z.string(), z.int()])),
+  facts: factsForm.optional(),
   coverage: z.array(z.int()).exactOptional(),
   faultsFired: z.array(z.string()),
   faultsSuppressed: z.array(z.string()),

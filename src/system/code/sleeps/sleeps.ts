@@ -26,10 +26,10 @@
 import type { Engine } from '../../../engine/engine.ts';
 import { isKeyOfShard } from '../../../faults/search/targets.ts';
 import type { InjectionResult, Strike } from '../../../faults/strike.ts';
+import { factsIn } from '../../../plan/facts/fact-log.ts';
 import type { PlaceName } from '../../../plan/own-code.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { NAP_US, NO_PLACE, placesNamed, sleepKey } from '../../../plan/sleeps.ts';
-import { workMark } from '../../../plan/work-marks.ts';
 import type { CodeMapping, Process, Thread } from '../../../programs/linux/tasks/tasks.ts';
 import { mixString, scale } from '../../../sim/mix.ts';
 import { MS, type Us } from '../../../sim/time.ts';
@@ -122,7 +122,7 @@ export class Sleeps {
     const { plan, world } = this.engine;
     const fractions = new Map<string, number>();
     const rankOf = (key: string): number => {
-      const tries = (plan.sleepTries?.[key] ?? 0) + (world.marks.get(workMark('slept', key)) ?? 0);
+      const tries = (plan.sleepTries?.[key] ?? 0) + factsIn(world).countOf('sleeps', { place: key });
       if (!fractions.has(key)) fractions.set(key, this.fractionOf(strike, key));
       return tries + fractions.get(key)!;
     };
@@ -186,9 +186,8 @@ export class Sleeps {
     const { engine } = this;
     const { world, nemesis } = engine;
     const { fault } = waiting.strike;
-    const mark = workMark('slept', key);
     this.waiting.delete(waiting);
-    world.marks.set(mark, (world.marks.get(mark) ?? 0) + 1);
+    factsIn(world).add('sleeps', { place: key });
     nemesis.noteFired(fault, [host]);
     if (fault.durationUs > 0) {
       waiting.wakesUs = world.nowUs + fault.durationUs;

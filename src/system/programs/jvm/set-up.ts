@@ -1,6 +1,7 @@
 /** Adds to each `java` command of a run what makes it cheap, wherever a program starts one (docs/reference/speed.md). */
+
 import { posix } from 'node:path';
-import { JVM_MARK, NO_ARCHIVE_MARK } from '../../../plan/jvm-marks.ts';
+import { factsIn } from '../../../plan/facts/fact-log.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import type { Viewer } from '../../../programs/linux/files/made-up.ts';
 import type { LinuxHost } from '../../../programs/linux/host.ts';
@@ -40,11 +41,9 @@ function withAdditions(viewer: Viewer, java: string, argv: readonly Buffer[], va
   const options = optionsToAdd(command.options, known);
   const archive = wish === NO_ARCHIVE ? `${VARIABLE} is ${NO_ARCHIVE}` : archiveFor(viewer, java, command);
   if (options.length > 0 || archive !== '') {
-    // A mark that is set in this way cannot trigger a fault.
-    const mark = JVM_MARK + sentenceOf(command.main, options, archive);
-    const { marks } = job.surroundings.world;
-    marks.set(mark, (marks.get(mark) ?? 0) + 1);
-    if (typeof archive === 'string' && archive !== '') marks.set(NO_ARCHIVE_MARK + archive, 1);
+    const facts = factsIn(job.surroundings.world);
+    facts.add('jvms', { sentence: sentenceOf(command.main, options, archive) });
+    if (typeof archive === 'string' && archive !== '') facts.note('missingArchives', { reason: archive });
   }
   const buffers = (words: readonly string[]): Buffer[] => words.map((word) => Buffer.from(word));
   if (typeof archive === 'string') return argv.toSpliced(1, 0, ...buffers(options));

@@ -1,8 +1,10 @@
 /** One system for all journeys of a definition. Each journey has its own first run, and a plan names its journey. */
+
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import type { FirstRun } from '../../../engine/first-run.ts';
 import type { System } from '../../../engine/system.ts';
+import { FactLog } from '../../../plan/facts/fact-log.ts';
 import { collecting, type Diagnostic, InputError } from '../../../plan/input/diagnostics.ts';
 import { readText } from '../../../plan/input/text.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
@@ -92,6 +94,7 @@ function firstRunOf(systems: ReadonlyMap<Journey, System>): FirstRun {
     ),
     errors: runs.flatMap(({ file, errors }) => errors.map((line) => (runs.length > 1 ? `${file}: ${line}` : line))),
     reached: [...reached],
+    ...runs.reduce((log, { facts }) => log.addAll(facts), new FactLog()).result(),
     acknowledged: runs.reduce((sum, run) => sum + run.acknowledged, 0),
   };
 }

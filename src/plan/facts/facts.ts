@@ -1,0 +1,120 @@
+/**
+ * What a run has counted and noticed. Unlike a mark, a fact is no coverage point: no fault can wait for it, and it is not
+ * in the trace. A run collects its facts in a `FactLog`, and its result has them as plain data.
+ */
+import type { ExcusedItem } from '../read-back.ts';
+
+/** An observation is no line of a service, but something that firedrill has noticed about a cluster. */
+export type LoggedKind = 'programming error' | 'exception' | 'error line' | 'observation';
+
+/** A real server or an outside API. */
+interface OfServer {
+  readonly server: string;
+}
+
+/** The levels of a round, as `levelKey` writes them. */
+interface OfLevels {
+  readonly levels: readonly string[];
+}
+
+/** The facts of which a run can have several different ones. */
+export interface Fact {
+  requests: { readonly status: string; readonly route: string };
+  /** Data was changed while this route was served. */
+  changingRoutes: { readonly route: string };
+  servers: OfServer & { readonly definedBy: string };
+  statements: OfServer;
+  commits: OfServer;
+  commands: OfServer;
+  writes: OfServer;
+  calls: OfServer;
+  /** A fault of this kind has met work in progress. */
+  faultsAtWork: { readonly kind: string };
+  /** An action could change nothing, such as the addition of a member. */
+  futileActions: { readonly kind: string };
+  /** The crashes that did not fail the run, and the last lines of their programs. */
+  excusedCrashes: { readonly reason: string };
+  excusedLines: { readonly reason: string; readonly line: string };
+  logged: { readonly kind: LoggedKind; readonly line: string };
+  /** A node has lost part of its state in memory, and nothing has proved that this breaks the property. */
+  lossesInDoubt: { readonly property: string };
+  /** The sites of file calls, the crash points that the run has passed, and those that it has hit. */
+  sites: { readonly id: string; readonly words: string };
+  passedPoints: { readonly point: string };
+  hitPoints: { readonly point: string };
+  /** The sites of syncs, which only a run with the planted bug `ONE_SYNC` lists. */
+  syncSites: { readonly site: string };
+  /** A thread has slept at this role and place, as `sleepKey` writes them. */
+  sleeps: { readonly place: string };
+  overlaps: { readonly activity: string; readonly kind: string; readonly role: string };
+  /** What the run has left out, so as not to repeat a known failure. */
+  avoided: { readonly failure: string; readonly what: string };
+  risks: { readonly moment: string; readonly file: string };
+  /** The levels that took effect in a round, those of a round that has not passed its check, and those that were possible. */
+  rounds: OfLevels;
+  openRounds: OfLevels;
+  possibleLevels: OfLevels;
+  /** `readBackOf` puts these two together. */
+  readBack: { readonly proved: number; readonly members: number };
+  unproved: ExcusedItem;
+  /** What firedrill has added to the command of a JVM, and why one has no class archive. Both are words for the user. */
+  jvms: { readonly sentence: string };
+  missingArchives: { readonly reason: string };
+}
+
+export type FactKind = keyof Fact;
+export type Counted<Kind extends FactKind> = Fact[Kind] & { readonly count: number };
+
+export interface Totals {
+  /** The runs that have counted their work. Those of the built-in models do not. */
+  meteredRuns: number;
+  systemCalls: number;
+  messages: number;
+  fileWrites: number;
+  /** Changes of data for which no route is named. */
+  otherChanges: number;
+  actions: number;
+  disturbedActions: number;
+  /** The acknowledged values that were followed, and how many of them were found on a disk. */
+  values: number;
+  valuesOnDisks: number;
+  /** The quiet stretches between faults in which the cluster has served and converged. */
+  quietChecks: number;
+}
+
+export interface Flags {
+  hasLastRestart: true;
+  /** The operations that contradict each other include one of a watch. */
+  hasFailedInWatch: true;
+  /** `atEnd` has found a failure, and has gone on to its end. */
+  hasFinishedAtEnd: true;
+  hasPlantedBugFired: true;
+  /** After `old-disks`, a read has returned a value that no disk has any more. */
+  hasReadFromMemory: true;
+  /** A power loss has taken files in /dev/shm. */
+  hasLostSharedMemory: true;
+  /** The state of the nodes is read from their memory, and that of none has settled. */
+  isUnsettled: true;
+}
+
+/** A field is absent if it would be empty, zero or false. The order of a list does not depend on that of the events. */
+export type Facts = { readonly [Kind in FactKind]?: readonly Counted<Kind>[] } & Readonly<Partial<Totals & Flags>>;
+
+export interface WithFacts {
+  /** It is absent for a run without any, such as that of a built-in model. */
+  readonly facts?: Facts | undefined;
+}
+
+/** The errors that the services have logged, and firedrill's observations. */
+export function loggedOf({ facts = {} }: WithFacts): Counted<'logged'>[] {
+  const { logged = [], lossesInDoubt = [], isUnsettled } = facts;
+  const observations = lossesInDoubt.map(
+    ({ property }) =>
+      `"${property}" is in doubt: a node lost what it had held for over a second, and no peer's state proved that it had been sent`,
+  );
+  if (isUnsettled)
+    observations.push(
+      "no node's state in memory has settled, so the invariants that compare variables were not all checked",
+    );
+  return [...logged, ...observations.map((line) => ({ kind: 'observation' as const, line, count: 1 }))];
+}
