@@ -100,7 +100,7 @@ export interface Exercised {
   readonly rounds?: RoundCount;
   /** The acknowledged values that were followed, and how many of them were found in the synced bytes of a disk. */
   readonly values?: { readonly acknowledged: number; readonly onDisks: number };
-  /** How often a cluster has served and converged between two rounds of faults. */
+  /** How often a cluster has served and converged in a quiet stretch between faults. */
   readonly quietChecks?: number;
   /** The runs that ended in an accepted failure before their data was read back. Absent if there was none. */
   readonly cutShort?: number;

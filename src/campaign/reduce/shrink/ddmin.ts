@@ -32,7 +32,7 @@ export async function ddmin<T>(
   return rest;
 }
 
-/** One round: each part alone, then each complement. With two parts the complements are the parts. */
+/** One step: each part alone, then each complement. With two parts the complements are the parts. */
 async function smaller<T>(
   items: readonly T[],
   parts: number,

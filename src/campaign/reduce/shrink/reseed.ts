@@ -8,8 +8,8 @@ import { shifted, sortedTimes } from './times.ts';
 
 /** A story with more operations than this is worth trying other seeds for. */
 export const LONG = 20;
-/** Seeds of one round are numbered from a multiple of this. */
-const SEEDS_OF_ROUND = 100;
+/** Seeds of one cycle are numbered from a multiple of this. */
+const SEEDS_OF_CYCLE = 100;
 /** The first fault of a bold plan strikes here: a few operations have been acknowledged. */
 const FIRST_US = 1_000_000;
 /** Pauses between the operations of all clients together. */
@@ -30,7 +30,7 @@ const MOMENTS = ['ack', 'ack', 'write:journal-prepares', 'write:journal-headers'
  * as many rash ones. True when one fails alike with half of the operations, or few; its decisions are
  * to be listed again.
  */
-export async function tryOtherSeeds(search: Search, original: RunPlan, round: number, seeds: number): Promise<boolean> {
+export async function tryOtherSeeds(search: Search, original: RunPlan, cycle: number, seeds: number): Promise<boolean> {
   const { counts } = search.best;
   if (counts.operations <= LONG) return false;
   const early = earlyPlan(search.best.plan, original);
@@ -38,7 +38,7 @@ export async function tryOtherSeeds(search: Search, original: RunPlan, round: nu
   const operationsMax = Math.max(Math.floor(counts.operations / 2), LONG);
   const beyondUs = search.best.finding.atUs - lastStrikeUs(search.best.plan);
   for (let index = 1; index <= seeds && search.over === ''; index++) {
-    const seed = round * SEEDS_OF_ROUND + index;
+    const seed = cycle * SEEDS_OF_CYCLE + index;
     const rash = bold.map((_plan, nth) => rashPlan(early, stream(seed, `shrink/rash/${nth}`)));
     for (const plan of bold.flatMap((each, nth) => [each, rash[nth] ?? each])) {
       const untilUs = lastStrikeUs(plan) + Math.max(AFTER_US, beyondUs + SLACK_US);

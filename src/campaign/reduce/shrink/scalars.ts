@@ -16,7 +16,7 @@ export interface Scalar {
   readonly put: (plan: RunPlan, value: number) => RunPlan;
 }
 
-/** Smaller values that are tried for one number in one round; the first are the boldest. */
+/** Smaller values that are tried for one number in one cycle; the first are the boldest. */
 const TRIES_MAX = 12;
 /** The least value and half of the way there. Most runs of a full search go into the last digits. */
 const TRIES_QUICK = 2;

@@ -92,9 +92,9 @@ export interface Shrunk {
 
 /** Share of the budget; the neighbours get the rest. */
 const SEARCH = 0.9;
-/** Into how many parts the list of decisions is cut in the first rounds; later as finely as need be. */
+/** Into how many parts the list of decisions is cut in the first cycles; later as finely as need be. */
 const LIST_PARTS = [8, 32];
-const ROUNDS_MAX = 8;
+const CYCLES_MAX = 8;
 /** A run with more operations than this is dear: a few other seeds are tried before its numbers. */
 const HUGE = 100;
 const SEEDS_FEW = 8;
@@ -141,9 +141,9 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     await run();
     options.onPass({ pass: name, runs: search.runs, counts: search.best.counts });
   };
-  const otherSeeds = (round: number, seeds: number): Promise<void> =>
+  const otherSeeds = (cycle: number, seeds: number): Promise<void> =>
     pass('other seeds', async () => {
-      if (!(await tryOtherSeeds(search, plan, round, seeds))) return;
+      if (!(await tryOtherSeeds(search, plan, cycle, seeds))) return;
       await materialise(search);
       await reduceDecisions(search, LIST_PARTS[0] as number);
     });
@@ -162,10 +162,10 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   if (options.hasSlowRuns) await pass('levels', () => resetChoices(search));
   if (options.hasSlowRuns) await pass('milder faults', () => softenFaults(search));
   if (options.hasSlowRuns) await pass('nodes', () => reduceTargets(search));
-  for (let round = 0; round < ROUNDS_MAX && search.over === ''; round++) {
+  for (let cycle = 0; cycle < CYCLES_MAX && search.over === ''; cycle++) {
     const before = search.best;
-    const partsMax = LIST_PARTS[round] ?? Number.MAX_SAFE_INTEGER;
-    if (round > 0) await pass('order of hosts', () => calmScheduling(search));
+    const partsMax = LIST_PARTS[cycle] ?? Number.MAX_SAFE_INTEGER;
+    if (cycle > 0) await pass('order of hosts', () => calmScheduling(search));
     await pass('decisions', () => reduceDecisions(search, partsMax));
     await pass('faults', () => reduceFaults(search));
     if (isCluster) await resetChoices(search);
@@ -174,15 +174,15 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     await pass('steps', () => reduceSteps(search));
     await pass('sizes', () => tighten(search));
     await pass('operations', () => reduceOperations(search));
-    if (search.best.counts.operations > HUGE) await otherSeeds(round, SEEDS_FEW);
+    if (search.best.counts.operations > HUGE) await otherSeeds(cycle, SEEDS_FEW);
     await pass('replicas', () => reduceReplicas(search));
     await pass('times', () => pullTogether(search));
     await pass('earlier operations', () => moveToEarlierOperations(search));
-    await pass('numbers', () => shrinkScalars(search, round > 0, options.isQuick));
-    await otherSeeds(round, SEEDS_MANY);
+    await pass('numbers', () => shrinkScalars(search, cycle > 0, options.isQuick));
+    await otherSeeds(cycle, SEEDS_MANY);
     const coarse = search.best.counts.decisions > partsMax;
     const long = search.best.counts.operations > LONG;
-    if (round > 0 && !coarse && !long && compare(search.best.counts, before.counts) === 0) break;
+    if (cycle > 0 && !coarse && !long && compare(search.best.counts, before.counts) === 0) break;
   }
   await pass('triggers', () => asTriggers(search));
   return materialised;
