@@ -75,13 +75,12 @@ export function formsOf(name: string, value: string, raw: Uint8Array = new TextE
   return texts.map((text) => ({ name, text, letters: lettersOf(text) }));
 }
 
-/** A regular expression for the first characters of a form. */
-export function startOf({ letters }: Form): string {
-  const literal = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  return letters
-    .slice(0, LENGTH_MIN)
-    .map((spellings) => (spellings.length === 1 ? literal(spellings[0]!) : `(?:${spellings.map(literal).join('|')})`))
-    .join('');
+/** Every way to write the first `LENGTH_MIN` characters of a form. */
+export function startsOf({ letters }: Form): Set<string> {
+  let starts = new Set(['']);
+  for (const spellings of letters.slice(0, LENGTH_MIN))
+    starts = new Set([...starts].flatMap((start) => spellings.map((each) => (start + each).slice(0, LENGTH_MIN))));
+  return starts;
 }
 
 /** Where the form ends if the text has it at `from`, and otherwise -1. */

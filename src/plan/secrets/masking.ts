@@ -2,21 +2,28 @@
  * The one place that knows the user's secrets, and puts their names in their place. A run works with the real values, so
  * its hash does not change. Its findings and its trace are masked as they leave it, before any format packs or escapes them.
  */
-import { decodingsOf, endOf, type Form, formsOf, LENGTH_MIN, startOf } from './forms.ts';
+import { type Candidate, FormIndex } from './form-index.ts';
+import { decodingsOf, endOf, type Form, formsOf, LENGTH_MIN } from './forms.ts';
 import { isSecretSetting, privateKeyLines, secretsWithin } from './names.ts';
 
 interface Known {
   /** By value. A public name has no forms. */
   readonly forms: Map<string, readonly Form[]>;
-  /** Finds the places at which a form may begin. It is null without secrets, and undefined after a change. */
-  starts: RegExp | null | undefined;
+  /** It is null without secrets, and undefined after a change. */
+  index?: FormIndex | null | undefined;
+  /** The index of a copy of 0.4.0 or earlier. */
+  starts?: undefined;
 }
 
 /** A config may have loaded another copy of firedrill than the command did. */
 const shared = globalThis as unknown as Record<symbol, Known | undefined>;
-const known: Known = (shared[Symbol.for('firedrill.secrets')] ??= { forms: new Map(), starts: null });
+const known: Known = (shared[Symbol.for('firedrill.secrets')] ??= { forms: new Map() });
+/** Such a copy adds forms without renewing this index. */
+let indexedCount = 0;
 
 export const MASK = /<secret:[\w.-]*>/g;
+const MASK_HERE = new RegExp(MASK, 'y');
+const MASK_LENGTH_MAX = 300;
 
 /** Everybody knows these values, and firedrill's own messages use them as words. */
 const USUAL =
@@ -35,7 +42,7 @@ export function declareSecret(name: string, whole: string): void {
   for (const text of [value.trim(), ...decodingsOf(value.trim()), ...words, ...secretsWithin(value, true)]) {
     if (text.length < LENGTH_MIN || USUAL.test(text) || isSettled(text)) continue;
     known.forms.set(text, formsOf(labelOf(name), text));
-    known.starts = undefined;
+    changed();
   }
 }
 
@@ -46,7 +53,7 @@ export function declareSecretBytes(name: string, whole: Uint8Array): void {
   // A file of zeros would mask every long number.
   if (new Set(bytes).size < 2 * LENGTH_MIN || known.forms.has(hex)) return;
   known.forms.set(hex, formsOf(labelOf(name), hex, bytes));
-  known.starts = undefined;
+  changed();
 }
 
 /** A private key is a secret under any name. */
@@ -58,7 +65,11 @@ export function declarePrivateKeys(name: string, text: string): void {
 export function declareShortSecret(name: string, text: string): void {
   if (text.length < LENGTH_MIN || USUAL.test(text) || known.forms.has(text)) return;
   known.forms.set(text, [{ ...formsOf(labelOf(name), text)[0]!, needsName: true }]);
-  known.starts = undefined;
+  changed();
+}
+
+function changed(): void {
+  known.index = known.starts = undefined;
 }
 
 const labelOf = (name: string): string => name.replace(/[^\w.-]/g, '_');
@@ -78,39 +89,45 @@ export function declareVariable(name: string, value: string): void {
 /** Commands and file names need the names of a system and its hosts, even if a password is the same word. */
 export function declarePublic(names: readonly string[]): void {
   for (const name of names) known.forms.set(name, []);
-  known.starts = undefined;
+  changed();
 }
 
 export const isPublic = (word: string): boolean => USUAL.test(word) || known.forms.get(word)?.length === 0;
 
 export function forgetSecrets(): void {
   known.forms.clear();
-  known.starts = null;
+  changed();
 }
 
 export function hasSecrets(): boolean {
-  if (known.starts === undefined) {
-    const starts = new Set([...known.forms.values()].flat().map(startOf));
-    known.starts = starts.size === 0 ? null : new RegExp([`(${MASK.source})`, ...starts].join('|'), 'g');
+  if (known.index === undefined || indexedCount !== known.forms.size) {
+    const forms = [...known.forms.values()].flat();
+    known.index = forms.length === 0 ? null : new FormIndex(forms);
+    indexedCount = known.forms.size;
   }
-  return known.starts !== null;
+  return known.index !== null;
 }
 
 export function masked(text: string): string {
   if (!hasSecrets()) return text;
-  const starts = known.starts!;
+  const index = known.index!;
   let [result, from] = ['', 0];
-  for (let match = starts.exec(text); match !== null; match = starts.exec(text)) {
-    const { 1: earlierMask, index } = match;
-    if (earlierMask !== undefined) continue;
-    const { name, end } = longestAt(text, index);
+  for (let found = index.next(text, 0); found !== undefined; found = index.next(text, found.at + 1)) {
+    const { name, end } = longestAt(text, found);
+    if (end <= from || isInMask(text, found.at)) continue;
     // A secret may begin inside another, and then one mask covers both.
-    starts.lastIndex = index + 1;
-    if (end <= from) continue;
-    if (index >= from) result += `${text.slice(from, index)}<secret:${name}>`;
+    if (found.at >= from) result += `${text.slice(from, found.at)}<secret:${name}>`;
     from = end;
   }
   return result + text.slice(from);
+}
+
+/** The name in an earlier mask may contain a secret by chance. */
+function isInMask(text: string, at: number): boolean {
+  let start = at;
+  while (start > 0 && at - start < MASK_LENGTH_MAX && /[\w.:>-]/.test(text[start]!)) start--;
+  MASK_HERE.lastIndex = start;
+  return MASK_HERE.test(text) && MASK_HERE.lastIndex > at;
 }
 
 /** Whether a piece of a stream may hold a part of a secret. A shell reads letter by letter, and `masked` sees nothing in that. */
@@ -127,14 +144,11 @@ function overlaps(piece: string, secret: string): boolean {
   return secret.includes(piece);
 }
 
-function longestAt(text: string, from: number): { name: string; end: number } {
+function longestAt(text: string, { at, forms }: Candidate): { name: string; end: number } {
   let longest = { name: '', end: -1 };
-  for (const forms of known.forms.values()) {
-    for (const form of forms) {
-      if (!form.letters[0]!.some((spelling) => text.startsWith(spelling, from))) continue;
-      const end = endOf(form, text, from);
-      if (end > longest.end) longest = { name: form.name, end };
-    }
+  for (const form of forms) {
+    const end = endOf(form, text, at);
+    if (end > longest.end) longest = { name: form.name, end };
   }
   return longest;
 }
