@@ -10,7 +10,7 @@ import { runTitle } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
-import { isAccount } from '../../report/account.ts';
+import { isAccount, shownListings } from '../../report/account.ts';
 import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { savedOdds } from '../../report/recording/saved-odds.ts';
@@ -112,7 +112,8 @@ export async function keptModel(
   const { plan, expected, account, project, firedrill: writer, node } = bundle;
   if (!isAccount(account) || (!isAlone && savedOdds(path, expected.hash) !== undefined)) return undefined;
   const context = withProject(present, project);
-  const { explanation, listings, signature, virtualUs } = account;
+  const { explanation, signature, virtualUs } = account;
+  const listings = shownListings(account);
   const run = reportRun(plan, {
     ...expected,
     expected: account.isExpected,

@@ -53,7 +53,7 @@ export function accountOf(
     signature: signatureOf(result),
     isExpected: isExpected(result),
     virtualUs: result.virtualUs,
-    ...(listings && { listings, output }),
+    ...(listings && { listings, output, valuesLeftOut: true as const }),
   });
 }
 
