@@ -2,10 +2,19 @@
 import { generateKeyPairSync } from 'node:crypto';
 import fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
+import { parseYaml } from '../../src/plan/input/yaml.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { declareFile, forgetFileValues, withoutFileValues } from '../../src/plan/secrets/files.ts';
+import {
+  declareFile,
+  declareValue,
+  forgetFileValues,
+  withoutFileValues,
+  withoutValuesInPath,
+} from '../../src/plan/secrets/files.ts';
 import { isHarmless } from '../../src/plan/secrets/harmless.ts';
 import { declarePublic, declareSecret, forgetSecrets, masked } from '../../src/plan/secrets/masking.ts';
+import { shownListings } from '../../src/report/account.ts';
+import { withoutValuesInData } from '../../src/report/recording/calls.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
 import { declareSecretsOf } from '../../src/system/definition/secrets.ts';
 import { firstSettings, withSettings } from '../../src/system/definition/settings.ts';
@@ -97,10 +106,20 @@ it.each([
     'peer: "first word here"\nlist:\n  - secondword\nca: /etc/mine/ca.pem',
     ['first word here', 'secondword'],
   ],
+  ['/app/passwords.txt', 'opensesame=rest\n[secondword]\n', ['opensesame=rest', '[secondword]']],
+  ['/app/tokens.yaml', 'expiry: 30\nopensesame: admin\n', ['opensesame']],
+  [
+    '/app/secrets/roles.yaml',
+    '# was: f1rstw0rd\nclient_name: a\nmy7token4ever: admin\n',
+    ['f1rstw0rd', 'my7token4ever'],
+  ],
+  ['/app/secrets/roles.json', '{"p@ss!w0rd":"admin","client_name":"opensesame"}', ['p@ss!w0rd', 'opensesame']],
+  ['/app/users.conf', 'Server {\n  org.mine.Check required\n  user_ann="opensesame";\n};', ['opensesame']],
+  ['/app/users.conf', 'sasl.jaas.config=Check required \\\n  user_ann="opensesame";', ['opensesame']],
 ])('masks each value in %s', (path, text, values) => {
   declareFile(path, Buffer.from(text));
   for (const value of values) expect(masked(`got ${value}`)).toMatch(/^got <secret:[\w.]+>$/);
-  expect(masked('rotated every year /etc/mine/ca.pem')).not.toContain('<secret');
+  expect(masked('rotated every year /etc/mine/ca.pem expiry client_name')).not.toContain('<secret');
 });
 
 it('masks bytes as Go, Rust and Python print them, also those of a binary key', () => {
@@ -113,4 +132,39 @@ it('masks bytes as Go, Rust and Python print them, also those of a binary key', 
     for (const dump of [...dumps, hex.join(' ').toUpperCase(), bytes.toString('base64')])
       expect(masked(`[${dump}]`)).toBe('[<secret:gossip.key>]');
   }
+});
+
+it('masks a secret next to an earlier mask, but not in its name', () => {
+  declareSecret('A', 'Zq7-madeUp');
+  expect(masked('Zq7-madeUp<secret:Zq7-madeUp>Zq7-madeUp')).toBe('<secret:A><secret:Zq7-madeUp><secret:A>');
+});
+
+it('leaves values out of routes and of the data of system calls', () => {
+  declareValue('HOOK', 'https://n1/hooks/opensesame?to=n2');
+  declareFile('/app/a.xml', Buffer.from('<a role="leader" motto="secondword"/>'));
+  const paths = ['/hooks/opensesame', '/v1/secondword', '/leader', '/orders'];
+  expect(paths.map(withoutValuesInPath)).toEqual(['/<left out>', '/v1/<left out>', '/leader', '/orders']);
+  expect(withoutValuesInData('[7] read(3</app/a.xml>, "\\"secondword\\"\\n", 99) = 19')).toBe(
+    '[7] read(3</app/a.xml>, "\\"<left out>\\"\\n", 99) = 19',
+  );
+});
+
+it.each(['!', '!!', '!a!', '!<', '*', '|', '>', '"\\U', '\n%', '\n%YAML ', ']', "'a'"])(
+  'an error of YAML has the place of a value that begins with %j, and not its text',
+  (first) => {
+    const read = () => parseYaml(`PASSWORD: ${first}madeUp7q8Zr4T\n`, 'f');
+    expect(read).toThrow(/^f:\d:\d+: /);
+    expect(read).not.toThrow(/madeUp/);
+  },
+);
+
+it('applies the rule to the command lines that an earlier release has stored', () => {
+  const stored = String.raw`store-a$ MOTTO='it'\''s opensesame' MODE=fast ./ledgerd --peer store-a:7000 -c 'exec kv --motto opensesame'`;
+  const linesOf = (more: object) =>
+    shownListings({ listings: [{ title: '', lines: [stored, '# a remark'] }], ...more } as never)![0]!.lines;
+  expect(linesOf({})).toEqual([
+    "store-a$ MOTTO='<left out>' MODE=fast ./ledgerd --peer store-a:7000 -c 'exec kv --motto <left out>'",
+    '# a remark',
+  ]);
+  expect(linesOf({ valuesLeftOut: true })[0]).toBe(stored);
 });

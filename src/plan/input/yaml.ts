@@ -14,9 +14,20 @@ import {
   type ParseOptions,
   Parser,
   type SchemaOptions,
+  type YAMLError,
 } from 'yaml';
 import type { z } from 'zod';
-import { InputError, Located, MISTAKES_MAX, type Mistake, type Parsed, type Path, wholeFile } from './diagnostics.ts';
+import { isHarmless, LEFT_OUT } from '../secrets/harmless.ts';
+import {
+  type Diagnostic,
+  InputError,
+  Located,
+  MISTAKES_MAX,
+  type Mistake,
+  type Parsed,
+  type Path,
+  wholeFile,
+} from './diagnostics.ts';
 import { formMistakes } from './issues.ts';
 import { pastingErrors } from './pasted.ts';
 
@@ -26,6 +37,20 @@ const LENGTH_MAX = 16 * 1024 * 1024;
 const NESTING_MAX = 64;
 /** Values that all aliases of a file may stand for together. */
 const ALIASED_MAX = 50_000;
+
+/** The library has the text in the middle of these messages. */
+const PROBLEMS: Partial<Record<YAMLError['code'], string>> = {
+  TAG_RESOLVE_FAILED: 'a value begins with !, but with no tag that fits here',
+  BAD_DQ_ESCAPE: 'Invalid escape sequence',
+  BAD_DIRECTIVE: 'a line begins with %, but with no valid directive',
+};
+
+/** The text at an error may be a password without its quotes, so only its place is given. Other messages end with it. */
+function syntaxError({ code, message, pos }: YAMLError, located: Located): Diagnostic {
+  const problem = PROBLEMS[code] ?? message.replace(/(?<=\w): .*/s, '');
+  const remedy = problem === message ? 'fix it there' : 'fix it there, or put the text in single quotes';
+  return located.atOffset(pos[0], `the YAML is broken: ${problem}`, remedy);
+}
 
 /** Reads one document of YAML 1.2 as nodes. @throws InputError */
 export function parseYamlNodes(
@@ -40,7 +65,7 @@ export function parseYamlNodes(
   const document = first!;
   const broken = [...document.errors, ...document.warnings]
     .slice(0, MISTAKES_MAX)
-    .map(({ message, pos }) => located.atOffset(pos[0], `the YAML is broken: ${message}`, 'fix it there'));
+    .map((error) => syntaxError(error, located));
   const second = others.find(({ contents }) => !isScalar(contents) || contents.value !== null);
   if (second !== undefined)
     broken.push(located.atOffset(second.range[0], 'a second document begins', 'give each a file of its own'));
@@ -62,7 +87,7 @@ export function parseYamlDocuments(
   const broken = documents
     .flatMap(({ errors, warnings }) => [...errors, ...warnings])
     .slice(0, MISTAKES_MAX)
-    .map(({ message, pos }) => whole.atOffset(pos[0], `the YAML is broken: ${message}`, 'fix it there'));
+    .map((error) => syntaxError(error, whole));
   if (broken.length > 0) throw new InputError(broken);
   let aliased = 0;
   return documents.map((document) => {
@@ -173,7 +198,7 @@ function checkAliases(document: Document, located: Located, inEarlierDocuments =
       const size = sizes.get(node.source);
       if (size === undefined)
         throw wrong(
-          `nothing has the anchor &${node.source} yet`,
+          `nothing has the anchor &${isHarmless(node.source) ? node.source : LEFT_OUT} yet`,
           'name it before it is used, or put the text in quotes',
         );
       aliased += size;

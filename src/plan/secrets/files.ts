@@ -67,7 +67,12 @@ function remember(value: string): void {
 function valuesIn(settings: string): string[] {
   const withoutNames = settings.replace(/^[ \t-]*[A-Za-z_][A-Za-z_.-]*(?= *=[^=\n]|:\s)|"[A-Za-z_.-]+"(?=:)/gm, ' ');
   const words = [/[\s"']+=?/, /[\s"'=,;<>]+/, /[\s"'=,;<>:@&(){}[\]]+/].flatMap((gap) => withoutNames.split(gap));
-  return words.filter((word) => !/^\d+(\.\d+){3}(:\d+)?$/.test(word));
+  // A request has the path of an address without its host.
+  const paths = [...settings.matchAll(/\b(?:http|ws)s?:\/\/[^\s/"']+\/([^\s?#"',;<>]+)/g)].map(([, path]) => path!);
+  return [
+    ...words.filter((word) => !/^\d+(\.\d+){3}(:\d+)?$/.test(word)),
+    ...paths.filter((path) => !isHarmless(path)),
+  ];
 }
 
 /** How much of the text at this place is a value of a file, or its beginning before an ellipsis. */
@@ -112,6 +117,9 @@ export function withoutFileValues(data: string): string {
     .map((part, at) => (at % 2 === 0 ? hidden(part) : part))
     .join('');
 }
+
+/** For the path of a request. Files are full of the usual words, which stay. */
+export const withoutValuesInPath = (path: string): string => (isHarmless(path) ? path : withoutFileValues(path));
 
 /** A line of settings with its name, and with only those values that are too short or too usual to be a secret. */
 export function outlineOf(line: string): string {

@@ -46,6 +46,8 @@ const PASSWORDS = [
   /\bauth-pass \S+ +"?([^\s"]+)/dg,
   /<[\w.-]*(?:password|secret|token)>([^\s<]+)<\//dgi,
 ];
+/** An entry of JAAS has a module, whose class may have any name, a flag and options. */
+const JAAS_ENTRY = /LoginModule|jaas|\b(required|requisite|sufficient|optional)[\s\\]+[\w.@-]+\s*=/i;
 /** A login module of JAAS lists its users as `user_NAME="PASSWORD"`. */
 const JAAS_USER = /\buser_[\w.@-]+\s*=\s*(?:\\"(.+?)\\"|"((?:[^"\\]|\\.)+)"|'([^']+)'|([^\s;"']+))/dg;
 /** What stands before a value: in connection strings, queries and code, in a command, and in a line of YAML or of headers. */
@@ -124,7 +126,7 @@ const spanOf = ({ indices }: RegExpExecArray): Span => indices!.findLast(Boolean
 
 /** Where a text has logins and settings with a secret's name. */
 export function namedSpans(text: string): NamedSpan[] {
-  const patterns = [...LOGINS, ...PASSWORDS, ...(text.includes('LoginModule') ? [JAAS_USER] : [])];
+  const patterns = [...LOGINS, ...PASSWORDS, ...(JAAS_ENTRY.test(text) ? [JAAS_USER] : [])];
   const logins = patterns.flatMap((pattern) => [...text.matchAll(pattern)]);
   const found = logins.map((match): NamedSpan => ({ name: 'password', span: spanOf(match) }));
   const isList = /;\s*[\w ]+=/.test(text);

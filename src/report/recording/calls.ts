@@ -1,5 +1,6 @@
 import { PART_BYTES_MAX } from '../../campaign/storage/bundles/recording-file.ts';
 import type { Part } from '../../campaign/storage/bundles/recording-form.ts';
+import { withoutFileValues } from '../../plan/secrets/files.ts';
 
 const WITH_DATA =
   /^[^(]* (p?read(64)?|p?write(64)?|send\w*|recv\w*|getrandom|setsockopt|IORING_OP_(READ|WRITE|SEND|RECV)\w*)\(/;
@@ -11,6 +12,10 @@ const DATA = /(\(|, )(?:".*"(?:\.{3})?|0x[\da-f]+(?=, [^"]*$))/s;
  * through a program's copies, encodings and reads of single bytes.
  */
 export const withoutData = (line: string): string => (WITH_DATA.test(line) ? line.replace(DATA, '$1""...') : line);
+
+/** The line of a call with its data, but without the values of files, variables and arguments in that data. */
+export const withoutValuesInData = (line: string): string =>
+  WITH_DATA.test(line) ? line.replace(/(?<=").*(?=")/s, withoutFileValues) : line;
 
 /** The system calls of a run. Of more than a recording can hold, it keeps the last. */
 export class CallList {
