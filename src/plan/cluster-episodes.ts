@@ -2,6 +2,8 @@
 import type { FaultPlan, RunPlan } from './plan.ts';
 
 export const NEXT_EPISODE = 'load.episode';
+/** The kind of fault that lets a cluster recover within an episode, and checks it. */
+export const QUIET = 'load.quiet';
 
 export interface Episode {
   /** They count their marks from the beginning of the episode. */
@@ -19,7 +21,8 @@ export function episodesIn({ faults }: RunPlan): Episode[] {
   }));
 }
 
-function withoutWaitFor(begin: FaultPlan | undefined, fault: FaultPlan): FaultPlan {
+/** The fault as it is in a plan that begins with its episode. */
+export function withoutWaitFor(begin: FaultPlan | undefined, fault: FaultPlan): FaultPlan {
   if (fault.trigger.kind === 'at') return fault;
   const { after, ...trigger } = fault.trigger;
   return after === begin?.label ? { ...fault, trigger } : fault;

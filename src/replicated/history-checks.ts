@@ -2,11 +2,14 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
-import { checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
+import { checkData, checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/workloads/further.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Circumstances } from './circumstances.ts';
+
+/** Checks of a history that grows by this factor between them cost together about as much as five checks of all of it. */
+const GROWTH = 1.25;
 
 export class HistoryChecks {
   private readonly engine: Engine;
@@ -14,11 +17,29 @@ export class HistoryChecks {
   private readonly circumstances: Circumstances;
   private first: { readonly found: Anomaly; readonly history: readonly Attempt[] } | undefined;
   private readonly reported = new Set<string>();
+  /** The answers that the latest early check has seen. Infinity if no further one is to be made. */
+  private checkedAnswers: number;
 
   constructor(engine: Engine, workload: WorkloadKind, circumstances: Circumstances) {
     this.engine = engine;
     this.workload = workload;
     this.circumstances = circumstances;
+    this.checkedAnswers = engine.plan.endsEarly ? 0 : Infinity;
+  }
+
+  /**
+   * Ends the run if its history is wrong already. An operation that is under way counts as unknown, so it may take effect
+   * at any time or never, and no later answer can make an anomaly go away.
+   */
+  checkEarly(history: readonly Attempt[], when: 'now' | 'if-grown'): void {
+    const { engine } = this;
+    if (!engine.running || engine.acknowledged <= this.checkedAnswers * (when === 'now' ? 1 : GROWTH)) return;
+    const found = checkData(this.workload, history);
+    // Only the usual checks decide that a history is too large. A run that only records its findings goes on after one.
+    this.checkedAnswers = found === null ? engine.acknowledged : Infinity;
+    if (!isAnomaly(found)) return;
+    factsIn(engine.world).flags.add('hasEndedEarly');
+    this.report(found, history);
   }
 
   report(found: Anomaly, history: readonly Attempt[]): void {

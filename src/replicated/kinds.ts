@@ -2,9 +2,8 @@
 import { choice, type FaultKind, HOUR_US, number } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
 import { fired, refused } from '../faults/strike.ts';
-import { NEXT_EPISODE } from '../plan/cluster-episodes.ts';
+import { NEXT_EPISODE, QUIET } from '../plan/cluster-episodes.ts';
 import { FIREWALL } from './between/firewall.ts';
-import { QUIET } from './between/quiet-stretches.ts';
 import { READER, stayAndRead } from './between/stale-reader.ts';
 import { clusterOf } from './cluster.ts';
 import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';

@@ -44,7 +44,9 @@ async function failure(bug: string, faults: FaultPlan[]) {
   );
   const run = runOn.bind(undefined, system);
   const settings = { fileSystem: 'xfs', unsynced: 'lost' };
-  const recorded = await run({ ...system.draw(1), faults, settings, rarities: false }, { recording: true });
+  // The last copy of a lost value may end only after the answer that shows the loss.
+  const { endsEarly: _, ...plan } = system.draw(1);
+  const recorded = await run({ ...plan, faults, settings, rarities: false }, { recording: true });
   expect(recorded.result.verdict).toBe('failed');
   return { system, run, recorded, text: explanationLines(explainRun(system, recorded)!).join('\n') };
 }

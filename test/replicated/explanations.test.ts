@@ -39,7 +39,9 @@ it.each([
 ])('a fault of %d ms is tied to an action only if it meets no later one', async (forMs, text) => {
   const store = (host: Host) => {
     let data = keyValue();
-    return serverOf(host, (input) => (input.op === 'action' ? void (data = keyValue()) : data(input)));
+    // The run must come as far as the second action.
+    const compact = () => void (data = performance.now() > 1_900 ? keyValue() : data);
+    return serverOf(host, (input) => (input.op === 'action' ? compact() : data(input)));
   };
   const actions = [1_500, 2_000].map((atMs) => ({ fault: 'action.compact', host: 'store', atMs }));
   const strikes = [...actions, { fault: 'disk.full', host: 'store', atMs: 1_700, forMs }];

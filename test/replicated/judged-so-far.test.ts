@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkWorkload } from '../../src/engine/histories/workloads/check.ts';
 import { furtherAnomalies, isAnomaly } from '../../src/engine/histories/workloads/further.ts';
-import { endOf, type Moment, resultOfSketch } from './members-store.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { endOf, type Moment, sketched } from './members-store.ts';
 import { type Json, REFUSED } from './stores.ts';
 
 const KEYS = { kind: 'key-value', cas: false } as const;
@@ -15,7 +17,10 @@ it.each([
     if (upMs > 1_500) throw new Error('known');
     return op === 'get' && answers === 'wrong' ? null : undefined;
   };
-  const { findings, property } = await resultOfSketch({ workload: KEYS, answer });
+  const system = await systemOf(sketched({ workload: KEYS, answer }));
+  // An early check would find the wrong answers before the crash.
+  const { endsEarly: _, ...plan } = system.draw(1);
+  const { findings, property } = (await runOn(system, plan, { recording: false })).result;
   expect([property, [...new Set(findings.map((each) => each.property))]]).toEqual([properties[0], properties]);
 });
 

@@ -1,7 +1,8 @@
 /**
  * An entry for a lost write covers a run in which that file has lost data, even if another bug has lost data there too.
  * So such a run is made again with the files of the entries spared. A run that an accepted crash has ended before its data was
- * read back is made again too, and goes on after the crash. What else fails then is another bug.
+ * read back is made again too, and goes on after the crash. So is a run that an accepted anomaly has ended before its
+ * last faults. What else fails then is another bug.
  */
 import type { RunFeedback } from '../../engine/deriver.ts';
 import { findSystem } from '../../engine/systems/known.ts';
@@ -27,8 +28,8 @@ export function sparedPlan(
 ): RunPlan | undefined {
   if (isAccepted && property === CRASH && !countsAsTried({ facts, isAccepted })) return goingOn(planOf());
   if (!isAccepted || property !== 'INV-WORKLOAD') return undefined;
-  const plan = planOf();
+  const { endsEarly: _, ...plan } = planOf();
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));
-  if (files.length === 0 || plan.settings?.[SPARES_DATA]) return undefined;
-  return sparing(plan, [...new Set(files)], SPARES_DATA);
+  if (files.length > 0 && !plan.settings?.[SPARES_DATA]) return sparing(plan, [...new Set(files)], SPARES_DATA);
+  return facts?.hasEndedEarly ? plan : undefined;
 }

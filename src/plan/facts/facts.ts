@@ -86,6 +86,8 @@ export interface Flags {
   hasLastRestart: true;
   /** The operations that contradict each other include one of a watch. */
   hasFailedInWatch: true;
+  /** A check that only a plan with `endsEarly` makes has ended the run. */
+  hasEndedEarly: true;
   /** `atEnd` has found a failure, and has gone on to its end. */
   hasFinishedAtEnd: true;
   hasPlantedBugFired: true;

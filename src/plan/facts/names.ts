@@ -89,6 +89,7 @@ export const TOTAL_NAMES: Readonly<Record<keyof Totals, string>> = {
 export const FLAG_NAMES: Readonly<Record<keyof Flags, string>> = {
   hasLastRestart: 'work:total last restarts',
   hasFailedInWatch: 'work:total failures in watches',
+  hasEndedEarly: 'work:total early ends',
   hasFinishedAtEnd: 'work:total finished checks',
   hasPlantedBugFired: 'work:total planted bug',
   hasReadFromMemory: 'work:total read from memory',

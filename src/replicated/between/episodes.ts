@@ -11,6 +11,8 @@ import type { Demands } from '../demands.ts';
 import { outlastFaults } from '../search/pace.ts';
 import type { QuietStretches } from './quiet-stretches.ts';
 
+const LOOK_US = 50 * MS;
+
 interface Working {
   readonly clients: WorkloadClients;
   readonly demands: Demands;
@@ -23,15 +25,21 @@ export function workInEpisodes(run: ClusterRun, cluster: Working): void {
   const { world, nemesis, subject } = engine;
   const { clients, demands, stretches } = cluster;
   const writes = (): number => world.marks.get(MOMENTS.acknowledgement) ?? 0;
+  // The checks are made between two events, and add none, so that they leave a run that passes as it is.
+  const hasFailed = (): boolean => {
+    clients.checkEarly('if-grown');
+    return engine.failed;
+  };
+  const waitFor: ClusterRun['waitFor'] = (isOver, untilUs) =>
+    (stretches ?? run).waitFor(() => hasFailed() || isOver(), untilUs);
   let writesBefore = 0;
   let disturbed = 0;
   for (const { faults, next } of episodesIn(engine.plan)) {
     const firedBefore = nemesis.fired.length;
     const beganUs = Math.max(world.nowUs, subject.bootUs ?? 0);
     const untilUs = world.nowUs + definition.durationMs * MS;
-    if (stretches === undefined) engine.advance(untilUs);
-    else stretches.waitFor(() => false, untilUs);
-    const { waitFor } = stretches ?? run;
+    if (stretches === undefined) engine.advanceUntil(hasFailed, LOOK_US, untilUs);
+    else waitFor(() => false, untilUs);
     outlastFaults({ ...run, waitFor }, { faults, beganUs, writesBefore }, () => clients.writes.at(-1)?.callUs ?? 0);
     const isDisturbed = nemesis.fired.slice(firedBefore).some((label) => !label.startsWith(SETTING_LABEL));
     // The run itself counts one episode.

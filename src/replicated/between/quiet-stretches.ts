@@ -3,6 +3,7 @@
 import { reviveHosts } from '../../engine/liveness.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { fired, type InjectionResult, later, type Strike } from '../../faults/strike.ts';
+import { QUIET } from '../../plan/cluster-episodes.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -16,8 +17,6 @@ import type { NodeStates } from '../states.ts';
 import { notice, switchHint } from '../switches.ts';
 import type { Outages } from './outages.ts';
 import { Steadiness } from './steadiness.ts';
-
-export const QUIET = 'load.quiet';
 
 interface Checked {
   readonly members: Membership;
@@ -83,6 +82,7 @@ export class QuietStretches {
       if (due === undefined || !engine.running) return;
       const beganUs = engine.world.nowUs;
       this.check(due.label, due.withholdsWrites, due.comparesDumps);
+      this.cluster.clients!.checkEarly('now');
       if (engine.running || !due.comparesDumps) due.onOver();
       this.hasEndedPlan = engine.plan.faults.at(-1)!.label === due.label;
       untilUs += engine.world.nowUs - beganUs;

@@ -4,6 +4,7 @@
  */
 import { delayed, endOf, FaultScript, following, inTurn, type Moment, next } from '../../faults/script.ts';
 import { WALKS_ONE_IN } from '../../faults/search/weights.ts';
+import { QUIET } from '../../plan/cluster-episodes.ts';
 import type { RunPlan, Trigger } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
@@ -11,7 +12,6 @@ import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { UNUSUAL } from '../../system/faults/sightings.ts';
 import type { Script } from '../../system/planner/moves.ts';
-import { QUIET } from '../between/quiet-stretches.ts';
 import type { Repertoire } from './repertoire.ts';
 
 /** After a few steps it is always the leader that leaves, because it knows most. So the walk then begins anew. */

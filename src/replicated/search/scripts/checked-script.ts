@@ -1,11 +1,11 @@
 /** A checked script is a fixed sequence of faults that begins in a healthy cluster. A quiet stretch follows it, in which the cluster must recover. */
 import { endOf, inLine } from '../../../faults/script.ts';
+import { QUIET } from '../../../plan/cluster-episodes.ts';
 import type { RunPlan, Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { firstSettings } from '../../../system/definition/settings.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../../system/planner/strategy.ts';
-import { QUIET } from '../../between/quiet-stretches.ts';
 import type { Repertoire } from '../repertoire.ts';
 
 /** No script waits longer than this between two of its faults. */
