@@ -2,9 +2,12 @@ import { z } from 'zod';
 
 const lines = z.array(z.string());
 const step = z.object({ atUs: z.number(), actor: z.string(), text: z.string(), details: lines });
-const briefStep = step
-  .omit({ details: true })
-  .extend({ source: z.string().optional(), mark: z.string().optional(), stack: lines.optional() });
+const briefStep = step.omit({ details: true }).extend({
+  source: z.string().optional(),
+  mark: z.string().optional(),
+  stack: lines.optional(),
+  plannedAs: z.string().optional(),
+});
 const brief = z.object({
   symptom: z.string(),
   facts: lines,

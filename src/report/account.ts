@@ -1,6 +1,6 @@
 import { accountForm } from '../plan/account-form.ts';
 import { shownStoredLines } from '../plan/secrets/command-lines.ts';
-import type { Explanation } from './explanation.ts';
+import { type Explanation, faultsInSteps } from './explanation.ts';
 import type { ReportListing } from './model.ts';
 
 /** What a bundle keeps of its failure, so that it can be read without a run. */
@@ -21,3 +21,7 @@ export function shownListings({ listings, valuesLeftOut }: Omit<Account, 'output
 }
 
 export const isAccount = (value: unknown): value is Account => accountForm.safeParse(value).success;
+
+/** The labels of the plan's faults that are among the steps of a bundle's account. */
+export const faultsInAccount = (account: unknown): string[] =>
+  faultsInSteps(isAccount(account) ? account.explanation : undefined);

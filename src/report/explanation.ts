@@ -42,7 +42,13 @@ export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text'
   readonly mark?: string;
   /** The user's functions with their files and lines, the innermost first. */
   readonly stack?: readonly string[];
+  /** If it is a fault: the label of the fault of the plan that has brought it about. */
+  readonly plannedAs?: string;
 }
+
+/** The labels of the plan's faults that are among the steps of a failure. */
+export const faultsInSteps = (explanation: Explanation | null | undefined): string[] =>
+  explanation?.brief?.steps.flatMap(({ plannedAs }) => plannedAs ?? []) ?? [];
 
 /** What changed runs have shown about a failure. */
 export interface Tested {

@@ -175,6 +175,8 @@ export interface ReportRun {
   readonly alertToRecoveryUs: number;
   readonly bundle: string | null;
   readonly replay: string;
+  /** Of a short run that a gate shows in the place of the one that it has found: the hash and the command of that one. */
+  readonly cutFrom?: { readonly traceHash: string; readonly replay: string };
 }
 
 export interface ReportSignature {

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { narrowSignatureOf } from '../../src/campaign/known-failures/waivers.ts';
+import { SecondRuns } from '../../src/campaign/settle/second-run.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
+import { FuzzNews } from '../../src/commands/fuzz/news.ts';
 import { ExplainRequests } from '../../src/commands/runner/explain-requests.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 
@@ -19,19 +22,44 @@ it('recordings and checks get a quarter of the whole time, beside the run that c
   requests.answered({ recordingMs: 11_000, checksMs: 20_000 }, failed(1_000));
   expect(requests.of(failed(1_000), 329_000).allowedMs).toBe(1_000 + 70_000);
   requests.answered({ recordingMs: 1_000, checksMs: 70_000 }, failed(1_000));
-  expect(requests.of(failed(1_000), 399_000)).toBeUndefined();
+  expect(requests.of(failed(1_000), 399_000).allowedMs).toBe(1_000);
 });
 
-it('a failure that costs many usual runs is confirmed without a recording', () => {
+it('a new failure is recorded by its second run, however costly that is', () => {
   const { requests, failed } = requestsOfUser();
   requests.heard({ result: sampleResult({ events: 100 }), wallMs: 9_000 });
-  expect(requests.of(failed(90_000, 1_000), 3_600_000)).toBeUndefined();
-  expect(requests.of(failed(90_000, 200), 3_600_000)).toBeDefined();
+  requests.answered({ recordingMs: 30_000, checksMs: 0 }, failed(10_000));
+  expect(requests.of(failed(90_000, 1_000), 10_000)).toBeDefined();
 });
 
-it('a recording that has proved slow is not made again where it would not fit', () => {
-  const { requests, failed } = requestsOfUser();
-  requests.answered({ recordingMs: 30_000, checksMs: 0 }, failed(10_000));
-  expect(requests.of(failed(10_000), 110_000)).toBeUndefined();
-  expect(requests.of(failed(10_000), 140_000)).toBeDefined();
+it('a failure that differs from a known one only in what else has failed gets no second run', () => {
+  const { failed } = requestsOfUser();
+  const { result } = failed(1);
+  const [finding] = result.findings;
+  const seconds = new SecondRuns();
+  expect(seconds.reasonFor(1, result)).toBe('first');
+  expect(seconds.reasonFor(2, { ...result, findings: [finding, { ...finding, site: 'other' }] })).toBeUndefined();
+  expect(seconds.reasonFor(3, { ...result, findings: [{ ...finding, site: 'other' }] })).toBe('first');
+  // An accepted failure makes no other known.
+  expect(seconds.reasonFor(4, result, true)).toBe('first');
+});
+
+it('a search with a limit of time pays for second runs from the share, and leaves time for the steps of one more', () => {
+  const { failed } = requestsOfUser();
+  const ignored = { save: () => null, keep() {}, setExplained() {}, stderr() {}, coversAll: () => false };
+  const parts = { out: ignored, store: ignored, bundles: ignored, accepted: ignored, versions: {}, jobs: 1 };
+  const searchMs = (seen: string, ...wallsMs: number[]): number => {
+    const beganMs = performance.now();
+    const triage = { signatures: () => [{ signature: narrowSignatureOf(failed(1).result), triage: { seen } }] };
+    const news = new FuzzNews({ ...parts, triage, beganMs, endsMs: beganMs + 600_000 }, 1);
+    for (const wallMs of wallsMs) {
+      news.found(failed(wallMs));
+      news.explained(0, failed(wallMs), { recordingMs: 1.5 * wallMs, checksMs: 0 });
+    }
+    return Math.round((news.searchEndsMs - beganMs) / 1_000);
+  };
+  expect(searchMs('new')).toBe(600);
+  expect(searchMs('new', 10_000)).toBe(600 - (150 - 15));
+  expect(searchMs('new', ...Array(10).fill(10_000))).toBe(600 - (25 - 3));
+  expect(searchMs('earlier', 10_000)).toBe(600 - (25 - 3));
 });

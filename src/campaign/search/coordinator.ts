@@ -302,7 +302,7 @@ export class Coordinator {
   }
 
   /** The second run of R28 where this one needs it. */
-  private async again({ index }: Slot, { run, result }: FirstRun): Promise<PoolRun | null> {
+  private async again({ index }: Slot, { run, result, isAccepted }: FirstRun): Promise<PoolRun | null> {
     this.task.news?.heard(run);
     const earlier = this.unrepeated.get(index);
     if (earlier !== undefined && !isLost(result) && JSON.parse(earlier.planJson).derived === result.plan.derived) {
@@ -311,7 +311,7 @@ export class Coordinator {
       // One that repeats goes on to the run that explains and records it.
       if (!sameOutcome(before, run.result)) return { ...run, result: before };
     }
-    const reason = this.secondRuns.reasonFor(index, result);
+    const reason = this.secondRuns.reasonFor(index, result, isAccepted);
     if (reason === undefined) return null;
     if (reason === 'sample' && run.wallMs >= SLOW_MS)
       announceWait(`running ${runTitle(result.plan)} a second time, to check that runs repeat`);

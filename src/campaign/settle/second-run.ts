@@ -1,9 +1,9 @@
-import { findSystem } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
-import { failuresOf, keyText, narrowSignatureOf } from '../known-failures/waivers.ts';
+import { Symptoms, symptomOf } from '../known-failures/symptoms.ts';
+import { narrowSignatureOf } from '../known-failures/waivers.ts';
 import type { ExplainRequest, PoolRun } from '../workers/worker-protocol.ts';
 
 /** One plan in so many is run twice (R28: 2 %). */
@@ -17,26 +17,23 @@ const GOLDEN = 0x9e37_79b1;
 export class SecondRuns {
   /** For each failure, the lowest index at which it has been seen. */
   private readonly firsts = new Map<string, number>();
+  private readonly symptoms = new Symptoms();
 
   /**
-   * `first`: no earlier run is known to have one of its failures. `sample`: chosen by its index, so that the choice depends
+   * `first`: no earlier run is known to have its failure. `sample`: chosen by its index, so that the choice depends
    * on no worker. A run that was lost was already tried twice.
    */
-  reasonFor(index: number, result: RunResult): 'first' | 'sample' | undefined {
+  reasonFor(index: number, result: RunResult, isAccepted = false): 'first' | 'sample' | undefined {
     if (isLost(result)) return undefined;
     if (result.verdict !== 'failed') return isSampled(index, ONE_IN) ? 'sample' : undefined;
-    const news = identitiesOf(result).filter((identity) => index < (this.firsts.get(identity) ?? Infinity));
-    for (const identity of news) this.firsts.set(identity, index);
-    if (news.length > 0) return 'first';
-    return isSampled(index, FAILURES_ONE_IN) ? 'sample' : undefined;
+    // Reports list one failure for each of these. The lines around a message, and what else has failed, vary for one bug.
+    const group = `${result.plan.scenario} ${isExpected(result)} ${isAccepted} ${narrowSignatureOf(result)}`;
+    const identity = `${group} ${this.symptoms.numberOf(group, symptomOf(result))}`;
+    if (index >= (this.firsts.get(identity) ?? Infinity))
+      return isSampled(index, FAILURES_ONE_IN) ? 'sample' : undefined;
+    this.firsts.set(identity, index);
+    return 'first';
   }
-}
-
-/** Reports group failures by signature, and waivers by a key that may be narrower or wider. */
-function identitiesOf(result: RunResult): string[] {
-  const system = findSystem(result.plan.system);
-  const keys = system === undefined ? [] : failuresOf(system, result).map(({ key }) => keyText(key));
-  return [narrowSignatureOf(result), ...keys].map((each) => `${result.plan.scenario} ${isExpected(result)} ${each}`);
 }
 
 function isSampled(index: number, oneIn: number): boolean {

@@ -39,7 +39,7 @@ export interface ExplainRequest {
   readonly versions: { readonly firedrill: string; readonly node: string };
   /** What the run without faults has shown. A worker may not have made that run. */
   readonly shown: Pick<System, 'digest' | 'environment' | 'heads' | 'firstRun'>;
-  /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
+  /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. With 0 the run is not cut short either. */
   readonly allowedMs: number;
   readonly endsAtMs?: number;
   /** Asks to shrink a confirmed failure, and to explain the result. The plan runs first unless its run is given. */
@@ -47,6 +47,8 @@ export interface ExplainRequest {
     /** How long a recorded run of the whole plan is expected to take. */
     readonly recordingMs: number;
     readonly first?: Pick<RunOutcome, 'result' | 'faultsInForce'> | undefined;
+    /** The labels of the faults among the steps of the failure. */
+    readonly inSteps?: readonly string[];
   };
 }
 

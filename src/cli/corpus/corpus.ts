@@ -26,6 +26,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { faultsInAccount } from '../../report/account.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type CorpusRunOptions, runEntries } from './run.ts';
 
@@ -76,7 +77,8 @@ async function measuredEntry(bundle: BundleContent, result: RunResult, options: 
   const { failure, isOutOfTime } = await retest({ plan, sought }, runner, result);
   if (isOutOfTime) throw new UserError('the time ended before a variation of the plan failed', 'raise --for');
   if (failure === undefined) return entry;
-  return { ...entry, measured: (await measure(failure.result, sought, runner, endsAtMs)).measurement };
+  const { measurement } = await measure(failure.result, sought, runner, endsAtMs, faultsInAccount(bundle.account));
+  return { ...entry, measured: measurement };
 }
 
 function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunResult): string[] {

@@ -66,7 +66,10 @@ function failuresOf({ attestation: { reasons, totals }, model }: EndedGate): Sho
   const shown = (run: ReportRun, row?: ReportSignature): ShownFailure => ({
     label: 'FAILED',
     document: failureOf(run, row?.detail?.explanation ?? run.explanation),
-    remarks: row ? [`seen in ${row.count} of ${countText(totals.runs, 'run')}`, ...(row.known ? [row.note] : [])] : [],
+    remarks: [
+      ...(row ? [`seen in ${row.count} of ${countText(totals.runs, 'run')}`, ...(row.known ? [row.note] : [])] : []),
+      ...(run.cutFrom ? [`cut short from the run ${run.cutFrom.traceHash.slice(0, 8)}`] : []),
+    ],
     replay: run.bundle === null ? run.replay : commandOn('replay', run.bundle),
   });
   const failed = reasons.flatMap((reason) => failedRunOf(reason, model) ?? []);

@@ -31,7 +31,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { type Account, isAccount } from '../../report/account.ts';
+import { type Account, faultsInAccount, isAccount } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { runForRecording } from '../../report/recording/save.ts';
 import type { Story, StoryEvent } from '../../report/story.ts';
@@ -158,6 +158,7 @@ async function search(
     return await shrink(plan, await engine.runPlan(), {
       whole,
       enough: isAccount(account) ? account.explanation.tested?.faults : undefined,
+      named: faultsInAccount(account),
       hasSlowRuns: environmentOf(plan.system) !== undefined,
       runsMax: options.runsMax,
       wallMs: options.seconds * 1_000,

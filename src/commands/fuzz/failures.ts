@@ -81,8 +81,13 @@ export async function reportedSignatures(
   // These are recorded in any case, so they go first and take their time from the share.
   for (const row of shown.filter((each) => !needsHandOver(each)))
     await explain(row, performance.now() + (untilMs - performance.now()) / shown.length);
-  if (again.engine !== null) await again.shrink?.(open.slice(0, DETAILS_MAX));
-  for (const row of shown.filter(needsHandOver)) await explain(row, untilMs);
+  // Most have their steps from their second runs. The others get them before any failure is shrunk.
+  for (const row of shown.filter(needsHandOver)) await explain(row, again.shrink ? 0 : untilMs);
+  const known = all.flatMap(({ row, first }) => (first && row.triage.seen === 'earlier' ? first : []));
+  for (const isKnown of [false, true]) {
+    const rows = open.slice(0, DETAILS_MAX).filter((row) => known.includes(row) === isKnown);
+    if (again.engine !== null && rows.length > 0) await again.shrink?.(rows);
+  }
   const reported = all.map((each) => {
     const handed = store.explained<HandedOver>(id, (each.first ?? each.earliest).index);
     const original = originals.get(each.first) ?? null;
@@ -134,10 +139,9 @@ function violationOf(row: RunRow | undefined): string | undefined {
 /** Explains a run that no worker has explained. A campaign that is interrupted or out of time makes no further run. */
 async function explainHere(row: RunRow, again: Again): Promise<ExplainedNow | null | undefined> {
   const { engine, own, signal, endsMs = Infinity, untilMs = 0 } = again;
-  const isLimited = needsHandOver(row);
-  const isTooLong = isLimited && performance.now() + RECORDING_FACTOR * row.wallMs > untilMs;
+  const lastMs = endsMs + GRACE_MS;
+  const isTooLong = needsHandOver(row) && performance.now() + RECORDING_FACTOR * row.wallMs > lastMs;
   if (engine === null || signal?.aborted || isTooLong) return undefined;
-  const lastMs = (isLimited ? Math.min(untilMs, endsMs) : endsMs) + GRACE_MS;
   const plan = JSON.parse(row.planJson) as RunPlan;
   return explainAgain(plan, { traceHash: row.traceHash, bundle: null }, engineUntil(lastMs, own), untilMs)
     .catch(ignoreUserError)

@@ -13,7 +13,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { EXPLAINING_MS_MIN } from '../runner/explaining-time.ts';
-import type { HandedOver } from '../runner/handed-over.ts';
+import { CUTTING_RUNS, type HandedOver } from '../runner/handed-over.ts';
 import type { SentShrunk } from '../runner/shrinking-run.ts';
 import type { FuzzBundles } from './bundles.ts';
 
@@ -30,8 +30,6 @@ export interface HandOver {
   requestFor(row: RunRow, allowedMs: number): ExplainRequest;
 }
 
-/** With time for fewer runs than these each, it is better to shrink some of the failures than none. */
-const USEFUL_RUNS = 5;
 /** The rest of a failure's time is for the work after its last run, which cannot be cut off. */
 const SHARE_OF_RUNS = 0.9;
 
@@ -60,7 +58,8 @@ export async function handOver(rows: readonly RunRow[], setting: HandOver): Prom
   const work = async (): Promise<void> => {
     for (let row = waiting.shift(); row !== undefined && !signal.aborted; row = waiting.shift()) {
       const fairMs = leftMs() / Math.ceil((waiting.length + 1) / workersOf(workers));
-      const allowedMs = SHARE_OF_RUNS * Math.min(leftMs(), Math.max(fairMs, USEFUL_RUNS * row.wallMs));
+      // With less time for each, it is better to cut some of the failures short than none.
+      const allowedMs = SHARE_OF_RUNS * Math.min(leftMs(), Math.max(fairMs, CUTTING_RUNS * row.wallMs));
       if (allowedMs > row.wallMs) await shrinkOne(row, allowedMs, { ...setting, signal });
     }
   };

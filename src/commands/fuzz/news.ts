@@ -2,6 +2,7 @@
 
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
+import type { Triage } from '../../campaign/known-failures/triage.ts';
 import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import type { FailureNews } from '../../campaign/search/coordinator.ts';
 import { bundleOf } from '../../campaign/storage/bundles/bundle.ts';
@@ -14,12 +15,13 @@ import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { faultsInSteps } from '../../report/explanation.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { ExplainRequests } from '../runner/explain-requests.ts';
 import { EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
 import { foundText } from '../runner/found-failure.ts';
-import { SHRINKING_RUNS_MAX } from '../runner/handed-over.ts';
+import { CUTTING_RUNS, type HandedOver, SHRINKING_RUNS_MAX } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 interface Setting {
@@ -27,15 +29,13 @@ interface Setting {
   readonly store: CampaignStore;
   readonly bundles: FuzzBundles;
   readonly accepted: Accepted;
+  readonly triage: Triage;
   readonly versions: Versions;
   /** When the limit of time ends the campaign, by `performance.now()`. */
   readonly endsMs: number;
   readonly beganMs: number;
   readonly jobs: number;
 }
-
-/** Only the first new failure may use more of the share for its original's recording. The rest is kept for shrinking. */
-const PART_OF_ORIGINALS = 1 / 3;
 
 export class FuzzNews implements FailureNews {
   private readonly setting: Setting;
@@ -44,9 +44,9 @@ export class FuzzNews implements FailureNews {
   readonly requests: ExplainRequests;
   /** The runs from which shrinking may begin, by their hashes. */
   private readonly firsts = new Map<string, Pick<PoolRun, 'result' | 'faultsInForce'>>();
-  /** By symptom: the time that its hand-over can use. */
-  private readonly wantedMs = new Map<string, number>();
-  private hasAskedForFirst = false;
+  /** By symptom: the time of its run, or 0 if the campaign sets no time aside for it. */
+  private readonly runMs = new Map<string, number>();
+  private longestFailureMs = 0;
 
   constructor(setting: Setting, id: number) {
     this.setting = setting;
@@ -54,26 +54,36 @@ export class FuzzNews implements FailureNews {
     this.requests = new ExplainRequests(setting.versions);
   }
 
-  /** A search with a limit of time ends early enough to shrink the failures that it has found. */
+  /** A search with a limit of time ends early enough to shrink the failures that it has found, and to explain one more. */
   get searchEndsMs(): number {
     const { beganMs, endsMs, jobs } = this.setting;
-    const wanted = [...this.wantedMs.values()];
-    const wantedMs = Math.max(...wanted, wanted.reduce((sum, each) => sum + each, 0) / jobs);
-    const leftMs = EXPLAINING_SHARE * (endsMs - beganMs) - this.requests.usedMs / jobs;
-    return endsMs - Math.max(0, Math.min(wantedMs, leftMs));
+    const { usedMs, repeatingMs, recordingFactor } = this.requests;
+    const shareMs = EXPLAINING_SHARE * (endsMs - beganMs);
+    const shrinkingMs = Math.min(SHRINKING_RUNS_MAX * this.oneRunEachMs, shareMs - (usedMs + repeatingMs) / jobs);
+    const lastStepsMs = Math.min(shareMs, (1 + recordingFactor) * this.longestFailureMs - GRACE_MS);
+    return endsMs - Math.max(0, shrinkingMs, lastStepsMs);
   }
 
   /** The end of a hand-over that begins now. */
   get handOverEndsMs(): number {
     const { beganMs, endsMs, jobs } = this.setting;
     const nowMs = performance.now();
-    return Math.min(endsMs + GRACE_MS / 2, nowMs + explainingMs(nowMs - beganMs, this.requests.usedMs / jobs));
+    const shareMs = explainingMs(nowMs - beganMs, this.requests.usedMs / jobs);
+    return Math.min(endsMs + GRACE_MS / 2, nowMs + Math.max(shareMs, CUTTING_RUNS * this.oneRunEachMs));
   }
 
-  shrinkRequest({ planJson, traceHash, wallMs }: RunRow, allowedMs: number): ExplainRequest {
+  /** How long the workers need to run each new failure once. */
+  private get oneRunEachMs(): number {
+    const times = [...this.runMs.values()];
+    return Math.max(...times, times.reduce((sum, each) => sum + each, 0) / this.setting.jobs);
+  }
+
+  shrinkRequest({ index, planJson, traceHash, wallMs }: RunRow, allowedMs: number): ExplainRequest {
     const request = this.requests.within({ plan: JSON.parse(planJson), traceHash }, allowedMs);
     const recordingMs = Math.max(RECORDING_FACTOR, this.requests.recordingFactor) * wallMs;
-    return { ...request, endsAtMs: Date.now() + allowedMs, shrink: { recordingMs, first: this.firsts.get(traceHash) } };
+    const inSteps = faultsInSteps(this.setting.store.explained<HandedOver>(this.id, index)?.detail?.explanation);
+    const shrink = { recordingMs, first: this.firsts.get(traceHash), inSteps };
+    return { ...request, endsAtMs: Date.now() + allowedMs, shrink };
   }
 
   get printedSignatures(): string[] {
@@ -95,21 +105,21 @@ export class FuzzNews implements FailureNews {
 
   found(run: PoolRun): ExplainRequest | undefined {
     const { result, wallMs, faultsInForce = [] } = run;
-    const { bundles, beganMs, endsMs, jobs } = this.setting;
+    const { bundles, endsMs } = this.setting;
     const name = narrowSignatureOf(result);
     const isOpen = this.isOpen(result);
-    const isFirst = isOpen && !this.printed.has(name) && !this.hasAskedForFirst;
-    this.hasAskedForFirst ||= isFirst;
     // The report shows the run with the lowest index, which may end later. There may be no time to make it again.
     if (isOpen && this.printed.has(name) && (Number.isFinite(endsMs) || !isBuiltIn(result.plan.system)))
       bundles.save(result);
     this.tell(result);
-    if (isOpen && !isBuiltIn(result.plan.system) && this.wantedMs.size < DETAILS_MAX) {
+    if (isOpen && !isBuiltIn(result.plan.system) && this.runMs.size < DETAILS_MAX) {
       this.firsts.set(result.traceHash, { result, faultsInForce });
-      this.wantedMs.set(name + symptomOf(result), SHRINKING_RUNS_MAX * wallMs);
+      this.runMs.set(name + symptomOf(result), wallMs);
+      this.longestFailureMs = Math.max(this.longestFailureMs, wallMs);
     }
-    const part = isFirst ? 1 : PART_OF_ORIGINALS;
-    const request = this.requests.of(run, part * jobs * (performance.now() - beganMs));
+    // Where only a plain run would end in time, confirming the failure matters more than its steps.
+    const leftMs = endsMs + GRACE_MS - performance.now();
+    const request = this.requests.recordingFactor * wallMs > leftMs ? undefined : this.requests.of(run, 0);
     // The checks come after shrinking, so that the search does not wait for them.
     return request && { ...request, allowedMs: 0 };
   }
@@ -118,8 +128,12 @@ export class FuzzNews implements FailureNews {
     const { detail, account, recording } = this.requests.answered(sent, first);
     const bundle = { ...bundleOf(first.result, this.setting.versions), account };
     this.setting.store.setExplained(this.id, index, { detail, bundle });
-    if (this.isOpen(first.result))
-      this.setting.bundles.keep({ bundle }, recording ? Buffer.from(recording, 'base64') : undefined);
+    if (!this.isOpen(first.result)) return;
+    this.setting.bundles.keep({ bundle }, recording ? Buffer.from(recording, 'base64') : undefined);
+    // The search gives up no time for a failure that an earlier campaign has had.
+    const name = narrowSignatureOf(first.result);
+    if (this.setting.triage.signatures().some((row) => row.signature === name && row.triage.seen === 'earlier'))
+      this.runMs.set(name + symptomOf(first.result), 0);
   }
 
   private isOpen(result: RunResult): boolean {

@@ -128,7 +128,7 @@ function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionCon
   const seeds = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
   const triage = new Triage(store, record.id, context.kept, context.accepted);
   const meter = new FuzzMeter(store, record.id, triage, { seeds, runsMax, endsMs }, performance.now());
-  const news = new FuzzNews({ ...context, bundles, beganMs, endsMs, versions }, record.id);
+  const news = new FuzzNews({ ...context, triage, bundles, beganMs, endsMs, versions }, record.id);
   return { ...context, bundles, endsMs, meter, news, totals: new CampaignTotals() };
 }
 

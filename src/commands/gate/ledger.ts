@@ -30,6 +30,7 @@ import { appliesTo, baselineOf, isWaived } from './rules/rules.ts';
 import { wideWaivers } from './rules/wide-waivers.ts';
 import { gatedSystem } from './rules/work-rules.ts';
 import { drawnSystems, type GatedRun } from './runs.ts';
+import { shortDetail } from './short-run.ts';
 import type { GateWork } from './work.ts';
 
 /** Bundles that a gate writes: of failures that nobody had declared, and of runs that no command line draws. */
@@ -243,7 +244,8 @@ export class GateLedger {
   async detailOf(run: ReportRun): Promise<ReportDetail | null> {
     const plan = this.plans.get(run.id);
     if (plan === undefined || run.verdict !== 'failed') return null;
-    if (run.traceHash in this.explained) return { ...this.explained[run.traceHash]!.detail, run };
+    const sent = this.explained[run.traceHash];
+    if (sent !== undefined) return shortDetail(sent, run, this.context) ?? { ...sent.detail, run };
     this.checksEndMs ??= checksEndMs(this.searchedMs);
     const explained = await explainBundled(plan, run, this.context.engine, this.checksEndMs);
     return explained && { ...explained.detail, run };

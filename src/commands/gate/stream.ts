@@ -151,7 +151,7 @@ export class RunStream {
           records.settled[hash] = packRuns([gatedRun({ ...first, second: null })]);
           if (!isBehindAccepted) goOn();
         }
-        const reason = this.seconds.reasonFor(place, result);
+        const reason = this.seconds.reasonFor(place, result, isAccepted);
         return reason === undefined ? null : this.again(first, isOpen && reason === 'first');
       },
     });

@@ -2,7 +2,6 @@
 
 import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
 import { narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
-import { costOf } from '../../campaign/search/cost.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
@@ -12,8 +11,6 @@ import { DETAILS_MAX } from '../../report/model.ts';
 import type { SentExplanation } from './explaining-run.ts';
 import { EXPLAINING_MS_MIN, explainingMs } from './explaining-time.ts';
 
-/** A failure that costs so many times more than the average passed run is usually a stall or a livelock. */
-const COSTLY_FACTOR = 4;
 /** What a recording is expected to add to the time of a run, until one has been measured. */
 const RECORDING_SURCHARGE = 0.5;
 
@@ -25,7 +22,7 @@ export class ExplainRequests {
   private readonly measured = { recordedMs: 0, plainMs: 0 };
   private readonly versions: Versions;
   private readonly asked = new Set<string>();
-  private readonly passed = { runs: 0, cost: 0, wallMs: 0 };
+  private readonly passed = { runs: 0, wallMs: 0 };
 
   constructor(versions: Versions) {
     this.versions = versions;
@@ -34,6 +31,11 @@ export class ExplainRequests {
   /** The time of an average passed run; undefined before the first. */
   get usualMs(): number | undefined {
     return this.passed.runs === 0 ? undefined : this.passed.wallMs / this.passed.runs;
+  }
+
+  /** The time that the recorded runs would have taken without a recording. */
+  get repeatingMs(): number {
+    return this.measured.plainMs;
   }
 
   /** How many times longer a run of this system takes when it is recorded. */
@@ -45,19 +47,16 @@ export class ExplainRequests {
   heard({ result, wallMs }: PoolRun): void {
     if (result.verdict !== 'passed') return;
     this.passed.runs++;
-    this.passed.cost += costOf(result);
     this.passed.wallMs += wallMs;
   }
 
-  /** Undefined if a plain run is to confirm the failure. All explanations get a share of `searchMs`. */
-  of(run: PoolRun, searchMs: number): ExplainRequest | undefined {
-    const { result, wallMs } = run;
+  /** Undefined if a plain run is to confirm the failure. Its steps come in any case, and the checks of all failures get a share of `searchMs`. */
+  of({ result, wallMs }: PoolRun, searchMs: number): ExplainRequest | undefined {
     // A model's run takes milliseconds, so it is explained at the end.
     if (isBuiltIn(result.plan.system)) return undefined;
     const name = narrowSignatureOf(result) + symptomOf(result);
     if (!this.asked.has(name) && this.asked.size >= DETAILS_MAX) return undefined;
     const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN - this.checksMs);
-    if (this.isCostly(run) || (this.recordingFactor - 1) * wallMs > leftMs) return undefined;
     this.asked.add(name);
     return this.within(result, wallMs + leftMs);
   }
@@ -80,9 +79,5 @@ export class ExplainRequests {
     this.checksMs += explanation.checksMs;
     this.usedMs += explanation.checksMs + Math.max(0, explanation.recordingMs - first.wallMs);
     return explanation;
-  }
-
-  private isCostly({ result, wallMs }: PoolRun): boolean {
-    return wallMs > EXPLAINING_MS_MIN && costOf(result) * this.passed.runs > COSTLY_FACTOR * this.passed.cost;
   }
 }

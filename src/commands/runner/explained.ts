@@ -4,6 +4,7 @@ import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
 import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { progressTitle } from '../../plan/run-name.ts';
@@ -88,11 +89,15 @@ export async function explainAgain(
   engine: Engine,
   untilMs: number,
 ): Promise<ExplainedNow | null> {
-  if (isRecorded(plan)) announceWait(`running ${progressTitle(plan)} again, to record and explain its failure`);
   const runPlan = await engine.runPlan();
-  const traced = await traceRun(plan, runPlan);
+  const traced = await traceAgain(plan, runPlan);
   if (traced.result.traceHash !== traceHash) return null;
   return explainTraced(traced, new Variations(runPlan), engine, untilMs, savedOdds(bundle, traceHash));
+}
+
+export function traceAgain(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
+  if (isRecorded(plan)) announceWait(`running ${progressTitle(plan)} again, to record and explain its failure`);
+  return traceRun(plan, runPlan);
 }
 
 export async function explainTraced(

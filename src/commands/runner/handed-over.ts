@@ -31,3 +31,6 @@ export const isShrinkable = ({ variant, trial, faults }: RunResult['plan']): boo
 
 /** A campaign shrinks a failure with at most so many runs. */
 export const SHRINKING_RUNS_MAX = 40;
+
+/** However small the share of the time is, a new failure may take as long as so many of its runs to be cut short. */
+export const CUTTING_RUNS = 3;

@@ -1,16 +1,10 @@
 /** In a worker: shrinks a confirmed failure, records the result, and explains it with the runs that shrinking has made. */
 import { isDeepStrictEqual } from 'node:util';
-import { activeConfig } from '../../campaign/active-config.ts';
-import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
-import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
-import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import { shrinkFaults } from '../../campaign/reduce/shrink/faults-only.ts';
 import { begunFaults } from '../../campaign/reduce/shrink/last-faults.ts';
 import { type Attempt, attemptIn, Search, type SearchRules } from '../../campaign/reduce/shrink/search.ts';
 import { costOf } from '../../campaign/search/cost.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
-import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { failureAt } from '../../plan/same-failure.ts';
@@ -19,6 +13,7 @@ import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts
 import type { Engine } from './engine.ts';
 import { explainTraced } from './explained.ts';
 import { type FurtherWork, type HandedOver, isShrinkable, SHRINKING_RUNS_MAX, type Shrinkage } from './handed-over.ts';
+import { listingOf } from './same-listing.ts';
 
 /** It travels as JSON, so the recording is in base64. */
 export interface SentShrunk extends Omit<HandedOver, 'bundle'> {
@@ -31,7 +26,7 @@ type Request = NonNullable<ExplainRequest['shrink']> & Pick<ExplainRequest, 'tra
 /** The result is that of the smallest plan. Nothing is explained if the plan's own run was cut off, or has differed. */
 export async function shrinkingRun(
   plan: RunPlan,
-  { first, recordingMs, traceHash }: Request,
+  { first, inSteps, recordingMs, traceHash }: Request,
   engine: Engine,
   untilMs: number,
 ): Promise<{ readonly result: RunResult; readonly explained?: SentShrunk }> {
@@ -39,15 +34,15 @@ export async function shrinkingRun(
   const isOver = (): boolean => performance.now() >= untilMs;
   const whole = first ?? (await runPlan(plan, { recording: false, mustStop: isOver }));
   if (whole.result.traceHash !== traceHash || whole.result.verdict !== 'failed') return { result: whole.result };
-  const { named, isSame } = await identityOf(whole.result);
+  const { named, isSame } = await listingOf(whole.result);
   const failure = failureAt(named.findings.find(({ property }) => property === named.property)!);
   const original = attemptIn({ ...whole, records: [] }, plan, failure)!;
   const rules = {
-    ...rulesUntil(untilMs, recordingMs / Math.max(1, costOf(named))),
+    ...rulesUntil(untilMs, original, recordingMs / Math.max(1, costOf(named))),
     keeps: ({ result }: Attempt) => isSame(result),
   };
   const search = new Search(original, failure, runPlan, rules, 0);
-  if (isShrinkable(plan)) await shrinkFaults(search);
+  if (isShrinkable(plan)) await shrinkFaults(search, inSteps);
   const putOff: FurtherWork[] = isShrinkable(plan) && search.over !== '' ? ['shrinking'] : [];
   const traced = await recordSmallest(search, isSame, isOver);
   const explained = traced && (await explainTraced(traced, search.variations, engine, untilMs));
@@ -55,7 +50,8 @@ export async function shrinkingRun(
   if (explained === undefined || isOver()) putOff.push('checks');
   const result = traced?.result ?? { ...search.best.result, plan: { ...search.best.result.plan, limits: plan.limits } };
   const sizes = { before: sizeOf(named), after: sizeOf(result), runs: search.runs - 1 };
-  const shrunk = isDeepStrictEqual(result.plan.faults, plan.faults) ? undefined : sizes;
+  const isOriginal = result.traceHash === traceHash && isDeepStrictEqual(result.plan.faults, plan.faults);
+  const shrunk = isOriginal ? undefined : sizes;
   const recording = explained?.recording && Buffer.from(explained.recording).toString('base64');
   return {
     result,
@@ -69,22 +65,8 @@ const sizeOf = ({ plan, events, virtualUs }: RunResult): Shrinkage['after'] => (
   virtualUs,
 });
 
-/** A shrunk run is listed in the place of its original. So it needs that signature and symptom, and must not be accepted. */
-async function identityOf(original: RunResult): Promise<{ named: RunResult; isSame(result: RunResult): boolean }> {
-  const accepted = await Accepted.read(activeConfig()?.file);
-  const opened = (result: RunResult): RunResult =>
-    withOpenFirst(result, (each) => accepted.waiverOf(each) !== undefined);
-  const nameOf = (result: RunResult): string => narrowSignatureOf(result) + symptomOf(result);
-  const named = opened(original);
-  const isSame = (result: RunResult): boolean =>
-    result.verdict === 'failed' &&
-    nameOf(opened(result)) === nameOf(named) &&
-    !accepted.coversAll(failuresOf(systemOf(result.plan.system), result));
-  return { named, isSame };
-}
-
-/** Shrinking leaves the time that the recording of its best plan may need. */
-function rulesUntil(untilMs: number, msPerCost: number): SearchRules {
+/** Shrinking leaves the time that the recording of its best plan may need. The original has its recording already. */
+function rulesUntil(untilMs: number, original: Attempt, msPerCost: number): SearchRules {
   // The search asks at every event.
   const costs = new WeakMap<Attempt, number>();
   const costOfBest = (best: Attempt): number => costs.get(best) ?? costs.set(best, costOf(best.result)).get(best)!;
@@ -99,7 +81,7 @@ function rulesUntil(untilMs: number, msPerCost: number): SearchRules {
     reservedMs(best) {
       const recordingMs = msPerCost * costOfBest(best);
       // A plan that is too costly to record can only gain by shrinking.
-      return recordingMs > allowedMs ? 0 : recordingMs;
+      return best === original || recordingMs > allowedMs ? 0 : recordingMs;
     },
   };
 }

@@ -84,6 +84,7 @@ function stepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
     text: located.length <= room ? located : cut(text, Math.max(room, WIDTH / 3)),
     ...(source && { source }),
     ...(mark && { mark }),
+    ...(fault && { plannedAs: fault.plannedAs }),
     ...(stack.length > 0 && { stack: stack.map(({ name, source: at }) => (at ? `${name} (${at})` : name)) }),
   };
 }

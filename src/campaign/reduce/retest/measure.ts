@@ -6,7 +6,9 @@ import { countText } from '../../../plan/count-text.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import { shownBy } from '../../../plan/same-failure.ts';
 import { UserError } from '../../../plan/user-error.ts';
+import { cut } from '../shrink/cut.ts';
 import { placesOf } from './code-places.ts';
 import { sitesIn } from './moved-sites.ts';
 import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
@@ -82,10 +84,11 @@ const numbersFrom = (first: number, count: number): number[] => Array.from({ len
 const isClear = (failed: number, runs: number): boolean =>
   2 * failed > TRIAL_RUNS || (2 * runs === TRIAL_RUNS && (failed === 0 || failed === runs));
 
-async function improve(given: RunPlan, sampling: Sampling): Promise<RunPlan> {
+/** `whole` is the plan from which `given` was cut, if it was. */
+async function improve(given: RunPlan, whole: RunPlan | undefined, sampling: Sampling): Promise<RunPlan> {
   const { sought, runner, endsAtMs } = sampling;
   const rewrites = rewritesOf(given, hasWorkload(given));
-  if (rewrites.every(({ apply }) => apply(given, sought) === undefined)) return given;
+  if (whole === undefined && rewrites.every(({ apply }) => apply(given, sought) === undefined)) return given;
   const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
   const trial = async (plan: RunPlan, words: string) => {
     const { results, failing, passed } = await sample(plan, numbers, sampling, isClear);
@@ -94,7 +97,10 @@ async function improve(given: RunPlan, sampling: Sampling): Promise<RunPlan> {
     const isMostlyValid = 2 * (failing.length + passed) > results.length;
     return { plan, rate: failing.length / Math.max(1, results.length), isMostlyValid };
   };
-  let best = await trial(given, 'as it is');
+  let best = await trial(given, whole === undefined ? 'as it is' : 'cut to the part that the failure needs');
+  // The cut may have failed by luck. The whole plan costs about twice as much, so it must fail more than twice as often.
+  const uncut = whole !== undefined && best.rate < 0.5 ? await trial(whole, 'as it is') : undefined;
+  if (uncut !== undefined && uncut.rate > 2 * best.rate) best = uncut;
   for (const { apply, words, onlyAdds } of rewrites) {
     if (best.rate > 0.5 || Date.now() >= endsAtMs) break;
     const plan = apply(best.plan, sought);
@@ -127,11 +133,31 @@ function codeOf(plan: RunPlan, failed: readonly RunResult[], all: readonly RunRe
   return outline.kept(fired.flatMap(placesOf));
 }
 
-/** `failed` is a run that has the failure. */
-export async function measure(failed: RunResult, given: Sought, runner: Runner, endsAtMs = endOf(runner)) {
+/** The run of the round or episode that the failure needs, or else `failed`. */
+function shortRun(failed: RunResult, named: readonly string[], { sought, runner, endsAtMs }: Sampling) {
+  const finding = soughtFinding(failed, sought)!;
+  const trial = async (plan: RunPlan): Promise<RunResult | undefined> => {
+    for await (const [, result] of resultsOf([plan], (each) => each, runner, endsAtMs))
+      if (soughtFinding(result, sought) && shownBy(result, finding) === 'same') return result;
+    return undefined;
+  };
+  return cut(failed, trial, { named });
+}
+
+/** `failed` is a run that has the failure, and `named` are the labels of the faults among its steps. */
+export async function measure(
+  failed: RunResult,
+  given: Sought,
+  runner: Runner,
+  endsAtMs = endOf(runner),
+  named: readonly string[] = [],
+) {
   const sought = soughtOf(soughtFinding(failed, given)!);
   const trialsEndAtMs = Date.now() + TRIALS_SHARE * (endsAtMs - Date.now());
-  const plan = await improve(withoutIdleFaults(failed), { sought, runner, endsAtMs: trialsEndAtMs });
+  const trials = { sought, runner, endsAtMs: trialsEndAtMs };
+  const short = await shortRun(failed, named, trials);
+  const isCut = short.plan.faults.length < failed.plan.faults.length;
+  const plan = await improve(withoutIdleFaults(short), isCut ? withoutIdleFaults(failed) : undefined, trials);
   const numbers = numbersFrom(1, runner.runs ?? MEASURED_RUNS);
   const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
   runner.say?.(`measuring how often it fails, with up to ${numbers.length} new variations`);
@@ -140,7 +166,7 @@ export async function measure(failed: RunResult, given: Sought, runner: Runner, 
   if (runs === 0) throw new UserError('the time ended before a variation of the plan was measured', 'raise --for');
   if (runs < numbers.length && !isEnough(failing.length))
     runner.say?.(`the time ended after ${runs} of them; raise --for to measure all`);
-  const failures = failing.length === 0 ? [failed] : failing.map((number) => results[number - 1]!);
+  const failures = failing.length === 0 ? [short] : failing.map((number) => results[number - 1]!);
   const fired = failures.map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
   const sites = plan.faults.some(isAtSite) ? sitesIn([failed, ...results]) : undefined;

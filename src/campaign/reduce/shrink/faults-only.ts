@@ -1,13 +1,15 @@
 /** How a campaign shrinks. It may have only ten runs, so it leaves the random decisions, the load and the numbers as they are. */
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import { resetChoices } from './choices.ts';
+import { cutFirst } from './cut.ts';
 import { reduceTargets } from './fewer-nodes.ts';
 import { begunFaults, dropLastFaults, keepLastFaults, withFaults } from './last-faults.ts';
 import { tighten } from './load.ts';
 import type { Search } from './search.ts';
 
 /** Faults that never began get no run of their own. The candidates leave them out, and so should the caller's last run. */
-export async function shrinkFaults(search: Search): Promise<void> {
+export async function shrinkFaults(search: Search, named?: readonly string[]): Promise<void> {
+  await cutFirst(search, named);
   await keepLastFaults(search);
   if (episodesIn({ ...search.best.plan, faults: begunFaults(search.best) }).length > 1) await tighten(search);
   await dropLastFaults(search);

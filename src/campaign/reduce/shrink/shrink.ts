@@ -30,6 +30,7 @@ import { type Failure, failureAt, mainFinding } from '../../../plan/same-failure
 import type { Counts, Ended, Neighbour } from '../../../plan/shrinking.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
 import { resetChoices } from './choices.ts';
+import { cutFirst } from './cut.ts';
 import { moveToEarlierOperations } from './earlier.ts';
 import { reduceTargets } from './fewer-nodes.ts';
 import { guiltySteps } from './guilty-steps.ts';
@@ -64,6 +65,8 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly known?: { readonly failure: Failure; readonly traceHash: string };
   /** Fewer faults with which an explanation has already seen the failure. */
   readonly enough?: RunPlan['faults'] | undefined;
+  /** The labels of the faults among the steps of that explanation. */
+  readonly named?: readonly string[] | undefined;
   /** A run of the plan that the caller has just made. */
   readonly whole?: Awaited<ReturnType<RunPlanFunction>>;
   /** Hears of the best plan so far, before each run of the search. */
@@ -149,6 +152,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     });
   if (options.enough !== undefined && options.enough.length < plan.faults.length)
     await search.improve({ ...plan, faults: options.enough });
+  await cutFirst(search, options.named);
   const isCluster = options.hasSlowRuns || systemOf(plan.system).hasWorkload;
   if (isCluster) await pass('last faults', () => keepLastFaults(search));
   await pass('what never happened', () => dropUnfired(search));

@@ -1,0 +1,54 @@
+/** Cuts a failed run of a cluster down to the round or episode that its failure needs. Every later run is then cheaper. */
+import { systemOf } from '../../../engine/systems/known.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import type { RunResult } from '../../../plan/result.ts';
+import { Parts } from './parts.ts';
+import type { Search } from './search.ts';
+
+/** Runs a plan, and gives its result only if it has the same failure. */
+export type Trial = (plan: RunPlan) => Promise<RunResult | undefined>;
+
+export interface CutOptions {
+  /** The labels of the faults among the failure's steps. Without them, the part that began last is the suspect. */
+  readonly named?: readonly string[] | undefined;
+  /** Parts that the failure has kept from beginning cost time only in runs that pass. This spends no run on them. */
+  readonly isOnlyForFailure?: boolean;
+}
+
+/**
+ * Returns the run of a shorter plan with the same failure, or else `failed`. It makes at most three runs, and one more
+ * for a plan that does not end early yet.
+ */
+export async function cut(failed: RunResult, trial: Trial, options: CutOptions = {}): Promise<RunResult> {
+  const { plan, property } = failed;
+  if (plan.variant !== 'swarm' || plan.isBaseline || !systemOf(plan.system).hasWorkload) return failed;
+  const mayEndSooner = property === 'INV-WORKLOAD' && !plan.endsEarly;
+  const ended = (mayEndSooner && (await trial({ ...plan, endsEarly: true }))) || failed;
+  for (const shorter of cutsOf(ended, options)) {
+    const result = await trial(shorter);
+    if (result !== undefined) return result;
+  }
+  return ended;
+}
+
+/** The suspect alone, then with the earlier parts that the steps name or with the one before it, and then with all before it. */
+function cutsOf(failed: RunResult, { named = [], isOnlyForFailure = false }: CutOptions): RunPlan[] {
+  const parts = new Parts(failed);
+  const begun = parts.having(failed.faultsFired);
+  const inSteps = parts.having(named).filter((part) => begun.includes(part));
+  const suspect = inSteps.at(-1) ?? begun.at(-1);
+  if (suspect === undefined) return [];
+  const before = begun.filter((part) => part < suspect);
+  const second = inSteps.length > 1 ? inSteps[0] : before.at(-1);
+  const firsts = new Set([suspect, second ?? suspect, before[0] ?? suspect]);
+  const hasLater = suspect < (isOnlyForFailure ? begun.at(-1)! : parts.count - 1);
+  return [...firsts].filter((first) => first > begun[0]! || hasLater).map((first) => parts.planOf(first, suspect));
+}
+
+/** The same as the first step of shrinking. */
+export async function cutFirst(search: Search, named?: readonly string[]): Promise<void> {
+  // The plan in the result of an attempt has the tighter limits of that run.
+  const best = (): RunResult => ({ ...search.best.result, plan: search.best.plan });
+  const trial: Trial = async (plan) => ((await search.weaken(plan)) ? best() : undefined);
+  await cut(best(), trial, { named, isOnlyForFailure: true });
+}

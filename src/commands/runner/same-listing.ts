@@ -1,0 +1,27 @@
+import { activeConfig } from '../../campaign/active-config.ts';
+import { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
+import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
+import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
+import { systemOf } from '../../engine/systems/known.ts';
+import type { RunResult } from '../../plan/result.ts';
+
+interface Listing {
+  /** The original, named after its first failure that is not accepted. */
+  readonly named: RunResult;
+  isSame(result: RunResult): boolean;
+}
+
+/** A shorter run is listed in the place of its original. So it needs that signature and symptom, and must not be accepted. */
+export async function listingOf(original: RunResult): Promise<Listing> {
+  const accepted = await Accepted.read(activeConfig()?.file);
+  const opened = (result: RunResult): RunResult =>
+    withOpenFirst(result, (each) => accepted.waiverOf(each) !== undefined);
+  const nameOf = (result: RunResult): string => narrowSignatureOf(result) + symptomOf(result);
+  const named = opened(original);
+  const isSame = (result: RunResult): boolean =>
+    result.verdict === 'failed' &&
+    nameOf(opened(result)) === nameOf(named) &&
+    !accepted.coversAll(failuresOf(systemOf(result.plan.system), result));
+  return { named, isSame };
+}
