@@ -58,7 +58,7 @@ describe('of rounds', () => {
   });
 });
 
-it('a scripted round keeps the quiet stretches around it, and begins at once', async () => {
+it('a script keeps the quiet stretches around it, and begins at once', async () => {
   const faults = [
     fault('q1', QUIET),
     fault('a', 'net.partition', endOf('q1')),

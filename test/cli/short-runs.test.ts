@@ -15,7 +15,7 @@ const CONFIG = `import { sketched } from '${new URL('../replicated/members-store
     answer: ({ op }, { hasRestarted }) => (op === 'get' && hasRestarted ? null : undefined),
     more: { faults: ['net.partition', 'process.pause', 'process.crash'], faultMsMax: 1_000, finalRestart: false },
   });`;
-const POLICY = 'version: 1\nname: x\nrandom: { seeds: 1, strategies: [returns] }\n';
+const POLICY = 'version: 1\nname: x\nrandom: { seeds: 1, strategies: [rounds] }\n';
 
 /** Of the six rounds of each plan, only the third restarts a node. */
 function project(): string {
@@ -61,7 +61,7 @@ it('fuzz records a failure in its second run, and then tries the round of its st
     tried.push(`${roundsOf(engine)} rounds${world.trace.recording ? ', recorded' : ''}`);
     return drive.call(this);
   });
-  const words = ['--strategy', 'returns', '--seeds', '1..1', '--jobs', '1', '--json'];
+  const words = ['--strategy', 'rounds', '--seeds', '1..1', '--jobs', '1', '--json'];
   const [{ shrunk }] = JSON.parse((await inProcess(cwd, 'fuzz', ...words)).out).signatures;
   expect(tried.slice(0, 4)).toEqual(['0 rounds', '6 rounds', '6 rounds, recorded', '1 rounds']);
   expect(shrunk.after.events).toBeLessThan(shrunk.before.events);

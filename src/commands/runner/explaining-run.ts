@@ -23,7 +23,7 @@ import { listingOf } from './same-listing.ts';
 import { type SentShrunk, shrinkingRun } from './shrinking-run.ts';
 
 /** It travels as JSON, so the recording is in base64. */
-export interface SentSteps extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
+interface SentSteps extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
   readonly recording?: string | undefined;
 }
 

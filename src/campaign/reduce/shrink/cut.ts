@@ -6,7 +6,7 @@ import { Parts } from './parts.ts';
 import type { Search } from './search.ts';
 
 /** Runs a plan, and gives its result only if it has the same failure. */
-export type Trial = (plan: RunPlan) => Promise<RunResult | undefined>;
+type Trial = (plan: RunPlan) => Promise<RunResult | undefined>;
 
 export interface CutOptions {
   /** The labels of the faults among the failure's steps. Without them, the part that began last is the suspect. */

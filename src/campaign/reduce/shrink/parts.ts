@@ -1,4 +1,4 @@
-/** A cluster's plan consists of parts, each of which begins in a healthy cluster: its rounds, or its episodes. */
+/** A cluster's plan consists of parts, each of which begins in a healthy cluster: its rounds, scripts or episodes. */
 import { awaitedLabel } from '../../../faults/triggers.ts';
 import { NEXT_EPISODE, QUIET, withoutWaitFor } from '../../../plan/cluster-episodes.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
@@ -50,7 +50,7 @@ export class Parts {
     const opening = this.parts[first - 1]?.at(-1);
     const own = this.parts.slice(first, last + 1).flat();
     if (own.at(-1)?.kind === NEXT_EPISODE) own.pop();
-    // The faults of a scripted round wait for the end of the quiet stretch before them.
+    // The faults of a script wait for the end of the quiet stretch before them.
     const start: FaultPlan[] = opening?.kind === QUIET ? [{ ...opening, trigger: { kind: 'at', atUs: 0 } }] : [];
     const moved = own.map((fault) => (opening?.kind === NEXT_EPISODE ? withoutWaitFor(opening, fault) : fault));
     return withFaults(this.failed.plan, [...start, ...moved, ...this.ofRunIn(first, last)]);
