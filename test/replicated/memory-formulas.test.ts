@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RealThread } from '../../src/programs/linux/tracing/real-thread.ts';
 import { Formulas } from '../../src/replicated/memory/formulas.ts';
+import { VoteReader } from '../../src/replicated/memory/no-vote.ts';
 import { VariableReader } from '../../src/replicated/memory/variable-reader.ts';
 
 it('formulas follow the memory, and keep all bits of wide and unsigned integers', () => {
@@ -11,14 +12,16 @@ it('formulas follow the memory, and keep all bits of wide and unsigned integers'
   const reader = new VariableReader(0, new Map(Object.entries(layout)));
   const formulas = new Formulas({ vote: 'id', term: 'first', op_number: ['first + count - 1', '7'] }, reader.integers);
 
+  const vote = () => new VoteReader(undefined).idIn(formulas.votedFor, {});
+
   memory.writeBigInt64LE(-1n);
   reader.refresh(thread);
-  expect([formulas.state(), formulas.vote()]).toEqual([{ term: 0, op_number: 7 }, '']);
+  expect([formulas.state(), vote()]).toEqual([{ term: 0, op_number: 7 }, '']);
 
   memory.writeBigUInt64LE(0x8000_0000_8000_0001n);
   memory.writeBigUInt64LE(0x1_8000_0000n, 8);
   memory.writeUInt8(200, 16);
   reader.refresh(thread);
   expect(formulas.state()).toEqual({ term: 0x1_8000_0000, op_number: 0x1_8000_0000 + 199 });
-  expect(formulas.vote()).toBe(String(0x8000_0000_8000_0001n));
+  expect(vote()).toBe(String(0x8000_0000_8000_0001n));
 });
