@@ -1,6 +1,3 @@
-/** What the members of a cluster have proved at the end of a run. */
-import type { WithFacts } from './facts/facts.ts';
-
 /** The facts that excuse a node, each with the words that follow its name in a report. */
 export const EXCUSES = {
   damaged: 'had a damaged disk',
@@ -34,13 +31,6 @@ export interface ReadBack {
   /** The voters and learners that clients may ask. */
   readonly members: number;
   readonly excused: readonly ExcusedItem[];
-}
-
-/** Returns undefined for a run without a workload, and for one that has not come to its end. */
-export function readBackOf({ facts }: WithFacts): ReadBack | undefined {
-  const counts = facts?.readBack?.at(-1);
-  const excused = (facts?.unproved ?? []).map(({ node, item, excuse }) => ({ node, item, excuse }));
-  return counts && { proved: counts.proved, members: counts.members, excused };
 }
 
 export function readBackText({ proved, members }: Omit<ReadBack, 'excused'>): string {

@@ -1,6 +1,7 @@
 /** The one rule by which searches, reports and policies count what a run has tried. */
+
 import type { WithFacts } from './facts/facts.ts';
-import { readBackOf } from './read-back.ts';
+import { readBackOf } from './facts/facts.ts';
 
 export interface JudgedFacts extends WithFacts {
   readonly verdict?: string;

@@ -5,7 +5,7 @@ import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts'
 import { excusedKeyOf } from '../plan/excused-line.ts';
 import { FactLog } from '../plan/facts/fact-log.ts';
 import type { FactKind } from '../plan/facts/facts.ts';
-import { readBackOf } from '../plan/read-back.ts';
+import { readBackOf } from '../plan/facts/facts.ts';
 import type { RunResult } from '../plan/result.ts';
 import { type RoundCount, RoundSum } from '../plan/round-sum.ts';
 import { countsAsTried, type JudgedFacts } from '../plan/tried.ts';

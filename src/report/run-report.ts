@@ -1,6 +1,7 @@
 import type { LiteralFinding, Procedure } from '../plan/classified.ts';
+import { readBackOf } from '../plan/facts/facts.ts';
 import { toStoredMarks } from '../plan/facts/stored.ts';
-import { type ReadBack, readBackOf } from '../plan/read-back.ts';
+import type { ReadBack } from '../plan/read-back.ts';
 import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, ServiceTimes } from '../plan/result.ts';
 import { incidentNotes } from './incident-notes.ts';
 

@@ -1,4 +1,4 @@
-import type { Resolved } from '../system/definition/defaults.ts';
+import { resolved } from '../system/definition/defaults.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import type { Checked, ServiceChecks, WebParts } from '../system/run/parts.ts';
 import { Baseline, BuiltInChecks } from './checks/checks.ts';
@@ -8,10 +8,10 @@ import { SQLITE } from './sqlite/prepare.ts';
 const baselines = new WeakMap<object, Baseline>();
 
 /** The first run of a system has no faults. */
-function beginChecks(run: Checked, definition: Resolved<SystemDefinition>, system: object): ServiceChecks {
+function beginChecks(run: Checked, definition: SystemDefinition, system: object): ServiceChecks {
   const isFirst = !baselines.has(system);
   if (isFirst) baselines.set(system, new Baseline());
-  return new BuiltInChecks(run, definition, baselines.get(system)!, isFirst);
+  return new BuiltInChecks(run, resolved(definition), baselines.get(system)!, isFirst);
 }
 
 export const WEB_PARTS: WebParts = { embedded: SQLITE, beginChecks };

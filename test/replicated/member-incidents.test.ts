@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { defineSystem, replay } from '../../src/library/node.ts';
-import { readBackOf } from '../../src/plan/read-back.ts';
+import { readBackOf } from '../../src/plan/facts/facts.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { readShelf } from '../../src/scenarios/selection/shelf.ts';
 import { program } from '../node/programs.ts';

@@ -1,7 +1,8 @@
 /** Several nodes in front of one correct store that survives restarts. A test says how each node deviates. */
+
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host, message, type NodeState, type WorkloadKind } from '../../src/library/firedrill.ts';
-import { readBackOf } from '../../src/plan/read-back.ts';
+import { readBackOf } from '../../src/plan/facts/facts.ts';
 import { adapter, type Json, LEASE_MS } from './stores.ts';
 
 export const SILENCE = Symbol('no answer');

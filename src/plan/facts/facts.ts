@@ -2,7 +2,7 @@
  * What a run has counted and noticed. Unlike a mark, a fact is no coverage point: no fault can wait for it, and it is not
  * in the trace. A run collects its facts in a `FactLog`, and its result has them as plain data.
  */
-import type { ExcusedItem } from '../read-back.ts';
+import type { ExcusedItem, ReadBack } from '../read-back.ts';
 
 /** An observation is no line of a service, but something that firedrill has noticed about a cluster. */
 export type LoggedKind = 'programming error' | 'exception' | 'error line' | 'observation';
@@ -119,4 +119,11 @@ export function loggedOf({ facts = {} }: WithFacts): Counted<'logged'>[] {
       "no node's state in memory has settled, so the invariants that compare variables were not all checked",
     );
   return [...logged, ...observations.map((line) => ({ kind: 'observation' as const, line, count: 1 }))];
+}
+
+/** Returns undefined for a run without a workload, and for one that has not come to its end. */
+export function readBackOf({ facts }: WithFacts): ReadBack | undefined {
+  const counts = facts?.readBack?.at(-1);
+  const excused = (facts?.unproved ?? []).map(({ node, item, excuse }) => ({ node, item, excuse }));
+  return counts && { proved: counts.proved, members: counts.members, excused };
 }

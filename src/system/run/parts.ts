@@ -4,7 +4,6 @@ import type { Installation, Kernel } from '../../programs/supervisor/kernel.ts';
 import type { RunContext } from '../../programs/supervisor/unit.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Resolved } from '../definition/defaults.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import type { Queries } from '../definition/servers.ts';
 import type { Compiled } from '../programs/compiled.ts';
@@ -56,7 +55,7 @@ export interface ServiceChecks {
 export interface WebParts {
   readonly embedded: EmbeddedDatabase;
   /** Runs with the same key share what the first of them has learned. firedrill's own small systems have no checks. */
-  readonly beginChecks: ((run: Checked, definition: Resolved<SystemDefinition>, key: object) => ServiceChecks) | null;
+  readonly beginChecks: ((run: Checked, definition: SystemDefinition, key: object) => ServiceChecks) | null;
 }
 
 export interface RunParts extends WebParts {
