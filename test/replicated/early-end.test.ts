@@ -17,7 +17,7 @@ afterAll(() => register());
 
 const KEYS = { kind: 'key-value', cas: false } as const;
 const quietAt = (seconds: number) => ({
-  label: `setting-quiet-${seconds}`,
+  label: `setting-quiet-${seconds * 100}`,
   kind: QUIET,
   trigger: { kind: 'at', atUs: seconds * 1e6 },
   target: EVERYBODY,
@@ -47,10 +47,12 @@ describe('a run ends when its history is wrong', () => {
     expect(late.virtualUs).toBeGreaterThan(20e6);
   });
 
-  it('at the end of a quiet stretch, however little the history has grown', async () => {
-    const { early } = await bothRuns(forgetsAt(15_000), [quietAt(15.6), quietAt(19)]);
-    expect([early.property, early.faultsFired]).toEqual(['INV-WORKLOAD', ['setting-quiet-15.6']]);
-    expect(early.virtualUs).toBeLessThan(16.1e6);
+  // The history grows by a quarter at no more than one of these moments.
+  it.each([15, 16.5])('at the end of a quiet stretch after %d s, however little the history has grown', async (at) => {
+    const stretches = [quietAt(at + 0.75), quietAt(19)];
+    const { early } = await bothRuns(forgetsAt(at * 1_000), stretches);
+    expect([early.property, early.faultsFired]).toEqual(['INV-WORKLOAD', [stretches[0].label]]);
+    expect(early.virtualUs).toBeLessThan((at + 1.25) * 1e6);
   });
 
   it('and is made again to its end if that failure is accepted', async () => {
