@@ -43,6 +43,7 @@ export interface UserBinary {
   sleepPlaces?(): { readonly places: readonly PlaceName[]; readonly lack?: string };
   /** Only for machine code: the own functions that these call directly, or have inlined. */
   calleesOf?(names: readonly string[]): string[];
+  callersOf?(names: readonly string[]): string[];
   /** Only for a JVM, which has no breakpoints: the places that each of JaCoCo's files adds to those before it. */
   placesIn?(execFiles: readonly string[]): number[][];
 }

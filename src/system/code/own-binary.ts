@@ -17,7 +17,7 @@ import { lastAtMost } from '../../programs/linux/tracing/breakpoints.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import type { Image } from '../../programs/node/realm/image.ts';
 import type { Definition } from '../definition/definition.ts';
-import { calleesIn } from './callees.ts';
+import { calleesIn, callersIn } from './callees.ts';
 import { classesOf } from './jacoco.ts';
 import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
@@ -71,6 +71,10 @@ export class OwnBinary implements UserBinary {
 
   calleesOf(names: readonly string[]): string[] {
     return calleesIn(this.binary.elf, this.code(), names);
+  }
+
+  callersOf(names: readonly string[]): string[] {
+    return callersIn(this.binary.elf, this.code(), names);
   }
 
   lockPlaces(): Float64Array {

@@ -19,6 +19,9 @@ const FLAGS = {
   renamed: ['-Dadd=increase'],
   inlined: ['-DSPLIT', '-O2'],
   fixed: ['-DFIXED'],
+  byCaller: ['-DBY_CALLER'],
+  large: ['-DMANY'],
+  largeByCaller: ['-DMANY', '-DBY_CALLER'],
 };
 const root = compiled(
   Object.fromEntries(Object.entries(FLAGS).map(([name, own]) => [name, ['-g', ...own, 'counter.c']])),
@@ -66,13 +69,16 @@ describe('a failure with a sleep before the second lock', () => {
       failure = await stored(faulty, { ...faulty.blank, faults: [sleeper('add', 'lock 2')] });
     });
 
-  it.each(['counts', 'split', 'shared', 'renamed', 'inlined'])('is found again in the build %s', async (name) => {
-    const build = await buildOf(name);
-    for (const each of [failure, ofEarlierRelease(failure)]) {
-      const tested = await retest(each, build);
-      expect(tested.answer, retestText(tested)).toBe('fails');
-    }
-  });
+  it.each(['counts', 'split', 'shared', 'renamed', 'inlined', 'byCaller'])(
+    'is found again in the build %s',
+    async (name) => {
+      const build = await buildOf(name);
+      for (const each of [failure, ofEarlierRelease(failure)]) {
+        const tested = await retest(each, build);
+        expect(tested.answer, retestText(tested)).toBe('fails');
+      }
+    },
+  );
 
   it('is gone after a fix that removes this lock', async () => {
     const fixed = await buildOf('fixed');
@@ -87,6 +93,13 @@ describe('a failure with a sleep before the second lock', () => {
     );
     expect((await retest(failure, { ...build, mayExceedRuns: true })).answer).toBe('fails');
   });
+});
+
+it('a lock that the caller now takes through an old function is found again in a large program', async () => {
+  const faulty = await buildOf('large');
+  const failure = await stored(faulty, { ...faulty.blank, faults: [sleeper('add', 'lock 2')] });
+  const tested = await retest(failure, await buildOf('largeByCaller'));
+  expect(tested.answer, retestText(tested)).toBe('fails');
 });
 
 describe('with made-up results', () => {

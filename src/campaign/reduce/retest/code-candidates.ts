@@ -139,7 +139,9 @@ export class CodeCandidates implements CandidateSource {
     const own = outline.namesOf(first);
     const added = outline.newFunctions(first.kind, former);
     const called = hasChanged ? outline.calledFrom(first, former) : [];
-    const functions = [...new Set([...own, ...called.filter((name) => added.includes(name)), ...added, ...called])];
+    const heirs = hasChanged ? outline.heirsOf(first, former) : [];
+    const calledAndNew = called.filter((name) => added.includes(name));
+    const functions = [...new Set([...own, ...calledAndNew, ...added, ...called, ...heirs])];
     const possible = stored.map((place) =>
       functions.flatMap((name) =>
         outline.placesIn(first.kind, [name]).sort((one, other) => distance(place, one) - distance(place, other)),

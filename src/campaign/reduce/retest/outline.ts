@@ -10,10 +10,15 @@ import { type CodePlace, ENTRY, functionKey, type PlaceKind, placeOfMark } from 
 
 /** Code that has moved may be so many calls away from its former function. */
 const CALL_DEPTH = 3;
+/** A retest can try all places of a program that has no more than these. */
+const FEW_PLACES = 20;
 
 export const FORMER_CODE = z.strictObject({
   /** The functions of the places at which faults took effect in failing runs. */
-  functions: z.record(z.string(), z.strictObject({ digest: z.string(), callees: z.array(z.string()) })),
+  functions: z.record(
+    z.string(),
+    z.strictObject({ digest: z.string(), callees: z.array(z.string()), places: z.array(z.string()).optional() }),
+  ),
   /** A digest of the name and the places of each function, with spaces between them. A binary has thousands. */
   all: z.string(),
 });
@@ -90,6 +95,23 @@ export class Outline {
     return [...found];
   }
 
+  /**
+   * A function that has lost a place or a call may have left that work to its callers, and they to functions that have not
+   * changed. Returns those functions, or all functions of a small program.
+   */
+  heirsOf(place: CodePlace, former: FormerCode | undefined): string[] {
+    const [before, now] = [former?.functions[functionKey(place)], this.describe(place)];
+    const hasKeptAll =
+      before?.places?.every((each) => now.places?.includes(each)) &&
+      before.callees.every((each) => now.callees.includes(each));
+    if (before === undefined || hasKeptAll) return [];
+    const all = [...this.functionsOf(place.kind).keys()];
+    if (this.placesIn(place.kind, all).length <= FEW_PLACES) return all;
+    if (place.kind === 'line') return [];
+    const callers = this.binaries.flatMap((binary) => binary.callersOf?.(this.namesOf(place)) ?? []);
+    return [...callers, ...this.calleesOf(callers)];
+  }
+
   private get binaries(): readonly UserBinary[] {
     this.loaded ??= this.system.own?.binariesIn(this.release) ?? this.system.binaries?.() ?? [];
     return this.loaded;
@@ -126,6 +148,7 @@ export class Outline {
     const functions = this.binaries.flatMap((binary) => binary.code().functions);
     const sizes = functions.flatMap(({ name, bytes }) => (names.includes(name) ? bytes : []));
     const callees = this.calleesOf(names);
-    return { digest: digestOf(tokens, sizes, callees), callees };
+    const places = this.placesIn(place.kind, names).map((each) => each.place);
+    return { digest: digestOf(tokens, sizes, callees), callees, places };
   }
 }
