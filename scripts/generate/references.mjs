@@ -61,7 +61,7 @@ function systemCalls() {
     'The simulation answers these. A flag or an option that it lacks is refused by name.',
     names('simulated'),
     '## Harmless',
-    `These change only the memory or registers of their caller, so they take no simulated time, and \`--strace\` leaves them out: ${names('harmless')}, and an anonymous \`mmap\`.`,
+    `These change only the memory or registers of their caller, so they take no simulated time, and \`--strace\` leaves them out: ${names('harmless')}, and an anonymous \`mmap\`. Only \`MADV_REMOVE\` is simulated, because it changes a file.`,
     '## Refused',
     `These fail with ENOSYS, as does any newer call, and the result names them. Runtimes try a few things and do without, so those are named only if a program seems to die of their lack: ${probed}.`,
     names('refused'),

@@ -23,20 +23,27 @@ const logOf = (ORDER: string, more: object = {}) =>
 const onLinux = (...words: string[]) =>
   execFileSync(join(root, 'ring'), words, { cwd: scratch(), encoding: 'utf8', timeout: 20_000 });
 
-it.for(['files', 'links', 'waits', 'sockets', 'registration', 'overflow', 'spins', 'registration sqpoll'])(
-  '%s prints the same on real Linux and in the simulation',
-  async (line, { skip }) => {
-    skip(onLinux('optional') !== '', 'the real kernel has no io_uring');
-    const words = line.split(' ');
-    const run = await asClient(inC(...words));
-    expect(run.logs('test')).toEqual(
-      onLinux(...words)
-        .trimEnd()
-        .split('\n'),
-    );
-    expect(run.unsupported).toEqual([]);
-  },
-);
+it.for([
+  'files',
+  'links',
+  'waits',
+  'sockets',
+  'registration',
+  'overflow',
+  'spins',
+  'stray_fields',
+  'registration sqpoll',
+])('%s prints the same on real Linux and in the simulation', async (line, { skip }) => {
+  skip(onLinux('optional') !== '', 'the real kernel has no io_uring');
+  const words = line.split(' ');
+  const run = await asClient(inC(...words));
+  expect(run.logs('test')).toEqual(
+    onLinux(...words)
+      .trimEnd()
+      .split('\n'),
+  );
+  expect(run.unsupported).toEqual([]);
+});
 
 it('writes that are not linked complete in every order', async () => {
   const orders = new Set((await asClient(inC('order'))).logs('test'));

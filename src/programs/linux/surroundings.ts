@@ -90,6 +90,8 @@ export interface Launch {
   note(text: string, event?: ProgramEvent): void;
   /** `isProbe` says that programs usually try this and do without it. */
   onUnsupported(what: string, isProbe: boolean, executable: string): void;
+  /** A call has succeeded without the effect that it has on Linux. An error would stop programs that make it routinely. */
+  onIgnored?(sentence: string): void;
   /** A call has got EIO or ENOSPC. */
   onDiskError?(errno: string): void;
   /** A signal has killed a process other than the first, or any process exits from its handler of SIGSEGV. */

@@ -12,6 +12,7 @@ import { type Crash, hasOwnReason } from '../linux/last-words.ts';
 import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
+import { CAVEAT } from '../node/sources.ts';
 import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
@@ -75,6 +76,8 @@ export class LinuxProgram implements Running {
       onOutput: (fd, bytes) => this.output(fd, bytes),
       note: (text, event) => this.note(text, '', event),
       onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
+      // The mark is no event, so the run stays the same.
+      onIgnored: (sentence) => void this.host.world.marks.set(`${CAVEAT}Not simulated: ${sentence}`, 1),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: () => this.watch.keepStack(),

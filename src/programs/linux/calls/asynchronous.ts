@@ -5,12 +5,12 @@ import { Background, outcomeOf } from '../background.ts';
 import { constantName } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
 import { type OpenFile, SeekableFile } from '../files/open-file.ts';
-import { int, long, pointer, struct, u16, u64, type ValueOf } from '../struct.ts';
+import { int, long, pointer, roundUp, struct, u16, u64, type ValueOf } from '../struct.ts';
 import type { Range } from '../tracing/memory.ts';
 import { type SyscallResult, WaitQueue } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { fsync } from './durability.ts';
-import { read, writeWithFlags } from './transfer.ts';
+import { read, submittedWrite } from './transfer.ts';
 
 const IOCB_CMD = { PREAD: 0, PWRITE: 1, FSYNC: 2, FDSYNC: 3, PREADV: 7, PWRITEV: 8 };
 // biome-ignore format: a table
@@ -20,15 +20,20 @@ const IOCB = struct({
 });
 const IO_EVENT = struct({ data: u64, obj: pointer, res: long, res2: long });
 const IOCB_FLAG_RESFD = 1;
-/** These change nothing here, because submitting a request never waits. */
-const [RWF_HIPRI, RWF_NOWAIT] = [1, 8];
 
-function io_setup({ process, thread, memory }: Caller, capacity: number, idAt: number): number {
-  if (capacity <= 0 || memory.long(idAt) !== 0) fail('EINVAL');
+/** Linux doubles the number that was asked for, and fills whole pages. The ring's header and one slot hold no event. */
+function capacityOf(asked: number, cores: number): number {
+  const slots = 2 * Math.max(asked, 4 * cores) + 3;
+  return roundUp(slots * IO_EVENT.size, PAGE_BYTES) / IO_EVENT.size - 2;
+}
+
+function io_setup({ process, thread, memory }: Caller, asked: number, idAt: number): number {
+  if (asked <= 0 || memory.long(idAt) !== 0) fail('EINVAL');
   // The id is the address of a ring of events. Libraries that find zeros there ask with a system call.
   const id = thread.tracee.perform('mmap', 0, PAGE_BYTES, PROT.READ, MAP.PRIVATE | MAP.ANONYMOUS, -1, 0);
   if (id < 0) return id;
-  process.aioContexts.set(id, { events: [], unfinished: 0, changes: new WaitQueue() });
+  const capacity = capacityOf(asked, process.job.cores);
+  process.aioContexts.set(id, { events: [], unfinished: 0, capacity, changes: new WaitQueue() });
   return memory.write(idAt, longBytes(id));
 }
 
@@ -47,8 +52,10 @@ function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: Op
   if (!Object.values(IOCB_CMD).includes(operation))
     unsupported(`the AIO operation ${constantName('IOCB_CMD_', operation)}`, 'EINVAL');
   if (!(file instanceof SeekableFile)) unsupported('AIO on a pipe or a socket', 'EINVAL');
-  if (operation === IOCB_CMD.FSYNC || operation === IOCB_CMD.FDSYNC)
+  if (operation === IOCB_CMD.FSYNC || operation === IOCB_CMD.FDSYNC) {
+    if (iocb.aio_buf || iocb.aio_nbytes || iocb.aio_offset || iocb.aio_rw_flags) fail('EINVAL');
     return () => fsync(caller, fd, operation === IOCB_CMD.FDSYNC);
+  }
 
   const reads = operation === IOCB_CMD.PREAD || operation === IOCB_CMD.PREADV;
   const offset = iocb.aio_offset;
@@ -56,14 +63,16 @@ function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: Op
   if (offset < 0) fail('EINVAL');
   const buffer: Range = [iocb.aio_buf, iocb.aio_nbytes];
   const ranges = operation >= IOCB_CMD.PREADV ? caller.memory.ranges(...buffer) : [buffer];
-  const flags = iocb.aio_rw_flags & ~(RWF_HIPRI | RWF_NOWAIT);
-  return () => (reads ? read(caller, fd, ranges, offset) : writeWithFlags(caller, fd, ranges, offset, flags));
+  const flags = iocb.aio_rw_flags;
+  return () => (reads ? read(caller, fd, ranges, offset) : submittedWrite(caller, fd, ranges, offset, flags));
 }
 
 function submitOne(caller: Caller, id: number, iocbAt: number): 0 {
   const { descriptors, memory, process } = caller;
   const context = process.aioContexts.get(id)!;
   const iocb = memory.get(IOCB, iocbAt);
+  if (iocb.aio_reserved2 !== 0 || iocb.aio_nbytes < 0) fail('EINVAL');
+  if (context.unfinished + context.events.length >= context.capacity) fail('EAGAIN');
   const fd = iocb.aio_fildes;
   const file = descriptors.get(fd);
   const notifies = iocb.aio_flags & IOCB_FLAG_RESFD;

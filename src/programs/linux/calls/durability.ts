@@ -4,12 +4,15 @@ import { fail, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
 import { AssertionFile } from '../debugging/assertion-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
+import { isKernelPath } from '../files/made-up.ts';
+import { mountOf } from '../files/mounts.ts';
 import { FLAG, SeekableFile } from '../files/open-file.ts';
-import { changeAt } from '../files/opening.ts';
+import { changeAt, checkNotRunning } from '../files/opening.ts';
 import { findExisting } from '../files/paths.ts';
 import { onDisk } from '../files/plain-files.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
+import { checkFileSize } from './limits.ts';
 import { seekable } from './transfer.ts';
 
 const [FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE] = [1, 2, 0x10];
@@ -44,31 +47,39 @@ function sync({ host }: Caller): number {
 
 function syncfs(caller: Caller, fd: number): number {
   const { journal } = caller.process.job.storage.files;
-  const { name } = caller.descriptors.get(fd);
+  const file = caller.descriptors.get(fd);
+  const { name } = file;
+  // Devices, pipes, sockets, /proc and /dev/shm are file systems of their own, which have nothing to sync.
+  if (!['file', 'folder'].includes(file.status().kind) || isKernelPath(name)) return 0;
+  if (mountOf(name, journal.ownDisks).type === 'tmpfs') return 0;
   if (journal.ownDisks.length === 0) return sync(caller);
   caller.host.mapped.collectAll();
   journal.finishDisk(journal.diskAt(name));
   return 0;
 }
 
-function ftruncate({ descriptors }: Caller, fd: number, size: number): SyscallResult {
+function ftruncate(caller: Caller, fd: number, size: number): SyscallResult {
   if (size < 0) fail('EINVAL');
-  const file = descriptors.get(fd);
+  const file = caller.descriptors.get(fd);
   // Some releases of Go's SDK for assertions fall silent if this fails.
   if (file instanceof AssertionFile) return 0;
-  return file instanceof DiskFile && file.isWritable ? file.truncate(size) : fail('EINVAL');
+  if (!(file instanceof DiskFile) || !file.isWritable) fail('EINVAL');
+  if (size > file.status().size) checkFileSize(caller, size);
+  return file.truncate(size);
 }
 
 function truncate(caller: Caller, pathAt: number, size: number): SyscallResult {
   if (size < 0) fail('EINVAL');
-  const { path } = findExisting(caller, caller.memory.text(pathAt));
+  const { path, entry } = findExisting(caller, caller.memory.text(pathAt));
+  checkNotRunning(caller, entry.status);
+  if (entry.status.kind === 'file' && size > entry.status.size) checkFileSize(caller, size);
   return changeAt(caller, ['open', path, FLAG.O_RDWR], (handle) =>
     briefly(caller, handle, (file) => file.truncate(size)),
   );
 }
 
-function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): SyscallResult {
-  const file = descriptors.get(fd);
+function fallocate(caller: Caller, fd: number, mode: number, offset: number, length: number): SyscallResult {
+  const file = caller.descriptors.get(fd);
   const punches = (mode & FALLOC_FL_PUNCH_HOLE) !== 0;
   if (offset < 0 || length <= 0) fail('EINVAL');
   if (punches && mode !== (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) fail('EOPNOTSUPP');
@@ -77,7 +88,9 @@ function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: nu
   if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
     unsupported(`fallocate with ${flagNames('FALLOC_FL_', mode)}`, 'EOPNOTSUPP');
   const clears = punches || (mode & FALLOC_FL_ZERO_RANGE) !== 0;
-  return file.allocate(offset, length, { clears, reserves: !punches, grows: !(mode & FALLOC_FL_KEEP_SIZE) });
+  const grows = !(mode & FALLOC_FL_KEEP_SIZE);
+  if (grows && offset + length > file.status().size) checkFileSize(caller, offset + length);
+  return file.allocate(offset, length, { clears, reserves: !punches, grows });
 }
 
 /** It commits no metadata and does not flush the device, so by itself it makes nothing durable. */

@@ -1,27 +1,17 @@
-/** What a program learns about its limits and its machine. None of it comes from the real ones. */
+/** What a program learns about itself and its machine. None of it comes from the real one. */
 
 import { fail, ints, longBytes, padded, unsupported } from '../abi.ts';
 import { constantName } from '../constant-names.ts';
-import { DESCRIPTORS_MAX } from '../files/descriptors.ts';
 import { ENDLESS_READ_BYTES } from '../files/plain-files.ts';
 import { RESIDENT_BYTES, TICK_NS } from '../files/process-folder.ts';
 import { KERNEL_RELEASE, MEMORY_BYTES } from '../host.ts';
 import { TIMER_SLACK_NS } from '../lateness.ts';
-import { array, chars, int, long, struct, u16, u64 } from '../struct.ts';
+import { array, chars, int, long, struct, u16 } from '../struct.ts';
 import { LAST_CAPABILITY, ROOT_CAPABILITIES } from '../tasks/credentials.ts';
 import { checkedSignal } from '../tasks/signals.ts';
 import type { Caller, Calls, Handler } from './call.ts';
-import { processOf, RUSAGE } from './processes.ts';
+import { RUSAGE } from './processes.ts';
 
-const [RLIMIT_STACK, RLIMIT_CORE, RLIMIT_NOFILE, RLIM_NLIMITS] = [3, 4, 7, 16];
-const RLIM_INFINITY = 2n ** 64n - 1n;
-const RLIMIT = struct({ rlim_cur: u64, rlim_max: u64 });
-const UNLIMITED = { rlim_cur: RLIM_INFINITY, rlim_max: RLIM_INFINITY };
-const USUAL_LIMITS = new Map([
-  [RLIMIT_STACK, { ...UNLIMITED, rlim_cur: 8n << 20n }],
-  [RLIMIT_CORE, { ...UNLIMITED, rlim_cur: 0n }],
-  [RLIMIT_NOFILE, { rlim_cur: BigInt(DESCRIPTORS_MAX), rlim_max: BigInt(DESCRIPTORS_MAX) }],
-]);
 // biome-ignore format: a table
 const UTSNAME = struct({
   sysname: chars(65), nodename: chars(65), release: chars(65), version: chars(65), machine: chars(65),
@@ -40,8 +30,6 @@ const PR_SET_KEEPCAPS = 8;
 const PR_CAPBSET_READ = 23;
 const PR_SET_CHILD_SUBREAPER = 36;
 const PR_GET_CHILD_SUBREAPER = 37;
-/** Scripts in images raise their limit of descriptors up to Docker's. */
-const DOCKER_DESCRIPTORS = 1n << 20n;
 /** The answers to the operations of `prctl` that change nothing in a simulation. */
 const FIXED_ANSWERS = new Map([
   [3, 1], // PR_GET_DUMPABLE
@@ -57,22 +45,6 @@ const FIXED_ANSWERS = new Map([
   [0x5356_4d41, 0], // PR_SET_VMA
   [0x5961_6d61, 0], // PR_SET_PTRACER
 ]);
-
-/** Only the limit on descriptors is enforced. */
-function prlimit64(caller: Caller, pid: number, resource: number, at: number, oldAt: number): number {
-  const { limits, descriptors, job } = processOf(caller, pid);
-  if (resource < 0 || resource >= RLIM_NLIMITS) fail('EINVAL');
-  const before = limits.get(resource) ?? USUAL_LIMITS.get(resource) ?? UNLIMITED;
-  if (at !== 0) {
-    const asked = caller.memory.get(RLIMIT, at);
-    if (asked.rlim_cur > asked.rlim_max) fail('EINVAL');
-    const mayRaise = job.container && resource === RLIMIT_NOFILE && asked.rlim_max <= DOCKER_DESCRIPTORS;
-    if (asked.rlim_max > before.rlim_max && !mayRaise) fail('EPERM');
-    limits.set(resource, asked);
-    if (resource === RLIMIT_NOFILE) descriptors.limit = Number(asked.rlim_cur);
-  }
-  return caller.memory.writeIfAsked(oldAt, RLIMIT.encode(before));
-}
 
 function prctl({ thread, process, memory }: Caller, operation: number, argument: number): number {
   if (operation === PR_SET_NAME)
@@ -153,9 +125,6 @@ const fillWith =
 
 export const IDENTITY_CALLS: Calls = {
   umask: ['x', umask],
-  getrlimit: ['ip', (caller, resource, at) => prlimit64(caller, 0, resource, 0, at)],
-  setrlimit: ['ip', (caller, resource, at) => prlimit64(caller, 0, resource, at, 0)],
-  prlimit64: ['iipp', prlimit64],
   prctl: ['ip', prctl],
   uname: ['p', uname],
   sysinfo: ['p', sysinfo],

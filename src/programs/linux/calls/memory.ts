@@ -7,10 +7,11 @@ import { FLAG } from '../files/open-file.ts';
 import { onDisk, ReadOnlyFile } from '../files/plain-files.ts';
 import { MEMORY_BYTES } from '../host.ts';
 import { Ring } from '../ring/ring.ts';
-import { int, long, struct } from '../struct.ts';
+import { int, long, roundUp, struct } from '../struct.ts';
 import { addCode } from '../tasks/code.ts';
 import { hideProcessor } from '../tasks/machine.ts';
 import { map } from '../tracing/address-space.ts';
+import type { Range } from '../tracing/memory.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
@@ -62,22 +63,43 @@ function mmap(
   return address;
 }
 
-function msync({ host, process, thread }: Caller, at: number, length: number, flags: number): SyscallResult {
-  const { storage } = process.job;
-  // Linux checks the arguments. The real file is only memory, so nothing else happens.
-  let outcome: SyscallResult = thread.tracee.perform('msync', at, length, flags);
-  if (outcome < 0 || !(flags & MS_SYNC)) return outcome;
+/** Acts on each part of a file that is mapped as shared in a range of addresses, one after the other. */
+function forMappedParts(
+  { host, process, thread }: Caller,
+  [at, length]: Range,
+  action: (file: DiskFile, fromBytes: number, untilBytes: number) => SyscallResult,
+): SyscallResult {
+  let outcome: SyscallResult = 0;
   // Only Linux knows what is mapped where, because `munmap` and `mremap` cause no stop.
   for (const { from, to, rights, offset, inode } of thread.tracee.mappings()) {
     if (!rights.endsWith('s') || to <= at || from >= at + length) continue;
     const inFile = (address: number): number => offset + address - from;
-    const synced = { fromBytes: inFile(Math.max(from, at)), untilBytes: inFile(Math.min(to, at + length)) };
     outcome = then(outcome, () => {
       const handle = host.mapped.handleOf(inode);
-      return handle === undefined ? 0 : new DiskFile(storage, handle).sync({ isDataOnly: true, range: synced });
+      if (handle === undefined) return 0;
+      const file = new DiskFile(process.job.storage, handle);
+      return action(file, inFile(Math.max(from, at)), inFile(Math.min(to, at + length)));
     });
   }
   return outcome;
+}
+
+function msync(caller: Caller, at: number, length: number, flags: number): SyscallResult {
+  // Linux checks the arguments. The real file is only memory, so nothing else happens.
+  const result = caller.thread.tracee.perform('msync', at, length, flags);
+  if (result < 0 || !(flags & MS_SYNC)) return result;
+  return forMappedParts(caller, [at, length], (file, fromBytes, untilBytes) =>
+    file.sync({ isDataOnly: true, range: { fromBytes, untilBytes } }),
+  );
+}
+
+/** Only MADV_REMOVE comes here, which punches a hole into the mapped file. */
+function madvise(caller: Caller, at: number, length: number, advice: number): SyscallResult {
+  const result = caller.thread.tracee.perform('madvise', at, length, advice);
+  if (result < 0 || length === 0) return result;
+  return forMappedParts(caller, [at, roundUp(length, PAGE_BYTES)], (file, from, until) =>
+    file.allocate(from, until - from, { clears: true, reserves: false, grows: false }),
+  );
 }
 
 /** Which pages are really resident differs from run to run, so all count as resident. */
@@ -131,6 +153,7 @@ function shmctl({ host, memory, process }: Caller, id: number, command: number, 
 export const MEMORY_CALLS: Calls = {
   mmap: ['pnxxfn', mmap],
   msync: ['pnx', msync],
+  madvise: ['pni', madvise],
   mincore: ['pnp', mincore],
   shmget: ['inx', shmget],
   shmat: ['ipx', shmat],

@@ -3,6 +3,7 @@
 import { NO_BYTES } from '../../kernel/packet.ts';
 import { fail, ints, longBytes, unsupported } from '../abi.ts';
 import { FLAG, WOULD_BLOCK } from '../files/open-file.ts';
+import { AF } from '../net/addresses.ts';
 import { descriptorsIn, packetInfo, passedDescriptors, rightsMessage } from '../net/control-messages.ts';
 import { type Message, SOCK } from '../net/socket.ts';
 import { int, long, pointer, struct } from '../struct.ts';
@@ -15,7 +16,7 @@ import { offered, whenReady, writeAll } from './transfer.ts';
 // biome-ignore format: a table
 export const MSG = {
   OOB: 1, PEEK: 2, CTRUNC: 8, TRUNC: 0x20, DONTWAIT: 0x40, WAITALL: 0x100, ERRQUEUE: 0x2000, NOSIGNAL: 0x4000,
-  WAITFORONE: 0x1_0000, FASTOPEN: 0x2000_0000, CMSG_CLOEXEC: 0x4000_0000,
+  MORE: 0x8000, WAITFORONE: 0x1_0000, FASTOPEN: 0x2000_0000, CMSG_CLOEXEC: 0x4000_0000,
 };
 // biome-ignore format: a table
 export const MSGHDR = struct({
@@ -34,6 +35,9 @@ function sendto(
 ): SyscallResult {
   const socket = socketOf(caller, fd);
   if (flags & (MSG.OOB | MSG.FASTOPEN)) unsupported(flags & MSG.OOB ? 'MSG_OOB' : 'MSG_FASTOPEN', 'EOPNOTSUPP');
+  const hasMore = (flags & MSG.MORE) !== 0;
+  if (hasMore && socket.type === SOCK.DGRAM && socket.family !== AF.UNIX)
+    unsupported('MSG_MORE with UDP', 'EOPNOTSUPP');
   const peer = toAt === 0 || toLength === 0 ? undefined : destination(caller, socket, toAt, toLength);
   const how = { waits: socket.isBlocking && !(flags & MSG.DONTWAIT), signals: !(flags & MSG.NOSIGNAL) };
   const bytes = offered(caller, socket, ranges, how.waits);
@@ -41,7 +45,7 @@ function sendto(
     caller,
     socket,
     bytes,
-    (rest) => socket.send({ bytes: rest, peer, files: rest === bytes ? files : undefined }),
+    (rest) => socket.send({ bytes: rest, peer, hasMore, files: rest === bytes ? files : undefined }),
     how,
   );
 }

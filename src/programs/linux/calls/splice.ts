@@ -4,7 +4,7 @@ import { FLAG, type OpenFile, POLL, SeekableFile, WOULD_BLOCK } from '../files/o
 import { PipeEnd } from '../files/pipe.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
-import { seekable, whenReady, writeAll } from './transfer.ts';
+import { seekable, whenReady, writeAll, writeToFile } from './transfer.ts';
 
 const SPLICE_F_NONBLOCK = 2;
 
@@ -35,8 +35,7 @@ function splice(
     file.isBlocking && !(file instanceof PipeEnd && flags & SPLICE_F_NONBLOCK);
 
   const put = (bytes: Uint8Array): SyscallResult => {
-    if (target instanceof SeekableFile)
-      return off_out === undefined ? target.write(bytes) : target.writeAt(off_out, bytes);
+    if (target instanceof SeekableFile) return writeToFile(caller, target, bytes, off_out);
     return writeAll(caller, target, bytes, (rest) => target.write(rest) as number, { waits: false });
   };
   // Only what the target takes may leave the source. So a pipe is read afterwards, and anything else up to the room there is.

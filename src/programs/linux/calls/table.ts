@@ -11,6 +11,7 @@ import { DESCRIPTOR_CALLS } from './descriptors.ts';
 import { DURABILITY_CALLS } from './durability.ts';
 import { IDENTITY_CALLS } from './identity.ts';
 import { INOTIFY_CALLS } from './inotify.ts';
+import { LIMIT_CALLS } from './limits.ts';
 import { MEMORY_CALLS } from './memory.ts';
 import { MESSAGE_CALLS } from './messages.ts';
 import { NAME_CALLS } from './names.ts';
@@ -44,6 +45,7 @@ const SIMULATED: Calls = {
   ...THREAD_CALLS,
   ...PROCESS_CALLS,
   ...IDENTITY_CALLS,
+  ...LIMIT_CALLS,
   ...USER_CALLS,
 };
 
@@ -71,7 +73,7 @@ export interface SystemCall {
 
 function rowOf(name: string): SystemCall {
   const [kinds, handler] = SIMULATED[name] ?? ['', () => unsupported(`the system call ${name}`)];
-  const treatment = name in SIMULATED ? 'simulated' : HARMLESS_CALLS.includes(name) ? 'harmless' : 'refused';
+  const treatment = HARMLESS_CALLS.includes(name) ? 'harmless' : name in SIMULATED ? 'simulated' : 'refused';
   const isInt = [...kinds].map((kind) => 'fix'.includes(kind));
   return { name, treatment, kinds, isInt, takesDescriptor: kinds[0] === 'f', handler };
 }

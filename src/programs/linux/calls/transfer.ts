@@ -10,11 +10,12 @@ import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type SyscallResult, then, type Wait } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
+import { withinFileSize } from './limits.ts';
 
 const COPY_BYTES = 1 << 20;
 const REUSED_BYTES_MIN = 64 << 10;
 const REUSED_BYTES_MAX = 4 << 20;
-const [RWF_DSYNC, RWF_SYNC] = [2, 4];
+const [RWF_HIPRI, RWF_DSYNC, RWF_SYNC, RWF_NOWAIT] = [1, 2, 4, 8];
 const [SEEK_SET, SEEK_CUR, SEEK_END, SEEK_DATA, SEEK_HOLE] = [0, 1, 2, 3, 4];
 
 /** Tries something now and, if it `waits`, whenever the file changes. `attempt` returns undefined if it must wait. */
@@ -107,13 +108,18 @@ export function read(caller: Caller, fd: number, ranges: readonly Range[], offse
   });
 }
 
+/** An offset of -1 is the file's own position. */
+export function writeToFile(caller: Caller, file: SeekableFile, bytes: Uint8Array, offset = -1): SyscallResult {
+  const allowed = withinFileSize(caller, file, bytes, offset === -1 ? offset : checkedOffset(offset));
+  return offset === -1 ? file.write(allowed) : file.writeAt(offset, allowed);
+}
+
 function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): SyscallResult {
   const file = caller.descriptors.get(fd);
   if (offset !== -1) seekable(file);
   if (!file.isWritable) fail('EBADF');
-  if (offset !== -1) return seekable(file).writeAt(checkedOffset(offset), bytes);
   return file instanceof SeekableFile
-    ? file.write(bytes)
+    ? writeToFile(caller, file, bytes, offset)
     : writeAll(caller, file, bytes, (rest) => file.write(rest) as number);
 }
 
@@ -121,7 +127,7 @@ function pwritev2(caller: Caller, fd: number, at: number, count: number, offset:
   return writeWithFlags(caller, fd, caller.memory.ranges(at, count), offset, flags);
 }
 
-export function writeWithFlags(
+function writeWithFlags(
   caller: Caller,
   fd: number,
   ranges: readonly Range[],
@@ -138,6 +144,23 @@ export function writeWithFlags(
   return then(write(caller, fd, bytes, offset), (count) =>
     then(file.sync(scopeOfWrite(flags & RWF_SYNC ? FLAG.O_SYNC : FLAG.O_DSYNC, from, count)), () => count),
   );
+}
+
+/** A write of AIO or io_uring. With RWF_NOWAIT, ext4 takes only a direct write that does not make the file longer. */
+export function submittedWrite(
+  caller: Caller,
+  fd: number,
+  ranges: readonly Range[],
+  offset: number,
+  flags: number,
+): SyscallResult {
+  const file = caller.descriptors.get(fd);
+  if (flags & RWF_NOWAIT && file instanceof DiskFile && file.isWritable) {
+    if (!(file.flags & FLAG.O_DIRECT)) unsupported('a write with RWF_NOWAIT and without O_DIRECT', 'EOPNOTSUPP');
+    const end = file.offsetOfWrite(offset === -1 ? file.position : offset) + lengthOf(ranges);
+    if (end > file.status().size) fail('EAGAIN');
+  }
+  return writeWithFlags(caller, fd, ranges, offset, flags & ~(RWF_HIPRI | RWF_NOWAIT));
 }
 
 /** Copies from a file. Each pointer is to an offset that takes the place of the file's position, or null. */

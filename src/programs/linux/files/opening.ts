@@ -10,6 +10,7 @@ import { FLAG, type OpenFile } from './open-file.ts';
 import { entryAt, type Found, type Place } from './paths.ts';
 import { Pipe, PipeEnd } from './pipe.ts';
 import { onDisk, ReadOnlyFile } from './plain-files.ts';
+import type { Status } from './status.ts';
 
 /** These act once, and are not kept with the open file. */
 const OPENING_FLAGS = FLAG.O_CREAT | FLAG.O_EXCL | FLAG.O_TRUNC | FLAG.O_CLOEXEC | FLAG.O_NOCTTY;
@@ -85,6 +86,12 @@ export function checkedFlags(flags: number): number {
   return flags;
 }
 
+/** Nobody may change the executable of a running process. Containers have files of their own with the same inodes. */
+export function checkNotRunning({ host, process }: Viewer, { ino }: Status): void {
+  for (const { executableInode, hasEnded, job } of host.processes.values())
+    if (executableInode === ino && !hasEnded && job.isAlive && job.container === process.job.container) fail('ETXTBSY');
+}
+
 /** Returns the new descriptor. */
 export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mode: number): SyscallResult {
   const { descriptors, job, umask } = viewer.process;
@@ -119,6 +126,7 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   if (kind === 'link' || kind === 'socket') fail(kind === 'link' ? 'ELOOP' : 'ENXIO');
   if (kind === 'folder' && (changes || flags & FLAG.O_CREAT)) fail('EISDIR');
   if (kind === 'folder' && flags & FLAG.O_DIRECT) fail('EINVAL');
+  if (kind === 'file' && changes) checkNotRunning(viewer, entry.status);
   const opened = entry.open?.();
   // A deleted file that is opened through /proc/PID/fd gets a position of its own.
   if (opened !== undefined && onDisk(opened)) return job.storage.change(['open', opened.name, forKernel], addHandle);

@@ -29,7 +29,8 @@ const SWITCHES = new Set([
 
 /**
  * The options that can be set. Reuse, keep-alive, lingering, timeouts, PKTINFO and IPV6_V6ONLY take effect. The others only tune performance, or
- * ask for reports of things that never happen here, so they are merely remembered.
+ * ask for reports of things that never happen here, so they are merely remembered. A result names TCP_CORK and
+ * TCP_DEFER_ACCEPT where they would have made a difference.
  */
 // biome-ignore format: a table
 const SETTABLE: readonly (readonly [level: number, number: number, name: string, usual?: Buffer])[] = [
@@ -113,7 +114,7 @@ export function setOption(socket: Socket, level: number, number: number, value: 
   if (name === 'SO_RCVTIMEO') socket.readTimeoutNs = TIMEVAL_NS.read(value, 0) || Infinity;
   if (name === 'SO_SNDTIMEO') socket.writeTimeoutNs = TIMEVAL_NS.read(value, 0) || Infinity;
   socket.options.set(name, keptValue(name, value, usual));
-  socket.applyOptions();
+  socket.applyOptions(name);
   return 0;
 }
 

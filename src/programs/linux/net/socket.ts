@@ -24,6 +24,8 @@ export interface Message {
   readonly peer?: Address | undefined;
   /** The address to which a received datagram was sent. */
   readonly to?: string | undefined;
+  /** MSG_MORE. */
+  readonly hasMore?: boolean;
   /** The descriptors that go with it over a Unix socket. */
   readonly files?: readonly OpenFile[] | undefined;
 }
@@ -69,7 +71,7 @@ export abstract class Socket extends OpenFile {
   }
 
   /** An option has changed. */
-  applyOptions(): void {}
+  applyOptions(_changed?: string): void {}
 
   option(name: string, usual = 0): number {
     return this.options.get(name)?.readInt32LE(0) ?? usual;

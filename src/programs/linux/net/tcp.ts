@@ -14,6 +14,11 @@ import { type Message, SOCK, Socket, type SocketOwner } from './socket.ts';
 const RECEIVE_BYTES = 131_072;
 /** How long a server may take to wake up for a new connection. A round figure of our own. */
 const WAKE_US_MAX = 2 * MS;
+/** Linux holds a partial segment back for at most so long. */
+const CORK_US = 200 * MS;
+const CORKED =
+  'a program left data under TCP_CORK or MSG_MORE. They were sent at once, and Linux may hold them for 200 ms.';
+const DEFERRED = 'a server with TCP_DEFER_ACCEPT spoke first. Linux delays such a connection until the client sends.';
 
 /** What the TCP sockets of a host share. */
 export interface TcpTable {
@@ -38,6 +43,8 @@ export class TcpSocket extends Socket implements StreamEvents {
   private hasPeerEnded = false;
   private hasReadAll = false;
   private hasWrittenAll = false;
+  /** Since when Linux would hold sent bytes back, because the program has announced more. */
+  private corkedUs: number | undefined;
 
   constructor(owner: SocketOwner, table: TcpTable, family: number) {
     super(table.nextId(), family, SOCK.STREAM);
@@ -84,7 +91,7 @@ export class TcpSocket extends Socket implements StreamEvents {
     return retry() ?? (this.isBlocking ? { on: [this.changes], retry, signals: 'restart' } : -ERRNO.EALREADY);
   }
 
-  send({ bytes }: Message): number {
+  send({ bytes, hasMore = false }: Message): number {
     const { connection } = this;
     if (this.state === 'connecting') return WOULD_BLOCK;
     this.noticeReset();
@@ -95,6 +102,9 @@ export class TcpSocket extends Socket implements StreamEvents {
     if (count === 0) return WOULD_BLOCK;
     this.owner.steps?.sends(connection!.remote, this.wasAccepted && this.hasReceived, bytes.subarray(0, count));
     this.noteMessage(true);
+    this.noteCork(hasMore || this.option('TCP_CORK') !== 0);
+    if (this.wasAccepted && !this.hasReceived && this.option('TCP_DEFER_ACCEPT') > 0)
+      this.owner.launch.onIgnored?.(DEFERRED);
     return count;
   }
 
@@ -119,6 +129,7 @@ export class TcpSocket extends Socket implements StreamEvents {
     else {
       this.hasReadAll ||= reading;
       this.hasWrittenAll ||= writing;
+      if (writing) this.noteCork(false);
       if (writing) this.connection!.end();
     }
     this.changes.notify();
@@ -144,7 +155,8 @@ export class TcpSocket extends Socket implements StreamEvents {
     return this.backlog === null ? this.unread.length : fail('EINVAL');
   }
 
-  override applyOptions(): void {
+  override applyOptions(changed?: string): void {
+    if (changed === 'TCP_CORK' ? this.option(changed) === 0 : changed === 'TCP_NODELAY') this.noteCork(false);
     this.connection?.setProbing({
       idleUs: this.option('SO_KEEPALIVE') === 0 ? 0 : this.option('TCP_KEEPIDLE', 7_200) * SECOND,
       intervalUs: this.option('TCP_KEEPINTVL', 75) * SECOND,
@@ -162,12 +174,14 @@ export class TcpSocket extends Socket implements StreamEvents {
 
   onData(bytes: Uint8Array): void {
     this.hasReceived = true;
+    if (this.corkedUs !== undefined) this.owner.launch.onIgnored?.(CORKED);
     this.unread.push(bytes);
     if (this.unread.length >= RECEIVE_BYTES) this.connection!.setReading(false);
     this.changes.notify(POLL.IN);
   }
 
   onEnd(): void {
+    if (this.corkedUs !== undefined) this.owner.launch.onIgnored?.(CORKED);
     this.hasReadAll = this.hasPeerEnded = true;
     this.changes.notify();
   }
@@ -187,10 +201,19 @@ export class TcpSocket extends Socket implements StreamEvents {
 
   protected override close(): void {
     const lingersForNoTime = this.option('SO_LINGER') !== 0 && this.options.get('SO_LINGER')!.readInt32LE(4) === 0;
+    this.noteCork(false);
     this.table.bound.delete(this);
     this.stopListening();
     if (this.unread.length > 0 || lingersForNoTime) this.connection?.abort();
     this.connection?.close();
+  }
+
+  /** Bytes are never held back here. That makes a difference only if the peer reacts, or if the rest comes late. */
+  private noteCork(isCorked: boolean): void {
+    const { surroundings, launch } = this.owner;
+    const { nowUs } = surroundings.world;
+    if (nowUs - (this.corkedUs ?? nowUs) >= CORK_US) launch.onIgnored?.(CORKED);
+    this.corkedUs = isCorked ? (this.corkedUs ?? nowUs) : undefined;
   }
 
   private noteMessage(isSent: boolean): void {

@@ -44,10 +44,33 @@ function begin(request: Request, ring: Ring, { target }: Operation, work: Work):
   return isOnDisk || (target === 'file' && sqe.flags & IOSQE.ASYNC) ? inAnyOrder(request, work) : work();
 }
 
+/** Linux rejects a request in which one of these fields is not 0, as after the reuse of an entry for another operation. */
+// biome-ignore format: a table
+const UNUSED_FIELDS: Readonly<Record<string, Operation['fields']>> = {
+  IORING_OP_FSYNC: ['addr', 'buf_index', 'file_index'],
+  IORING_OP_SYNC_FILE_RANGE: ['addr', 'buf_index', 'file_index'],
+  IORING_OP_FALLOCATE: ['op_flags', 'buf_index', 'file_index'],
+  IORING_OP_FADVISE: ['buf_index', 'file_index'],
+  IORING_OP_SHUTDOWN: ['off', 'addr', 'op_flags', 'buf_index', 'file_index'],
+  IORING_OP_OPENAT: ['buf_index'],
+  IORING_OP_SOCKET: ['addr', 'op_flags', 'buf_index'],
+  IORING_OP_CLOSE: ['off', 'addr', 'len', 'op_flags', 'buf_index'],
+  IORING_OP_STATX: ['buf_index', 'file_index'],
+  IORING_OP_RENAMEAT: ['buf_index', 'file_index'],
+  IORING_OP_UNLINKAT: ['off', 'len', 'buf_index', 'file_index'],
+  IORING_OP_MKDIRAT: ['off', 'op_flags', 'buf_index', 'file_index'],
+  IORING_OP_SYMLINKAT: ['len', 'op_flags', 'buf_index', 'file_index'],
+  IORING_OP_LINKAT: ['buf_index', 'file_index'],
+  IORING_OP_EPOLL_CTL: ['buf_index', 'file_index'],
+  IORING_OP_ACCEPT: ['len', 'buf_index'],
+  IORING_OP_CONNECT: ['len', 'op_flags', 'buf_index', 'file_index'],
+};
+
 function prepare(request: Request, ring: Ring): 0 {
   const { sqe, name } = request;
   const operation = OPERATIONS[name] ?? unsupported(`the io_uring operation ${name}`, 'EINVAL');
   if (otherFlags(sqe.flags, IOSQE) !== 0 || sqe.personality !== 0) fail('EINVAL');
+  if (UNUSED_FIELDS[name]?.some((field) => sqe[field] !== 0)) fail('EINVAL');
   if (sqe.ioprio !== 0 && !(name in TRANSFERS)) fail('EINVAL');
   if (ring.setup & SETUP.IOPOLL && !operation.allowsIopoll) fail('EINVAL');
   if (sqe.flags & IOSQE.BUFFER_SELECT && !operation.selectsBuffers)

@@ -3,7 +3,7 @@
 import { fail, unsupported } from '../abi.ts';
 import { MESSAGE_CALLS, MSG, MSGHDR } from '../calls/messages.ts';
 import { SOCKET_CALLS } from '../calls/sockets.ts';
-import { read, writeWithFlags } from '../calls/transfer.ts';
+import { read, submittedWrite } from '../calls/transfer.ts';
 import { flagNames } from '../constant-names.ts';
 import { FLAG, POLL, SeekableFile } from '../files/open-file.ts';
 import { TcpSocket } from '../net/tcp.ts';
@@ -23,7 +23,6 @@ import {
 import type { Request } from './request.ts';
 import type { Ring } from './ring.ts';
 
-const RWF_HIPRI = 1;
 const RWF_NOWAIT = 8;
 /** These are in the field `ioprio`. */
 const RECVSEND_POLL_FIRST = 1;
@@ -69,7 +68,7 @@ function transfer(direction: 'read' | 'write', buffers: Buffers): Operation {
     const move = (fd: number): SyscallResult => {
       const offset = request.file instanceof SeekableFile ? sqe.off : -1;
       if (reads) return fill(request, ring, ranges, (chosen) => read(caller, fd, chosen, offset));
-      return writeWithFlags(caller, fd, ranges, offset, sqe.op_flags & ~(RWF_HIPRI | RWF_NOWAIT));
+      return submittedWrite(caller, fd, ranges, offset, sqe.op_flags);
     };
     const attempt = (): SyscallResult => withDescriptor(request, false, move);
     return () => {

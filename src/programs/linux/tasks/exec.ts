@@ -108,6 +108,7 @@ export function execute(
   for (const [signal, { handler }] of actions) if (handler !== IGNORE_HANDLER) actions.delete(signal);
   for (const [id, timer] of timers) if (id !== ALARM_TIMER && timers.delete(id)) timer.set(0);
   process.executable = path;
+  process.executableInode = entry.status.ino;
   const called = words[0]?.toString() || asked;
   process.startedAs = posix.basename(called.startsWith('/proc/') ? path : called);
   process.argv = argv;

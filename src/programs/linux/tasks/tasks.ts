@@ -50,6 +50,8 @@ export interface AioContext {
   /** An `io_event` for each finished request that the program has not fetched yet. */
   readonly events: Buffer[];
   unfinished: number;
+  /** How many requests can be unfinished or not yet fetched. */
+  readonly capacity: number;
   readonly changes: WaitQueue;
 }
 
@@ -75,6 +77,7 @@ export class Process {
   umask: number;
   niceness: number;
   executable: string;
+  executableInode: number | undefined;
   /** The name of its command, which may be that of a link or a script. */
   startedAs: string;
   argv: readonly Buffer[];
@@ -112,6 +115,7 @@ export class Process {
     this.umask = parent?.umask ?? 0o022;
     this.niceness = parent?.niceness ?? 0;
     this.executable = parent?.executable ?? '';
+    this.executableInode = parent?.executableInode;
     this.startedAs = parent?.startedAs ?? '';
     this.code = parent?.code ?? [];
     this.argv = parent?.argv ?? [];

@@ -17,13 +17,13 @@ const [LOW_FROM, LOW_TO, HIGH_FROM] = [2 ** 30, 2 ** 31, 2 ** 32];
 const HINT_MIN = 65_536;
 /** The flags and the size with which runtimes begin to use a part of the heap that they have reserved. */
 const [HEAP_FLAGS, HEAP_BYTES_MIN] = [MAP.PRIVATE | MAP.FIXED | MAP.ANONYMOUS, 4 << 20];
-const MADV = { NORMAL: 0, DONTNEED: 4, HUGEPAGE: 14 };
+const MADV = { NORMAL: 0, DONTNEED: 4, REMOVE: 9, HUGEPAGE: 14 };
 /** The advice of Linux 6.1, by what is done for it. MADV_FREE would keep or drop a page by the real machine's load. */
 // biome-ignore format: a table
 const ADVICE = new Map<number, number>([
   ...[0, 1, 2, 3, 12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 25].map((hint) => [hint, MADV.NORMAL] as const),
   ...[4, 8, 24].map((freeing) => [freeing, MADV.DONTNEED] as const),
-  ...[9, 10, 11, 18, 19].map((acting) => [acting, acting] as const),
+  ...[10, 11, 18, 19].map((acting) => [acting, acting] as const),
 ]);
 /** ARCH_GET_XCOMP_SUPP, ARCH_GET_XCOMP_PERM and ARCH_REQ_XCOMP_PERM. */
 const STATE_REQUESTS = [0x1021, 0x1022, 0x1023];
@@ -120,6 +120,8 @@ export function memoryCall(tracee: Tracee): number | undefined {
     case MPROTECT:
       return protect(tracee, tracee.get(rdi), tracee.get(rsi), tracee.getInt(rdx));
     case MADVISE:
+      // This advice changes a file.
+      if (tracee.getInt(rdx) === MADV.REMOVE) return undefined;
       return madvise(tracee, tracee.get(rdi), tracee.get(rsi), tracee.getInt(rdx));
     case ARCH_PRCTL:
       return archPrctl(tracee, tracee.getInt(rdi), tracee.get(rsi));
