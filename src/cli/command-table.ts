@@ -36,6 +36,8 @@ import type { MutantsOptions } from './mutants/mutants.ts';
 import { RECORD } from './record/row.ts';
 import type { ReferenceOptions } from './reference/reference.ts';
 import { REFERENCE } from './reference/row.ts';
+import type { DebugOptions } from './replay/debug/options.ts';
+import { DEBUG } from './replay/debug/row.ts';
 import type { ReplayOptions } from './replay/options.ts';
 import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
@@ -86,6 +88,7 @@ export type Command =
   | { readonly name: 'drill'; readonly options: DrillOptions }
   | { readonly name: 'fuzz'; readonly options: FuzzOptions }
   | { readonly name: 'replay'; readonly options: ReplayOptions }
+  | { readonly name: 'debug'; readonly options: DebugOptions }
   | { readonly name: 'gate'; readonly options: GateOptions }
   | { readonly name: 'report'; readonly options: ReportOptions }
   | { readonly name: 'shell'; readonly options: ShellOptions }
@@ -379,7 +382,7 @@ function withConfig(row: CommandRow): CommandRow {
 /** The commands by the job that they do, in the order of the help. */
 export const COMMAND_GROUPS: readonly (readonly [job: string, rows: readonly CommandRow[]])[] = [
   ['Test your log, from the first run to a release gate', [INIT, BOOT, RUN, FUZZ, REPLAY, ACCEPT, CORPUS, GATE]],
-  ['Look closer at a failure', [TUI, SHRINK, WHY, REPORT, BISECT]],
+  ['Look closer at a failure', [TUI, DEBUG, SHRINK, WHY, REPORT, BISECT]],
   ['Search in other ways', [EXPLORE, WORKER, RECORD, CHECK_HISTORY]],
   ['Read and write scenarios and runbooks', [LIST, EXPLAIN, RUNBOOK, DRILL, SHELL, LINT, REFERENCE]],
   ['Measure firedrill itself', [MUTANTS, BENCH]],

@@ -128,6 +128,7 @@ async function start(
 
 /** These commands can run the programs of a bundle's pack. */
 async function adderOf(command: Command, tell: (text: string) => void): Promise<typeof addSystems | undefined> {
+  if (command.name === 'debug') return (await import('./replay/debug/debug.ts')).adderForDebug(command.options);
   if (command.name !== 'replay' && command.name !== 'accept') return undefined;
   const { adderFor, adderForAccept } = await import('./replay/one-run.ts');
   return command.name === 'replay' ? adderFor(command.options) : adderForAccept(command.options.bundle, tell);
@@ -151,6 +152,8 @@ async function runOrSearch(
   if (campaign !== undefined) return (await import('./fuzz/fuzz.ts')).fuzz(campaign, out, engine);
   return (await import('./run/run.ts')).run(options, out, engine);
 }
+
+const ownTerminal = () => ({ stdin: process.stdin, stdout: process.stdout, variables: process.env });
 
 async function runCommand(command: Command, out: CommandOutput, engine: ReturnType<typeof ownEngine>): Promise<number> {
   switch (command.name) {
@@ -178,12 +181,10 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       return (await import('./fuzz/fuzz.ts')).fuzz(command.options, out, engine);
     case 'replay':
       return (await import('./replay/replay.ts')).replay(command.options, out, engine);
+    case 'debug':
+      return (await import('./replay/debug/debug.ts')).debug(command.options, out, engine);
     case 'tui':
-      return (await import('./tui/tui.ts')).tui(command.options, out, engine, {
-        stdin: process.stdin,
-        stdout: process.stdout,
-        variables: process.env,
-      });
+      return (await import('./tui/tui.ts')).tui(command.options, out, engine, ownTerminal());
     case 'shell':
       return (await import('./shell/shell.ts')).shell(command.options, out, engine, process);
     case 'runbook':

@@ -4,6 +4,7 @@ import type { Command } from './command-table.ts';
 /** The options that can name a bundle, by command. */
 const BUNDLE_OPTIONS: { readonly [Each in Command as Each['name']]?: readonly (keyof Each['options'])[] } = {
   replay: ['bundle'],
+  debug: ['bundle'],
   shrink: ['bundle'],
   why: ['bundle'],
   accept: ['bundle'],

@@ -16,7 +16,7 @@ function stored(): { bundle: string; whole: string; hash: string } {
 
 it('each command that takes a bundle takes its hash', async () => {
   const { bundle, hash } = stored();
-  const lines = ['replay', 'shrink', 'why', 'report', 'tui', 'tui a --with', 'lint', 'corpus add'];
+  const lines = ['replay', 'debug', 'shrink', 'why', 'report', 'tui', 'tui a --with', 'lint', 'corpus add'];
   for (const words of [...lines, 'accept --reason r', 'bisect --good a --bad b']) {
     const line = await readCommandLine([...words.split(' '), hash], '0');
     if (line.kind !== 'command') throw new Error(JSON.stringify(line));

@@ -17,6 +17,7 @@ export class CodeWatcher {
   readonly holdable = new Set<number>();
   readonly sleeps: Sleeps;
   onOwnCode: ((host: number, thread: Thread, code: CodeMapping, own: OwnBinary) => void) | undefined;
+  onHost: ((host: number, linux: LinuxHost) => void) | undefined;
   onEnd: (() => void) | undefined;
   onTrouble: ((host: number, thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly engine: Engine;
@@ -37,6 +38,7 @@ export class CodeWatcher {
     const { id } = host.surroundings.machine;
     if (this.hosts.get(id) === host) return;
     this.hosts.set(id, host);
+    this.onHost?.(id, host);
     host.onTrouble = (...trouble) => this.onTrouble?.(id, ...trouble);
     host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.of(host.running) : []);
     host.crashStack = () => (host.running?.hasEnded === false ? this.crashStacks.of(host.running) : []);

@@ -11,6 +11,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -334,6 +335,15 @@ static Value vectors(Env env, void *info) {
   return answer(env, failed ? -errno : (long)state.iov_len);
 }
 
+// Arguments: pid, the number of a debug register, its value, and whether to write. Returns its value or a negative errno.
+static Value debug_register(Env env, void *info) {
+  struct call call = call_of(env, info);
+  long value = integer(&call, 2), offset = offsetof(struct user, u_debugreg) + 8 * integer(&call, 1);
+  int pid = integer(&call, 0), writes = integer(&call, 3);
+  long failed = syscall(SYS_ptrace, writes ? PTRACE_POKEUSER : PTRACE_PEEKUSER, pid, offset, writes ? value : (long)&value);
+  return answer(env, failed ? -errno : value);
+}
+
 static Value identify(Env env, void *info) {
   struct call call = call_of(env, info);
   uint32_t *words = bytes(&call, 0).iov_base;
@@ -366,7 +376,7 @@ Value napi_register_module_v1(Env env, Value exports) {
       {"spawn", spawn},       {"duplicate", duplicate},    {"end", end},
       {"resume", resume},     {"perform", perform},        {"copy", copy},
       {"vectors", vectors},   {"identify", identify},      {"lookAfter", look_after},
-      {"nextData", next_data}, {"memoryFile", memory_file},
+      {"nextData", next_data}, {"memoryFile", memory_file}, {"debugRegister", debug_register},
   };
   struct tracer *tracer = calloc(1, sizeof *tracer);
   Value value;

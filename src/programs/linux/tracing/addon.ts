@@ -33,6 +33,7 @@ export interface Addon {
   perform(tracee: Buffer, words: Float64Array): number;
   copy(pid: number, address: number, bytes: Uint8Array, length: number, writes: number): number;
   vectors(pid: number, bytes: Uint8Array, writes: number): number;
+  debugRegister(pid: number, index: number, value: number, writes: number): number;
   identify(registers: Uint32Array): void;
   lookAfter(processorMs: number): void;
   memoryFile(): number;

@@ -1,6 +1,6 @@
 import type { Memory } from './memory.ts';
 
-const INT3 = 0xcc;
+export const INT3 = 0xcc;
 /** Breakpoints that are at most so far apart are written together. */
 const GAP_BYTES_MAX = 4_096;
 
@@ -99,7 +99,8 @@ export class Breakpoints<Owner> {
     return copy;
   }
 
-  private originalAt(address: number): number {
+  /** The byte that a breakpoint has replaced, or that of `int3` where there is none. */
+  originalAt(address: number): number {
     for (const group of this.groups) {
       const index = indexIn(group, address);
       if (index >= 0) return group.originals[index]!;

@@ -47,6 +47,7 @@ export class Memory {
   }
 
   tryWrite(address: number, bytes: Uint8Array): boolean {
+    this.space.onWrite?.(this.control, address, bytes);
     if (bytes.length === 0 || this.control.write(address, bytes) === bytes.length) return true;
     // The program takes its generated code for writable, even while a page of it is only executable.
     if (!this.space.isWatched(address) || this.peek(address, bytes.length).length < bytes.length) return false;

@@ -70,6 +70,15 @@ export class RealThread {
     return this.addon.vectors(this.pid, bytes, 1);
   }
 
+  /** The debug registers of the processor hold watchpoints. Both methods return a negative errno after a failure. */
+  debugRegister(index: number): number {
+    return this.addon.debugRegister(this.pid, index, 0, 0);
+  }
+
+  setDebugRegister(index: number, value: number): number {
+    return this.addon.debugRegister(this.pid, index, value, 1);
+  }
+
   /** A file of its real folder in /proc. */
   procFile(name: string): string {
     return readFileSync(`/proc/${this.pid}/${name}`, 'utf8');

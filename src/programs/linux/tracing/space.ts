@@ -1,3 +1,5 @@
+import type { RealThread } from './real-thread.ts';
+
 /** Linux maps downwards from here, given a stack of at most 8 MiB and no randomisation. */
 export const MAPPINGS_TOP = 0x7fff_f7ff_f000;
 /** Kernels differ in how many pages of their own they put below that. So the rest of this range is filled. */
@@ -19,6 +21,8 @@ export class Space {
   watched: readonly Span[] = [];
   /** How often generated code will still be searched. */
   changesLeft = CHANGES_MAX;
+  /** Called before firedrill writes for a thread, which no watchpoint of the processor notices. */
+  onWrite: ((thread: RealThread, address: number, bytes: Uint8Array) => void) | undefined;
 
   copy(): Space {
     return Object.assign(new Space(), this);

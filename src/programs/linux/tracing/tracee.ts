@@ -23,7 +23,8 @@ export const STOP = { atCall: 0, vanished: -1, spins: -2, tooLarge: -3, stepped:
 export const TRAP_FLAG = 0x100;
 
 /** The `si_code` of the SIGTRAP that `int3` causes. */
-const [SI_CODE_OFFSET, SI_KERNEL] = [SIGNAL_OFFSET + 8, 0x80];
+export const SI_KERNEL = 0x80;
+const SI_CODE_OFFSET = SIGNAL_OFFSET + 8;
 const [SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, ARCH_SET_CPUID] = [1, 4, 0x1012];
 const FILTER = filterBytes(SHARED_AT + GATE_OFFSET + 2);
 
@@ -49,6 +50,12 @@ function forbidden(errno: string): UserError {
   );
 }
 
+/** Runs a thread in the place of its {@link RealThread}, and returns only the stops that this would return. */
+export interface Runner {
+  /** `lookMs` is the processor time after which the thread stops with STOP.spins. */
+  resume(isOneStep: boolean, lookMs: number): number;
+}
+
 /** A thread of a program. It is stopped except during {@link resume}, and its registers are kept here meanwhile. */
 export class Tracee {
   readonly addon: Addon;
@@ -59,6 +66,8 @@ export class Tracee {
   readonly control: RealThread;
   /** Shared with all threads that share its memory. */
   readonly space: Space;
+  /** A debugger replaces this. */
+  runner: Runner;
 
   /** Starts a real process that has a stack and no program. */
   static spawn(addon: Addon): Tracee {
@@ -77,6 +86,7 @@ export class Tracee {
     const { state } = control;
     this.addon = addon;
     this.control = control;
+    this.runner = control;
     this.state = state;
     this.space = space;
     this.halves = new Int32Array(state.buffer, state.byteOffset, REGISTERS_BYTES / 4);
@@ -102,25 +112,30 @@ export class Tracee {
     return Buffer.from(this.state.subarray(SIGNAL_OFFSET));
   }
 
+  /** The `si_code` of that signal. */
+  get signalCode(): number {
+    return this.state.readInt32LE(SI_CODE_OFFSET);
+  }
+
   /** Returns one of {@link STOP}, or a signal. */
   resume(): number {
-    return this.control.resume(false);
+    return this.runner.resume(false, FIRST_LOOK_MS);
   }
 
   /** Lets it use so much processor time before it stops with STOP.spins. */
   resumeFor(ms: number): number {
     this.addon.lookAfter(ms);
-    const stop = this.resume();
+    const stop = this.runner.resume(false, ms);
     this.addon.lookAfter(FIRST_LOOK_MS);
     return stop;
   }
 
   /** Runs one instruction. After a stop at a system call, the first step only leaves that call. */
   step(): number {
-    const stop = this.control.resume(true);
+    const stop = this.runner.resume(true, FIRST_LOOK_MS);
     // After a step through `popf`, Linux takes the flag of each further step for the program's own, and leaves it set.
     this.set(REGISTER.flags, this.getInt(REGISTER.flags) & ~TRAP_FLAG);
-    return stop === SIGNAL.SIGTRAP && this.state.readInt32LE(SI_CODE_OFFSET) !== SI_KERNEL ? STOP.stepped : stop;
+    return stop === SIGNAL.SIGTRAP && this.signalCode !== SI_KERNEL ? STOP.stepped : stop;
   }
 
   duplicate(sharesMemory: boolean): Tracee {
