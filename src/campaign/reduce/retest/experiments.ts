@@ -1,7 +1,7 @@
 /** The runs of one retest: which come next, and what those so far have shown. */
 import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
-import { hitsInOrder, isAtSite } from '../../../plan/crash-points.ts';
+import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate } from './chance.ts';
@@ -9,6 +9,7 @@ import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.t
 import { type Neighbour, Neighbours } from './neighbours.ts';
 import { Outline } from './outline.ts';
 import type { Runner } from './runner.ts';
+import { plannedAtSites } from './site-candidates.ts';
 import type { Sought } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
@@ -215,10 +216,10 @@ export class Experiments {
 }
 
 /** About how many runs a retest takes to pass. A trigger that has moved needs more. */
-export function plannedRuns({ plan, sought, measured }: StoredFailure): number {
+export function plannedRuns({ sought, measured }: StoredFailure): number {
   if (!measured?.failing.length) return RUNS_USUAL;
   let passes = 1;
   while (passes < RUNS_MAX && missChance(measured, passes) > MISS_CHANCE_WANTED) passes++;
-  const nearby = rewritten(measured.plan, sought).length + (plan.faults.some(isAtSite) ? RUNS_AT_CALL.max : 0);
+  const nearby = rewritten(measured.plan, sought).length + plannedAtSites(measured.plan, runsAtCall(measured));
   return Math.max(PASSES_MIN, 1 + passes + nearby);
 }

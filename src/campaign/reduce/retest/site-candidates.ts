@@ -139,3 +139,9 @@ export class SiteCandidates implements CandidateSource {
     return this.atMovedPlaces({ ...this.plan, faults });
   }
 }
+
+/** About how many runs these candidates need, before any run has shown how often their sites are passed. */
+export function plannedAtSites({ faults }: RunPlan, runsEach: number): number {
+  const sites = new Set(faults.filter(isAtSite).map(siteOfHit)).size;
+  return Math.min(sites, HITS_VARIED) * Math.max(PASSES_MAX, runsEach * CALLS_USUAL);
+}
