@@ -5,12 +5,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { example } from '../../src/commands/init/ci-files.ts';
 import { composeOf, declaredVariables, serviceVariables } from '../../src/web/init/environment.ts';
 import { bodiesOf } from '../../src/web/init/openapi.ts';
 import { Package } from '../../src/web/init/project.ts';
 import { serviceOf } from '../../src/web/init/scripts.ts';
 import { migrationsOf, storesOf } from '../../src/web/init/stores.ts';
-import { example } from '../../src/web/init/templates.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 
