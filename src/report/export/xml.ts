@@ -1,6 +1,6 @@
 /**
- * XML of our own, as little as JUnit files need. No XML library is among the dependencies, and a writer of elements,
- * attributes and text that escapes everything is shorter than the use of one would be.
+ * XML of our own, as little as JUnit files need. A writer of elements, attributes and text that escapes everything
+ * is shorter than the use of a library would be.
  */
 export interface XmlElement {
   readonly name: string;
