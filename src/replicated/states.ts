@@ -1,12 +1,11 @@
-import { inspect } from 'node:util';
-import { z } from 'zod';
 import type { Engine } from '../engine/engine.ts';
 import type { Look, Screen } from '../engine/look.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
+import { CAVEAT } from '../programs/node/sources.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
-import { NODE_ROLES, READY } from '../system/definition/cluster.ts';
+import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
 import { isSameTerm, standingOf, termText } from '../system/definition/terms.ts';
 import { noteElection, noteState } from '../system/explain/notes.ts';
@@ -14,29 +13,9 @@ import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { Membership } from './membership.ts';
 import { StateInvariants } from './state-invariants.ts';
+import { MalformedState, readState, STATE } from './state-shape.ts';
 import { MissingSample } from './status-requests.ts';
-
-const STATE = z
-  .strictObject({
-    role: z.enum(NODE_ROLES),
-    voters: z.array(z.string()),
-    learners: z.array(z.string()),
-    term: z.int(),
-    ballot: z.strictObject({ number: z.int(), node: z.union([z.string(), z.number()]) }),
-    commit_number: z.int(),
-    op_number: z.int(),
-    extra: z.record(z.string(), z.unknown()),
-  })
-  .partial()
-  .refine((state) => Object.values(state).some((value) => value !== undefined), 'all fields are undefined')
-  .refine(({ term, ballot }) => !ballot || (term ?? ballot.number) === ballot.number, 'ballot takes the place of term')
-  .nullable();
-
-const REMEDY = 'return { role, term, commit_number, op_number }, or null while the node cannot say';
-const BALLOT_REMEDY =
-  'return ballot: { number, node } in place of term, with the id or the name of the node that made it';
-const ROLE_REMEDY =
-  "translate each role of your server to one of these, such as 'follower' for any voter that does not lead";
+import { isOfSystem, reportWrongAnswer } from './wrong-answers.ts';
 
 /** What the nodes have said about themselves, and the invariants of a replicated log on that. */
 export class NodeStates {
@@ -53,6 +32,8 @@ export class NodeStates {
   private readonly members: Membership;
   private readonly properties: Readonly<Record<string, unknown>>;
   private readonly latest = new Map<Machine, { readonly state: NodeState; readonly life: number }>();
+  /** The wrong values that nodes have reported since their latest good state, in the same life. */
+  private readonly wrongValues = new Map<Machine, string>();
   /** Those that have led, the most recently elected first. */
   private elected: readonly Machine[] = [];
 
@@ -107,11 +88,18 @@ export class NodeStates {
   /** Takes what the user's function reads of a node. `life` changes whenever the node's process does. */
   take(node: Machine, life: number, read: () => unknown): void {
     const state = this.validated(node, read);
+    const latest = this.latest.get(node);
+    if (latest?.life !== life) this.wrongValues.delete(node);
+    else if (state instanceof MalformedState && state.cause === 'value') this.wrongValues.set(node, state.message);
     if (state === null || state instanceof MissingSample) {
       this.lose(node, state?.message ?? 'its state is null');
       return;
     }
-    const latest = this.latest.get(node);
+    // Between two good states of one process, the node was neither starting nor stopping.
+    if (this.wrongValues.has(node)) {
+      const problem = `${node.name} reported a wrong value between two good states: ${this.wrongValues.get(node)}`;
+      reportWrongAnswer(this.engine, { op: 'state', problem });
+    }
     const before = latest?.life === life ? latest.state : {};
     this.invariants.checkBound(node, state);
     this.invariants.checkRise(node, state, before);
@@ -140,6 +128,8 @@ export class NodeStates {
     const names = this.nodes.map(({ name }) => name);
     const unknown = voters.find((name) => !names.includes(name));
     if (unknown === undefined) this.members.onLists(voters, learners);
+    else if (isOfSystem(this.engine, false))
+      this.engine.giveUp(`${node.name} lists ${masked(unknown)} among the voters, which is not a node`);
     else {
       const problem = `state of ${node.name} (seed ${this.engine.plan.seed}): voters: ${unknown} is not a node`;
       this.evidence.abandon(
@@ -231,31 +221,22 @@ export class NodeStates {
     return this.nodes.find((node) => !this.latest.has(node) && this.members.absenceOf(node) !== 'spare');
   }
 
-  /** What the user's function returns. Anything but a state or null ends the run as bad input. */
-  validated({ name }: Machine, read: () => unknown): NodeState | MissingSample | null {
-    let problem: string;
-    let remedy = REMEDY;
-    try {
-      const state = read();
-      const { data, error } = STATE.safeParse(state);
-      if (error === undefined) return (data?.ballot ? { ...data, term: data.ballot.number } : data) as NodeState | null;
-      if (error.issues.some(({ path }) => path[0] === 'ballot')) remedy = BALLOT_REMEDY;
-      if (error.issues.every(({ path }) => path[0] === 'role')) remedy = ROLE_REMEDY;
-      problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
-      problem += `; the state was ${masked(inspect(state, { breakLength: Infinity, maxArrayLength: 10 }))}`;
-      if (state instanceof Promise) {
-        state.catch(() => {});
-        problem = 'the function returns a promise, but must be synchronous';
-      }
-    } catch (error) {
-      if (error instanceof MissingSample) return error;
-      const place = /\n +at (?!.*status-requests).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
-      problem = `${error}${place === undefined ? '' : ` at ${place}`}`;
+  /** What the user's function returns. A wrong shape is bad input only until a state has been read. */
+  validated(node: Machine, read: () => unknown): NodeState | MissingSample | null {
+    const { engine } = this;
+    const state = readState(read);
+    if (!(state instanceof MalformedState)) return state;
+    const { message, remedy, cause } = state;
+    if (cause === 'promise' || !isOfSystem(engine, this.latest.has(node) && cause !== 'name')) {
+      const problem = `state of ${node.name} (seed ${engine.plan.seed}): ${message}`;
+      this.evidence.abandon(new UserError(problem, remedy, { code: 'wrong-answer' }));
+      return null;
     }
-    this.evidence.abandon(
-      new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, remedy, { code: 'wrong-answer' }),
-    );
-    return null;
+    // The node may be healthy in a role that the definition lacks, so no check may wait for another state.
+    if (cause === 'name') engine.giveUp(`state of ${node.name}: ${message}; ${remedy}`);
+    // A node that starts or stops may answer in another way, so this alone is no failure.
+    else engine.world.marks.set(`${CAVEAT}At times a state had the wrong shape, and was not checked; ${remedy}.`, 1);
+    return state;
   }
 
   private takeElection(node: Machine, state: NodeState, before: NodeState): void {

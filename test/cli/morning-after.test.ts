@@ -73,14 +73,14 @@ it('the reports of a night that an error has stopped have that error', async () 
         return { life: host.incarnation, onStart: tick, onTimer: tick, onMessage() {}, onDisk() {} };
       };
       export default defineProtocol({ services: { a: node }, faults: ['process.crash'], finalRestart: false, durationMs: 2_000,
-        state: ({ life }) => ({ role: life > 1 ? 'snapshotting' : 'leader' }) });`,
+        state: ({ life }) => (life > 1 ? Promise.resolve() : { role: 'leader' }) });`,
   });
   const night = await inProcess(cwd, 'fuzz', '--seeds', '20', '--jobs', '1');
-  expect([night.code, night.err]).toEqual([64, expect.stringContaining('translate each role of your server')]);
+  expect([night.code, night.err]).toEqual([64, expect.stringContaining('must be synchronous')]);
   const report = async (format) => (await inProcess(cwd, 'report', 'reports/campaigns.db', '--format', format)).out;
-  expect(await report('markdown')).toMatch(/^# Stopped by an error.*snapshotting/s);
-  expect(await report('github')).toMatch(/^::error .*snapshotting/);
-  expect(await report('junit')).toMatch(/<error message="STOPPED BY AN ERROR.*snapshotting/);
+  expect(await report('markdown')).toMatch(/^# Stopped by an error.*a promise/s);
+  expect(await report('github')).toMatch(/^::error .*a promise/);
+  expect(await report('junit')).toMatch(/<error message="STOPPED BY AN ERROR.*a promise/);
 });
 
 it('a printed command has the variables of the config and its own files, but no secret and no other variable', () => {

@@ -186,6 +186,24 @@ it.each<[string, Parameters<typeof ticking>[0]]>([
   expect(await endings(ticking(state, { properties: { [name]: false } }), 1)).toEqual(['passed']);
 });
 
+it.each<[string, (ticks: number) => unknown]>([
+  ['malformed answer', (ticks) => ticks === 2 && { commit_number: 2 ** 64 }],
+  ['passed', (ticks) => ticks === 2 && { commit_number: Number.NaN }],
+  ['passed', (ticks) => ticks === 2 && JSON.parse('shutting down')],
+  ['nodes converge', (ticks) => ticks > 2 && { commit_number: 'many' }],
+])('a state of the wrong shape after good ones ends a run as "%s"', async (ending, wrong) => {
+  const system = ticking((_, ticks) => (wrong(ticks) || { commit_number: 0 }) as Json);
+  expect(await endings(system, 1)).toEqual([ending]);
+  if (ending === 'passed') expect((await replay(system, 1)).caveats).toEqual([expect.stringContaining('wrong shape')]);
+});
+
+it('a role that turns up only after a fault makes that run inconclusive', async () => {
+  const node = (host: Host) => ({ life: host.incarnation, onStart: () => host.setTimer(0, 1, 1, 0), onTimer() {} });
+  const state = ({ life }) => ({ role: life > 1 ? 'snapshotting' : 'leader' }) as Json;
+  const system = defineProtocol({ services: { node }, state, faults: ['process.crash'], finalRestart: false });
+  expect(await endings(system, 10, 'inconclusive')).toContain('inconclusive');
+});
+
 it('two nodes may lead with the same number of a ballot, but not with the same ballot', async () => {
   const leading = (second: string) =>
     ticking((id, ticks) => ({
