@@ -56,7 +56,7 @@ it.each(SEEDS)('generated file calls have the results of this Linux (seed %i)', 
     1,
   );
   // The simulation has left the project as it was, and the real run now changes it.
-  const real = execFileSync('./interpreter', { cwd: root, encoding: 'utf8' }).trimEnd().split('\n');
+  const real = execFileSync(join(root, 'interpreter'), { cwd: root, encoding: 'utf8' }).trimEnd().split('\n');
   expect(real).toHaveLength(sequences.flat().length + SEQUENCES);
   expect(differencesOf(sequences, real, run.logs('test'))).toEqual([]);
   expect(run.unsupported).toEqual([]);

@@ -19,6 +19,9 @@
  *   - Unless the time ends, the answer does not depend on the number of workers, because results are taken in the order
  *     of a single one.
  *
+ * The quick form of a corpus entry is the exception. It runs only a few stored variations, tries no neighbourhood, and
+ * says that it is no full retest.
+ *
  * Read experiments.ts next, which chooses each further run, and then the files above. docs/internals/retests.md has the
  * numbers of runs and the rules for places that have moved.
  */
