@@ -84,7 +84,7 @@ async function attempt({ ask, answer, ...db }, root, showsLogs) {
   const problem = system.firstRun.errors.find((line) => line.startsWith('the run'));
   if (problem !== undefined) return `without faults, ${problem}`;
   const replays = (await runSeed(system, 1, false)).result.traceHash === result.traceHash;
-  const refused = result.reached.flatMap(([mark]) => /^unsupported:.* uses (.*)/.exec(mark)?.[1] ?? []);
+  const refused = result.facts?.unsupported?.map(({ what }) => what) ?? [];
   return `boots and serves; seed 1 ${result.verdict}, and ${replays ? 'replays' : 'DOES NOT REPLAY'}; refused: ${refused.join(', ') || 'nothing'}`;
 }
 

@@ -20,7 +20,7 @@ export const ROUTINE_US: Us = 2 * SECOND;
 
 /** Whether a mark says what the system did. The others say what was done to it, or count the answers to clients. */
 export function isCoveragePoint(mark: string): boolean {
-  return !/^(fault:|call:|struck:|write:|rare:|operator:|unsupported:|module-form:|ack$|mutant-fired$)/.test(mark);
+  return !/^(fault:|call:|struck:|write:|rare:|operator:|ack$|mutant-fired$)/.test(mark);
 }
 
 /** Tells a change of state from routine work, without knowing the system: the host has not been at that point lately. */

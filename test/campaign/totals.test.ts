@@ -17,6 +17,14 @@ it('counts the marks and faults of a run that an accepted failure has cut short,
   expect(totals).toMatchObject({ accepted: 1, derived: 1, faults: { fired: 3, tried: 1 }, seeds: { failed: 0 } });
 });
 
+it('prints the notices of all runs once, and lists them among the marks of a report', () => {
+  const totals = new RunTotals();
+  const facts = { ties: [{ reason: 'it runs cpuid', count: 1 }], systemCalls: 9 };
+  for (const index of [0, 1]) totals.add({ ...passedRow(index), reached: [['ack', 3]], facts, isAccepted: false });
+  expect(totals.unsupportedUses().warning()).toEqual(['This run is tied to its machine, because it runs cpuid.']);
+  expect(Object.fromEntries(totals.marksIn('runs'))).toEqual({ ack: 2, 'tied:it runs cpuid': 2 });
+});
+
 it.each([
   [{}, { verdict: 'passed', reason: '', expected: true }],
   [{ traceHash: 'another' }, { verdict: 'inconclusive', reason: 'nondeterminism', expected: false }],

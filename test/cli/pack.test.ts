@@ -190,7 +190,7 @@ describe('two runs', () => {
     results.nameOf = () => 'read';
     for (const [at, [result, hashBefore = 0]] of calls.entries())
       results.add(1_000 * (at + 1), 1, 7, 0, result, hashBefore);
-    return { result: { reached: [] }, ...packedCalls({ calls: { results, hosts: ['n1', 'n2'] } }) };
+    return { result: {}, ...packedCalls({ calls: { results, hosts: ['n1', 'n2'] } }) };
   }
 
   it('are told apart at their first differing call', () => {

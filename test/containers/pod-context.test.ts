@@ -215,7 +215,7 @@ describe('a network policy', () => {
   it('lets the answer to a datagram pass', () => {
     const podOf = (name: string, context: object) => ({ machine: { name }, spec: { context } }) as Kubelet;
     const kubelets = new Map([podOf('a', { ingress: { b: [] } }), podOf('b', {})].entries());
-    const firewall = new Firewall({ mark() {} } as unknown as World, kubelets);
+    const firewall = new Firewall({} as World, kubelets);
     const sends = (from: number, to: number): boolean =>
       firewall.admits({ protocol: 'UDP', from, to, fromPort: from, toPort: to, address: '' });
     expect([sends(1, 0), sends(0, 1), sends(1, 0)]).toEqual([false, true, true]);

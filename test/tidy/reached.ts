@@ -15,6 +15,8 @@ export function reachedFindings(source: Source): Finding[] {
   walk(source.program, (node) => {
     if (defines(node)) refuse(node, 'a definition of reached()');
     if (node.type !== 'CallExpression') return;
+    if (changesMarks(node.callee))
+      findings.push(at(source, node, 'reached', "only src/sim changes a world's marks: for data, use factsIn()"));
     if (node.callee.type === 'Identifier' && node.callee.name === 'reached') refuse(node, 'a bare call of reached()');
     if (
       node.callee.type !== 'MemberExpression' ||
@@ -26,6 +28,18 @@ export function reachedFindings(source: Source): Finding[] {
     }
   });
   return findings;
+}
+
+/** `world.marks.set(...)` and its like, also after `const { marks } = world`. Other classes have a field `marks` of their own. */
+function changesMarks(callee: Node): boolean {
+  if (callee.type !== 'MemberExpression' || !/^(set|delete|clear)$/.test(lastName(callee))) return false;
+  const { object } = callee;
+  return lastName(object) === 'marks' && (object.type !== 'MemberExpression' || lastName(object.object) === 'world');
+}
+
+function lastName(node: Node): string {
+  if (node.type === 'Identifier') return node.name;
+  return node.type === 'MemberExpression' ? (literalName(node.property, node.computed) ?? '') : '';
 }
 
 function defines(node: Node): boolean {

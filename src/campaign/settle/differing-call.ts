@@ -47,7 +47,7 @@ function callText({ hosts, names }: PackedCalls, rows: Int32Array, index: number
 
 interface Compared {
   readonly calls?: PackedCalls | undefined;
-  readonly result: Pick<RunOutcome['result'], 'reached'>;
+  readonly result: Pick<RunOutcome['result'], 'facts'>;
 }
 
 /** No lines for runs without Linux programs. */

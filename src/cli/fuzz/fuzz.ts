@@ -105,7 +105,7 @@ interface PrintContext {
 function print(report: FuzzReport, { options, out, store }: PrintContext, codeCoverage?: CodeCoverage): number {
   if (codeCoverage !== undefined && !options.json) out.stdout(`${coverageText(codeCoverage)}\n`);
   if (options.rare && !options.json) for (const line of markLines(report, columnsOf(out))) out.stdout(`${line}\n`);
-  const uses = new UnsupportedUses().addMarked(report.summary.marks).addNotices(report.summary.jvms);
+  const uses = new UnsupportedUses().addRun({ facts: report.summary.notices }).addNotices(report.summary.jvms);
   for (const line of uses.warning()) out.stderr(`${line}\n`);
   try {
     if (options.keep !== null)

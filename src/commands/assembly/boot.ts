@@ -29,7 +29,6 @@ import { type Builder, runBaseline } from '../../system/prepare/system.ts';
 import type { UnsupportedUse } from '../../system/results.ts';
 import { type HostDiagnosis, watchHosts } from '../../system/run/diagnosis.ts';
 import type { ProgramsSubject } from '../../system/run/programs-subject.ts';
-import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { WEB_PARTS } from '../../web/parts.ts';
 import { type Cost, CostMeter, jvmNotesIn } from './boot-cost.ts';
 import { findLeaderGauge, type LeaderGauge } from './boot-leader.ts';
@@ -158,13 +157,13 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
   const lines = [problem, ...world.machines.flatMap(({ id }) => subject.evidence.logs(id))];
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
   return {
-    problem: problem && [problem, cause?.message ?? [], obstaclesIn(world.marks)].flat().join('\n'),
+    problem: problem && [problem, cause?.message ?? [], obstaclesIn(factsIn(world))].flat().join('\n'),
     isBadInput: subject.evidence.mistake?.diagnosis?.code === 'wrong-answer',
     atUs,
     operations: [...firstSuccesses(engine).values()],
     unchecked: uncheckedInvariants(parts.definition, subject.cluster?.states?.reported),
     states: Object.fromEntries([...subject.evidence.nodes].sort()),
-    unsupported: new UnsupportedUses().addMarked(world.marks).list,
+    unsupported: subject.uses.list,
     jvms: jvmNotesIn(factsIn(world)),
     cost: meter && problem === '' ? meter.cost() : null,
     ending: null,

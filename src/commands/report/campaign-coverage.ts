@@ -2,7 +2,7 @@ import { rareMarks } from '../../campaign/search/rare-marks.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
-import { fromStoredMarks } from '../../plan/facts/stored.ts';
+import { fromStoredMarks, toReportedMarks } from '../../plan/facts/stored.ts';
 import type { ReportCoverage, ReportMark } from '../../report/model.ts';
 import type { ReportContext } from './context.ts';
 
@@ -20,7 +20,7 @@ export function coverageOf(store: CampaignStore, id: number): ReportCoverage | n
 /** Of campaigns over scenarios only what was reached; of drawn plans also what never was. */
 export function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { entries }: ReportContext): ReportMark[] {
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
-  const counts = new Map(fromStoredMarks(store.marks(id)).reached);
+  const counts = new Map(toReportedMarks(fromStoredMarks(store.marks(id))));
   const { runs } = store.totals(id);
   const rare = new Set(rareMarks(marks, runs, [...counts], []).map(({ mark }) => mark));
   const known = new Map(marks.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));

@@ -3,6 +3,7 @@ import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { derivedName } from '../../campaign/storage/run-row.ts';
+import type { Notices } from '../../plan/facts/notices.ts';
 import { isLost } from '../../plan/result.ts';
 import { NONDETERMINISM } from '../../plan/run-record.ts';
 import { hasMissedAim } from '../../plan/tried.ts';
@@ -77,6 +78,8 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   readonly marks: readonly (readonly [mark: string, runs: number])[];
   /** What firedrill has added to the commands of JVMs, in sentences. It is absent if that is nothing. */
   readonly jvms?: readonly string[];
+  /** The notices of all runs. It is absent if there are none. */
+  readonly notices?: Notices;
   /** For each signature the first stored run that failed by it without having declared so; by index. */
   readonly firstUnexpected: readonly (readonly [signature: string, index: number])[];
   /** Of `crashed` and `hung` runs, and of runs whose repetition differed: the first ones. */
@@ -129,6 +132,7 @@ export class CampaignTotals extends RunTotals {
     const counts = this.counts.result();
     const [events, acknowledged, faults] = this.sizes;
     const unrepeated = store.unrepeated(id).length;
+    const notices = this.notices.result().facts;
     const bars = store.campaign(id)?.spec.unrestricted ? BARS_UNRESTRICTED : BARS;
     return {
       ...counts,
@@ -152,6 +156,7 @@ export class CampaignTotals extends RunTotals {
       ],
       marks: this.marksIn('runs'),
       ...(this.jvms.size > 0 && { jvms: [...this.jvms].sort() }),
+      ...(notices && { notices }),
       lost: this.lost,
       nondeterministic: this.nondeterministic,
     };

@@ -3,6 +3,10 @@
  * those of its shards. Their verdicts apply different rules to the same totals: see src/commands/explore/tally.ts,
  * src/commands/totals/campaign-conclusion.ts and src/commands/gate/judgement.ts.
  */
+
+import { FactLog } from '../../plan/facts/fact-log.ts';
+import { noticesOf } from '../../plan/facts/notices.ts';
+import { toReportedMarks } from '../../plan/facts/stored.ts';
 import type { RunRecord } from '../../plan/run-record.ts';
 import { countsAsTried, LastChecks } from '../../plan/tried.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -34,10 +38,11 @@ export class RunTotals {
   readonly exercised = new ExerciseSum();
   readonly logged = new LoggedErrorSum();
   readonly lastChecks = new LastChecks();
-  /** In the order in which they were first reached. */
+  /** In the order in which they were first reached. Reports list the notices among them. */
   readonly marks = new Map<string, MarkCount>();
   /** What firedrill has added to the commands of JVMs, in sentences. */
   readonly jvms = new Set<string>();
+  readonly notices = new FactLog();
   readonly faults = { fired: 0, tried: 0 };
   accepted = 0;
 
@@ -52,7 +57,8 @@ export class RunTotals {
     this.faults.fired += run.faultsFired;
     if (isTried) this.faults.tried += run.faultsFired;
     for (const { sentence } of run.facts?.jvms ?? []) this.jvms.add(sentence);
-    for (const [mark, times] of run.reached) {
+    this.notices.addAll(noticesOf(run.facts));
+    for (const [mark, times] of toReportedMarks(run)) {
       const count = this.marks.get(mark) ?? { times: 0, runs: 0, checkedRuns: 0 };
       this.marks.set(mark, count);
       count.times += times;
@@ -66,7 +72,7 @@ export class RunTotals {
   }
 
   unsupportedUses(): UnsupportedUses {
-    return new UnsupportedUses().addMarked(this.marks).addNotices(this.jvms);
+    return new UnsupportedUses().addRun(this.notices.result()).addNotices(this.jvms);
   }
 
   /** The marks that such runs have reached, by name. */

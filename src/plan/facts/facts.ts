@@ -1,5 +1,5 @@
 /**
- * What a run has counted and noticed. Unlike a mark, a fact is no coverage point: no fault can wait for it, and it is not
+ * What a run has counted and noticed. Unlike a mark, a fact is no coverage point: no fault is aimed at it, and it is not
  * in the trace. A run collects its facts in a `FactLog`, and its result has them as plain data.
  */
 import type { ExcusedItem, ReadBack } from '../read-back.ts';
@@ -60,6 +60,16 @@ export interface Fact {
   /** What firedrill has added to the command of a JVM, and why one has no class archive. Both are words for the user. */
   jvms: { readonly sentence: string };
   missingArchives: { readonly reason: string };
+  /** A NetworkPolicy has dropped packets between these two. */
+  droppedPackets: { readonly source: string; readonly target: string };
+  /** Something that the run has not tested, in words for the user. */
+  caveats: { readonly sentence: string };
+  /** Another machine may give another run, for this reason. */
+  ties: { readonly reason: string };
+  /** A program got an error for something that is not simulated. A recorded run names the site more exactly. */
+  unsupported: { readonly site: string; readonly what: string };
+  /** A module form that Node rejects has run. The form is a key of `LOOSE_FORMS`. */
+  looseForms: { readonly form: string; readonly site: string };
 }
 
 export type FactKind = keyof Fact;
@@ -97,6 +107,8 @@ export interface Flags {
   hasLostSharedMemory: true;
   /** The state of the nodes is read from their memory, and that of none has settled. */
   isUnsettled: true;
+  /** A pod has called Kubernetes' API, which is not simulated. */
+  hasCalledKubernetes: true;
 }
 
 /** A field is absent if it would be empty, zero or false. The order of a list does not depend on that of the events. */

@@ -29,6 +29,8 @@ const ofLevels = (start: string): Form<Fact['rounds']> => ({
   read: (rest) => ({ levels: rest.split(' ') }),
 });
 
+const BETWEEN = joined<Fact['droppedPackets']>('', ['source', 'target'], ' to ');
+
 export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   requests: joined('work:request ', ['status', 'route']),
   changingRoutes: joined('work:changed ', ['route']),
@@ -66,6 +68,16 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   unproved: joined('work:total unproved ', ['item', 'excuse', 'node']),
   jvms: joined('jvm:', ['sentence']),
   missingArchives: joined('jvm-no-archive:', ['reason']),
+  // These names also begin like those of caveats. A name belongs to the first kind that fits.
+  droppedPackets: {
+    start: 'caveat:A NetworkPolicy dropped packets from ',
+    write: ({ source, target }) => `${source} to ${target}.`,
+    read: (rest) => BETWEEN.read(rest.slice(0, -1)),
+  },
+  caveats: joined('caveat:', ['sentence']),
+  ties: joined('tied:', ['reason']),
+  unsupported: joined('unsupported:', ['site', 'what'], ' uses '),
+  looseForms: joined('module-form:', ['form', 'site']),
 };
 
 export const KINDS = Object.keys(FORMS) as FactKind[];
@@ -95,6 +107,7 @@ export const FLAG_NAMES: Readonly<Record<keyof Flags, string>> = {
   hasReadFromMemory: 'work:total read from memory',
   hasLostSharedMemory: 'work:total shared memory lost',
   isUnsettled: 'work:total unsettled',
+  hasCalledKubernetes: 'work:total called kubernetes',
 };
 
 export const TOTALS = Object.keys(TOTAL_NAMES) as (keyof Totals)[];

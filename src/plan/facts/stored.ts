@@ -1,10 +1,11 @@
 /**
- * Earlier releases had the facts of a run among its marks, by their names. Databases and the list `reached` of
- * `run --json` keep that form, and only this file reads and writes it.
+ * Earlier releases had the facts of a run among its marks, by their names. Databases, the list `reached` of
+ * `run --json` and the lists `marks` of reports keep that form, and only this file reads and writes it.
  */
 import { FactLog } from './fact-log.ts';
 import type { WithFacts } from './facts.ts';
 import { FLAG_NAMES, FLAGS, FORMS, KINDS, nameOfFact, TOTAL_NAMES, TOTALS } from './names.ts';
+import { noticesOf } from './notices.ts';
 
 type Named = readonly [name: string, count: number];
 
@@ -12,7 +13,7 @@ interface Observed extends WithFacts {
   readonly reached: readonly Named[];
 }
 
-const IS_FACT = /^(work|jvm|jvm-no-archive):/;
+const IS_FACT = /^(work|jvm|jvm-no-archive|caveat|tied|unsupported|module-form):/;
 
 /** The marks and the facts of a run in one list. */
 export function toStoredMarks({ reached, facts }: Observed): readonly Named[] {
@@ -24,6 +25,11 @@ export function toStoredMarks({ reached, facts }: Observed): readonly Named[] {
     ...FLAGS.filter((flag) => facts[flag]).map((flag): Named => [FLAG_NAMES[flag], 1]),
   ];
   return all.sort(([one], [other]) => (one < other ? -1 : 1));
+}
+
+/** The marks and the notices, without the other facts. The lists `marks` of reports have these. */
+export function toReportedMarks({ reached, facts }: Observed): readonly Named[] {
+  return facts === undefined ? reached : toStoredMarks({ reached, facts: noticesOf(facts) });
 }
 
 export function fromStoredMarks(stored: readonly Named[]): Observed {

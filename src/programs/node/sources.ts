@@ -26,12 +26,6 @@ export const LOOSE_FORMS = {
 
 export type LooseForm = keyof typeof LOOSE_FORMS;
 
-/** The start of the mark that a run sets for a loose form. The form and its site follow. */
-export const LOOSE_MARK = 'module-form:';
-
-/** The start of the mark that carries a sentence about what a run has not tested. */
-export const CAVEAT = 'caveat:';
-
 export interface Failure {
   readonly code: string;
   readonly message: string;

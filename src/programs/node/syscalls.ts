@@ -86,8 +86,10 @@ export interface Syscalls {
   unsupported(what: string, site: string, diagnosis?: Diagnosis): void;
   /** Records an error of the loader. If the program dies of it, the project is at fault and the run has no verdict. */
   cannotLoad(message: string, site: string | null, remedy: string, diagnosis?: Diagnosis): void;
-  /** Sets a mark that belongs to no host, so that the result can report it: a caveat, or a loose module form. */
-  mark(name: string): void;
+  /** Records a sentence about something that the run has not tested. */
+  caveat(sentence: string): void;
+  /** Records that a module form has run which Node rejects. */
+  looseForm(form: string, site: string): void;
   /** Whether the host's disk decides what is at a path, and not the project's folder below it. */
   isOnDisk(path: string): boolean;
   /** While the loader sets this, reading a clock lets no time pass. */

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
@@ -12,7 +13,6 @@ import { type Crash, hasOwnReason } from '../linux/last-words.ts';
 import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
-import { CAVEAT } from '../node/sources.ts';
 import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
@@ -76,8 +76,7 @@ export class LinuxProgram implements Running {
       onOutput: (fd, bytes) => this.output(fd, bytes),
       note: (text, event) => this.note(text, '', event),
       onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
-      // The mark is no event, so the run stays the same.
-      onIgnored: (sentence) => void this.host.world.marks.set(`${CAVEAT}Not simulated: ${sentence}`, 1),
+      onIgnored: (sentence) => factsIn(this.host.world).note('caveats', { sentence: `Not simulated: ${sentence}` }),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: () => this.watch.keepStack(),
@@ -157,9 +156,8 @@ export class LinuxProgram implements Running {
   }
 
   private refuse(what: string, isProbe: boolean, caller: string): void {
-    const { world, around } = this.host;
     if (this.watch.refuse(what, isProbe) && !isProbe) {
-      world.mark(around.unsupported(what, caller), -1);
+      this.host.around.unsupported(what, caller);
       this.note(`is denied ${what}`, '', { type: 'denial' });
     }
   }

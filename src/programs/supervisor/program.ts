@@ -1,4 +1,5 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
+import { addNotice } from '../../plan/facts/notices.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { DOMAIN, mix2, mix3, mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
@@ -246,9 +247,9 @@ export class Program implements Syscalls, Owner {
   }
 
   isOffered(): boolean {
-    const mark = this.host.around.fallbacks.ask();
-    if (mark !== '') this.mark(mark);
-    return mark === '';
+    const caveat = this.host.around.fallbacks.ask();
+    if (caveat !== '') this.caveat(caveat);
+    return caveat === '';
   }
 
   hasSqlite(): boolean {
@@ -335,8 +336,7 @@ export class Program implements Syscalls, Owner {
     if (!this.isAlive) return;
     const message = `${what} is not simulated`;
     this.denials.add({ message, site: site || this.name, diagnosis }, this.host.world.nowUs);
-    // A site is more exact in a recorded run. The mark has no host, so that no fault is aimed at it.
-    this.host.world.mark(this.host.around.unsupported(what, site || this.name, this.host.machine.id), -1);
+    this.host.around.unsupported(what, site || this.name, this.host.machine.id);
     this.note(`is denied ${what}`, site, { type: 'denial' });
   }
 
@@ -344,8 +344,12 @@ export class Program implements Syscalls, Owner {
     this.denials.add({ message, site, remedy, diagnosis }, this.host.world.nowUs);
   }
 
-  mark(name: string): void {
-    if (this.isAlive) this.host.world.mark(name, -1);
+  caveat(sentence: string): void {
+    if (this.isAlive) addNotice(this.host.world, 'caveats', { sentence });
+  }
+
+  looseForm(form: string, site: string): void {
+    if (this.isAlive) addNotice(this.host.world, 'looseForms', { form, site });
   }
 
   isWrapper(script: string, line: number): boolean {

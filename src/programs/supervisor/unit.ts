@@ -49,7 +49,7 @@ export interface RunContext {
   readonly isOperated?: boolean;
   /** Follows a process that begins to use SQLite. */
   readonly sqlite: { watch(host: number, program: Syscalls & Owner): ProcessWatcher };
-  /** Returns '' if a program may have what is simulated only in part, and otherwise the mark to set. */
+  /** Returns '' if a program may have what is simulated only in part, and otherwise the caveat to report. */
   readonly fallbacks: { ask(): string };
   /** Fills the settings that the plan has chosen into arguments or variables. */
   withSettings<Texts extends object>(texts: Texts): Texts;
@@ -76,8 +76,8 @@ export interface RunContext {
   /** A program has ended with a code other than 0, and nobody had told it to stop. */
   failed(host: number, unit: Unit, code: number): void;
   refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;
-  /** A program was given an error for something that is not simulated. Returns the mark to set. */
-  unsupported(what: string, site: string, nodeHost?: number): string;
+  /** A program was given an error for something that is not simulated. */
+  unsupported(what: string, site: string, nodeHost?: number): void;
   /** Hears of the errors that firedrill gives a program, including those that it catches. */
   onDenial?: (diagnosis: Diagnosis) => void;
   /** A program has died of an error that firedrill gave it. */

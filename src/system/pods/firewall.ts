@@ -1,8 +1,8 @@
 /** Enforces the network policies between the pods of one run. */
+import { addNotice } from '../../plan/facts/notices.ts';
 import type { Approach } from '../../programs/kernel/names.ts';
 import type { World } from '../../sim/world.ts';
 import type { Kubelet } from './kubelet.ts';
-import { DROPPED_MARK } from './obstacles.ts';
 
 export class Firewall {
   private readonly world: World;
@@ -40,7 +40,7 @@ export class Firewall {
   }
 
   private noteDrop(source: Kubelet, target: string): void {
-    this.world.mark(`${DROPPED_MARK} from ${workloadOf(source)} to ${target}.`, -1);
+    addNotice(this.world, 'droppedPackets', { source: workloadOf(source), target });
   }
 }
 

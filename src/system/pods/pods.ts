@@ -2,7 +2,7 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { NOT_SIMULATED } from '../../plan/attested-keys.ts';
-import { CAVEAT } from '../../programs/node/sources.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { Installation, Kernel } from '../../programs/supervisor/kernel.ts';
 import type { RunContext } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -51,10 +51,9 @@ export class Pods {
 
   start(): void {
     if (this.kubelets.size === 0) return;
-    // Every command prints the caveats among a run's marks. These are no events, so nobody hears of them.
     for (const { spec } of this.kubelets.values())
       for (const phrase of Object.keys(spec.context?.notSimulated ?? {}))
-        this.engine.world.marks.set(CAVEAT + NOT_SIMULATED + phrase, 1);
+        factsIn(this.engine.world).note('caveats', { sentence: NOT_SIMULATED + phrase });
     this.engine.repeat(LOOK_US, () => {
       for (const kubelet of this.kubelets.values()) kubelet.poll();
       return LOOK_US;

@@ -6,7 +6,6 @@
 import { OWN_BOOT } from '../../engine/shared-boot.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CAVEAT } from '../../programs/node/sources.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 
 /** In a definition it holds for all runs, and in the settings of a plan for one. Its value is the reason. */
@@ -29,11 +28,11 @@ export class Fallbacks {
     this.isAllowed = !definition.journeys?.length && !programs.some((each) => Object(each).sqlite !== undefined);
   }
 
-  /** '' if the program gets what it asks for, and otherwise the mark that tells the reader of the result. */
+  /** '' if the program gets what it asks for, and otherwise the caveat for the reader of the result. */
   ask(): string {
     this.hasOffered = this.reason === '';
     if (this.hasOffered) return '';
-    return `${CAVEAT}Child processes, threads, vm contexts, SQLite and Prisma were withheld, because a run with them ended so: ${this.reason}`;
+    return `Child processes, threads, vm contexts, SQLite and Prisma were withheld, because a run with them ended so: ${this.reason}`;
   }
 
   failed(error: unknown): void {

@@ -1,3 +1,4 @@
+import { factsIn } from '../../plan/facts/fact-log.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
@@ -41,7 +42,8 @@ export class DeployedSubject extends ProgramsSubject {
     this.restUsMax += this.pods.allowanceUs(this.upgrades);
     this.names = new ContainerNames(world, this.pods, addresses, (host) => {
       this.apiCallUs.set(host, world.nowUs);
-      world.mark(this.unsupported(API_CALL, 'a pod'), -1);
+      factsIn(world).flags.add('hasCalledKubernetes');
+      this.unsupported(API_CALL, 'a pod');
     });
     if (this.startup !== undefined) this.startup.kubelets = this.pods.kubelets;
   }
@@ -67,7 +69,7 @@ export class DeployedSubject extends ProgramsSubject {
     try {
       return super.guarded(drive, looping);
     } catch (error) {
-      const obstacles = obstaclesIn(this.world.marks);
+      const obstacles = obstaclesIn(factsIn(this.world));
       if (!(error instanceof UserError) || error.diagnosis?.code === 'needs-kubernetes-api' || obstacles.length === 0)
         throw error;
       throw new UserError([error.problem, ...obstacles].join('\n'), error.remedy, error.diagnosis);

@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
+import { addNotice } from '../../plan/facts/notices.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CAVEAT } from '../../programs/node/sources.ts';
 import type { ServerData, Stop } from '../../programs/servers/data.ts';
 import type { ServerKernel } from '../../programs/servers/host.ts';
 import type { Server, ServerRun, SessionState } from '../../programs/servers/server.ts';
@@ -83,7 +83,7 @@ export class RunningServers {
     const { server, Kernel } = placed;
     if (!this.runs.has(id)) {
       this.runs.set(id, server.beginRun());
-      if (server.caveat !== undefined) this.world.mark(CAVEAT + server.caveat, -1);
+      if (server.caveat !== undefined) addNotice(this.world, 'caveats', { sentence: server.caveat });
     }
     const kernel = new Kernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults);
     kernel.steer = this.steer;

@@ -1,23 +1,26 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
-import type { RunResult } from '../../plan/result.ts';
-import { TIED_MARK, tieNotice } from '../../plan/tied.ts';
+import type { WithFacts } from '../../plan/facts/facts.ts';
+import { addNotice } from '../../plan/facts/notices.ts';
+import { tieNotice, tiesOf } from '../../plan/tied.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../programs/node/sources.ts';
+import { LOOSE_FORMS, type LooseForm } from '../../programs/node/sources.ts';
+import type { World } from '../../sim/world.ts';
+import { droppedText } from '../pods/obstacles.ts';
 import type { UnsupportedUse } from '../results.ts';
 
-/** The start of the mark that a run sets for each use of something that is not simulated. The site and the use follow. */
-const MARK = 'unsupported:';
 export const DO_WITHOUT =
   'do without it under test, or name a stand-in under `substitutes` for the package or the built-in module; docs/reference/node-runtime.md lists what is simulated';
 
 const LOOSE_NOTICE =
   'Notice: plain Node would reject these module forms. They ran as under tsx or a bundler; `strictModules: true` makes them errors:';
 
+const isLooseForm = (form: string): form is LooseForm => form in LOOSE_FORMS;
+
 const lineOf = ({ what, site }: UnsupportedUse): string => `${site}: ${what} is not simulated`;
 
 /** The uses of child processes, workers, addons and their like, in one run or in many. */
 export class UnsupportedUses {
-  private readonly marked = new Set<string>();
+  private readonly sentences = new Set<string>();
   private readonly uses = new Map<string, UnsupportedUse>();
   /** The first site of each module form that Node would reject. */
   private readonly looseForms = new Map<LooseForm, string>();
@@ -25,38 +28,32 @@ export class UnsupportedUses {
   /** What the runs have not tested, and the notice about loose module forms. */
   get caveats(): string[] {
     const forms = [...this.looseForms].map(([form, site]) => `  ${site}: ${LOOSE_FORMS[form]}`);
-    return [...this.marked, ...(forms.length === 0 ? [] : [[LOOSE_NOTICE, ...forms].join('\n')])];
+    return [...this.sentences, ...(forms.length === 0 ? [] : [[LOOSE_NOTICE, ...forms].join('\n')])];
   }
 
   get list(): UnsupportedUse[] {
     return [...this.uses.values()];
   }
 
-  /** Returns the mark by which the run's result carries the use. */
-  add(what: string, site: string): string {
-    const mark = `${MARK}${site} uses ${what}`;
-    this.uses.set(mark, { what, site });
-    return mark;
+  /** Adds a use of the run in this world, and enters it among the facts of that run. */
+  addNow(world: World, what: string, site: string): void {
+    this.add(what, site);
+    addNotice(world, 'unsupported', { site, what });
   }
 
-  addRun({ reached, facts }: Pick<RunResult, 'reached' | 'facts'>): this {
-    return this.addMarked(reached).addNotices(facts?.jvms?.map(({ sentence }) => sentence));
-  }
-
-  addNotices(sentences: Iterable<string> = []): this {
-    for (const sentence of sentences) this.marked.add(sentence);
+  addRun({ facts = {} }: WithFacts): this {
+    this.addNotices(facts.droppedPackets?.map(droppedText));
+    this.addNotices(facts.caveats?.map(({ sentence }) => sentence));
+    this.addNotices(tiesOf({ facts }).map(tieNotice));
+    this.addNotices(facts.jvms?.map(({ sentence }) => sentence));
+    for (const { what, site } of facts.unsupported ?? []) this.add(what, site);
+    for (const { form, site } of facts.looseForms ?? [])
+      if (isLooseForm(form) && !this.looseForms.has(form)) this.looseForms.set(form, site);
     return this;
   }
 
-  /** Takes the uses from the marks of a result. */
-  addMarked(reached: Iterable<readonly [string, ...unknown[]]>): this {
-    for (const [mark] of reached) {
-      if (mark.startsWith(CAVEAT)) this.marked.add(mark.slice(CAVEAT.length));
-      if (mark.startsWith(TIED_MARK)) this.marked.add(tieNotice(mark.slice(TIED_MARK.length)));
-      if (mark.startsWith(LOOSE_MARK)) this.addLoose(mark.slice(LOOSE_MARK.length));
-      const [, site, what] = (mark.startsWith(MARK) && /^(.*?) uses (.*)$/s.exec(mark.slice(MARK.length))) || [];
-      if (what !== undefined) this.add(what, site!);
-    }
+  addNotices(sentences: Iterable<string> = []): this {
+    for (const sentence of sentences) this.sentences.add(sentence);
     return this;
   }
 
@@ -77,8 +74,7 @@ export class UnsupportedUses {
     return new UserError([problem, ...others].filter((line) => line !== '').join('\n'), remedy, diagnosis);
   }
 
-  private addLoose(formAndSite: string): void {
-    const [form, ...site] = formAndSite.split(' ') as [LooseForm, ...string[]];
-    if (form in LOOSE_FORMS && !this.looseForms.has(form)) this.looseForms.set(form, site.join(' '));
+  private add(what: string, site: string): void {
+    this.uses.set(`${site}\n${what}`, { what, site });
   }
 }

@@ -1,9 +1,10 @@
 /** SQLite in one run: it follows the programs' connections for traces, checks and queries. */
+
 import { posix } from 'node:path';
+import { addNotice } from '../../plan/facts/notices.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
 import type { Owner } from '../../programs/kernel/owner.ts';
-import { CAVEAT } from '../../programs/node/sources.ts';
 import { CODE, isError, primary, type Value } from '../../programs/node/sqlite/codes.ts';
 import type { Connection, Execution } from '../../programs/node/sqlite/connection.ts';
 import { SqlError } from '../../programs/node/sqlite/copy.ts';
@@ -153,7 +154,7 @@ export class SqliteRun {
   }
 
   private caveat(text: string): void {
-    this.around.world.mark(CAVEAT + text, -1);
+    addNotice(this.around.world, 'caveats', { sentence: text });
   }
 
   private alive(): Session[] {

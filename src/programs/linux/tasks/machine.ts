@@ -1,5 +1,7 @@
 /** Hides the real processor from the code of a process, or says why the run is tied to the real machine. */
-import { TIED_MARK } from '../../../plan/tied.ts';
+
+import { factsIn } from '../../../plan/facts/fact-log.ts';
+import { addNotice } from '../../../plan/facts/notices.ts';
 import { LimitReached, SIGNAL } from '../abi.ts';
 import type { LinuxHost } from '../host.ts';
 import { processorUseOf } from '../symbols/processor-needs.ts';
@@ -14,8 +16,8 @@ import type { CodeMapping, Thread } from './tasks.ts';
 /** By executable, a library of it that the loader would refuse on our processor. This outlasts a run. */
 const demandingLibraries = new Map<string, string>();
 
-function tie({ surroundings }: LinuxHost, reason: string): void {
-  if (!surroundings.world.marks.has(TIED_MARK + reason)) surroundings.world.mark(TIED_MARK + reason, -1);
+function tie({ surroundings: { world } }: LinuxHost, reason: string): void {
+  if (factsIn(world).countOf('ties', { reason }) === 0) addNotice(world, 'ties', { reason });
 }
 
 /** To be called before the first instruction of a program, and before {@link hideProcessor}. */

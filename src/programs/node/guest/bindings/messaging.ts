@@ -1,6 +1,5 @@
 import type { Internal } from '../../outside.ts';
 import type { Channel, Packed } from '../../processes.ts';
-import { CAVEAT } from '../../sources.ts';
 import { binding, evaluate, primordials, process } from '../library/library.ts';
 import { outside } from '../outside.ts';
 import { adopt } from '../runtime/adopt.ts';
@@ -50,7 +49,8 @@ function deserialize(bytes: Uint8Array): unknown {
 
 /** The key of an object that stands for one of `Packed.attached`. */
 const ATTACHED = '\0attached';
-const SHARES_MEMORY = `${CAVEAT}Threads shared memory. They took turns as event loops do, so races within a turn were not tested.`;
+const SHARES_MEMORY =
+  'Threads shared memory. They took turns as event loops do, so races within a turn were not tested.';
 
 /** A message for another thread. `listed` is its transfer list. */
 export function pack(data: unknown, listed: readonly object[]): Packed {
@@ -67,7 +67,7 @@ export function pack(data: unknown, listed: readonly object[]): Packed {
       unsupported(`sending a ${value.constructor?.name} to another thread`);
     const memory = ArrayBuffer.isView(value) ? value.buffer : value;
     if (!outside.binding('types').isSharedArrayBuffer(memory)) return undefined;
-    life.host.mark(SHARES_MEMORY);
+    life.host.caveat(SHARES_MEMORY);
     return attach(value[Symbol.toStringTag], memory, value.byteOffset, value.length ?? value.byteLength);
   });
   const bytes = serialize(plain, buffers as ArrayBuffer[]);

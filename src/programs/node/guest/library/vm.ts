@@ -1,5 +1,4 @@
 import type { Internal } from '../../outside.ts';
-import { CAVEAT } from '../../sources.ts';
 import { outside } from '../outside.ts';
 import { adopting } from '../runtime/adopt.ts';
 import { furtherContexts } from '../runtime/contexts.ts';
@@ -98,9 +97,7 @@ class Script {
       const thrown: Internal = caught;
       if (Array.isArray(thrown) && thrown[0] === RESULT) return thrown[1];
       if (thrown?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw thrown;
-      life.host.mark(
-        `${CAVEAT}A script in a vm context was ended by real time, so what it had done by then may not replay.`,
-      );
+      life.host.caveat('A script in a vm context was ended by real time, so what it had done by then may not replay.');
       throw Object.assign(new Error(`Script execution timed out after ${timeout}ms`), { code: thrown.code });
     }
   }

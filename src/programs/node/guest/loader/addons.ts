@@ -1,4 +1,3 @@
-import { CAVEAT } from '../../sources.ts';
 import { outside } from '../outside.ts';
 import { life, perLife } from '../runtime/life.ts';
 import { framesOf, here } from '../runtime/sites.ts';
@@ -92,7 +91,7 @@ function placeholder(attempt: Attempt, isRoot: boolean): Loose {
 }
 
 function standIn(attempt: Attempt): unknown {
-  life.host.mark(`${CAVEAT}A placeholder stood for ${attempt.what}. Whatever loading it does was left out.`);
+  life.host.caveat(`A placeholder stood for ${attempt.what}. Whatever loading it does was left out.`);
   return placeholder(attempt, true);
 }
 

@@ -1,14 +1,6 @@
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  type Compiled,
-  type Failure,
-  type How,
-  LOOSE_MARK,
-  type LooseForm,
-  type Sources,
-  STAND_IN,
-} from '../../sources.ts';
+import { type Compiled, type Failure, type How, type LooseForm, type Sources, STAND_IN } from '../../sources.ts';
 import { coded } from '../runtime/errors.ts';
 import { life, perLife } from '../runtime/life.ts';
 import { here } from '../runtime/sites.ts';
@@ -92,7 +84,7 @@ export function allows(form: LooseForm, file?: SourceFile, line?: number): boole
   if (sources.isStrict) return false;
   if (noticed().has(form)) return true;
   noticed().add(form);
-  life.host.mark(`${LOOSE_MARK}${form} ${file === undefined || line === undefined ? here() : siteOf(file, line)}`);
+  life.host.looseForm(form, file === undefined || line === undefined ? here() : siteOf(file, line));
   return true;
 }
 

@@ -1,5 +1,5 @@
 import { datasourceOf, type EngineOptions } from '../../../../plan/prisma-datasource.ts';
-import { CAVEAT, PRISMA_HOOK } from '../../sources.ts';
+import { PRISMA_HOOK } from '../../sources.ts';
 import { builtin, type Loose, sources } from '../loader/files.ts';
 import { life, perLife } from '../runtime/life.ts';
 import { unsupported } from '../runtime/unsupported.ts';
@@ -172,8 +172,8 @@ function library({ activeProvider, clientVersion, dirname }: Loose): object {
   if (module === undefined)
     return unsupported(`${name} (install @prisma/client ${clientVersion}, which holds its stand-in)`);
   const { version } = JSON.parse(sources.text(manifest as string)!);
-  life.host.mark(
-    `${CAVEAT}Prisma ${version} ran on its WebAssembly query engine, as a stand-in for the native one. Its connections and their errors are firedrill's model of the native engine's.`,
+  life.host.caveat(
+    `Prisma ${version} ran on its WebAssembly query engine, as a stand-in for the native one. Its connections and their errors are firedrill's model of the native engine's.`,
   );
   if (!instances().has(stem)) instances().set(stem, instantiate(stem, module));
   return {

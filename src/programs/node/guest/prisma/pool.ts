@@ -1,5 +1,4 @@
 import type { Datasource } from '../../../../plan/prisma-datasource.ts';
-import { CAVEAT } from '../../sources.ts';
 import { life } from '../runtime/life.ts';
 import { type Call, inBackground } from './calls.ts';
 import { Connection } from './connection.ts';
@@ -29,7 +28,7 @@ export class Pool {
     this.source = source;
     this.limit = this.option('connection_limit', CONNECTIONS);
     if (this.option('socket_timeout', 1) === 0)
-      life.host.mark(`${CAVEAT}Prisma's socket_timeout=0 ran as no timeout. The native engine may time out at once.`);
+      life.host.caveat("Prisma's socket_timeout=0 ran as no timeout. The native engine may time out at once.");
   }
 
   take(call: Call): Promise<Connection> {

@@ -2,7 +2,6 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Internal } from '../../outside.ts';
 import type { Channel, Packed, Report, Standard } from '../../processes.ts';
-import { CAVEAT } from '../../sources.ts';
 import { pack, portOn, unpack } from '../bindings/messaging.ts';
 import { Handle, Resource } from '../bindings/resources.ts';
 import { binding, process, required } from '../library/library.ts';
@@ -51,7 +50,7 @@ function entryOf(file: Internal, options: Internal): { argv: string[]; code?: st
 function variablesOfPool(file: string): Record<string, string> {
   const pool = /\/node_modules\/(piscina|tinypool)\//.exec(file)?.[1];
   if (pool === undefined) return {};
-  life.host.mark(`${CAVEAT}The threads of ${pool} waited without Atomics, so their timers also ran between tasks.`);
+  life.host.caveat(`The threads of ${pool} waited without Atomics, so their timers also ran between tasks.`);
   return { PISCINA_DISABLE_ATOMICS: '1' };
 }
 
