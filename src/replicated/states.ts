@@ -1,8 +1,8 @@
 import type { Engine } from '../engine/engine.ts';
 import type { Look, Screen } from '../engine/look.ts';
+import { factsIn } from '../plan/facts/fact-log.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
-import { CAVEAT } from '../programs/node/sources.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
@@ -235,7 +235,10 @@ export class NodeStates {
     // The node may be healthy in a role that the definition lacks, so no check may wait for another state.
     if (cause === 'name') engine.giveUp(`state of ${node.name}: ${message}; ${remedy}`);
     // A node that starts or stops may answer in another way, so this alone is no failure.
-    else engine.world.marks.set(`${CAVEAT}At times a state had the wrong shape, and was not checked; ${remedy}.`, 1);
+    else
+      factsIn(engine.world).note('caveats', {
+        sentence: `At times a state had the wrong shape, and was not checked; ${remedy}.`,
+      });
     return state;
   }
 
