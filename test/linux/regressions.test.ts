@@ -51,7 +51,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   });
 
   it('lets a power loss follow the disk errors of disk-full', () => {
-    expect(benchmark('short-write-ignored sync-error-ignored --runs 0 --incidents disk-full')[2]).toContain(
+    expect(benchmark('short-write-ignored sync-error-ignored --runs 0 --seed 3 --incidents disk-full')[2]).toContain(
       '2 by the incidents alone',
     );
   });
