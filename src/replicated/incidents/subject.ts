@@ -169,7 +169,8 @@ export class ClusterSubject extends ScenarioSubject {
     const skipsQuorum =
       this.definition.writesNeedQuorum === false && this.engine.plan.properties.includes(NEEDS_QUORUM);
     const workload = this.definition.workload!;
-    const isUsualBurst = this.engine.plan.scenario === 'lagging-follower' && workload.burstMax === undefined;
+    const isUsualBurst =
+      this.engine.plan.scenario === 'lagging-follower' && this.definition.given.workload?.burstMax === undefined;
     return [
       ...gapsOf(this.definition, this.cluster.states),
       ...(isUsualBurst ? [shortBurstText(workload.burstMax)] : []),
