@@ -19,6 +19,7 @@ import type { Syscalls } from '../node/syscalls.ts';
 import { Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
 import { type Denial, Denials, problemOf } from './denials.ts';
 import type { Facilities } from './facilities.ts';
+import { NodeExit } from './node-exit.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
 import { withoutQuotedValues } from './quoted-data.ts';
@@ -58,6 +59,7 @@ export class Program implements Syscalls, Owner {
   private readonly pool: Pool;
   private readonly denials = new Denials((diagnosis) => this.host.around.onDenial?.(diagnosis));
   private readonly boot: Boot;
+  private readonly ending: NodeExit;
   private readonly key: number;
   /** The coverage points of this turn. A fault can only come between turns, so each counts once. */
   private readonly points = new Set<string>();
@@ -69,6 +71,7 @@ export class Program implements Syscalls, Owner {
   constructor(host: Facilities, unit: Unit, index: number) {
     const { machine, world } = host;
     this.host = host;
+    this.ending = new NodeExit(host);
     this.unit = unit;
     this.name = unit.image.name;
     this.hostname = host.around.hostnameOf?.(machine.id) ?? machine.name;
@@ -108,6 +111,7 @@ export class Program implements Syscalls, Owner {
   }
 
   signal(name: string): void {
+    this.ending.wasSignalled = true;
     this.note(`gets ${name}`, '', { type: 'signal' });
     this.enter(() => this.realm.signal(name));
   }
@@ -272,6 +276,7 @@ export class Program implements Syscalls, Owner {
     // Not its text: that may hold Node's own words (R23).
     this.fold(RECORD.log, 0);
     this.host.around.print(this.host.machine.id, line);
+    this.ending.print(line);
     this.denials.printed(line, this.host.world.nowUs);
     this.note(`prints ${line}`, site, { type: 'print', line });
   }
@@ -312,6 +317,7 @@ export class Program implements Syscalls, Owner {
     if (!this.isAlive) return;
     if (code !== 0) this.blame(this.denials.behindExit(this.host.world.nowUs), this.name);
     if (code !== 0) this.note(`exits with ${code}`, '', { type: 'error-exit' });
+    if (code !== 0 && this.isAlive) this.ending.report(this.unit, this.boot, code);
     this.exitCode = code;
     this.isAlive = false;
   }
@@ -324,6 +330,7 @@ export class Program implements Syscalls, Owner {
     // The workers of a cluster are the service. The death of any other child is for its parent to handle.
     const counts = this.unit.birth === undefined || CLUSTER_ID in this.env;
     if (this.isAlive && counts) this.host.around.crashed(this.host.machine.id, this.unit, text, cause, site);
+    this.ending.isCrash = true;
     this.exit(1);
   }
 

@@ -38,6 +38,7 @@ export interface CrashJudge {
   credible(host: number, code: string, error: string, startedUs: Us): string;
   /** A service has exited with an error code, without a crash and without being told to. */
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: Readonly<Record<string, string>>): void;
+  exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void;
   exitedOnSignal(host: number, exit: Exit): void;
 }
 

@@ -52,6 +52,7 @@ export class Crashes implements CrashJudge {
   private logged: LoggedErrors | undefined;
   private readonly engine: Engine;
   private readonly failOnCrash: NonNullable<SystemDefinition['failOnCrash']>;
+  private readonly hasWorkload: boolean;
   private readonly excuses: Excuses;
   private readonly absenceOf: (host: number) => Absence | undefined;
 
@@ -66,6 +67,7 @@ export class Crashes implements CrashJudge {
     this.logLines = definition.logLines;
     this.engine = engine;
     this.failOnCrash = definition.failOnCrash ?? 'unexpected';
+    this.hasWorkload = definition.workload !== undefined;
     this.excuses = excuses;
     this.absenceOf = absenceOf;
     this.disturbances = new Disturbances(engine, lookups);
@@ -154,9 +156,25 @@ export class Crashes implements CrashJudge {
   }
 
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args'] = {}): void {
-    const { world } = this.engine;
-    const livedUs = world.nowUs - startedUs;
+    const livedUs = this.engine.world.nowUs - startedUs;
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
+    this.checkExit(host, unit, exit, startedUs, origin);
+    const { error, printed } = exit;
+    this.exits.note(host, error, { ...origin, ...formerArgs({ lastWords: error }, { lastWords: printed }) });
+  }
+
+  /** Web services exit to be restarted, so only their aborts count unless the user asks for every crash. */
+  exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void {
+    if (!(isAbort || this.hasWorkload || this.failOnCrash === 'any') || !this.hasStartedWell(unit)) return;
+    // A service that nothing restarts fails the run by staying down.
+    if (unit.restart === 'no' && this.absenceOf(host) === undefined) return;
+    const excuse = this.excuseOf(exit.excuse, exit.error, unit);
+    if (excuse === '') this.checkExit(host, unit, exit, startedUs, {});
+    else this.excuse(host, excuse, exit.error);
+  }
+
+  private checkExit(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args']): void {
+    const { world } = this.engine;
     const excuse = this.excuseOfExit(host, unit, exit, startedUs);
     const { code, error, printed, program } = exit;
     const site = `fatal-exit: ${program || unit.image.name}`;
@@ -172,7 +190,6 @@ export class Crashes implements CrashJudge {
     const manner = exit.isFatal || exit.excuse === ACCIDENT ? mannerOfCrash(exit.excuse, error) : 'orderly';
     if (excuse !== '') this.excuse(host, excuse, error);
     else if (!this.excuseByAbsence({ host, site, args, manner })) this.exits.addUnexplained(site, args);
-    this.exits.note(host, error, { ...origin, ...formerArgs({ lastWords: error }, { lastWords: printed }) });
   }
 
   /** Tells the user where a declaration would have excused an exit. */

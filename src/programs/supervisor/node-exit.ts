@@ -1,0 +1,44 @@
+/** Describes the exit of a Node service with an error code, which its last lines explain. */
+import { SECOND, type Us } from '../../sim/time.ts';
+import { ACCIDENT, exitIn } from '../linux/last-words.ts';
+import { type Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
+import type { Facilities } from './facilities.ts';
+import type { Unit } from './unit.ts';
+
+/** The exit code of `process.abort()`. */
+const ABORTED = 134;
+const RECENT = { lines: 50, us: SECOND };
+/** `fetch` reports a lost connection as a TypeError. */
+const PROGRAMMING_ERROR = /\b(TypeError|ReferenceError): (?!fetch failed|terminated)/;
+
+export class NodeExit {
+  /** The program has crashed, which is reported by itself. */
+  isCrash = false;
+  wasSignalled = false;
+  private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
+  private readonly host: Facilities;
+  private readonly startedUs: Us;
+
+  constructor(host: Facilities) {
+    this.host = host;
+    this.startedUs = host.world.nowUs;
+  }
+
+  print(line: string): void {
+    if (this.printed.push({ atUs: this.host.world.nowUs, line }) > RECENT.lines) this.printed.shift();
+  }
+
+  report(unit: Unit, boot: Boot, code: number): void {
+    const { around, machine, world } = this.host;
+    const isAbort = code === ABORTED;
+    if (this.isCrash || !unit.isService || unit.birth !== undefined || (this.wasSignalled && !isAbort)) return;
+    const lines = this.printed.filter(({ atUs }) => world.nowUs - atUs <= RECENT.us).map(({ line }) => line);
+    const exit = exitIn(lines, { code, signal: '', diskError: '' });
+    const errno = lines.flatMap((line) => line.split(/\W+/)).findLast((word) => FROM_FAULTS.test(word));
+    const isAccident = PROGRAMMING_ERROR.test(exit.error);
+    const excuse = isAccident && !boot.lacksPeer ? ACCIDENT : (errno ?? (boot.lacksPeer ? LACKS_PEER : ''));
+    const error = exit.error || (isAbort ? 'process.abort()' : '');
+    const isFatal = exit.isFatal || isAbort || isAccident;
+    around.crashes.exitedInNode(machine.id, unit, { ...exit, error, excuse, isFatal }, this.startedUs, isAbort);
+  }
+}

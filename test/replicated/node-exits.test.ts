@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { defineSystem } from '../../src/library/node.ts';
+import { program } from '../node/programs.ts';
+import { endings } from './runs.ts';
+
+const HANDLER = "process.on('uncaughtException', (error) => (console.error(error), process.exit(1)));";
+
+/** The service ends once, after the first writes. The adapter keeps the set itself. */
+function ending(code: string, more: object = {}) {
+  const entry = program(`
+    import fs from 'node:fs';
+    setInterval(() => {}, 1000);
+    if (!fs.existsSync('once')) setTimeout(() => { fs.writeFileSync('once', ''); ${code} }, 1500);`);
+  const adapter = program(`
+    const values = [];
+    export const add = ({ value }) => void values.push(value);
+    export const list = () => values;`);
+  const workload = { kind: 'set', adapter, clients: 1, everyMs: 100 } as const;
+  return defineSystem({
+    services: { n1: { entry } },
+    workload,
+    faults: [],
+    finalRestart: false,
+    durationMs: 2_000,
+    ...more,
+  });
+}
+
+it.each(['process.abort()', 'process.exit(1)', `${HANDLER} undefined.compact()`])(
+  'a node in Node fails the run with `%s`, if no fault explains that',
+  async (code) => {
+    expect(await endings(ending(code), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
+  },
+);
+
+it.each([
+  ["console.error('connect ECONNREFUSED'); process.exit(1)", {}],
+  ["console.error('reloading'); process.exit(1)", { logLines: { harmless: [/reloading/] } }],
+  ['process.abort()', { failOnCrash: 'none' }],
+])('`%s` is allowed with %o', async (code, more) => {
+  expect(await endings(ending(code, more), 1)).toEqual(['passed']);
+});
