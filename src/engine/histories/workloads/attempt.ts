@@ -79,6 +79,8 @@ export interface Anomaly {
   readonly answer?: 'missing' | 'stale';
   /** A value that is in a log twice, or has moved as if others were. */
   readonly duplicate?: { readonly value: string; readonly hasOnlyMoved: boolean };
+  /** The larger anomaly that earlier versions reported for this history. Users have stored its name and circumstance. */
+  readonly former?: Anomaly;
 }
 
 export interface Course {

@@ -1,4 +1,4 @@
-/** Finds a short cycle in a directed graph, in linear time and without recursion. */
+/** Finds short cycles in a directed graph, without recursion. */
 
 export interface Edge {
   readonly from: number;
@@ -7,13 +7,53 @@ export interface Edge {
 
 /** Each start costs a search of the graph. More of them would only make the cycle a little shorter. */
 const STARTS_MAX = 16;
+/** The search for the shortest cycle can take quadratic time, so it follows only this many edges. */
+const STEPS_MAX = 2_000_000;
 
 /** Null if the graph, whose vertices are numbered below `size`, has no cycle. */
 export function shortCycle<Each extends Edge>(size: number, edges: readonly Each[]): Each[] | null {
-  const leaving = Array.from({ length: size }, (): Each[] => []);
-  for (const edge of edges) leaving[edge.from]!.push(edge);
+  const leaving = edgesByVertex(size, edges);
   const cycles = verticesOnCycles(leaving).map((start) => shortestThrough(start, leaving));
   return cycles.sort((one, other) => one.length - other.length)[0] ?? null;
+}
+
+function edgesByVertex<Each extends Edge>(size: number, edges: readonly Each[]): Each[][] {
+  const leaving = Array.from({ length: size }, (): Each[] => []);
+  for (const edge of edges) leaving[edge.from]!.push(edge);
+  return leaving;
+}
+
+/**
+ * The shortest cycle with fewer than `limit` edges, or null. Each cycle is sought from its highest vertex. `closing` may
+ * give a further edge back to that vertex.
+ */
+export function cycleShorterThan<Each extends Edge>(
+  limit: number,
+  size: number,
+  edges: readonly Each[],
+  closing?: (from: number, to: number) => Each | undefined,
+): Each[] | null {
+  const leaving = edgesByVertex(size, edges);
+  let best: Each[] | null = null;
+  for (let start = 0, steps = 0; start < size && steps < STEPS_MAX; start++) {
+    // A map also iterates over the entries that are added meanwhile, so this is a breadth-first search.
+    const reached = new Map<number, { readonly by?: Each; readonly depth: number }>([[start, { depth: 0 }]]);
+    for (const [vertex, { depth }] of reached) {
+      if (depth + 1 >= (best?.length ?? limit)) break;
+      steps += leaving[vertex]!.length;
+      const last = leaving[vertex]!.find(({ to }) => to === start) ?? closing?.(vertex, start);
+      if (last !== undefined) {
+        best = [last];
+        while (best.at(-1)!.from !== start) best.push(reached.get(best.at(-1)!.from)!.by!);
+        best.reverse();
+        break;
+      }
+      for (const by of leaving[vertex]!) {
+        if (by.to < start && !reached.has(by.to)) reached.set(by.to, { by, depth: depth + 1 });
+      }
+    }
+  }
+  return best;
 }
 
 /** A depth-first search. An edge back into its path closes a cycle. */

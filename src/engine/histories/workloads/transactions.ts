@@ -3,7 +3,7 @@
  * the dependencies between transactions can be inferred, as Kingsbury and Alvaro describe for Elle (2020). Elle itself needs a JVM.
  */
 import { type Anomaly, type Attempt, anomaly, isOk, type Judgement, only } from './attempt.ts';
-import { type Edge, shortCycle } from './cycles.ts';
+import { cycleShorterThan, type Edge, shortCycle } from './cycles.ts';
 import {
   anomalyOfList,
   type Commits,
@@ -33,6 +33,8 @@ interface Dependency extends Edge {
   readonly value: string;
 }
 
+type CycleSearch = (size: number, edges: readonly Dependency[]) => Dependency[] | null;
+
 export function checkTransactions(history: readonly Attempt[], isolation: Isolation): Judgement {
   const transactions = only(history, 'transact');
   const numbers = new Map(transactions.map((each, at) => [each, at]));
@@ -48,8 +50,8 @@ export function checkTransactions(history: readonly Attempt[], isolation: Isolat
   for (const source of sources) {
     for (const edge of source) if (edge.from !== edge.to && edges.push(edge) > EDGES_MAX) return 'too-large';
   }
-  const cycle = forbiddenCycle(transactions.length, edges, isolation);
-  if (cycle !== null) return anomalyOfCycle(cycle, transactions);
+  const cycle = forbiddenCycle(transactions.length, edges, isolation, shortCycle);
+  if (cycle !== null) return smallestAnomaly(anomalyOfCycle(cycle, transactions), transactions, edges, isolation);
   return isolation === 'snapshot-isolation' ? (lists.map(lostUpdate).find(Boolean) ?? null) : null;
 }
 
@@ -90,28 +92,58 @@ function* realTimeOrder(transactions: readonly Transaction[]): Generator<Depende
   }
 }
 
-/** Looks for the gravest kind of cycle first. */
-function forbiddenCycle(size: number, edges: readonly Dependency[], isolation: Isolation): Dependency[] | null {
+/** The anomaly of the same gravity with the fewest transactions. `found` is the result of the quick search. */
+function smallestAnomaly(
+  found: Anomaly,
+  transactions: readonly Transaction[],
+  edges: readonly Dependency[],
+  isolation: Isolation,
+): Anomaly {
+  const inRealTime = (from: number, to: number): Dependency | undefined =>
+    isOk(transactions[from]!) && transactions[from]!.returnSeq < transactions[to]!.callSeq
+      ? { kind: 'real-time', from, to, value: '' }
+      : undefined;
+  const cycle = forbiddenCycle(transactions.length, edges, isolation, (size, among) => {
+    const quick = shortCycle(size, among);
+    if (quick === null) return null;
+    // Real time is transitive, so the shortest cycle needs only one such edge, which leads to its last transaction.
+    const ofData = among.filter(({ kind }) => kind !== 'real-time');
+    const closing = ofData.length < among.length ? inRealTime : undefined;
+    return cycleShorterThan(found.attempts.length, size, ofData, closing) ?? quick;
+  });
+  const smallest = anomalyOfCycle(cycle!, transactions);
+  return smallest.attempts.length < found.attempts.length ? { ...smallest, former: found } : found;
+}
+
+/** Looks for the gravest kind of cycle first, so that an accepted stale read cannot hide a breach of serializability. */
+function forbiddenCycle(
+  size: number,
+  edges: readonly Dependency[],
+  isolation: Isolation,
+  search: CycleSearch,
+): Dependency[] | null {
   const among = (...kinds: Dependency['kind'][]): Dependency[] => edges.filter(({ kind }) => kinds.includes(kind));
-  const dirty = shortCycle(size, among('ww')) ?? shortCycle(size, among('ww', 'wr'));
+  const dirty = search(size, among('ww')) ?? search(size, among('ww', 'wr'));
   if (dirty !== null || isolation === 'read-committed') return dirty;
   const ofData = among('ww', 'wr', 'rw');
-  const skewed = cycleWithoutAdjacentMisses(size, ofData);
+  const skewed = cycleWithoutAdjacentMisses(size, ofData, search);
   if (skewed !== null || isolation === 'snapshot-isolation') return skewed;
-  return shortCycle(size, ofData) ?? (isolation === 'serializable' ? null : shortCycle(size, edges));
+  return search(size, ofData) ?? (isolation === 'serializable' ? null : search(size, edges));
 }
 
 /**
  * Snapshot isolation allows only cycles with two `rw` edges in a row (Cerone and Gotsman, 2016). So such an edge leads
  * to a copy of its target here, which no other `rw` edge leaves.
  */
-function cycleWithoutAdjacentMisses(size: number, edges: readonly Dependency[]): Dependency[] | null {
+function cycleWithoutAdjacentMisses(
+  size: number,
+  edges: readonly Dependency[],
+  search: CycleSearch,
+): Dependency[] | null {
   const doubled = edges.flatMap((edge) =>
     edge.kind === 'rw' ? [{ ...edge, to: edge.to + size }] : [edge, { ...edge, from: edge.from + size }],
   );
-  return (
-    shortCycle(2 * size, doubled)?.map((edge) => ({ ...edge, from: edge.from % size, to: edge.to % size })) ?? null
-  );
+  return search(2 * size, doubled)?.map((edge) => ({ ...edge, from: edge.from % size, to: edge.to % size })) ?? null;
 }
 
 function nameOf(cycle: readonly Dependency[]): string {
