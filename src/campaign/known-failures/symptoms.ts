@@ -2,9 +2,9 @@
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRow } from '../storage/database/rows.ts';
-import { failuresOf } from './waivers.ts';
+import { failuresOf, narrowSignatureOf } from './waivers.ts';
 
-/** Messages with random words would otherwise give a failure for every run. */
+/** Messages with random words would otherwise give a failure for every run. The limit holds for each stack. */
 const SYMPTOMS_MAX = 5;
 
 type Failed = Pick<RunResult, 'plan' | 'property' | 'findings'>;
@@ -15,22 +15,39 @@ export function symptomOf({ plan, property, findings }: Failed): string {
   if (finding === undefined || isBuiltIn(plan.system)) return '';
   const system = findSystem(plan.system) ?? { id: plan.system, hosts: () => [] };
   const { key } = failuresOf(system, { plan, property, findings: [finding] })[0]!;
-  return JSON.stringify([key.circumstance, key.function, key.stack, key.exit, key.message, key.detail]);
+  const [place, rest] = [
+    [key.function, key.stack],
+    [key.circumstance, key.exit, key.message, key.detail],
+  ];
+  return `${JSON.stringify(place)}\n${JSON.stringify(rest)}`;
 }
+
+const placeOf = (symptom: string): string => symptom.split('\n', 1)[0]!;
 
 export function symptomOfRow({ verdict, planJson, property, detail }: RunRow): string {
   if (verdict !== 'failed' || planJson === '') return '';
   return symptomOf({ plan: JSON.parse(planJson), property, findings: JSON.parse(detail).findings ?? [] });
 }
 
-/** Numbers the symptoms of each signature in the order in which they come. Those beyond the limit count as the first. */
+/** Numbers the symptoms of each signature in the order in which they come. Those beyond the limit count as the first with their stack. */
 export class Symptoms {
   private readonly seen = new Map<string, string[]>();
 
   numberOf(signature: string, symptom: string): number {
     const known = this.seen.get(signature) ?? [];
     this.seen.set(signature, known);
-    if (!known.includes(symptom) && known.length < SYMPTOMS_MAX) known.push(symptom);
-    return Math.max(0, known.indexOf(symptom));
+    if (known.includes(symptom)) return known.indexOf(symptom);
+    const alike = known.filter((each) => placeOf(each) === placeOf(symptom));
+    return alike.length < SYMPTOMS_MAX ? known.push(symptom) - 1 : known.indexOf(alike[0]!);
   }
+}
+
+/** Groups failed runs into the entries that a campaign would list for them. */
+export function groupedByFailure<Run extends { readonly result: RunResult }>(runs: readonly Run[]): Run[][] {
+  const symptoms = new Symptoms();
+  const groups = Map.groupBy(runs, ({ result }) => {
+    const signature = narrowSignatureOf(result);
+    return `${symptoms.numberOf(signature, symptomOf(result))} ${signature}`;
+  });
+  return [...groups.values()];
 }

@@ -1,6 +1,6 @@
 /** The end of `run`: its unexpected failures, one next command and the verdict. */
 
-import { signatureOf } from '../../campaign/known-failures/signature.ts';
+import { groupedByFailure } from '../../campaign/known-failures/symptoms.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { violationSentence } from '../../commands/runner/found-failure.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
@@ -23,8 +23,7 @@ export function runEnding(
   { exitCode, isOnlyBlock }: { readonly exitCode: number; readonly isOnlyBlock: boolean },
   style: ScreenStyle,
 ): string {
-  const groups = Map.groupBy(runs.filter(hasBlock), ({ result }) => signatureOf(result));
-  const failures = [...groups.values()].map((alike): ShownFailure => {
+  const failures = groupedByFailure(runs.filter(hasBlock)).map((alike): ShownFailure => {
     const first = alike[0]!;
     const { plan, traceHash } = first.result;
     return {

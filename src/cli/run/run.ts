@@ -1,4 +1,4 @@
-import { signatureOf } from '../../campaign/known-failures/signature.ts';
+import { groupedByFailure } from '../../campaign/known-failures/symptoms.ts';
 import { bundleOf, saveBundle, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
@@ -157,7 +157,7 @@ async function addAccounts(
   if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
   const { checksEndMs, explainBundled } = await import('../../commands/runner/explained.ts');
   const untilMs = checksEndMs(0);
-  for (const alike of Map.groupBy(failed, ({ result }) => signatureOf(result)).values()) {
+  for (const alike of groupedByFailure(failed)) {
     const first = alike.find(hasBlock) ?? alike[0]!;
     const { plan, traceHash } = first.result;
     const bundle = isOwn(first) ? first.bundle : null;
