@@ -83,3 +83,27 @@ it.each<[string, Finding['args'], Partial<FailureKey>]>([
   const entry = { scenario: 'app-swarm', signature: `${property} @ new`, ...stored };
   expect([args, {}].map((each) => waives(entry, failureOf(property, 'new', each)))).toEqual([true, false]);
 });
+
+describe('the lines before a crash', () => {
+  const ASSERTION = "db: db.c:9: load: Assertion `size == 0' failed.";
+  const crash = (linesAround: string, error = ASSERTION) =>
+    failureOf('INV-NO-EXCEPTION', 'crash at db.c:9', { error, crashStack: 'load\nmain', linesAround });
+
+  it('stay out of the entry of an assertion if they are routine', () => {
+    expect(crash('* the snapshot is saved').key).toEqual(crash('').key);
+  });
+
+  it.each([
+    ['ERROR the index is stale', ASSERTION],
+    ['open: No such file or directory', ASSERTION],
+    ['what(): the index is stale', 'terminate called after throwing an instance of Oops'],
+    ['the index is stale', 'SIGABRT'],
+  ])('enter the entry if they may give the reason: %s', (line, error) => {
+    expect(crash(line, error).key.lines).toEqual([line]);
+  });
+
+  it('are still demanded by a stored entry that has them', () => {
+    const stored = { ...crash('').key, lines: ['* the snapshot is saved'] };
+    expect(['* the snapshot is saved', ''].map((line) => waives(stored, crash(line)))).toEqual([true, false]);
+  });
+});

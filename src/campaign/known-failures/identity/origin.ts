@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { kindOfLine } from '../../../plan/line-kinds.ts';
+import { kindOfLine, levelOf } from '../../../plan/line-kinds.ts';
 import { listIn } from '../../../plan/losses.ts';
 import { messageOf, saysWhy } from '../../../plan/messages.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
@@ -19,6 +19,10 @@ export const LIKE_HELPER =
   /assert|panic|fatal|abort|unreachable|exit|(\b|_)(die|must|fail|bug|v?log[fv]?|logger)(\b|_)/i;
 /** The function itself has gone wrong then, even if it has a name such as `log_append`. */
 export const BAD_ACCESS = /^SIG(SEGV|BUS|FPE)\b/;
+
+/** How a line without a level reports an error: as the cause of an exception, or in the words of `perror` and its like. */
+const TROUBLE =
+  /^(Caused by|what\(\)): |\b(fail\w*|errors?|errno|cannot|can't|unable|not|no|invalid|bad|corrupt\w*|missing|denied|unexpected\w*|mismatch\w*|too)\b/i;
 
 export interface Origin {
   readonly message: string;
@@ -62,10 +66,13 @@ function lastingPart({ stack, message }: Origin, site: string): readonly string[
 
 /** The part of an origin that goes into an entry. */
 export function keysOf(origin: Origin, site: string): { message?: string; lines?: string[]; stack?: string } {
-  const { message, lines } = origin;
+  const { message } = origin;
   const stack = lastingPart(origin, site);
   const culprit = stack.findIndex((name) => !LIKE_HELPER.test(name));
   const functions = stack.slice(0, culprit < 0 ? undefined : culprit + FUNCTIONS_KEPT);
+  // A crash that gives its own function and reason is known by those. Routine lines come before it only by chance.
+  const isSelfExplaining = site.startsWith('crash') && culprit >= 0 && saysWhy(message);
+  const lines = origin.lines.filter((line) => !isSelfExplaining || levelOf(line) === 'error' || TROUBLE.test(line));
   return {
     ...(functions.length > 0 && { stack: functions.join(' < ') }),
     ...(message !== '' && { message }),
