@@ -20,6 +20,8 @@ export interface Link {
   readonly afterFaultOn?: number | undefined;
   /** So does the fault that next stops its own host. */
   readonly beforeStop?: boolean;
+  /** Its text is never cut. */
+  readonly isWhole?: boolean;
 }
 
 export interface Chain {

@@ -7,6 +7,7 @@ const briefStep = step.omit({ details: true }).extend({
   mark: z.string().optional(),
   stack: lines.optional(),
   plannedAs: z.string().optional(),
+  isWhole: z.boolean().optional(),
 });
 const brief = z.object({
   symptom: z.string(),

@@ -44,6 +44,8 @@ export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text'
   readonly stack?: readonly string[];
   /** If it is a fault: the label of the fault of the plan that has brought it about. */
   readonly plannedAs?: string;
+  /** The text quotes a node's own account of the failure, so a screen must not cut it. */
+  readonly isWhole?: boolean;
 }
 
 /** The labels of the plan's faults that are among the steps of a failure. */

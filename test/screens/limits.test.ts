@@ -46,6 +46,22 @@ it.each(LONG)('a failure with %s takes 20 lines, and keeps its lines of code', (
   }
 });
 
+it("a node's own line stays whole on a full screen", () => {
+  const text = `${'the store cannot go on '.repeat(12)}after entry 14`;
+  const step = { atUs: 0, actor: 'n1', kind: 'event', text } as const;
+  const brief = {
+    symptom: text,
+    facts: many(3, text),
+    steps: [...many(9, step), { ...step, isWhole: true }],
+    otherFaults: 0,
+  };
+  const explanation = { headline: text, steps: [], notes: [], brief };
+  const failure = { path: 'a.json', plan: samplePlan(), traceHash: 'ab'.repeat(8), explanation, isExpected: false };
+  const screen = screenText(failureScreen(failure, [], { tone: 'bad', text: 'FAILED' }), PLAIN);
+  expectWithin(screen, 20);
+  expect(screen.replace(/\s+/g, ' ')).toContain(`n1 ${text}`);
+});
+
 it.each(LONG)('a passed gate with %s takes 12 lines, and shows each kind of limit', (_, text) => {
   enterRecords();
   const gate = storedGate('gate-passed');

@@ -71,17 +71,20 @@ function stepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
     stack = [],
     fault,
     rank,
+    isWhole,
     actor = actorOf(run, same),
     kind = fault ? 'fault' : 'event',
   } = same[0]!;
   const source = frame?.source;
   const room = WIDTH - (source ? source.length + BEFORE_SOURCE : 0) - (mark ? mark.length + BEFORE_MARK : 0);
+  const isLong = isWhole === true && text.length > room;
   const located = frame?.name ? text + inFunction(frame.name) : text;
   return {
     atUs,
     actor,
     kind: rank === RANK.symptom ? 'violation' : kind,
-    text: located.length <= room ? located : cut(text, Math.max(room, WIDTH / 3)),
+    text: located.length <= room ? located : cut(text, isLong ? text.length : Math.max(room, WIDTH / 3)),
+    ...(isLong && { isWhole }),
     ...(source && { source }),
     ...(mark && { mark }),
     ...(fault && { plannedAs: fault.plannedAs }),

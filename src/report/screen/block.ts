@@ -58,7 +58,8 @@ function stepParts(steps: readonly BriefStep[], paint: Painter): Part[] {
       within(text, width, count, tail).map(
         (line, at) => (at === 0 ? lead : ' '.repeat(indent)) + toneOf(step, paint)(line),
       );
-    return { rank: 'rest', least: 1, most: lines(STEP_LINES_MAX).length, lines };
+    const most = lines(step.isWhole ? Infinity : STEP_LINES_MAX).length;
+    return { rank: 'rest', least: step.isWhole ? most : 1, most, lines };
   });
 }
 

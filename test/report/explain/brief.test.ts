@@ -50,7 +50,7 @@ function explained(property: string, site: string, args: object, rows: Row[]): s
   const { symptom, facts, steps, otherFaults } = brief!;
   const lines = steps.map(({ text, source, mark }) => [text, source, mark && `<- ${mark}`].filter(Boolean).join('  '));
   expect(lines.length).toBeLessThanOrEqual(10);
-  expect(lines.filter(({ length }) => length > 78)).toEqual([]);
+  expect(lines.filter(({ length }, at) => length > 78 && !steps[at]!.isWhole)).toEqual([]);
   expect(headline).toContain(facts.join(' '));
   const timed = steps.map(({ atUs, actor }, at) => `${atUs / 1_000} ${actor}: ${lines[at]}`);
   return [symptom, ...facts, ...timed, `other faults: ${otherFaults}`].join('\n');
@@ -366,4 +366,21 @@ it.each([
   const own = { ...system, narrator: undefined, faults: [ROUND_KIND] };
   const check = await checkFaults(own as never, recorded as never, finding, run as never, false);
   expect([[...check.needed!], check.faults!.map(({ label }) => label)]).toEqual([[blamed], [blamed]]);
+});
+
+it.each(['', 'WARN ', '|7|db|INFO|'])('the first new line after a fault is whole, with the level "%s"', (level) => {
+  const cause = `the database in the folder of the first shard stays shut, as record 27 has ${'a long '.repeat(9)}gap`;
+  const text = explained('INV-NO-EXCEPTION', 'fatal-exit: db', { on: 'n1', error: 'giving up' }, [
+    prints(1, N1, 'starting as process 7'),
+    ...restarts(300, N1),
+    ...['starting as process 8', level + cause, 'giving up'].map((line) => prints(351, N1, line)),
+    [352, N1, { type: 'exit' }],
+  ]);
+  expect(text).toContain(cause);
+  expect(text).not.toContain('starting as');
+});
+
+it('a node that stays behind has its first new line', () => {
+  const said = prints(400, N2, 'the flusher has ended');
+  expect(lagAfter(fault(300, N2, 'disk.no-space'), said)).toContain('n2: "the flusher has ended"');
 });

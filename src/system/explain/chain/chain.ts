@@ -4,6 +4,7 @@ import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { callLink } from './calls.ts';
 import { memberLinks } from './elections.ts';
 import { ofExit } from './exits.ts';
+import { withOwnWords } from './own-words.ts';
 import { messageIn } from './printed.ts';
 import { Scene } from './scene.ts';
 import { ofLag, ofOutage } from './stalls.ts';
@@ -49,7 +50,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[]): Chain | und
       ...(chain.isLocal ? [] : memberLinks(scene, chain.end.atUs)),
       ...chain.links,
     ];
-    return { ...chain, links };
+    return withOwnWords(scene, { ...chain, links });
   }
   return undefined;
 }

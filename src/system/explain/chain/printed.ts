@@ -6,7 +6,7 @@ import { firstDisturbance } from '../new-lines.ts';
 import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY, ABOUT_TRANSFER } from '../printed-words.ts';
 import type { Scene } from './scene.ts';
 
-type Print = Placed<EventOf<'print'>>;
+export type Print = Placed<EventOf<'print'>>;
 
 const LEVEL = /^\W?([A-Z] \||(INFO?|WARN(ING)?|WRN|DEBUG|NOTICE|info|warn)\b\W?)\s*/;
 const LOGGER = /^(?!panic|error|fatal)[a-z][\w./-]*: /;
