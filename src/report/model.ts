@@ -92,6 +92,10 @@ export interface LoggedLine {
 }
 
 export interface ReportListing {
+  /** Only the listings that the text report looks for or shortens have one. Missing in reports of former releases. */
+  readonly kind?: 'faults' | 'requests' | 'calls' | 'binaries';
+  /** Of a log: the node that has printed it. */
+  readonly host?: string;
   readonly title: string;
   readonly lines: readonly string[];
 }

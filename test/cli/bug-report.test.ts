@@ -31,6 +31,7 @@ export default defineSystem({
 });`;
 
 let report = '';
+let text = '';
 
 beforeEach(() => {
   if (report !== '') return;
@@ -41,6 +42,7 @@ beforeEach(() => {
   const { code, out, err } = firedrillIn(folder, 'report', '--reports', 'out', '--format', 'markdown');
   expect(code, err).toBe(0);
   report = out;
+  text = firedrillIn(folder, 'report', '--reports', 'out', '--format', 'text').out;
 });
 
 it('gives the failure, the versions, and the command line with the settings that the seed chose', () => {
@@ -67,4 +69,11 @@ it('has no secret, not even a short one or one in a file', () => {
 
 it("lets no text of the user's become markup", () => {
   expect(report.replace(/^ {4}.*/gm, '')).not.toMatch(/<img|<b>|@everyone|```|^# lines/m);
+});
+
+it('has the same versions, settings and log in plain text, without a secret', () => {
+  expect(text).toContain('\n  store version 1.2.3\n');
+  expect(text).toContain('\n/app/store.conf on n1\n  snapshot 20\n');
+  expect(text).toContain('WARN retry 0 with <secret:API_KEY>');
+  expect(text).not.toMatch(/Zq81xK|p02LmWv77|qqq|=987|:guest|inAblock77|rawMaterial77/);
 });

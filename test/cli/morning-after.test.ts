@@ -58,8 +58,7 @@ it('a summary has the commit, the headline, what is new and a command that works
 
   writeFileSync(join(cwd, 'failures'), '');
   const summary = shell('BUG=other npx firedrill report reports/campaigns.db --format markdown');
-  const inMarkdown = replay.replace(/[_{}]/g, (sign) => `&#${sign.charCodeAt(0)};`);
-  for (const part of [commit, inMarkdown, 'known from campaign 1', 'INV-']) expect(summary).toContain(part);
+  for (const part of [commit, replay, 'known from campaign 1', 'INV-']) expect(summary).toContain(part);
   expect(shell(`BUG=other npx firedrill report ${path} --format markdown`)).toMatch(/^# .*the lock is stale/m);
   expect(read('failures')).toBe('');
   expect(first + summary + read(path)).not.toContain(env.API_KEY);

@@ -100,7 +100,9 @@ describe('a Linux program that restarts twice', () => {
     const recorded = runSystem(system, plan, { recording: true }).outcome();
     return {
       text: explanationLines(explainRun(system, recorded)!).join('\n'),
-      files: listingsOf(system, recorded)![0]!.lines.join('\n'),
+      files: listingsOf(system, recorded, undefined)!
+        .find(({ kind }) => kind === 'calls')!
+        .lines.join('\n'),
     };
   }
 

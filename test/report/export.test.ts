@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'junit2json';
+import MarkdownIt from 'markdown-it';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { runOfResult } from '../../src/commands/report/run.ts';
@@ -77,6 +78,22 @@ describe('json', () => {
 });
 
 describe('markdown', () => {
+  const withProblem = (text: string): string => markdownReport({ ...modelOf([documentRun()]), problems: [text] });
+
+  it('leaves signs alone where they are no markup', () => {
+    const text = 'raft_write_entry: #1 WARN|fsync failed! {a} @ 2 * 3 < 7 -> x & y';
+    expect(withProblem(text)).toContain(`\n- ${text}\n`);
+  });
+
+  it.each([
+    '_a_ __b__ c_ *d* **e** ~~f~~ `g` \\* \\',
+    '[a](b) ![c](d) <img src=x> <1@b.c> &amp; &#35;',
+    ...['# a', '> a', '- a', '---', '+ a', '* a', '1. a', '1) a', '[a]: b', '| a |'],
+  ])('shows %s as it is', (text) => {
+    const markdown = new MarkdownIt({ html: true });
+    expect(markdown.render(withProblem(text))).toContain(`<li>${markdown.utils.escapeHtml(text)}</li>`);
+  });
+
   it('stays below 1 MiB, counts what it leaves out and escapes', () => {
     const many = Array.from({ length: 3_000 }, (_, seed) =>
       failedRun(seed, `INV-${seed}-${'x'.repeat(400)}`, false, `scenario-${seed}`),

@@ -110,6 +110,7 @@ it.each([
   ['replay-verbose', 'replay BUNDLE --verbose --no-config'],
   ['replay-logs', 'replay BUNDLE --logs --no-config'],
   ['failure-summary', 'report BUNDLE --format markdown --no-config'],
+  ['failure-text', 'report BUNDLE --format text --no-config'],
   ['gate-passed-summary', 'report gate-passed/report.json --format markdown --no-config'],
   ['gate-failed-summary', 'report gate-failed/report.json --format markdown --no-config'],
   ['night-passed-summary', 'report night-passed/campaigns.db --format markdown --no-config'],

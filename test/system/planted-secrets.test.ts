@@ -195,6 +195,8 @@ function check(runtime: keyof typeof PROGRAMS, fails: string): void {
     const text = JSON.stringify([shard, Object.values<string>(shard.records.settled).map(unpackRuns)]);
     expect([placesIn(text), text.includes('<secret:')]).toEqual([[], true]);
   }
+  if (fails) run(`report ${bundle} --format text --out reports/as.text`);
+  if (fails) expect(outputs.get('reports/as.text')).toContain('<secret:DB_PASSWORD>');
   for (const line of sweep([], furtherLines(bundle!, runtime, fails))) run(line);
   if (fails) expect([...outputs.values()].join()).toContain(`GREETING="\${GREETING:?}" npx firedrill`);
   expect(placesIn(inputs['firedrill.config.js'] + MOTTOS['shell'])).toHaveLength(PLACES.length + NEUTRAL.length);

@@ -1,4 +1,4 @@
-export type ReportFormat = 'html' | 'junit' | 'markdown' | 'github' | 'json' | 'perfetto' | 'shiviz';
+export type ReportFormat = 'html' | 'junit' | 'markdown' | 'text' | 'github' | 'json' | 'perfetto' | 'shiviz';
 
 export interface ReportOptions {
   readonly what: string;

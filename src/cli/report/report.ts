@@ -50,6 +50,7 @@ const ENDINGS: Readonly<Record<ReportFormat, string>> = {
   html: 'html',
   junit: 'xml',
   markdown: 'md',
+  text: 'bug.txt',
   github: 'txt',
   json: 'report.json',
   perfetto: 'perfetto.json',
@@ -79,6 +80,8 @@ async function modelText(
       return (await import('../../report/export/junit.ts')).junitReport(model);
     case 'markdown':
       return (await import('../../report/export/markdown.ts')).markdownReport(model);
+    case 'text':
+      return (await import('../../report/export/text.ts')).textReport(model);
     case 'github':
       return (await import('../../report/export/github.ts')).githubReport(model);
     default:

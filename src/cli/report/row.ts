@@ -8,6 +8,7 @@ const REPORT_FORMATS = [
   'html',
   'junit',
   'markdown',
+  'text',
   'github',
   'json',
   'perfetto',
@@ -34,11 +35,12 @@ export const REPORT: Row<{ readonly name: 'report'; readonly options: ReportOpti
   examples: [
     ['$0 report reports/campaigns.db --out report.html', 'the newest campaign as one page'],
     ['$0 report --open', 'the newest bundle in the browser'],
+    ['$0 report --format text --out bug.txt', 'the newest bundle as a bug report for maintainers'],
     ['$0 report runs.json --format junit --out junit.xml', 'for a CI system'],
     ['$0 report reports/runs/b.json --format perfetto --out trace.json', 'for ui.perfetto.dev'],
   ],
   notes: [
-    'The formats perfetto and shiviz show one run, so they need a bundle. The exit code is 0 if the report was',
+    'The formats text, perfetto and shiviz show one run, so they need a bundle. The exit code is 0 if the report was',
     'written, even if it shows failures.',
   ].join(' '),
   read: (values) => ({ name: 'report', options: readOptions(values) }),

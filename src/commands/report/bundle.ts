@@ -74,12 +74,14 @@ export async function bundleModel(
         : []),
     ],
   } as const;
-  const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded));
   const detailOf = async (): Promise<ReportDetail> =>
     traced.watched !== undefined && parted.length === 0
       ? { run, ...(await recordedDetail(path, bundle, traced, context, rerun)) }
       : checkedDetail(traced, run, context.engine);
-  return { ...(await assembly.model(parts, detailOf)), ...(listings && { listings }) };
+  const model = await assembly.model(parts, detailOf);
+  const explanation = model.signatures[0]?.detail?.explanation;
+  const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation));
+  return { ...model, ...(listings && { listings }) };
 }
 
 /** Markdown, JUnit and annotations show none of these parts. */

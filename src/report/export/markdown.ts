@@ -8,6 +8,7 @@ import { headlineWithNode } from '../headline.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 import { shortfallOf } from '../shortfall.ts';
+import { bugReportOf, commitSentences, problemsOf, REPLAY_WORDS } from './bug-report.ts';
 
 /** A step summary may have 1 MiB; what is longer is refused as a whole. */
 export const MARKDOWN_BYTES_MAX = 1024 * 1024;
@@ -22,30 +23,22 @@ export function markdownReport(model: ReportModel): string {
   return fitting(parts.map((part) => withoutOrders(plainText(part))));
 }
 
-/** One failure of a user's programs, for a maintainer who does not know firedrill. */
 function bugReportParts(model: ReportModel): string[] | undefined {
-  const { listings, made, signatures } = model;
-  const [failure] = signatures;
-  const { run, explanation } = failure?.detail ?? {};
-  if (listings === undefined || failure === undefined || explanation === undefined) return undefined;
-  const document = failureOf(run!, explanation);
+  const report = bugReportOf(model);
+  if (report === undefined) return undefined;
+  const { document, origin, listings, signature, replay } = report;
   return [
     `# ${safe(document.symptom)}`,
     document.facts.map(safe).join(' '),
-    `firedrill ${safe(made.firedrill)} on Node ${safe(made.node)} ran these programs on a simulated network, disks and clocks. ` +
-      'All times are simulated. This report does not show that the failure also comes on real machines.',
+    safe(origin),
     problemsPart(model),
     '## Steps',
     ...failureParts(document),
     ...listings.map(({ title, lines }) => `## ${safe(title)}\n\n${verbatim(lines)}`),
     '## Repeating the run',
-    `The run is ${safe(model.title)}, and its failure is ${code(failure.signature)}.`,
-    ...(made.commit === 'unknown'
-      ? []
-      : [`It ran on commit ${code(made.commit)}${made.dirty ? ' with changed files' : ''}.`]),
-    ...(failure.replay === null
-      ? []
-      : ['With the bundle, the config and the same programs, this command repeats it:', verbatim([failure.replay])]),
+    `The run is ${safe(model.title)}, and its failure is ${code(signature)}.`,
+    ...commitSentences(model, code),
+    ...(replay === null ? [] : [REPLAY_WORDS, verbatim([replay])]),
   ];
 }
 
@@ -128,7 +121,7 @@ function gatePart({ gate }: ReportModel): string {
 }
 
 function problemsPart(model: ReportModel): string {
-  const problems = [...new Set([...model.problems, ...(model.conclusion?.reasons ?? [])])];
+  const problems = problemsOf(model);
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
 }
 
@@ -187,7 +180,7 @@ function explanationParts({ comparison, steps, notes }: Explanation): string[] {
 }
 
 /** Notes have commands between backticks. */
-const withCode = (note: string): string => safe(note).replace(/&#96;(.+?)&#96;/g, '<code>$1</code>');
+const withCode = (note: string): string => safe(note).replace(/\\`(.+?)\\`/g, '<code>$1</code>');
 
 function signaturesPart({ signatures }: ReportModel): string {
   if (signatures.length === 0) return '';
@@ -304,14 +297,27 @@ function capped(rows: readonly string[], what: string, isTable = false): string[
 }
 
 function row(cells: readonly string[]): string {
-  return `| ${cells.join(' | ')} |`;
+  return `| ${cells.map((cell) => cell.replaceAll('|', '&#124;')).join(' | ')} |`;
 }
 
-/** Text that stays text: no markup, no HTML, no mention, one line. Without brackets, parentheses make no link. */
+/** The signs that can begin markup where they are. An underscore inside a word, or the # of #1, cannot. */
+const MARKUP = [
+  /[\\`[~]/,
+  /(?<! )\*|\*(?! )/,
+  /(?<![\p{L}\p{N}]_*)_|_(?!_*[\p{L}\p{N}])/u,
+  /(?<=^| )#(?=#*( |$))/,
+  /^(>|[-+](?= |[-+ ]*$))/,
+  /(?<=^\d+)[.)](?= |$)/,
+];
+const ANY_MARKUP = new RegExp(MARKUP.map(({ source }) => source).join('|'), 'gu');
+
+/** Text that stays text: no markup, no HTML, no mention, one line. Without a bracket, parentheses make no link. */
 function safe(value: string): string {
   return clipped(value)
-    .replace(/[&<>]/g, (letter) => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;' })[letter]!)
-    .replace(/[\\`*_{}[\]#|~!@]/g, (letter) => `&#${letter.charCodeAt(0)};`);
+    .replace(ANY_MARKUP, '\\$&')
+    .replace(/&(?=#?\w+;)/g, '&amp;')
+    .replace(/<(?! )/g, '&lt;')
+    .replace(/(?<!\w)@(?=\w)|^\|/g, (sign) => `&#${sign.charCodeAt(0)};`);
 }
 
 /** Text in the font of code: as an HTML element, because a table cell cannot escape a bar inside backticks. */

@@ -63,6 +63,11 @@ function stepParts(steps: readonly BriefStep[], paint: Painter): Part[] {
   });
 }
 
+/** The steps as the short screen shows them if it has room. */
+export function stepLines(steps: readonly BriefStep[], paint: Painter): string[] {
+  return stepParts(steps.map(withParentheses), paint).flatMap((part) => part.lines(part.most));
+}
+
 /** "node-1, node-2" becomes "node-1,2". A list that is still too long is counted, because half of it would mislead. */
 function actorText(actor: string): string {
   const [first = '', ...others] = actor.split(', ');

@@ -18,6 +18,7 @@ import { RECORD } from '../../sim/trace.ts';
 import { fileListing } from './file-listing.ts';
 import { recoveryLines } from './new-lines.ts';
 import { CRASH } from './printed-words.ts';
+import { faultListing, requestListing } from './repeat-listings.ts';
 import { suspectRestart } from './restart.ts';
 import { programLines } from './story.ts';
 
@@ -43,7 +44,7 @@ export function accountOf(
 ): Account | undefined {
   if (!explanation) return undefined;
   const { result } = recorded;
-  const listings = listingsOf(system, recorded);
+  const listings = listingsOf(system, recorded, explanation);
   const lineOf = ({ atUs, text }: Printed): string => `${secondsText(atUs)}  ${cut(masked(text), OUTPUT_LENGTH_MAX)}`;
   const output = Object.fromEntries(
     logsOf(system, recorded).map(({ name, lines }) => [name, lines.slice(-OUTPUT_LINES_MAX).map(lineOf)]),
@@ -68,7 +69,11 @@ function logsOf(system: System, { result: { plan }, records }: Recorded): { name
 }
 
 /** Undefined for a built-in model, which has no programs. */
-export function listingsOf(system: System, recorded: Recorded): ReportListing[] | undefined {
+export function listingsOf(
+  system: System,
+  recorded: Recorded,
+  explanation: Explanation | undefined,
+): ReportListing[] | undefined {
   const launches = system.launches?.(recorded.result.plan);
   if (launches === undefined) return undefined;
   const logs = logsOf(system, recorded);
@@ -82,14 +87,22 @@ export function listingsOf(system: System, recorded: Recorded): ReportListing[] 
         .slice(0, WARNINGS_MAX)
         .map(({ place }) => place)
     : [];
-  return [
+  const symptomUs = (explanation?.brief ?? explanation)?.steps.at(-1)?.atUs ?? recorded.result.virtualUs;
+  const listings: ReportListing[] = [
+    ...(run && explanation ? [faultListing(system, run, explanation, symptomUs)] : []),
+    ...(run ? [requestListing(system, run, symptomUs)] : []),
     ...(restart ? fileListing(run, restart) : []),
     { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
-    { title: 'Binaries and machine', lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')) },
+    {
+      kind: 'binaries',
+      title: 'Binaries and machine',
+      lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')),
+    },
     { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
     ...fileListings(launches).map(({ title, lines }) => ({ title, lines: lines.map(outlineOf) })),
     ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recovery)),
-  ].filter(({ lines }) => lines.length > 0);
+  ];
+  return listings.filter(({ lines }) => lines.length > 0);
 }
 
 const shortened = ({ text }: Printed): string => cut(masked(withoutTime(text)), LENGTH_MAX);
@@ -133,6 +146,7 @@ function logListing(
     ...lines.slice(-LAST_LINES),
   ]);
   return {
+    host,
     title: `The log of ${host}: ${chosen.size} of ${lines.length} lines`,
     lines: lines.filter((line) => chosen.has(line)).map((line) => `${secondsText(line.atUs)}  ${shortened(line)}`),
   };

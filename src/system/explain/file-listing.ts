@@ -67,6 +67,7 @@ export function fileListing(run: FailedRun, { host, atUs, losesPower, before, af
   const folder = commonFolder([...written].filter((path) => path.startsWith('/')));
   return [
     {
+      kind: 'calls',
       title: `The last calls of ${run.nameOf(host)} on its files in ${folder} before its restart, and the first after it`,
       lines: lines.map((line) => cut(line.replaceAll(` ${folder}/`, ' '), LENGTH_MAX)),
     },
