@@ -7,6 +7,7 @@ export const EXCUSES = {
   'leader-only': 'refused while one other node served',
   'not-asked': 'was bypassed by the adapter',
   'maybe-removed': 'may have been removed by an action that failed',
+  'maybe-added': 'may have been added by an action that failed',
   'says-removed': 'was reported as removed, although no action removed it',
   'no-data': 'has no data that this workload reads',
   'blind-dump': 'gave a dump that was empty, or that the acknowledged writes did not change',

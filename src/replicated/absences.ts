@@ -13,11 +13,17 @@ export interface Change {
 }
 
 /** `change` is the latest one that was directed at the node, unless that has certainly had no effect. */
-export function absenceAfter(excuse: Excuse | undefined, change: Change | undefined): Absence | undefined {
+export function absenceAfter(
+  excuse: Excuse | undefined,
+  change: Change | undefined,
+  wasAskedToJoin: boolean,
+): Absence | undefined {
   if (excuse === undefined) return undefined;
   if (change?.name === ADD && change.hadEffect === undefined) return { isJoining: true, isTrue: () => undefined };
-  if (excuse === 'says-removed') return { isTrue: () => undefined };
-  return excuse === 'maybe-removed' ? { isTrue: () => hasRemoved(change) } : { isTrue: () => true };
+  if (excuse === 'maybe-removed') return { wasAskedToJoin, isTrue: () => hasRemoved(change) };
+  if (excuse === 'says-removed' || wasAskedToJoin) return { wasAskedToJoin, isTrue: () => undefined };
+  // Only a removal that is under way can still end the doubt about an addition.
+  return excuse === 'maybe-added' ? { isTrue: () => hasRemoved(change) || undefined } : { isTrue: () => true };
 }
 
 /** A removal that was rejected may have followed one whose outcome is still unknown. */

@@ -23,6 +23,8 @@ interface Entry {
   wasReportedOut: boolean;
   /** A removal has ended with an unknown outcome. */
   isInDoubt: boolean;
+  /** An attempt to add it has not succeeded, and it has neither joined nor been removed since. */
+  failedAdd?: Exclude<Attempt['outcome'], 'ok'> | undefined;
   /** A promotion has ended with an unknown outcome. */
   mayBePromoted?: boolean;
   /** An action whose effect is not known has been directed at it since it was last added or removed. */
@@ -141,6 +143,18 @@ export class Membership {
     return this.entries.get(node)?.change;
   }
 
+  /** It may have begun to join, even if the cluster has then turned it away. A new request to remove it comes first. */
+  wasAskedToJoin(node: Machine): boolean {
+    return this.entries.get(node)?.failedAdd !== undefined && !this.isUnderWay(REMOVE, node);
+  }
+
+  /** It counts as outside, but an addition has ended with an unknown outcome, and no list of the leader rules it out. */
+  mayBeAdded(node: Machine): boolean {
+    const entry = this.entries.get(node);
+    if (entry?.failedAdd !== 'unknown' || isInside(entry.standing)) return false;
+    return !this.hasLists || !this.quorumGroup.includes(node) || isInside(entry.reported);
+  }
+
   isPassive({ name }: Machine): boolean {
     return this.definition.passive?.includes(name) === true;
   }
@@ -184,6 +198,7 @@ export class Membership {
     this.changes?.onBegin(name, this.listedVoters);
     if (entry !== undefined && name !== ADD) entry.mustStay = false;
     if (entry === undefined || (name !== ADD && name !== REMOVE)) return;
+    if (isInside(entry.standing) && !entry.isInDoubt) entry.failedAdd = undefined;
     entry.mayBeRenewed = true;
     entry.change = { name, before: entry.change };
   }
@@ -194,7 +209,11 @@ export class Membership {
     this.action = undefined;
     this.changes?.onEnd(name, node.name, outcome);
     if (entry?.change?.name === name && outcome !== 'unknown') this.learnEffect(entry, name, outcome === 'ok');
-    if (entry === undefined || outcome === 'not-done') return;
+    if (entry === undefined) return;
+    if (name === ADD && outcome !== 'ok' && entry.failedAdd !== 'unknown' && this.absenceOf(node) !== undefined)
+      entry.failedAdd = outcome;
+    else if ((name === ADD || name === REMOVE) && outcome === 'ok') entry.failedAdd = undefined;
+    if (outcome === 'not-done') return;
     if (name === REMOVE && outcome === 'ok') this.remove(entry);
     else if (name === REMOVE) entry.isInDoubt = isInside(entry.standing);
     else if (name === ADD && outcome === 'ok') this.add(node, entry);
@@ -324,6 +343,7 @@ export class Membership {
     if (entry.mustStay || hasForgotten || !isInside(entry.standing)) return;
     entry.standing = isFirst ? 'spare' : standing;
     entry.isHeldOut = entry.isInDoubt;
+    if (!entry.isInDoubt) entry.failedAdd = undefined;
     this.learnEffect(entry, REMOVE, true);
     entry.isInDoubt = false;
   }

@@ -34,7 +34,14 @@ const BUGS: [string, string[], RegExp][] = [
 const CRASHES: [string, string[], string][] = [
   ['while it is added', ['diesOnJoin n3', 'remove n3', 'add n3'], 'Error: second'],
   ['after an addition without an answer', ['remove n3', 'loseAnswers n3', 'add n3', 'second n3'], 'Error: second'],
-  ['after an addition that was rejected', ['remove n3', 'rejects n3', 'add n3', 'second n3'], 'passed'],
+  ['after an addition that was rejected', ['remove n3', 'rejects n3', 'add n3', 'second n3'], 'inconclusive'],
+  ['of a programming error after that', ['remove n3', 'rejects n3', 'add n3', 'slips n3'], 'TypeError: slip'],
+  ['as it did before a rejected addition', ['remove n3', 'known n3', 'rejects n3', 'add n3', 'known n3'], 'passed'],
+  [
+    'after an addition and a removal without answers',
+    ['remove n3', 'loseAnswers n3', 'add n3', 'remove n3', 'second n3'],
+    'inconclusive',
+  ],
   ['as it did before it was added', ['remove n3', 'known n3', 'loseAnswers n3', 'add n3', 'known n3'], 'passed'],
   [
     'of a programming error, as before it was added',

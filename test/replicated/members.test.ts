@@ -97,6 +97,39 @@ describe('n3 serves an empty log', () => {
   });
 });
 
+describe.each([
+  ['a removed node', acting('remove n3', 'add n3')],
+  ['a spare', { spares: ['n3'], ...acting('add n3') }],
+])('the addition of %s gets no answer', (_, more) => {
+  const reading = (output: unknown): Sketch => ({
+    answer: ({ name, op }, { node }) =>
+      name === 'add' ? SILENCE : node === 'n3' && op === 'read' ? output : undefined,
+    more,
+  });
+
+  it('and the run is inconclusive if it serves an empty log', async () => {
+    expect(await resultOfSketch(reading([]))).toMatchObject({
+      verdict: 'inconclusive',
+      pending: expect.stringContaining('whether the action add has made n3 a member'),
+    });
+  });
+
+  it.each([
+    ['refuses reads', reading(REFUSED), '2 of 3, n3 maybe-added'],
+    ['serves all data', reading(undefined), '3 of 3'],
+  ])('and the run passes if it %s', async (_what, sketch, end) => {
+    expect((await resultOfSketch(sketch)).verdict).toBe('passed');
+    expect(await endOf(sketch)).toBe(end);
+  });
+
+  it('and the run passes if the leader does not list it', async () => {
+    const state = ({ store }: Moment): NodeState => ({
+      voters: ['n1', 'n2', ...('spares' in more || store.actions.length > 0 ? [] : ['n3'])],
+    });
+    expect((await resultOfSketch({ ...reading([]), state })).verdict).toBe('passed');
+  });
+});
+
 it('a correct node that was added again is read back', async () => {
   expect(await endOf({ state: roles, more: acting('remove n3', 'add n3') })).toBe('3 of 3');
 });

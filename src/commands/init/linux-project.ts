@@ -25,7 +25,7 @@ const INCIDENTS = `scenarios:
 const DEMANDS = `# The gate must find these bugs, which firedrill plants in your programs, and read the data back from each member.
 # If your store promises no durability, add "durability: none".
 canaries: {built_in: [no-sync, old-disks]}
-read_back: {members: all, except: [leader-only, learner, passive, damaged, damaged-quorum, maybe-removed, no-data]}
+read_back: {members: all, except: [leader-only, learner, passive, damaged, damaged-quorum, maybe-removed, maybe-added, no-data]}
 `;
 
 /** Locks and the user's own clients have no data that firedrill could read back. Without any client, the gate should fail. */

@@ -36,7 +36,8 @@ export class DataCheck implements Check {
 
   attempt(open: readonly Machine[], isLast: boolean): CheckResults {
     const { cluster, pattern } = this.context;
-    const asked = open.filter((node) => cluster.members.asked.includes(node));
+    const { members } = cluster;
+    const asked = open.filter((node) => members.asked.includes(node) || members.mayBeAdded(node));
     for (const node of asked) this.read(node);
     const { voters, servers } = this;
     const due = voters.filter((node) => cluster.excuseOf(node) === undefined);
@@ -69,7 +70,7 @@ export class DataCheck implements Check {
     this.readings.set(node, reading);
     this.failures.set(node, reading.failed ? (this.failures.get(node) ?? 0) + 1 : 0);
     if (reading.failed) return;
-    this.isDataThere ||= reading.lacking === undefined && !isNoMember(cluster.excuseOf(node));
+    this.isDataThere ||= reading.lacking === undefined && !isNoMember(cluster.members.absenceOf(node));
     if (this.mayRefuse(node)) pattern.servingNonVoters.add(node);
   }
 
@@ -78,13 +79,29 @@ export class DataCheck implements Check {
     const { failed, lacking, part } = this.readings.get(node)!;
     const excuse = cluster.excuseOf(node);
     const unread: Open = { site: 'no-final-read', args: { last: reader.clients.lastError } };
-    if (!this.isDataThere) return lacking && !isNoMember(excuse) ? { ...unread, lacking } : unread;
+    if (!this.isDataThere)
+      return lacking && !isNoMember(cluster.members.absenceOf(node)) ? { ...unread, lacking } : unread;
     if (!failed && !lacking && part === 'answered') return reader.clients.script.readAll ? 'proved' : 'no-data';
+    if (excuse === 'maybe-added' && lacking && !this.options.isPreliminary)
+      return isLast ? this.leaveUndecided(node) : unread;
     if (excuse !== undefined) return excuse;
     if (lacking) return { ...unread, lacking };
     if (cluster.mayBeUnavailable) return 'damaged-quorum';
     if (isLast && this.options.isPreliminary) return 'not-asked';
     return this.judgeUnread(node, isLast);
+  }
+
+  /** A member must not lack data, but a node whose addition has had no effect may. */
+  private leaveUndecided({ id, name }: Machine): CheckResult {
+    const { excuses } = this.context.run.evidence;
+    const scope = excuses.waited([id]);
+    const cover = {
+      ...scope,
+      evidence: `${name} may be no member`,
+      doubt: `whether the action add has made ${name} a member`,
+    };
+    excuses.coverOf({ ...scope, finding: `${name} serves reads that lack acknowledged data` }, [cover]);
+    return 'maybe-added';
   }
 
   /** For a member that has not served, while another one has. */

@@ -19,6 +19,8 @@ export const ON_EXCUSED_NODE = 'on a damaged or removed node';
 export interface Absence {
   /** An action is adding it, or may have done so. */
   readonly isJoining?: boolean;
+  /** An action has failed to add it. It may still be acting on that request, even if it is no member. */
+  readonly wasAskedToJoin?: boolean;
   /** The run may learn that only later, or never. */
   isTrue(): boolean | undefined;
 }
@@ -77,21 +79,24 @@ export class Exits {
   /**
    * Lets the absence of a node excuse the end of its program. Returns false if the caller must report that end.
    * An absence ends with the request to add the node, except for an end on purpose that it already had while it was outside.
+   * After a failed request, a new end on purpose may also be a late answer to its removal, so it is left undecided.
    */
   excuseByAbsence(end: End, absence: Absence | undefined, onExcused?: () => void): boolean {
     if (absence === undefined) return false;
     const { host, site, args, manner } = end;
     const isOrderly = manner === 'orderly';
     const kind = `${host} ${kindOfEnd(end)}`;
-    const isNewcomer = absence.isJoining === true && (manner === 'accident' || !this.whileAbsent.has(kind));
-    if (isNewcomer && !isOrderly) return false;
+    const wasAsked = absence.isJoining === true || absence.wasAskedToJoin === true;
+    const isNewcomer = wasAsked && (manner === 'accident' || !this.whileAbsent.has(kind));
+    if (isNewcomer && (absence.isJoining ? !isOrderly : manner === 'accident')) return false;
     if (!isNewcomer) this.whileAbsent.add(kind);
     const scope = this.excuses.now(host);
     const decide = (): void => {
       const isTrue = absence.isTrue();
       // An orderly exit is a usual answer to the request to remove a node.
-      const isCertain = absence.isJoining ? !isNewcomer : isTrue === true || isOrderly;
-      const doubt = isCertain ? undefined : `whether ${args['on']} was a member then`;
+      const isCertain = wasAsked ? !isNewcomer : isTrue === true || isOrderly;
+      const question = absence.wasAskedToJoin ? 'ended because of the attempt to add it' : 'was a member then';
+      const doubt = isCertain ? undefined : `whether ${args['on']} ${question}`;
       const cover = isTrue === false ? undefined : { ...scope, evidence: ON_EXCUSED_NODE, doubt };
       if (this.excuses.coverOf({ ...scope, finding: `${args['on']} ended with ${args['error']}` }, [cover]))
         onExcused?.();

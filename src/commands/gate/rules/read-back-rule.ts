@@ -21,10 +21,12 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
         replay: null,
       },
     ];
+  // Policies from before `maybe-added` existed name only the other action with an unknown outcome.
+  const except = wanted.except.includes('maybe-removed') ? [...wanted.except, 'maybe-added'] : wanted.except;
   const short = ended.flatMap((run) => {
     const { members, excused } = run.readBack!;
     const unread = excused.filter(
-      ({ item, excuse }) => item === 'data' && !isNoMember(excuse) && !wanted.except.includes(excuse),
+      ({ item, excuse }) => item === 'data' && !isNoMember(excuse) && !except.includes(excuse),
     );
     return members - unread.length < (wanted.members === 'all' ? members : wanted.members) ? [{ run, unread }] : [];
   });
