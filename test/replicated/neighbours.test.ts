@@ -7,7 +7,7 @@ import type { Runner } from '../../src/campaign/reduce/retest/runner.ts';
 import { certaintyLines, certaintyOf } from '../../src/cli/bisect/users.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
-import { isAtSite, pointKey } from '../../src/plan/crash-points.ts';
+import { isAtSite, type PointFault, pointKey } from '../../src/plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
@@ -94,6 +94,54 @@ describe('a retest finds a bug that an edit has kept', () => {
     const tested = await retested(split, crashAt('b', 20, 3), { runs: 6 });
     expect([tested.answer, tested.runs]).toEqual(['unsure', 6]);
     expect(retestText(tested)).toContain('too few runs passed at the write of data in save_');
+  });
+});
+
+describe('a sync that an edit has added', () => {
+  const sites = { old: PUT, sync: 'fsync of data in serve' };
+  const afterWrite = { kind: 'host.power-loss-in-call', params: { site: 'old', when: 'after', state: 'all-lost' } };
+  const ALLOWED: PointFault[] = ['kill', 'power-before'];
+
+  /** Gives the answer, and the hits that were tried. The bug needs a power loss before the second pass of the sync. */
+  async function tried(hasBug: boolean, allowed: PointFault[], stored: Partial<FaultPlan>[] = [], more = {}) {
+    const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
+    register(system);
+    const { result: sample } = await runOn(system, { ...system.draw(1), faults: [] }, { recording: false });
+    const common = { label: 'hit', trigger: { kind: 'at', atUs: 0 }, target: { kind: 'hosts', hosts: [0] } };
+    const plan = { ...sample.plan, faults: stored.map((fault) => ({ ...common, ...fault }) as FaultPlan) };
+    const sought = { property: CRASH };
+    const measured = { runs: 7, failing: [1, 2, 3, 4, 5, 6, 7], sought, plan, sites: FORMER, trigger: [] };
+    const facts = {
+      sites: Object.entries(sites).map(([id, words]) => ({ id, words, count: 20 })),
+      passedPoints: Object.keys(sites).flatMap((id) => allowed.map((by) => ({ point: pointKey(id, by), count: 20 }))),
+    };
+    const hits = new Set<string>();
+    const run = (each: RunPlan): RunResult => {
+      const own = each.faults.filter(isAtSite).map(({ kind, params: at }) => `${kind} ${at.when} ${at.site} ${at.nth}`);
+      for (const hit of own) hits.add(hit.replace(/ \d+$/, ''));
+      const findings = [{ property: CRASH, site: 'x', atUs: 0, args: {} }];
+      const fails = hasBug && own.includes('host.power-loss-in-call before sync 2');
+      const failed = fails && { verdict: 'failed', property: CRASH, findings };
+      const faultsFired = each.faults.map(({ label }) => label);
+      return { ...sample, plan: each, reached: [], facts, faultsFired, ...failed } as RunResult;
+    };
+    const runner = { execute: async (plans: readonly RunPlan[]) => plans.map(run), width: 1, ...more };
+    return [(await retest({ plan, sought, measured }, runner)).answer, ...hits];
+  }
+
+  it('gets a power loss before it, whatever faults the plan has', async () => {
+    expect(await tried(true, ALLOWED)).toEqual(['fails', 'host.power-loss-in-call before sync']);
+    expect((await tried(true, ALLOWED, [afterWrite]))[0]).toBe('fails');
+    expect(await tried(false, ALLOWED)).toEqual(['passes', 'host.power-loss-in-call before sync']);
+  });
+
+  it('gets only the faults that the config allows', async () => {
+    expect(await tried(true, ['kill'])).toEqual(['passes', 'process.crash-in-call before sync']);
+    expect(await tried(true, [])).toEqual(['passes']);
+  });
+
+  it('prevents a pass if the runs are too few to try it', async () => {
+    expect((await tried(false, ALLOWED, [], { runs: 5 }))[0]).toBe('unsure');
   });
 });
 

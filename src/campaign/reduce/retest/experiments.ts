@@ -109,7 +109,13 @@ export class Experiments {
     this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
     const otherPlans = measured ? [plan, ...rewritten(measured.plan, sought)] : [];
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
-    this.neighbours = new Neighbours(this.stems[0]!, measured, new Outline(plan, release), runsAtCall(measured));
+    this.neighbours = new Neighbours(
+      this.stems[0]!,
+      measured?.sought ?? sought,
+      measured,
+      new Outline(plan, release),
+      runsAtCall(measured),
+    );
     // The stored plan comes first, and then the variations that failed before.
     const count = runsMax ?? (quick ? quick.length + QUICK_SPARES : measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
     const all = Array.from({ length: count }, (_, at) => at + 1);

@@ -35,7 +35,7 @@ export const MEASUREMENT = z
     runs: z.int().min(1),
     /** The numbers of the variations that failed. */
     failing: z.array(z.int().min(1)),
-    /** For a plan with crash points: all sites that its runs have passed. */
+    /** All sites that its runs have passed. Earlier releases stored them only for a plan with crash points. */
     sites: z.record(z.string(), z.string()).optional(),
     /** For a plan that waits for places in the code. Earlier releases did not store it. */
     code: FORMER_CODE.optional(),
@@ -169,7 +169,8 @@ export async function measure(
   const failures = failing.length === 0 ? [short] : failing.map((number) => results[number - 1]!);
   const fired = failures.map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
-  const sites = plan.faults.some(isAtSite) ? sitesIn([failed, ...results]) : undefined;
+  const seen = sitesIn([failed, ...results]);
+  const sites = Object.keys(seen).length > 0 ? seen : undefined;
   const code = codeOf(plan, failures, [failed, ...results]);
   const measurement: Measurement = { sought, trigger, runs, failing, sites, code, plan };
   return { measurement, passed };

@@ -4,11 +4,13 @@
  */
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import { AddedHits } from './added-hits.ts';
 import type { Candidate, CandidateSource } from './candidate.ts';
 import { CodeCandidates } from './code-candidates.ts';
 import type { Measurement } from './measure.ts';
 import type { Outline } from './outline.ts';
 import { SiteCandidates } from './site-candidates.ts';
+import type { Sought } from './sought.ts';
 
 const EARLY_PASSES = 4;
 /** A run that ends in another failure says nothing about its pass, which therefore gets up to this many runs. */
@@ -33,10 +35,14 @@ export class Neighbours {
   private readonly atPlaces = new Map<string, Attempt[]>();
 
   /** `runsEach` runs at the right place rule the bug out. */
-  constructor(plan: RunPlan, measured: Measurement | undefined, outline: Outline, runsEach: number) {
+  constructor(plan: RunPlan, sought: Sought, measured: Measurement | undefined, outline: Outline, runsEach: number) {
     const isReached = (place: string): boolean | undefined => this.isReached(place);
     this.sites = new SiteCandidates(plan, measured?.sites, runsEach);
-    this.sources = [this.sites, new CodeCandidates(plan, { outline, former: measured?.code, runsEach, isReached })];
+    this.sources = [
+      this.sites,
+      new CodeCandidates(plan, { outline, former: measured?.code, runsEach, isReached }),
+      new AddedHits(plan, sought, measured?.sites, runsEach),
+    ];
   }
 
   observe(result: RunResult): void {

@@ -57,21 +57,22 @@ export function withLongerWorkload(plan: RunPlan): RunPlan | undefined {
   return hits.length === 0 ? undefined : extended(plan, [], Math.min(...hits.map(timeOfHit)) + WAIT_FOR_SITE_US);
 }
 
+export const powerLossOfAll = (label: string, trigger: Trigger): FaultPlan => ({
+  label,
+  kind: 'host.power-loss',
+  trigger,
+  target: EVERYBODY,
+  durationUs: 0,
+  params: { outageUs: 100 * MS, bootUs: 50 * MS },
+});
+
 /** The power loss at the end of each run is no fault of the plan. As one, it can be repeated. */
 export function withPowerLoss(plan: RunPlan, { circumstance }: Sought): RunPlan | undefined {
   const isAcrossPowerLoss = readCircumstance(circumstance)?.restart === 'power-loss';
   if (!isAcrossPowerLoss || plan.faults.some(({ kind }) => kind === 'host.power-loss')) return undefined;
   const last = plan.faults.findLast(isRepeatable);
   const early: Moment = { kind: 'on', mark: ACKNOWLEDGED, nth: WRITES_BETWEEN, host: -1, delayUs: 0 };
-  const loss: FaultPlan = {
-    label: 'added-power-loss',
-    kind: 'host.power-loss',
-    trigger: last === undefined ? early : afterRecoveryFrom(last, 0),
-    target: EVERYBODY,
-    durationUs: 0,
-    params: { outageUs: 100 * MS, bootUs: 50 * MS },
-  };
-  return extended(plan, [loss]);
+  return extended(plan, [powerLossOfAll('added-power-loss', last === undefined ? early : afterRecoveryFrom(last, 0))]);
 }
 
 /** A fault that comes at a time has met an operation only by chance. In a burst, some are always under way. */

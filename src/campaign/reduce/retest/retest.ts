@@ -7,7 +7,8 @@
  *   - Variations have the same faults with other seeds and times (variations.ts). measure.ts has counted how many of
  *     them fail on the build with the bug. That rate says how many must pass now (chance.ts).
  *   - The neighbourhood aims the faults at other passes and places, because the edit may have moved the dangerous call
- *     (neighbours.ts, with site-candidates.ts for crash points and code-candidates.ts for places in the code).
+ *     (neighbours.ts, with site-candidates.ts for crash points, added-hits.ts for new file calls, and
+ *     code-candidates.ts for places in the code).
  *
  * These rules always hold:
  *   - One run with the failure is enough for `fails`. sought.ts recognises it, although lines and addresses have

@@ -10,7 +10,7 @@ const HITS_VARIED = 3;
 /** This many passes in a row include every call of a function that makes no more calls to one file. */
 const PASSES_MAX = 8;
 /** With this many calls to one file, a function gets the wanted number of runs at each. */
-const CALLS_USUAL = 3;
+export const CALLS_USUAL = 3;
 
 interface Pass {
   readonly nth: number;

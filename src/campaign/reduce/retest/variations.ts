@@ -92,7 +92,7 @@ function onRole(plan: RunPlan, role: 'primary' | 'backup'): RunPlan | undefined 
  * Faults may cause a wrong state in most runs, and yet no client sees it, because it is brief or is overwritten. Slow syncs
  * make it last longer, and the clients ask until they get an answer. These are one rewrite, because a failure may need both.
  */
-function closelyWatched(plan: RunPlan): RunPlan | undefined {
+export function closelyWatched(plan: RunPlan): RunPlan | undefined {
   if (plan.settings?.['readsBack'] === 1) return undefined;
   const disk = {
     ...plan.disk,

@@ -1,0 +1,113 @@
+/**
+ * An edit can narrow a loss to the moment before a new file call, as a sync does that follows the answer. The stored faults
+ * hardly ever come at that moment, so these candidates add a crash there.
+ */
+import { EVERYBODY, following } from '../../../faults/script.ts';
+import { readCircumstance } from '../../../plan/circumstance.ts';
+import { isAtSite, type PointFault, pointKey, pointsOf } from '../../../plan/crash-points.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import type { RunResult } from '../../../plan/result.ts';
+import { readSiteWords } from '../../../plan/site-words.ts';
+import { type Candidate, type CandidateSource, inTurns } from './candidate.ts';
+import { hasWorkload } from './measure.ts';
+import { type Sites, sitesIn } from './moved-sites.ts';
+import { nodesOf, powerLossOfAll } from './repetition.ts';
+import { CALLS_USUAL } from './site-candidates.ts';
+import type { Sought } from './sought.ts';
+import { closelyWatched } from './variations.ts';
+
+const LABEL = 'added-hit';
+const POWER_LOSS = 'host.power-loss-in-call';
+
+interface Crash extends Pick<FaultPlan, 'kind' | 'params'> {
+  readonly fault: PointFault;
+}
+
+const BEFORE_SYNC: Crash = { fault: 'power-before', kind: POWER_LOSS, params: { when: 'before', state: 'all-lost' } };
+/** A site gets the first of these that a run has passed there. Runs report only the faults that the config allows. */
+const CRASHES: readonly Crash[] = [
+  BEFORE_SYNC,
+  { fault: 'kill', kind: 'process.crash-in-call', params: { when: 'before' } },
+  { fault: 'power-after', kind: POWER_LOSS, params: { when: 'after', state: 'all-lost' } },
+];
+
+function crashesFor(plan: RunPlan, { circumstance }: Sought): readonly Crash[] {
+  // A scenario's operator expects certain faults.
+  if (plan.variant !== 'swarm' || readCircumstance(circumstance)?.restart === 'none') return [];
+  // Stored hits go to the new sites themselves, but may come too late for a sync.
+  return plan.faults.some(isAtSite) ? [BEFORE_SYNC] : CRASHES;
+}
+
+export class AddedHits implements CandidateSource {
+  readonly movedTo: readonly string[] = [];
+  private sites: Sites = {};
+  /** The most passes of each crash point in one run. */
+  private readonly passes = new Map<string, number>();
+  private readonly plan: RunPlan;
+  private readonly crashes: readonly Crash[];
+  private readonly hitsAllNodes: boolean;
+  private readonly former: Sites;
+  private readonly runsEach: number;
+
+  /** Without a record of the former sites, any site may be new. */
+  constructor(plan: RunPlan, sought: Sought, former: Sites | undefined, runsEach: number) {
+    this.plan = (hasWorkload(plan) && closelyWatched(plan)) || plan;
+    this.crashes = crashesFor(plan, sought);
+    // The other nodes would hide what one has lost.
+    this.hitsAllNodes = readCircumstance(sought.circumstance)?.restart === 'power-loss' && nodesOf(plan).length > 1;
+    this.former = former ?? {};
+    this.runsEach = runsEach;
+  }
+
+  observe(result: RunResult): void {
+    this.sites = { ...this.sites, ...sitesIn([result]) };
+    for (const [point, count] of pointsOf(result).passed)
+      this.passes.set(point, Math.max(count, this.passes.get(point) ?? 0));
+  }
+
+  atMovedPlaces(plan: RunPlan): RunPlan {
+    return plan;
+  }
+
+  get candidates(): Candidate[] {
+    return Object.keys(this.sites).flatMap((site) => {
+      const crash = this.crashes.find(({ fault }) => this.passes.has(pointKey(site, fault)));
+      return crash === undefined || site in this.former ? [] : this.runsAt(site, crash);
+    });
+  }
+
+  private runsAt(site: string, crash: Crash): Candidate[] {
+    const place = `${LABEL} ${site}`;
+    const count = Math.min(CALLS_USUAL, this.passes.get(pointKey(site, crash.fault))!);
+    const passes = Array.from({ length: count }, (_, at) => at + 1);
+    const runs = crash === BEFORE_SYNC ? count * this.runsEach : count + this.runsEach - 1;
+    return inTurns(passes, runs).map(({ pass, rank, turn }) => ({
+      id: `${place} ${pass} ${turn}`,
+      place,
+      pass: `${place} ${pass}`,
+      words: this.sites[site]!,
+      rank,
+      isNeeded: rank < CALLS_USUAL,
+      labels: [[LABEL]],
+      plan: (nth = pass) => this.planAt(site, crash, nth),
+    }));
+  }
+
+  private planAt(site: string, { kind, params }: Crash, nth: number): RunPlan {
+    const call = readSiteWords(this.sites[site]!).call.split(' ')[0]!;
+    const hit: FaultPlan = {
+      label: LABEL,
+      kind,
+      trigger: { kind: 'at', atUs: 0 },
+      target: EVERYBODY,
+      durationUs: 0,
+      params: { ...params, call, site, nth },
+    };
+    const ofOthers =
+      this.hitsAllNodes && kind === POWER_LOSS ? [powerLossOfAll(`${LABEL}-all`, following(LABEL, 0))] : [];
+    const added = [hit, ...ofOthers];
+    // The stored plan may come from an earlier retest, and have these labels already.
+    const kept = this.plan.faults.filter((fault) => !added.some(({ label }) => label === fault.label));
+    return { ...this.plan, faults: [...kept, ...added] };
+  }
+}
