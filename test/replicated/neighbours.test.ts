@@ -100,6 +100,7 @@ describe('a retest finds a bug that an edit has kept', () => {
 describe('a sync that an edit has added', () => {
   const sites = { old: PUT, sync: 'fsync of data in serve' };
   const afterWrite = { kind: 'host.power-loss-in-call', params: { site: 'old', when: 'after', state: 'all-lost' } };
+  const BOTH = ['process.crash-in-call before sync', 'host.power-loss-in-call before sync'];
   const ALLOWED: PointFault[] = ['kill', 'power-before'];
 
   /** Gives the answer, and the hits that were tried. The bug needs a power loss before the second pass of the sync. */
@@ -130,9 +131,9 @@ describe('a sync that an edit has added', () => {
   }
 
   it('gets a power loss before it, whatever faults the plan has', async () => {
-    expect(await tried(true, ALLOWED)).toEqual(['fails', 'host.power-loss-in-call before sync']);
+    expect(await tried(true, ALLOWED)).toEqual(['fails', ...BOTH]);
     expect((await tried(true, ALLOWED, [afterWrite]))[0]).toBe('fails');
-    expect(await tried(false, ALLOWED)).toEqual(['passes', 'host.power-loss-in-call before sync']);
+    expect(await tried(false, ALLOWED)).toEqual(['passes', ...BOTH]);
   });
 
   it('gets only the faults that the config allows', async () => {

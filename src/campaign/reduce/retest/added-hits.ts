@@ -2,12 +2,13 @@
  * An edit can narrow a loss to the moment before a new file call, as a sync does that follows the answer. The stored faults
  * hardly ever come at that moment, so these candidates add a crash there.
  */
-import { EVERYBODY, following } from '../../../faults/script.ts';
+import { EVERYBODY, following, REACHER } from '../../../faults/script.ts';
 import { readCircumstance } from '../../../plan/circumstance.ts';
 import { isAtSite, type PointFault, pointKey, pointsOf } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { readSiteWords } from '../../../plan/site-words.ts';
+import { MS } from '../../../sim/time.ts';
 import { type Candidate, type CandidateSource, inTurns } from './candidate.ts';
 import { hasWorkload } from './measure.ts';
 import { type Sites, sitesIn } from './moved-sites.ts';
@@ -18,16 +19,21 @@ import { closelyWatched } from './variations.ts';
 
 const LABEL = 'added-hit';
 const POWER_LOSS = 'host.power-loss-in-call';
+/** The closed connections have reached the clients by then, and the process has not started again. */
+const AFTER_KILL_US = 20 * MS;
 
 interface Crash extends Pick<FaultPlan, 'kind' | 'params'> {
   readonly fault: PointFault;
 }
 
 const BEFORE_SYNC: Crash = { fault: 'power-before', kind: POWER_LOSS, params: { when: 'before', state: 'all-lost' } };
+const KILL: Crash = { fault: 'kill', kind: 'process.crash-in-call', params: { when: 'before' } };
+/** A power loss follows this kill. A client may take an answer only once its connection closes, which a kill does. */
+const UNFINISHED_SYNC: Crash = { ...KILL };
 /** A site gets the first of these that a run has passed there. Runs report only the faults that the config allows. */
 const CRASHES: readonly Crash[] = [
   BEFORE_SYNC,
-  { fault: 'kill', kind: 'process.crash-in-call', params: { when: 'before' } },
+  KILL,
   { fault: 'power-after', kind: POWER_LOSS, params: { when: 'after', state: 'all-lost' } },
 ];
 
@@ -72,7 +78,9 @@ export class AddedHits implements CandidateSource {
   get candidates(): Candidate[] {
     return Object.keys(this.sites).flatMap((site) => {
       const crash = this.crashes.find(({ fault }) => this.passes.has(pointKey(site, fault)));
-      return crash === undefined || site in this.former ? [] : this.runsAt(site, crash);
+      if (crash === undefined || site in this.former) return [];
+      const mayKill = crash === BEFORE_SYNC && this.passes.has(pointKey(site, KILL.fault));
+      return (mayKill ? [UNFINISHED_SYNC, crash] : [crash]).flatMap((each) => this.runsAt(site, each));
     });
   }
 
@@ -80,11 +88,11 @@ export class AddedHits implements CandidateSource {
     const place = `${LABEL} ${site}`;
     const count = Math.min(CALLS_USUAL, this.passes.get(pointKey(site, crash.fault))!);
     const passes = Array.from({ length: count }, (_, at) => at + 1);
-    const runs = crash === BEFORE_SYNC ? count * this.runsEach : count + this.runsEach - 1;
+    const runs = crash === BEFORE_SYNC || crash === UNFINISHED_SYNC ? count * this.runsEach : count + this.runsEach - 1;
     return inTurns(passes, runs).map(({ pass, rank, turn }) => ({
-      id: `${place} ${pass} ${turn}`,
+      id: `${place} ${crash.fault} ${pass} ${turn}`,
       place,
-      pass: `${place} ${pass}`,
+      pass: `${place} ${crash.fault} ${pass}`,
       words: this.sites[site]!,
       rank,
       isNeeded: rank < CALLS_USUAL,
@@ -93,7 +101,8 @@ export class AddedHits implements CandidateSource {
     }));
   }
 
-  private planAt(site: string, { kind, params }: Crash, nth: number): RunPlan {
+  private planAt(site: string, crash: Crash, nth: number): RunPlan {
+    const { kind, params } = crash;
     const call = readSiteWords(this.sites[site]!).call.split(' ')[0]!;
     const hit: FaultPlan = {
       label: LABEL,
@@ -103,11 +112,16 @@ export class AddedHits implements CandidateSource {
       durationUs: 0,
       params: { ...params, call, site, nth },
     };
-    const ofOthers =
-      this.hitsAllNodes && kind === POWER_LOSS ? [powerLossOfAll(`${LABEL}-all`, following(LABEL, 0))] : [];
-    const added = [hit, ...ofOthers];
+    const added = [hit, ...this.lossAfter(crash)];
     // The stored plan may come from an earlier retest, and have these labels already.
     const kept = this.plan.faults.filter((fault) => !added.some(({ label }) => label === fault.label));
     return { ...this.plan, faults: [...kept, ...added] };
+  }
+
+  private lossAfter(crash: Crash): FaultPlan[] {
+    const isKill = crash === UNFINISHED_SYNC;
+    if (!isKill && !(this.hitsAllNodes && crash.kind === POWER_LOSS)) return [];
+    const loss = powerLossOfAll(`${LABEL}-loss`, following(LABEL, isKill ? AFTER_KILL_US : 0));
+    return [this.hitsAllNodes ? loss : { ...loss, target: REACHER }];
   }
 }
