@@ -24,6 +24,19 @@ export interface Link {
   readonly isWhole?: boolean;
 }
 
+/** The moment from which a node was wrong, which may lie long before the symptom. */
+export interface FirstWrong {
+  /**
+   * What the node did last before its data first differed: it restarted, took a `snapshot` from a peer, cut its log, or
+   * wrote entries. With `unknown` the run shows none of these. The other two kinds are numbers that a restart has lowered.
+   */
+  readonly kind: 'restart' | 'snapshot' | 'truncation' | 'write' | 'unknown' | 'lowered-term' | 'lowered-commit';
+  readonly node: string;
+  readonly atUs: number;
+  /** The function, and its file and line. */
+  readonly place?: CodeStack[number];
+}
+
 export interface Chain {
   /** In the place of the sentence of the finding. */
   readonly symptom?: string | undefined;
@@ -39,4 +52,5 @@ export interface Chain {
   readonly hosts: readonly number[];
   /** A node has failed on its own files, so neither its peers nor the network have a part in it. */
   readonly isLocal?: boolean;
+  readonly firstWrong?: FirstWrong;
 }

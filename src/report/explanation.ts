@@ -1,3 +1,4 @@
+import type { FirstWrong } from '../engine/chain.ts';
 import type { LostFile } from '../engine/narrator.ts';
 import { countText } from '../plan/count-text.ts';
 import type { FaultPlan } from '../plan/plan.ts';
@@ -15,6 +16,8 @@ export interface Explanation {
   /** Of a user's cluster. Older files do not have it. */
   readonly brief?: Brief;
   readonly tested?: Tested;
+  /** Of a user's cluster, if the run shows it. */
+  readonly firstWrong?: FirstWrong;
   /** What `firedrill why` found, where it was run. */
   readonly odds?: Odds;
   /** Of a finding of the search for races. It stands before the steps. */

@@ -156,6 +156,7 @@ export function explain(
   return {
     headline: [headline, ...(hasCause ? [] : (brief?.facts ?? []))].join(' '),
     ...(brief && { brief: { ...brief, unfitNotes: hiddenFaults } }),
+    ...(chain?.firstWrong && { firstWrong: chain.firstWrong }),
     ...(check?.faults && {
       tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
     }),
