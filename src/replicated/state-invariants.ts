@@ -3,18 +3,24 @@ import type { Finding } from '../plan/result.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { type NodeState, READY } from '../system/definition/cluster.ts';
 import { BALLOT_HINT, standingOf, termText } from '../system/definition/terms.ts';
+import { Digests, LAG_HINT, mayBeApplying } from './digests.ts';
 import { propertyHint } from './switches.ts';
 
 /** The invariants of a replicated log on the states of its nodes, however those were read. */
 export class StateInvariants {
   /** By term or ballot. */
   readonly leaders = new Map<string, { readonly name: string; readonly term: number }>();
+  readonly digests: Digests;
   private readonly engine: Engine;
   private readonly properties: Readonly<Record<string, unknown>>;
+  /** The states can be right or wrong, and only a change of the config can tell which. */
+  private readonly onUnclear: (problem: string, remedy: string) => void;
 
-  constructor(engine: Engine, properties: StateInvariants['properties']) {
+  constructor(engine: Engine, properties: StateInvariants['properties'], onUnclear: StateInvariants['onUnclear']) {
+    this.onUnclear = onUnclear;
     this.engine = engine;
     this.properties = properties;
+    this.digests = new Digests(engine.world);
   }
 
   checkBound(node: Machine, { commit_number = -Infinity, op_number = Infinity }: NodeState): void {
@@ -45,6 +51,18 @@ export class StateInvariants {
     if (other !== node.name)
       this.fail(node, READY.oneLeader, ballot === undefined ? { term, other, hint: BALLOT_HINT } : { ballot, other });
     this.leaders.set(key, { name: node.name, term });
+  }
+
+  /** Both states are of the same process. */
+  checkDigest(node: Machine, state: NodeState, before: NodeState): void {
+    const conflict = this.digests.take(node, state);
+    if (conflict === undefined || !this.isOn(READY.digest)) return;
+    if (!mayBeApplying(state, before)) this.fail(node, READY.digest, conflict);
+    else
+      this.onUnclear(
+        `the digest of ${node.name} changed while its commit_number stayed ${state.commit_number}`,
+        LAG_HINT,
+      );
   }
 
   isOn(property: string): boolean {

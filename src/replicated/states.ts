@@ -44,7 +44,10 @@ export class NodeStates {
     this.members = members;
     this.current = evidence.nodes;
     this.properties = properties;
-    this.invariants = new StateInvariants(engine, properties);
+    this.invariants = new StateInvariants(engine, properties, (problem, remedy) => {
+      if (isOfSystem(engine, false)) engine.giveUp(`${problem}; ${remedy}`);
+      else evidence.abandon(new UserError(`state: ${problem}`, remedy, { code: 'wrong-answer' }));
+    });
   }
 
   /** The host that leads in the highest term, or -1. */
@@ -103,6 +106,7 @@ export class NodeStates {
     const before = latest?.life === life ? latest.state : {};
     this.invariants.checkBound(node, state);
     this.invariants.checkRise(node, state, before);
+    this.invariants.checkDigest(node, state, before);
     if (before.role !== 'leader' || !isSameTerm(before, state)) this.invariants.checkLeader(node, state);
     this.show(node, life, state);
   }
@@ -159,9 +163,10 @@ export class NodeStates {
     if (this.current.has(node.name) && this.latest.get(node)?.life !== life) this.lose(node, 'it has restarted');
   }
 
-  /** A cluster that is restored from a backup may count its terms from the beginning. */
+  /** A cluster that is restored from a backup may count its terms and entries from the beginning. */
   forgetTerms(): void {
     this.invariants.leaders.clear();
+    this.invariants.digests.clear();
   }
 
   /** How a node shows that it follows the leader: it has got further than `committed`, or it only says so. */

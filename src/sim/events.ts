@@ -163,6 +163,8 @@ export type NoteEvent =
       readonly op: number | undefined;
       readonly voters: readonly string[] | undefined;
     }
+  /** The node reports this digest of its entries up to `position`. */
+  | { readonly type: 'digest'; readonly position: number; readonly digest: string }
   /** The node reports that it leads. `voters` are the hosts that firedrill knows to vote. */
   | {
       readonly type: 'election';

@@ -15,21 +15,14 @@ export interface Integer {
   exact(): bigint;
 }
 
-const NUMBERS = ['term', 'commit_number', 'op_number'] as const;
+const NUMBERS = ['term', 'commit_number', 'op_number', 'applied_number'] as const;
 
 const isPath = (word: string): boolean => !/^([+-]|\d+)$/.test(word);
 
-export function pathsIn({ role, vote, term, ballot, commit_number, op_number, extra = {} }: StateVariables): string[] {
-  const sums = [
-    role,
-    vote,
-    term,
-    ballot?.number,
-    ballot?.node,
-    commit_number,
-    op_number,
-    ...Object.values(extra),
-  ].flat();
+export function pathsIn(variables: StateVariables): string[] {
+  const { role, vote, term, ballot, commit_number, op_number, applied_number, digest, extra = {} } = variables;
+  const numbers = [term, ballot?.number, ballot?.node, commit_number, op_number, applied_number];
+  const sums = [role, vote, ...numbers, digest, ...Object.values(extra)].flat();
   return [...new Set(sums.flatMap((sum) => sum?.split(' ').filter(isPath) ?? []))];
 }
 
@@ -64,6 +57,7 @@ export class Formulas {
   private readonly variables: StateVariables;
   private readonly role: readonly Integer[] | undefined;
   private readonly ballotNode: Integer | undefined;
+  private readonly digest: Integer | undefined;
   private readonly numbers: readonly { field: (typeof NUMBERS)[number]; sums: readonly Integer[] }[];
   private readonly extra: readonly { name: string; sums: readonly Integer[] }[];
   private readonly plainTerm: Integer | undefined;
@@ -71,12 +65,13 @@ export class Formulas {
 
   constructor(given: StateVariables, integers: ReadonlyMap<string, Integer>) {
     const variables = given.ballot ? { ...given, term: given.ballot.number } : given;
-    const { role, vote, ballot, extra = {} } = variables;
+    const { role, vote, ballot, digest, extra = {} } = variables;
     const sumsOf = (formula: Formula): Integer[] => [formula].flat().map((sum) => sumOf(sum, integers));
     this.variables = variables;
     this.role = role === undefined ? undefined : sumsOf(role);
     this.votedFor = vote === undefined ? undefined : sumOf(vote, integers);
     this.ballotNode = ballot && sumOf(ballot.node, integers);
+    this.digest = digest === undefined ? undefined : sumOf(digest, integers);
     this.numbers = NUMBERS.flatMap((field) => (variables[field] ? { field, sums: sumsOf(variables[field]) } : []));
     this.extra = Object.entries(extra).map(([name, formula]) => ({ name, sums: sumsOf(formula) }));
     this.plainTerm = integers.get(String(variables.term));
@@ -105,6 +100,7 @@ export class Formulas {
       const node = Number.isSafeInteger(value) ? value : String(BigInt.asUintN(64, this.ballotNode.exact()));
       state.ballot = { number: state.term!, node };
     }
+    if (this.digest !== undefined) state.digest = BigInt.asUintN(64, this.digest.exact()).toString(16);
     if (this.extra.length > 0)
       state.extra = Object.fromEntries(this.extra.map(({ name, sums }) => [name, largestOf(sums)]));
     return state;

@@ -35,8 +35,10 @@ const hasSameStanding = (one?: Sample, other?: Sample): boolean =>
   isSameTerm(one?.state, other?.state) &&
   one?.ballot.vote === other?.ballot.vote;
 
+const OF_LOG = ['commit_number', 'op_number', 'applied_number', 'digest'] as const;
+
 const hasSameLog = (one?: Sample, other?: Sample): boolean =>
-  one?.state.commit_number === other?.state.commit_number && one?.state.op_number === other?.state.op_number;
+  OF_LOG.every((field) => one?.state[field] === other?.state[field]);
 
 /** Reads and checks the state of one node, from a start of its server to the end of that process. */
 export class NodeReader {
@@ -123,6 +125,7 @@ export class NodeReader {
     if (sample !== undefined && this.log.rest(forUs, updateUsMax)) {
       states.invariants.checkBound(node, sample.state);
       states.invariants.checkCommitRise(node, sample.state, this.settledLog);
+      states.invariants.checkDigest(node, sample.state, this.settledLog);
       this.settledLog = sample.state;
     }
     return this.whole.rest(forUs, updateUsMax);

@@ -33,6 +33,10 @@ export interface NodeState {
   readonly commit_number?: number;
   /** The position of the last entry in its log. */
   readonly op_number?: number;
+  /** A hash of the applied entries, or of the data that they have made. It must be equal wherever `commit_number` is. */
+  readonly digest?: string | number;
+  /** The position of the last entry that `digest` covers. Report it if a node may apply an entry later than it commits it. */
+  readonly applied_number?: number;
   /** Anything else that your own properties need. */
   readonly extra?: Readonly<Record<string, unknown>>;
 }
@@ -81,6 +85,9 @@ export interface StateVariables {
   readonly noVote?: number;
   readonly commit_number?: string | readonly string[];
   readonly op_number?: string | readonly string[];
+  /** An integer that holds a hash of the applied entries. */
+  readonly digest?: string;
+  readonly applied_number?: string | readonly string[];
   readonly extra?: Readonly<Record<string, string | readonly string[]>>;
   /** For how long a thread may wait in the middle of an update, apart from waits for the disk. The default is 100. */
   readonly updateMsMax?: number;
@@ -120,6 +127,7 @@ export const READY = {
   commit_number: 'commit_number never falls',
   term: 'term never falls',
   oneLeader: 'one leader in a term',
+  digest: 'equal commits have equal digests',
   keepsTerm: 'a restart keeps the term',
   keepsVote: 'a restart keeps the vote',
   oneVote: 'one vote in a term',

@@ -30,6 +30,8 @@ const VARIABLES = z
     noVote: z.int(),
     commit_number: largest,
     op_number: largest,
+    digest: sum,
+    applied_number: largest,
     extra: z.record(z.string(), largest),
     updateMsMax: z.int().min(0).max(60_000),
   })
@@ -40,7 +42,11 @@ const VARIABLES = z
   )
   .refine((each) => (each.role === undefined) === (each.roles === undefined), '`role` and `roles` need each other')
   .refine(({ ballot, term }) => ballot === undefined || term === undefined, '`ballot` takes the place of `term`')
-  .refine(({ vote, term }) => vote === undefined || term !== undefined, '`vote` needs `term`');
+  .refine(({ vote, term }) => vote === undefined || term !== undefined, '`vote` needs `term`')
+  .refine(
+    (each) => each.digest === undefined || (each.applied_number ?? each.commit_number),
+    '`digest` needs `commit_number` or `applied_number`',
+  );
 
 export const STATE_IN_MEMORY = z.strictObject({
   memory: formBy((value) => (typeof value === 'string' ? z.enum(['hashicorp/raft', 'etcd/raft']) : VARIABLES)),

@@ -71,6 +71,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
     '{on} sent a message in term {was} at {sentUs}, and was in term {is} after a restart',
   'INV-ALWAYS a restart keeps the vote':
     '{on} had voted for {was} in term {term} when it sent a message at {sentUs}, and its vote was {is} after a restart',
+  'INV-ALWAYS equal commits have equal digests':
+    '{on} reported the digest {is} for the entries up to {position}, and {other} had reported {was}',
   'INV-ALWAYS': 'the assertion "{site}" failed',
   'INV-RECOVERS node-does-not-answer': '{pending}; all faults have ended, and it is not listed under `passive`',
   'INV-NO-EXCEPTION fatal-line': '{on} printed a line that logLines calls fatal: {line}',
