@@ -4,6 +4,8 @@ import type { FaultPlan, RunPlan } from './plan.ts';
 export const NEXT_EPISODE = 'load.episode';
 /** The kind of fault that lets a cluster recover within an episode, and checks it. */
 export const QUIET = 'load.quiet';
+/** What views show for both, since neither is a fault to a reader. */
+export const QUIET_WORDS = 'a pause between faults';
 
 export interface Episode {
   /** They count their marks from the beginning of the episode. */

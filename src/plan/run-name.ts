@@ -7,9 +7,18 @@ interface Named extends Pick<RunPlan, 'settings'> {
   readonly isBaseline?: boolean | undefined;
 }
 
-/** A run as messages name it: `seed 17`, or `branch-15` for a derived run, which its seed does not give again. */
+/** A plan names its source, as in `copies-9`, which means nothing to a reader. Only in a search is the number the run's own. */
+function derivedWords(derived: string): string {
+  const [, source, number] = /^(.+)-(\d+)$/.exec(derived) ?? [];
+  if (source === 'variation') return 'a variation of the saved plan';
+  if (source === 'spared') return 'a run behind an accepted failure';
+  return source === undefined ? derived : `derived run ${number}`;
+}
+
+/** A run as messages name it. A derived run is not named by its seed, which does not give it again. */
 export function runName({ seed, derived, isBaseline }: Named): string {
-  return isBaseline ? 'the run without faults' : (derived ?? `seed ${seed}`);
+  if (isBaseline) return 'the run without faults';
+  return derived === undefined ? `seed ${seed}` : derivedWords(derived);
 }
 
 /** The same with its scenario. The id of random faults, `SYSTEM-swarm`, means nothing to a reader, so it is put in words. */

@@ -5,6 +5,8 @@ import { type Dimension, levelKey, levelWords } from '../plan/rounds.ts';
 export interface RoundRow {
   readonly question: string;
   readonly pairs: RoundCount['pairs'];
+  /** The rounds in which none of the levels took effect, as when a fault found nothing to hit, or only threads slept. */
+  readonly without: number;
   /** `key` is the name that plans and scenarios have for it, as in `away=cut`. */
   readonly levels: readonly { readonly key: string; readonly words: string; readonly rounds: number }[];
 }
@@ -44,12 +46,13 @@ const ANSWERS: Readonly<Record<string, string>> = {
 /** The names of the levels of the other dimensions answer their questions by themselves. */
 const IN_STORY_WORDS: readonly Dimension[] = ['who', 'away', 'back'];
 
-export function roundRows({ levels }: RoundCount): RoundRow[] {
+export function roundRows({ rounds: total, levels }: RoundCount): RoundRow[] {
   return [...Map.groupBy(levels, ({ dimension }) => dimension as Dimension)].map(([dimension, own]) => {
     const sum = (part: 'tested' | 'possible'): number => own.reduce((all, { pairs }) => all + pairs[part], 0);
     return {
       question: QUESTIONS[dimension] ?? dimension,
       pairs: { tested: sum('tested'), possible: sum('possible') },
+      without: own.reduce((left, { rounds }) => left - rounds, total),
       levels: own.map(({ level, rounds }) => {
         const key = levelKey(dimension, level);
         const ofStory = IN_STORY_WORDS.includes(dimension) ? levelWords(dimension, level) : undefined;

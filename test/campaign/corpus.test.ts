@@ -223,7 +223,7 @@ describe('firedrill corpus', () => {
     const { code, out } = await start(folder, {});
     expect(code).toBe(1);
     expect(out).toContain('must pass (INV-DURABLE-ACK @ ');
-    expect(out).toContain('\n  lost a vote\n0 of 1 entries end as expected\n');
+    expect(out).toContain('\n  lost a vote\n0 of 1 corpus entry passed\n');
   });
 
   it('marks the signature as known in a campaign database that is there', async () => {
@@ -255,7 +255,7 @@ describe('firedrill corpus', () => {
     expect((await start(folder, { action: 'add', bundle, note: 'mended' })).out).toContain(
       '(a regression test for INV-RECOVERS @ )',
     );
-    expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 entries end as expected\n' });
+    expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 corpus entry passed\n' });
   });
 
   it('keeps a literal variant as one that must fail', async () => {

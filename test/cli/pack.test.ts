@@ -105,7 +105,7 @@ describe.skipIf(!needs())('a pack', () => {
     const folder = elsewhere();
     buildLibrary(folder, 0);
     const both = await replayIn(folder, '--runs', '2');
-    expect(both.out).toMatch(/^reproduced with the bundle's own programs.*: passed\n.*ENDS OTHERWISE NOW/s);
+    expect(both.out).toMatch(/^reproduced with the bundle's own programs.*: passed\n.*THIS BUILD GIVES ANOTHER RUN/s);
     expect(both.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
     const packed = JSON.parse((await replayIn(folder, '--pack', '--json')).out);
     expect(packed).toMatchObject({ reproduced: true, fromPack: ['/app/libanswer.so'] });

@@ -121,7 +121,9 @@ describe('replay', () => {
     const versions = { firedrill: '10.0.0', node: 'v99.0.0' };
     const { code, out } = await start(path, {}, { ...fakeEngine({ runPlan }), versions });
     expect(code).toBe(0);
-    expect(out).toContain(`ENDS OTHERWISE NOW (bundle and replay): hash 0000000100000001 and ${'f'.repeat(16)}`);
+    expect(out).toContain(
+      `THIS BUILD GIVES ANOTHER RUN (bundle and replay): hash 0000000100000001 and ${'f'.repeat(16)}`,
+    );
     expect(out).toMatch(
       /the model has changed since: written by firedrill 9\.9\.9\+[0-9a-f]{16} on .*, this is 10\.0\.0\+/,
     );

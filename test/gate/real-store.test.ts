@@ -36,7 +36,10 @@ describe('behind an accepted crash', () => {
   const lines = ['fuzz --seeds 1..3 --verbose', 'explore --seeds 1..3 --shrink-for 1s', 'gate --commit a --verbose'];
 
   it.each(everyNth(2, lines))('%s finds lost data', async (line) => {
-    expect(await ending('empties', line)).toMatchObject({ code: 1, said: expect.stringMatching(/spared-\d+/) });
+    expect(await ending('empties', line)).toMatchObject({
+      code: 1,
+      said: expect.stringMatching(/spared-\d+|a run behind an accepted failure/),
+    });
   });
 
   it.each(sweep(lines.slice(0, 1), lines))('%s passes if nothing else is wrong', async (line) => {

@@ -86,7 +86,7 @@ describe('a retest finds a bug that an edit has kept', () => {
   it('and lets a fix pass, without a hit in unrelated code', async () => {
     const tested = await retested({ ...split, other: FORMER.other }, crashAt('other', 1, 1));
     expect(retestText(tested)).toMatch(
-      /^it reached the trigger in 3 runs .* 7 of 7 .* \d+ runs with changed faults passed too/,
+      /^the failure's faults took effect in 3 runs, .* 7 of 7 .* \d+ runs with changed faults passed too/,
     );
   });
 

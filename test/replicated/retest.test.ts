@@ -102,7 +102,7 @@ describe('a plan is tied to roles', () => {
     expect(plans.map((plan) => isVariationOf(plan, measured.plan))).toEqual([true, false]);
     const tested = await retest({ plan: failed!.plan, sought, measured }, await clusterWith(() => false));
     expect(retestText(tested)).toMatch(
-      /^it reached the trigger in 5 runs and failed in none, where 7 of 8 failed before; \d+ runs with changed faults passed too$/,
+      /^the failure's faults took effect in 5 runs, and none failed, where 7 of 8 failed before; \d+ runs with changed faults passed too$/,
     );
   });
 });

@@ -6,6 +6,7 @@ import type { Runner } from '../../campaign/reduce/retest/runner.ts';
 import { saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { commandFor } from '../../campaign/target-words.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { makeFolder, orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -100,7 +101,10 @@ function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEnt
   const passes = verdicts.flatMap(({ name, outcome, retest: tested, bundle }) =>
     outcome === 'kept' && tested ? [`${name}: ${tested.text}`, ...replayLines(bundle)] : [],
   );
-  return [...passes, ...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as expected`];
+  const mustPass = verdicts.every(({ expect }) => expect === 'passes');
+  const outcome = mustPass ? 'passed' : 'passed, or failed where they must';
+  const total = countText(verdicts.length, 'corpus entry', 'corpus entries');
+  return [...passes, ...lines, `${verdicts.length - off.length} of ${total} ${outcome}`];
 }
 
 function writeJunit(path: string, verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): void {

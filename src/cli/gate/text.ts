@@ -48,7 +48,7 @@ export function gateText(gate: EndedGate, style: ScreenStyle): string {
     failures,
     rows: [
       ...testedRows(gate),
-      ...(failures.length === 0 ? limitRows(gate) : []),
+      ...(failures.length === 0 ? limitRows(gate) : retestRow(attestation)),
       ...problemRows(others, next),
       ...row('', reasonMeanings(others), { rank: 'limit' }),
       ...row('Report', [page]),
@@ -132,16 +132,15 @@ function canaryItems({ canaries, code, verdict }: Attested): string[] {
       : [];
   const names = (some: typeof own): string => listText([...new Set(some.map(({ id }) => id))]);
   const [found, open] = [own.filter(({ killed }) => killed), own.filter(({ isUndecided }) => isUndecided)];
-  const judged = own.length - open.length;
+  const planted = `${countText(own.length, 'bug')} planted on purpose, as the policy asks, to test this gate`;
   return [
-    ...(judged === 0
-      ? []
-      : [
-          `found ${found.length} of ${countText(judged, 'bug')} planted on purpose, as the policy asks, to test this gate`,
-        ]),
+    ...(open.length === own.length ? [] : [`found ${found.length} of ${planted}`]),
     ...(open.length === 0 ? [] : [`${names(open)} cannot be judged until the failure is fixed`]),
   ];
 }
+
+/** The entries that were not retested are at the end of the list, and matter most. */
+const retestRow = ({ corpus = [] }: Attested): Part[] => row('Retests', corpus.toReversed(), { rank: 'limit' });
 
 function limitRows({ attestation, scope, model }: EndedGate): Part[] {
   const { exercised, waived, config, seeds, notSimulated = [], races = [], restsOn = [] } = attestation;
@@ -170,8 +169,7 @@ function limitRows({ attestation, scope, model }: EndedGate): Part[] {
   return [
     ...row('Checked', scope.checks),
     ...row('Data', [data]),
-    // The entries that were not retested are at the end of the list, and matter most.
-    ...row('Retests', attestation.corpus?.toReversed() ?? [], { rank: 'limit' }),
+    ...retestRow(attestation),
     ...row('Left out', leftOut, { rank: 'limit' }),
     ...row('Ignored', ignored, { rank: 'limit' }),
     ...row('Caveats', limits, { rank: 'limit' }),

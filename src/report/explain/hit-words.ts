@@ -27,6 +27,7 @@ export function hitWords({ kind, params }: FaultPlan, words: string): string | u
     return `one thread sleeps in ${shortName(String(params['function']))}, while the others go on`;
   const { site, when = 'before', call = 'write', state } = params;
   if (!site) return undefined;
+  if (kind === 'disk.error-in-call') return `the ${call} returns an error`;
   const what = EFFECTS[kind] ?? words;
   const moment = kind.startsWith('disk.') ? 'at' : when === 'between-pages' ? 'between two pages of' : when;
   const chosen = STATES[String(state)];

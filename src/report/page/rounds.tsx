@@ -34,6 +34,11 @@ export function Rounds({ count: { rounds, pairs, triples }, rows }: { count: Cou
                     {level.words} <b>{grouped(level.rounds)}</b>
                   </span>
                 ))}
+                {row.without > 0 && (
+                  <span class="level">
+                    none of these took effect <b>{grouped(row.without)}</b>
+                  </span>
+                )}
                 {row.levels.length === 1 && <span class="quiet">The config allows nothing else.</span>}
               </td>
               <td class="number">{row.levels.length === 1 ? '–' : percentOf(row.pairs)}</td>

@@ -1,6 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
+import { eventsOf } from '../../engine/recorded-events.ts';
 import { systemOf } from '../../engine/systems/known.ts';
-import type { RunPlan } from '../../plan/plan.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { isContradicting } from '../clients/history.ts';
 import type { Recorded } from '../explain/explain.ts';
@@ -53,12 +54,21 @@ export function factsOf(plan: RunPlan, recorder: Recorder, recorded: Recorded, t
   return {
     title,
     showsOutputFirst: showsOutputFirst(systemOf(plan.system)),
-    faults: plan.faults,
+    faults: withHitHosts(plan.faults, recorded),
     alerts: plan.alerts?.rules ?? [],
     findings: recorder.findings.map((finding, index) => ({ ...finding, row: rows[index] ?? finding.row })),
     terminal: recorder.terminal,
     contradiction: operationsOf(recorded).filter(isContradicting),
   };
+}
+
+/** A plan may aim at a role, and only the run shows which node had it. */
+function withHitHosts(faults: readonly FaultPlan[], recorded: Recorded): FaultPlan[] {
+  const hits = eventsOf(recorded, 'fault');
+  return faults.map((fault) => {
+    const hosts = hits.find(({ event }) => event.fault.label === fault.label)?.event.hosts ?? [];
+    return fault.target.kind === 'role' && hosts.length > 0 ? { ...fault, target: { kind: 'hosts', hosts } } : fault;
+  });
 }
 
 function rowsOfKind(chunks: readonly Chunk[], kind: number): number[] {

@@ -3,6 +3,7 @@ import type { RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { hostsText } from '../../faults/fault-line.ts';
 import { faultKind } from '../../faults/kinds.ts';
+import { NEXT_EPISODE, QUIET, QUIET_WORDS } from '../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { faultMoments, markMoments } from '../../scenarios/rehearsal/moments.ts';
@@ -189,6 +190,8 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     const isLasting = (!isOver && kind?.lasts === 'lasting') || (fault?.durationUs ?? 0) > 0;
     const toUs = end?.atUs ?? (isLasting && !kind?.restarts ? virtualUs : atUs);
     const host = hosts.length === 1 ? hosts[0]! : -1;
+    const isQuiet = fault?.kind === QUIET || fault?.kind === NEXT_EPISODE;
+    if (isQuiet) return [{ kind: 'fault' as const, name: label, detail: QUIET_WORDS, host: -1, fromUs: atUs, toUs }];
     const detail = `${fault?.kind ?? ''}: ${hostsText(hosts)}`;
     return [{ kind: 'fault' as const, name: label, detail, host, fromUs: atUs, toUs }];
   });

@@ -42,8 +42,7 @@ export function workItems(exercised: Exercised | undefined): string[] {
     operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
     countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'injected fault'),
     points && `crashes forced at ${points.tried} of ${countText(points.reached, 'point')} in I/O code`,
-    rounds &&
-      `${rounds.pairs.tested} of ${rounds.pairs.possible} pairs of conditions under which nodes fail and return`,
+    !!rounds?.rounds && `a node was taken away and brought back ${countText(rounds.rounds, 'time')}`,
   ]);
 }
 

@@ -105,7 +105,7 @@ export class CodeCandidates implements CandidateSource {
     const changed = this.groups?.find(({ hasChanged }) => hasChanged)?.stored[0];
     if (this.hasTooMany && changed !== undefined) {
       const why = this.setting.former ? 'has changed' : 'may have changed, which the stored failure does not record';
-      return `${changed.function} ${why}, and the trigger may be at more than ${MOVES.max} places now`;
+      return `${changed.function} ${why}, and the fault may belong at more than ${MOVES.max} places now`;
     }
     const isLost = (own: CodePlace, possible: readonly CodePlace[]): boolean =>
       possible.every((to) => this.setting.isReached(moveKey(single(own, to))) !== true);

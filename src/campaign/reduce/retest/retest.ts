@@ -126,18 +126,18 @@ function countsText({ passed, nearby, before, others, open, movedTo }: Retest): 
       ? others[0] && `the first with ${signatureOf(others[0])}`
       : `such as one with ${signatureOf(open)}, which is not accepted`;
   return [
-    `it reached the trigger in ${countText(passed, 'run')} and failed in none${rate}`,
+    `the failure's faults took effect in ${countText(passed, 'run')}, and none failed${rate}`,
     ...(nearby === 0 ? [] : [`${countText(nearby, 'run')} with changed faults passed too`]),
     ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
-    ...movedTo.map((words) => `a trigger that is gone was tried at the ${words}`),
+    ...movedTo.map((words) => `a fault whose place is gone was tried at the ${words}`),
   ].join('; ');
 }
 
 function quickText({ answer, runs, passed, others, open = others[0] }: Retest): string {
   if (answer === 'passes')
-    return `its quick form reached the trigger in ${countText(passed, 'run')} and passed, which is no full retest`;
+    return `its quick form passed in ${countText(passed, 'run')} with the failure's faults, which is no full retest`;
   if (open !== undefined) return `inconclusive: a run of its quick form ended with ${signatureOf(open)}`;
-  return `inconclusive: its quick form passed with the trigger in none of ${countText(runs, 'run')}; a full retest also tries other places`;
+  return `inconclusive: its quick form passed with the failure's faults in none of ${countText(runs, 'run')}; a full retest also tries other places`;
 }
 
 export function retestText(tested: Retest): string {
@@ -148,7 +148,7 @@ export function retestText(tested: Retest): string {
     return `inconclusive: its time limit ended the retest after ${countText(runs, 'run')} without the failure`;
   if (isQuick) return quickText(tested);
   if (answer === 'not-reached')
-    return `inconclusive: the trigger is no longer reached, since none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
+    return `inconclusive: none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
   if (answer === 'passes') return countsText(tested);
   const reason = unchecked === undefined ? doubt : `too few runs passed at the ${unchecked}`;
   const left = reason === undefined || open !== undefined ? '' : `; ${reason}`;

@@ -1,3 +1,4 @@
+import { NEXT_EPISODE, QUIET, QUIET_WORDS } from '../../../plan/cluster-episodes.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { cell, cellText, type Line, line, shortNames, type Tone } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -42,6 +43,7 @@ function faultWord(run: Recording, state: Float64Array, index: number): (typeof 
 }
 
 function faultText({ kind, label, target }: FaultPlan, run: Recording): string {
+  if (kind === QUIET || kind === NEXT_EPISODE) return QUIET_WORDS;
   const where =
     target.kind === 'role'
       ? roleText(target.role, target.index)
@@ -50,10 +52,10 @@ function faultText({ kind, label, target }: FaultPlan, run: Recording): string {
   return `${kind} ${where}${label.endsWith(`-${kind}`) ? '' : ` (${label})`}`;
 }
 
-/** The plan names no host for these, because the host depends on who leads at that moment. */
+/** A fault that never came has no host, because that depends on who leads at its moment. */
 function roleText(role: string, index: number): string {
   if (role !== 'in-line') return role;
-  return index === 0 ? 'the leader' : `node ${index} after the leader`;
+  return index === 0 ? 'the leader' : 'a follower';
 }
 
 /** Alerts that fire or are pending; where none is, a word about that. */

@@ -25,13 +25,15 @@ export const wonUs = (scene: Scene, election: Election): number => (announcement
 export function electionLink(scene: Scene, election: Election, rank: number): Link {
   const { host, event } = election;
   const { atUs, place } = announcementOf(scene, election) ?? election;
-  const { op, commit } = scene.stateOf(host, election.atUs) ?? {};
+  const { op, commit, voters } = scene.stateOf(host, election.atUs) ?? {};
+  // The first leader of a cluster whose members join one by one may be alone, so only its own list counts.
+  const knowsVoters = !!voters?.length || election.place > scene.all('election')[0]!.place;
   const numbers = [
-    countText(scene.votersAt(election.atUs).length, 'voter'),
+    ...(knowsVoters ? [countText(scene.votersAt(election.atUs).length, 'voter')] : []),
     ...(op === undefined ? [] : [`log up to ${op}`]),
     ...(commit === undefined ? [] : [`commit ${commit}`]),
   ];
-  const text = `leads${termText(event, ' in ')} (${numbers.join(', ')})`;
+  const text = `leads${termText(event, ' in ')}${numbers.length > 0 ? ` (${numbers.join(', ')})` : ''}`;
   const afterFaultOn = scene.all('election').findLast((each) => each.place < election.place)?.host;
   return { atUs, place, host, text, rank, afterFaultOn };
 }
