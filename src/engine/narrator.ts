@@ -20,6 +20,8 @@ export interface Narrator {
   contradiction?(run: FailedRun): readonly OperationEvent[];
   /** For a cluster: what leads to the first symptom. `moments` are this narrator's own. */
   chain?(run: FailedRun, moments: readonly Moment[]): Chain | undefined;
+  /** For a cluster whose nodes can be read one by one: when to read them next, after the `probes` so far. */
+  nextProbeUs?(run: FailedRun): number | undefined;
   /** Its servers keep copies of one log and elect a leader, so views call them replicas and show their terms. */
   readonly isReplicated?: true;
   /** The text of a file that the `source` of a moment on this host names. */
@@ -36,6 +38,20 @@ export interface FailedRun {
   /** The losses without which a further run has failed in the same way. */
   readonly harmless?: readonly LostFile[] | undefined;
   nameOf(host: number): string;
+  readonly probes?: readonly Probe[] | undefined;
+}
+
+/** What the nodes held at one moment of a run, as a repetition of that run has read it. */
+export interface Probe {
+  readonly atUs: number;
+  readonly copies: readonly NodeCopy[];
+}
+
+export interface NodeCopy {
+  readonly host: number;
+  /** Its commit number. */
+  readonly position: number;
+  readonly items: readonly (readonly [name: string, value: string])[];
 }
 
 /** Marks the first symptom of a failure. The steps are chosen backwards from it. */

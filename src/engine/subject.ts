@@ -7,6 +7,7 @@ import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import type { ClientLook, Look, Screen } from './look.ts';
+import type { NodeCopy } from './narrator.ts';
 import type { IncidentLog, Operations } from './operations.ts';
 import type { Property } from './property.ts';
 
@@ -80,6 +81,8 @@ export interface Subject {
   remember?(): Remembered;
   /** Whether a property could not decide within its bounds: then the run is no proof (R21). */
   undecided?(): boolean;
+  /** Reads what each node holds now. The run cannot go on after that. */
+  readCopies?(): NodeCopy[];
   /** Coverage points before this time trigger no fault. */
   readonly bootUs?: Us;
   /** Runs a boot that no fault may hit, and then starts the nemesis. A subject with `drive` calls this itself. */

@@ -9,6 +9,7 @@ interface Asked {
   readonly recording: boolean;
   readonly recordDecisions?: boolean;
   readonly stopAt?: object;
+  readonly pauses?: object;
   readonly mustStop?: (() => boolean) | undefined;
 }
 
@@ -39,11 +40,11 @@ export class Variations<Options extends Asked, Outcome extends Ended> {
 
   /**
    * Its runs reject with a `UserError` if they have not ended when the time is over, and so show nothing. A plan whose
-   * result is known does not run again, unless its trace or its decisions are asked for.
+   * result is known does not run again, unless its trace, its decisions or pauses are asked for.
    */
   until(isOver: () => boolean): VariationRun<Options, Outcome> {
     const run = async (plan: RunPlan, options: Options): Promise<Outcome> => {
-      const known = options.recording || options.recordDecisions ? undefined : this.known(plan);
+      const known = options.recording || options.recordDecisions || options.pauses ? undefined : this.known(plan);
       if (known !== undefined) return known;
       const outcome = isOver() ? undefined : await this.run(plan, { ...options, mustStop: isOver });
       if (outcome === undefined || isOver()) throw new UserError('no time is left for further runs', 'allow more time');

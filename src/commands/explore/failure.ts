@@ -20,6 +20,7 @@ import { explain } from '../../report/explain/explain.ts';
 import { checkFaults } from '../../report/explain/needed-faults.ts';
 import { withNeededFiles } from '../../report/explain/needed-files.ts';
 import { notesOnExt4 } from '../../report/explain/on-ext4.ts';
+import { probesOf } from '../../report/explain/probes.ts';
 import { countText } from '../../report/explain/words.ts';
 import { explanationLines } from '../../report/explanation.ts';
 import { accountOf } from '../../system/explain/account.ts';
@@ -149,7 +150,8 @@ async function explained(
   const shown = check?.smaller ?? { recorded, finding };
   const smallest = shown.recorded.result;
   const tested = (await withNeededFiles(smallest, shown.finding, run).catch(ignoreUserError)) ?? shown.finding;
-  const explanation = explain(system, shown.recorded, tested, undefined, check);
+  const probes = check && (await probesOf(system, shown.recorded, shown.finding, run));
+  const explanation = explain(system, shown.recorded, tested, undefined, check && { ...check, probes });
   const notes = await notesOnExt4(shown.recorded, shown.finding, run);
   const account = accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] });
   saved.write({ ...smallest, findings: [tested, ...smallest.findings] }, account, runs.recordingOf(smallest, account));

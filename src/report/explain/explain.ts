@@ -54,6 +54,7 @@ export interface FaultCheck {
   readonly split?: number | undefined;
   readonly notes?: readonly string[];
   readonly passing?: FailedRun['passing'];
+  readonly probes?: FailedRun['probes'];
   /** The run without the needless faults, whose effects would mislead a reader. */
   readonly smaller?: { readonly recorded: Recorded; readonly finding: Finding } | undefined;
 }
@@ -82,7 +83,12 @@ function withProof(
 }
 
 function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
-  const run = { ...failedRun(system, recorded, finding), passing: check.passing, harmless: check.harmless };
+  const run = {
+    ...failedRun(system, recorded, finding),
+    passing: check.passing,
+    harmless: check.harmless,
+    probes: check.probes,
+  };
   const all = withProof(run, momentsOf(system, recorded, run), check);
   const behind = faultsBehind(run, all);
   const dropped = all.filter(isFault).filter(({ plannedAs }) => check.needless?.has(plannedAs));

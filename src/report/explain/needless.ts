@@ -9,6 +9,7 @@ import { checkFaults } from './needed-faults.ts';
 import { withNeededFiles } from './needed-files.ts';
 import { checkLosses } from './needed-losses.ts';
 import { notesOnExt4 } from './on-ext4.ts';
+import { probesOf } from './probes.ts';
 
 /** Each fault takes one or two whole runs to check, and the reader is waiting. */
 const CHECKS_MAX = 5;
@@ -30,9 +31,10 @@ async function explainWithNeededFaults(
   const isChecked = system.digest !== undefined && (plan.alerts === null || system.hasWorkload);
   if (finding === undefined || verdict !== 'failed' || !isChecked) return explainRun(system, recorded, odds);
   if (system.hasWorkload) {
+    const probes = await probesOf(system, recorded, finding, run);
     const check = await checkFaults(system, recorded, finding, run, false);
     const tested = (await withNeededFiles(recorded.result, finding, run).catch(ignoreUserError)) ?? finding;
-    return explain(system, recorded, tested, odds, check);
+    return explain(system, recorded, tested, odds, { ...check, probes });
   }
   const failsWith = async (isKept: (fault: FaultPlan) => boolean): Promise<boolean> => {
     const { result } = await run({ ...plan, faults: plan.faults.filter(isKept) }, { recording: false });

@@ -17,6 +17,7 @@ import { startMsOf } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
 import { usualSettings } from '../definition/settings.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
+import { canProbe, nextProbeUs } from '../explain/chain/first-wrong/probe-times.ts';
 import { narratorWith } from '../explain/narrator.ts';
 import type { Traffic } from '../planner/aimed.ts';
 import type { Baseline } from '../planner/draw.ts';
@@ -94,7 +95,11 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
     guards: [],
     mutants: [],
     meanings: {},
-    narrator: { ...narratorWith(replication), ...(definition.state !== undefined && { isReplicated: true }) },
+    narrator: {
+      ...narratorWith(replication),
+      ...(definition.state !== undefined && { isReplicated: true }),
+      ...(canProbe(definition) && { nextProbeUs }),
+    },
     build(engine, options) {
       const { cluster } = engine.plan;
       // This also keeps shrinking from taking a client away, whose absence `atEnd` might take for the failure.

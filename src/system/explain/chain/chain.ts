@@ -4,6 +4,7 @@ import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { callLink } from './calls.ts';
 import { memberLinks } from './elections.ts';
 import { ofExit } from './exits.ts';
+import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
 import { withOwnWords } from './own-words.ts';
 import { messageIn } from './printed.ts';
 import { Scene } from './scene.ts';
@@ -11,7 +12,7 @@ import { ofLag, ofOutage } from './stalls.ts';
 import { ofWrongState } from './states.ts';
 
 /** The first rule that fits counts. A node that does not start also lags, and may cause an outage. */
-const RULES = [ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
+const RULES = [ofDigests, ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
 const SLEEPS_SHOWN = 2;
 
 /** Threads that were put to sleep or held. Among many, only the last ones on the nodes concerned are shown. */
@@ -50,7 +51,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[]): Chain | und
       ...(chain.isLocal ? [] : memberLinks(scene, chain.end.atUs)),
       ...chain.links,
     ];
-    return withOwnWords(scene, { ...chain, links });
+    return withFirstWrong(scene, withOwnWords(scene, { ...chain, links }));
   }
   return undefined;
 }
