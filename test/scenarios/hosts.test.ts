@@ -31,6 +31,15 @@ it('a group stands for all its hosts, or for one by seed', () => {
   expect(() => scenario('all standbys')).toThrow(/group standbys is not known.*did you mean standby/s);
 });
 
+it('a list of names stands for the hosts of all of them', () => {
+  expect(toPlan(scenario(['standby', 'replica']), 'safe', 1).faults[0]?.target).toEqual({
+    kind: 'hosts',
+    hosts: [0, 1, 2, 3, 4],
+  });
+  expect(() => scenario(['standby', 'replicas'])).toThrow(/group replicas is not known/);
+  expect(() => scenario(['standby', 0])).toThrow(/nor a list of host numbers/);
+});
+
 it('one host can have a slower disk and slower links than the others', () => {
   const own = { disk: { fsync_mean: '20ms' }, network: { bytes_per_ms: 900 } };
   const plan = toPlan(scenario('primary', { per_host: { 1: own } }), 'safe', 1);

@@ -108,8 +108,11 @@ function markText(mark: string): string {
 
 /** Hosts by the names that the commands on the page use. */
 function targetText(scenario: Scenario, target: ScenarioFault['target']): string {
-  if (target.kind === 'group' && target.which === 'all' && systemOf(scenario.system).own) return target.group;
-  if (target.kind === 'group') return `${target.which === 'all' ? 'every' : 'one'} ${target.group}`;
+  if (target.kind === 'group') {
+    const names = target.groups.join(', ');
+    if (target.which === 'any') return `one ${names}`;
+    return systemOf(scenario.system).own ? names : `every ${names}`;
+  }
   if (target.kind === 'role') return `${target.role}${target.index > 0 ? ` ${target.index}` : ''}`;
   const cluster = clusterOf(scenario);
   const name = (host: number): string =>

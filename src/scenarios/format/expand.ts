@@ -121,7 +121,7 @@ export function groupsOf(scenario: Scenario): string[] {
 /** A plan lists the hosts of a group, so that shrinking can take them out one by one. */
 function targetOf({ target, label }: ScenarioFault, seed: number, scenario: Scenario): FaultPlan['target'] {
   if (target.kind !== 'group') return target;
-  const hosts = groupsOf(scenario).flatMap((group, host) => (group === target.group ? [host] : []));
+  const hosts = groupsOf(scenario).flatMap((group, host) => (target.groups.includes(group) ? [host] : []));
   const isDrawn = target.which === 'any' && hosts.length > 1;
   return { kind: 'hosts', hosts: isDrawn ? [stream(seed, `${label}/target`).pick(hosts)] : hosts };
 }

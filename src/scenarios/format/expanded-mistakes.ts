@@ -73,7 +73,7 @@ function groupMistakes(scenario: Scenario, variant: Variant): Mistake[] {
   const within = own === undefined ? [] : ['variants', variant];
   return (own ?? scenario.inject).flatMap(({ target }, index) => {
     if (target.kind !== 'group') return [];
-    const found = unknownName('', 'group', target.group, [...new Set(groupsOf(scenario))]);
+    const found = target.groups.flatMap((group) => unknownName('', 'group', group, [...new Set(groupsOf(scenario))]));
     return found.map((mistake) => ({ ...mistake, path: [...within, 'inject', index, 'target'] }));
   });
 }

@@ -75,14 +75,14 @@ export const pattern = z.string().refine(isPattern, { error: 'is not a regular e
 const ROLES = ['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher', 'majority', 'half'] as const;
 
 const NO_TARGET =
-  'is neither a role (primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority) nor a list of host numbers such as [0, 2]';
+  'is neither a role (primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority) nor a list of host numbers such as [0, 2], or of names such as [n1, n3]';
 
 export type TargetValue =
-  | { readonly kind: 'group'; readonly group: string; readonly which: 'all' | 'any' }
+  | { readonly kind: 'group'; readonly groups: readonly string[]; readonly which: 'all' | 'any' }
   | { readonly kind: 'hosts'; readonly hosts: readonly number[] }
   | { readonly kind: 'role'; readonly role: (typeof ROLES)[number]; readonly index: number };
 
-/** `primary`, `backup`, `backup 1`, `any-replica`, `all-replicas`, or host numbers: `[0, 2]` (replicas first, then clients). */
+/** `primary`, `backup`, `backup 1`, `any-replica`, `all-replicas`, host numbers (replicas first, then clients), or names. */
 export const target = z
   .union(
     [
@@ -93,15 +93,19 @@ export const target = z
           NO_TARGET,
         ),
       z.array(z.int().min(0)).min(1).max(64),
+      z.array(z.string().min(1)).min(1).max(64),
     ],
     { error: NO_TARGET },
   )
   .describe(
-    'primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority, half, a group (all standby, any client), or host numbers such as [0, 2]',
+    'primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority, half, a group (all standby, any client), host numbers such as [0, 2], or names such as [n1, n3]',
   )
   .transform((value): TargetValue => {
-    if (typeof value !== 'string') return { kind: 'hosts', hosts: value };
+    if (typeof value !== 'string') {
+      if (value.every((each) => typeof each === 'number')) return { kind: 'hosts', hosts: value };
+      return { kind: 'group', groups: value, which: 'all' };
+    }
     const [role, index] = value.split(' ');
-    if (role === 'all' || role === 'any') return { kind: 'group', group: index ?? '', which: role };
+    if (role === 'all' || role === 'any') return { kind: 'group', groups: [index ?? ''], which: role };
     return { kind: 'role', role: ROLES.find((each) => each === role) ?? 'any-replica', index: Number(index ?? 0) };
   });
