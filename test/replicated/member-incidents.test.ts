@@ -145,6 +145,19 @@ resolve: [{id: restore, run: '${script}'}]`;
   });
 });
 
+it.each([
+  ['3s', 'passed', ''],
+  ['10m', 'inconclusive', 'not reached: struck:second'],
+])('a scenario needs its second action, which waits %s', { timeout: 120_000 }, async (after, verdict, pending) => {
+  const yaml = `inject:
+  - {label: first, fault: action.compact, target: n1}
+  - {label: second, fault: action.compact, target: [n1], on: {mark: 'struck:first', after: ${after}}}
+fault_phase: 8s`;
+  const adapter = program(ADAPTER.replace('export default {', '$& actions: { compact() {} },'));
+  const system = systemOf({ n1: {} }, { faults: ['action.compact'] }, { adapter });
+  expect(await resultOf(await planOn(system, yaml))).toMatchObject({ verdict, pending });
+});
+
 describe('a node that meets damage', { timeout: 120_000 }, () => {
   const strikes = [{ fault: 'disk.bit-rot', host: 'n3', atMs: 300 }];
   it.each([

@@ -2,6 +2,7 @@
 
 import type { System } from '../../engine/system.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
+import { STRUCK_MARK } from '../../faults/triggers.ts';
 import { isRecord } from '../../plan/input/json.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
@@ -63,6 +64,14 @@ function isRole(target: string, system: string): boolean {
 export const isUsers = (system: string): boolean =>
   addedSystems().some(({ id, own }) => id === system && own !== undefined);
 
+/** Without these, a run would pass in which no fault took effect, or in which an action waited in vain for an earlier one. */
+function marksOfEffect(faults: readonly Mapping[]): string[] {
+  const kinds = faults.map(({ fault }) => String(fault));
+  const repeated = kinds.filter((kind, at) => kind.startsWith('action.') && kinds.indexOf(kind) < at);
+  const labels = faults.filter((_, at) => repeated.includes(kinds[at]!)).map(({ label }) => label);
+  return [...new Set(kinds.map((kind) => `fault:${kind}`)), ...labels.map((label) => `${STRUCK_MARK}${label}`)];
+}
+
 function fillPart(part: Mapping, system: string): void {
   const faults = mappingsIn(part['inject']);
   for (const fault of faults) {
@@ -72,8 +81,7 @@ function fillPart(part: Mapping, system: string): void {
     if (typeof target === 'string' && /^[a-z][a-z0-9.-]*$/.test(target) && !isRole(target, system))
       fault['target'] = `all ${target}`;
   }
-  // Without this, a run in which no fault took effect would pass.
-  if (faults.length > 0) fill(part, { must_reach: [...new Set(faults.map(({ fault }) => `fault:${fault}`))] });
+  if (faults.length > 0) fill(part, { must_reach: marksOfEffect(faults) });
   const { signals } = part;
   if (!isRecord(signals)) return;
   fill(signals, { must_fire: [] });
