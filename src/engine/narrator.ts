@@ -49,7 +49,7 @@ export interface Probe {
 
 export interface NodeCopy {
   readonly host: number;
-  /** Its commit number. */
+  /** Copies with the same position must have the same items. */
   readonly position: number;
   readonly items: readonly (readonly [name: string, value: string])[];
 }

@@ -9,6 +9,7 @@ import { MS, SECOND } from '../sim/time.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { WorkloadClients } from './clients.ts';
 import { Reader } from './ending/reader.ts';
+import { isSame, withoutLag } from './lag.ts';
 import type { Membership } from './membership.ts';
 import type { NodeStates } from './states.ts';
 import type { Steps } from './workloads/script.ts';
@@ -33,18 +34,11 @@ function itemsIn(attempt: Attempt): [string, string][] {
   return itemsOf<LogEntry>(attempt).map(({ offset, value }) => [`${partition}${offset}`, value]);
 }
 
-const differ = (copies: readonly NodeCopy[]): boolean =>
-  copies.some((one) =>
-    copies.some(
-      ({ position, items }) => position === one.position && JSON.stringify(items) !== JSON.stringify(one.items),
-    ),
-  );
-
 function* dump(): Steps<Attempt[]> {
   return [yield { op: 'dump' }];
 }
 
-/** Leaves out the nodes that do not answer. Returns none if they differ only until they have caught up. */
+/** Leaves out the nodes that do not answer. Nodes that are not equal are read again after they have caught up. */
 export function probe(run: ClusterRun, { members, clients, states }: Probed): NodeCopy[] {
   const { engine, definition } = run;
   const { world, nemesis } = engine;
@@ -82,9 +76,9 @@ export function probe(run: ClusterRun, { members, clients, states }: Probed): No
   const areIdle = (): boolean => clients.active.every(({ isIdle, tasks }) => isIdle && tasks.length === 0);
   engine.advance(world.nowUs + SETTLE_US);
   run.waitFor(areIdle, world.nowUs + 2 * definition.workload!.timeoutMs * MS);
-  const copies = areIdle() ? nodes.flatMap(copyOf) : [];
-  if (!differ(copies)) return copies;
+  const held = areIdle() ? nodes.flatMap(copyOf) : [];
+  if (held.every((copy) => isSame(copy, held[0]!))) return held;
   areApart = false;
   engine.advance(world.nowUs + CATCH_UP_US);
-  return differ(nodes.flatMap(copyOf)) ? copies : [];
+  return withoutLag(held, nodes.flatMap(copyOf), clients.history);
 }

@@ -1,48 +1,44 @@
 /** Probes find the moment at which a node began to differ, in repetitions of the failed run. */
 import { expect, it } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
+import type { Attempt } from '../../src/engine/histories/workloads/attempt.ts';
+import type { NodeCopy } from '../../src/engine/narrator.ts';
 import { defineProtocol, type Host, message } from '../../src/library/firedrill.ts';
+import { isSame, withoutLag } from '../../src/replicated/lag.ts';
 import type { Run } from '../../src/report/explain/changed-runs.ts';
 import { explain } from '../../src/report/explain/explain.ts';
 import { probesOf } from '../../src/report/explain/probes.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, type Json, REFUSED } from './stores.ts';
 
-const NODES = [0, 1, 2];
+/** A set that `a` takes and sends to its followers. `c` drops the first value in its second life. */
+const node = (host: Host) => ({
+  values: [] as string[],
+  shown: [] as string[],
+  onStart: () => host.setTimer(0, 50_000, 50_000, 0),
+  onTimer() {
+    if (host.id === 0) for (const peer of [1, 2]) host.send(peer, message('values', this.values));
+    this.onStart();
+  },
+  onMessage(from: number, { kind, body }: Json) {
+    const isFaulty = host.id === 2 && host.incarnation > 1;
+    if (kind === 'values' && body.length >= this.values.length) {
+      this.shown = isFaulty ? body.slice(1) : body;
+      this.values = body;
+    }
+    if (kind !== 'request') return;
+    const { op, value } = body.input;
+    if (op === 'add' && host.id === 0 && !this.values.includes(value))
+      this.shown = this.values = [...this.values, value];
+    const outputs: Json = { add: host.id === 0 || REFUSED, list: this.shown, dump: { all: this.shown.join() } };
+    host.send(from, message('answer', { id: body.id, output: outputs[op] }));
+  },
+});
 
-/**
- * A set that `a` takes and sends to its followers. With `forgets`, `c` drops the first value in its second life. With
- * `lags` it shows its values only as far as the message before the last, although it reports all as committed.
- */
-function nodeWith(bug: string) {
-  return (host: Host) => ({
-    values: [] as string[],
-    shown: [] as string[],
-    onStart: () => host.setTimer(0, 50_000, 50_000, 0),
-    onTimer() {
-      if (host.id === 0) for (const peer of [1, 2]) host.send(peer, message('values', this.values));
-      this.onStart();
-    },
-    onMessage(from: number, { kind, body }: Json) {
-      const isFaulty = host.id === 2 && host.incarnation > 1;
-      if (kind === 'values' && body.length >= this.values.length) {
-        this.shown = isFaulty && bug === 'forgets' ? body.slice(1) : isFaulty && bug === 'lags' ? this.values : body;
-        this.values = body;
-      }
-      if (kind !== 'request') return;
-      const { op, value } = body.input;
-      if (op === 'add' && host.id === 0 && !this.values.includes(value))
-        this.shown = this.values = [...this.values, value];
-      const outputs: Json = { add: host.id === 0 || REFUSED, list: this.shown, dump: { all: this.shown.join() } };
-      host.send(from, message('answer', { id: body.id, output: outputs[op] }));
-    },
-  });
-}
-
-async function runWith(bug: string, dump: boolean) {
+async function runWith(dump: boolean) {
   const system = await systemOf(
     defineProtocol({
-      services: { a: nodeWith(bug), b: nodeWith(bug), c: nodeWith(bug) },
+      services: { a: node, b: node, c: node },
       workload: { kind: 'set', adapter, dump, timeoutMs: 300, burstMax: 0 },
       state: ({ values }) => ({ commit_number: values.length }),
       faults: [],
@@ -61,7 +57,7 @@ it.each([
   ['dumps', true, /^item all is v\d+/],
   ['local reads', false, /^item v\d+ is missing, and there on a/],
 ])('%s show that a node differs since its restart, long before the final reads', async (_, dump, item) => {
-  const { system, recorded, run } = await runWith('forgets', dump);
+  const { system, recorded, run } = await runWith(dump);
   const finding = recorded.result.findings[0]!;
   const probes = await probesOf(system, recorded, finding, run);
   const { firstWrong, brief } = explain(system, recorded, finding, undefined, { probes });
@@ -80,18 +76,26 @@ it.each([
   expect(await probesOf(system, other, finding, run)).toEqual([]);
 });
 
-it('a probe leaves out a node that only lags, even at the same commit number', async () => {
-  const { system, recorded, run } = await runWith('lags', true);
-  const lengths = new Set<number | undefined>();
-  // Only a probe between the two messages after a write meets the lag.
-  const written = recorded.records.filter(({ host, event }) => host === 2 && event?.type === 'state');
-  for (const atUs of [written.at(-2)!.atUs, written.at(-2)!.atUs + 60_000]) {
-    const probing = {
-      ...system,
-      narrator: { ...system.narrator!, nextProbeUs: ({ probes }: Json) => (probes.length === 0 ? atUs : undefined) },
-    };
-    const [probe] = await probesOf(probing, recorded, { atUs } as Json, run);
-    lengths.add(probe?.copies.length);
-  }
-  expect([...lengths]).toEqual([0, NODES.length]);
+const copy = (host: number, position: number, items: Record<string, string>): NodeCopy => ({
+  host,
+  position,
+  items: Object.entries(items),
+});
+const WRITES = [1, 2, 3].map((at) => ({
+  input: { op: 'put', key: 'k', value: `v${at}` },
+  outcome: 'ok',
+  callUs: 10 * at,
+  returnUs: 10 * at + 1,
+})) as Attempt[];
+
+it.each<[string, NodeCopy, Record<string, string>, boolean]>([
+  ['has not applied a committed entry', copy(1, 3, { k: 'v1' }), { k: 'v2', j: 'v3' }, false],
+  ['is behind', copy(1, 1, { k: 'v1' }), { k: 'v2', j: 'v3' }, false],
+  ['goes wrong only when it catches up', copy(1, 1, { k: 'v1' }), { k: 'v1', j: 'v3' }, false],
+  ['lacks a write, and has a later one', copy(1, 2, { k: 'v1', j: 'v3' }), { k: 'v1', j: 'v3' }, true],
+  ['has other data at the same position', copy(1, 3, { k: 'x', j: 'v3' }), { k: 'y', j: 'v3' }, true],
+])('whether a probe counts a node as different that %s', (_, held, later, differs) => {
+  const peer = copy(0, 3, { k: 'v2', j: 'v3' });
+  const [one, other] = withoutLag([peer, held], [peer, copy(1, 3, later)], WRITES);
+  expect(one!.position === other!.position && !isSame(one!, other!)).toBe(differs);
 });

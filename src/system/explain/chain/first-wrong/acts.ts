@@ -16,7 +16,7 @@ const SNAPSHOT = /snap/i;
 /** In the name of a function, or in a printed line. */
 const INSTALLS = /(install|receiv|recv).{0,30}snap|snap.{0,30}(install|receiv|recv)/i;
 
-const isOfSnapshot = ({ event }: FileCall): boolean =>
+export const isOfSnapshot = ({ event }: FileCall): boolean =>
   SNAPSHOT.test(event.path) || (event.stack ?? []).some(({ name }) => SNAPSHOT.test(name));
 
 /** The outermost function that is about snapshots says whether one is taken or received. */

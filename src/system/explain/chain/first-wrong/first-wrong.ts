@@ -7,7 +7,7 @@ import { secondsText } from '../../../../report/explanation.ts';
 import { READY } from '../../../definition/cluster.ts';
 import { callLink, holds } from '../calls.ts';
 import type { Scene } from '../scene.ts';
-import { type Act, snapshotBefore } from './acts.ts';
+import { type Act, isOfSnapshot, snapshotBefore } from './acts.ts';
 import { type Difference, firstDifference } from './difference.ts';
 import { loweredByRestart } from './lowered.ts';
 
@@ -37,13 +37,15 @@ function differenceLink(scene: Scene, difference: Difference): Link {
   return { atUs: own.atUs, place: own.place, host: own.host, text, rank: RANK.evidence, mark: 'first difference' };
 }
 
-/** Without any other act: the write of the value that differs, or else the last write of entries since the node agreed. */
+/** Without any other act: the last write of the value that differs, or else of any entries since the node agreed. */
 function writeBefore(scene: Scene, difference: Difference): Act[] {
   const { own, agreed } = difference;
   const value = itemOf(difference)[1];
-  const writes = scene.on(own.host, 0, own.atUs, 'write').filter(({ event }) => event.values.length > 0);
+  const writes = scene
+    .on(own.host, 0, own.atUs, 'write')
+    .filter((each) => each.event.values.length > 0 && !isOfSnapshot(each));
   const write =
-    writes.find((each) => value && /^v\d+$/.test(value) && holds(each, value)) ??
+    writes.findLast((each) => value && /^v\d+$/.test(value) && holds(each, value)) ??
     writes.findLast(({ atUs }) => atUs > (agreed?.atUs ?? 0));
   return write === undefined ? [] : [{ ...callLink(scene, write, RANK.evidence), kind: 'write' }];
 }
@@ -52,9 +54,10 @@ function factsOf(scene: Scene, { own, other, agreed }: Difference, { kind, frame
   const name = scene.names(own.host);
   const peer = other.host === own.host ? 'its own earlier data' : scene.names(other.host);
   const since = agreed ? `still agreed with a peer at ${secondsText(agreed.atUs)}, and ` : '';
+  const why = own.items ? 'also after catching up' : `both at entry ${own.position}`;
   const where = frame?.name ? inFunction(frame.name) : '';
   return [
-    `${name} ${since}differed from ${peer} at ${secondsText(own.atUs)}, both at entry ${own.position}.`,
+    `${name} ${since}differed from ${peer} at ${secondsText(own.atUs)}, ${why}.`,
     ...(kind in DEEDS ? [`${agreed ? 'In between' : 'Before that'} ${name} had ${DEEDS[kind]}${where}.`] : []),
   ];
 }

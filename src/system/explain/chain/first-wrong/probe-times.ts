@@ -2,16 +2,16 @@
 import type { FailedRun } from '../../../../engine/narrator.ts';
 import { MS } from '../../../../sim/time.ts';
 import type { Definition } from '../../../definition/definition.ts';
-import { contradictionOf } from '../../notes.ts';
+import { contradictionOf, notesOfFinding } from '../../notes.ts';
 import { Scene } from '../scene.ts';
 import { firstDifference } from './difference.ts';
 
-/** In this time after a write, the followers usually hear that it is committed. */
-const CALM_US = 150 * MS;
+/** Clients send their requests in batches, which are at least so far apart. */
+const PAUSE_US = 50 * MS;
 /** A node that keeps up may still be reported with the commit number of so long ago. */
 const REPORT_US = 600 * MS;
 
-/** A time at which these nodes are probably at the same position. */
+/** A time at which these nodes can probably be compared. */
 interface Calm {
   readonly atUs: number;
   readonly hosts: readonly number[];
@@ -25,13 +25,13 @@ export function canProbe({ workload, state }: Definition<unknown>): boolean {
 
 /** The last moment of each pause between the clients' requests, with the nodes that had kept up until then. */
 function calmsIn(scene: Scene): Calm[] {
-  const outcomes = scene.all('outcome');
-  const writesUs = outcomes.filter(({ event }) => event.isProgress).map(({ atUs }) => atUs);
-  const callsUs = outcomes.map(({ event }) => event.callUs - 1).sort((one, other) => one - other);
+  const callsUs = scene
+    .all('outcome')
+    .map(({ event }) => event.callUs - 1)
+    .sort((one, other) => one - other);
   const commitOf = (host: number, atUs: number): number => scene.stateOf(host, atUs)?.commit ?? -1;
   return callsUs
-    .filter((atUs, at) => atUs > (callsUs[at - 1] ?? 0) + CALM_US / 3)
-    .filter((atUs) => atUs > (writesUs.findLast((us) => us <= atUs) ?? Infinity) + CALM_US)
+    .filter((atUs, at) => atUs > (callsUs[at - 1] ?? 0) + PAUSE_US)
     .map((atUs) => {
       const due = Math.max(0, ...scene.nodes.map((host) => commitOf(host, atUs - REPORT_US)));
       return { atUs, hosts: scene.nodes.filter((host) => commitOf(host, atUs) >= due) };
@@ -41,7 +41,9 @@ function calmsIn(scene: Scene): Calm[] {
 
 /** The last calm before the wrong answer, or the first after it if more nodes can then be compared. */
 function nearAnswer({ run }: Scene, calms: readonly Calm[]): Calm | undefined {
-  const wrongUs = Math.max(...contradictionOf(run).map(({ callUs, returnUs }) => returnUs ?? callUs));
+  const answersUs = contradictionOf(run).map(({ callUs, returnUs }) => returnUs ?? callUs);
+  // Dumps that differ are compared again until their time is over.
+  const wrongUs = notesOfFinding(run, 'course')[0]?.event.atUs ?? Math.max(...answersUs);
   const [before, after] = [calms.findLast(({ atUs }) => atUs <= wrongUs), calms.find(({ atUs }) => atUs > wrongUs)];
   return (after?.hosts.length ?? 0) > (before?.hosts.length ?? 0) ? after : before;
 }
