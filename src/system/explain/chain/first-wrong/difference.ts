@@ -4,7 +4,7 @@ import type { Scene } from '../scene.ts';
 import { type Act, actsOf } from './acts.ts';
 
 /** A node's digest, or its data as a probe has read it. */
-export interface Reading {
+interface Reading {
   readonly host: number;
   readonly atUs: number;
   readonly place: number;
@@ -24,7 +24,7 @@ export interface Difference {
   readonly acts: readonly Act[];
 }
 
-export function readingsIn(scene: Scene): Reading[] {
+function readingsIn(scene: Scene): Reading[] {
   const digests = scene
     .all('digest')
     .map(({ event: { position, digest }, ...at }) => ({ ...at, position, key: `${position}`, data: digest }));
