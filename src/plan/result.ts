@@ -19,6 +19,7 @@ const UNSHOWN_ORIGIN: readonly string[] = [
   'wrapperSite',
   'wrapperFunction',
   'crashStack',
+  'reporterStack',
   'access',
   'accessStack',
   'earlierAccess',

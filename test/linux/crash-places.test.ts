@@ -14,6 +14,7 @@ import { compiled } from './kit.ts';
 
 const root = compiled({
   server: ['-s', 'packaged.c'],
+  parent: ['-g', 'two-crashes.c'],
   'libpackaged.so': ['-O0', '-s', '-shared', '-fPIC', '-DLIBRARY', 'packaged.c'],
 });
 const SHORT = { faults: [], durationMs: 1_000, requireWork: false, finalRestart: false };
@@ -48,6 +49,13 @@ describe('a crash in a stripped library', () => {
     const ofOtherBuild = { property, signature: failure.exact, function: 'libpackaged.so+0x1' };
     expect(soughtFinding(failure.result, ofOtherBuild)).toBe(failure.finding);
   });
+});
+
+it("an assertion about a child's crash has the stacks of both processes, and keeps the key of the first", async () => {
+  const { key, finding } = await failureOf(['./parent']);
+  expect(finding.args).toMatchObject({ crashStack: 'write_snapshot\nmain', reporterStack: 'poll_snapshot\nmain' });
+  expect(key.function).toBe('write_snapshot');
+  expect((await failureOf(['./server', 'log_append'])).finding.args).not.toHaveProperty('reporterStack');
 });
 
 const inGo = (...calls: string[]): string =>

@@ -51,7 +51,9 @@ export class CrashWatch {
   private readonly printed: PrintedLine[] = [];
   private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
   private diskError = { errno: '', atUs: -Infinity };
-  private stack: { readonly atUs: Us; readonly frames: CodeStack } | undefined;
+  private stack: { readonly atUs: Us; readonly frames: CodeStack; readonly unreportedPid?: number } | undefined;
+  /** Of a process that has printed its error and crashed after another one had crashed without any. */
+  private reporterStack: CodeStack | undefined;
   private scene: (CrashScene & { readonly atUs: Us }) | undefined;
   private errorExit = { atUs: -Infinity, program: '', code: 0 };
   private exitStack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
@@ -77,9 +79,13 @@ export class CrashWatch {
   }
 
   /** The running thread may be crashing. The first stack counts, because a handler often raises its signal again. */
-  keepStack(): void {
-    if (this.recentStack.length > 0) return;
-    this.stack = { atUs: this.nowUs, frames: this.runningStack() };
+  keepStack(pid?: number): void {
+    const hasReport = this.recentLines.some((line) => REPORT.test(line));
+    if (this.recentStack.length === 0) {
+      this.stack = { atUs: this.nowUs, frames: this.runningStack(), ...(!hasReport && pid && { unreportedPid: pid }) };
+      this.reporterStack = undefined;
+    } else if (hasReport && pid && (this.stack!.unreportedPid ?? pid) !== pid)
+      this.reporterStack ??= this.runningStack();
   }
 
   /** As with stacks, the first counts. A JVM handles many signals in its generated code, and those have no functions. */
@@ -112,12 +118,14 @@ export class CrashWatch {
     const start = report >= 0 ? report : printed.findLastIndex(({ line }) => TRACEBACK.test(line));
     // Nothing announces an accident, so the lines before it are there by chance.
     const lines = code === ACCIDENT ? [] : linesAround(printed, start < 0 ? printed.length : start, crashedUs, true);
-    const isOnOwnStack = frames.length === 0 && inFunction !== '' && inFunction === crashedFunction(this.recentStack);
-    const crashLine = isOnOwnStack ? this.stack!.frames[0]!.source : '';
+    const isUnwound = inFunction !== '' && inFunction === crashedFunction(this.recentStack);
+    const crashLine = isUnwound && frames.length === 0 ? this.stack!.frames[0]!.source : '';
+    const reporter = isUnwound ? ownFunctions((this.reporterStack ?? []).map(({ name }) => name)) : [];
     return {
       ...(inFunction && { function: inFunction }),
       ...originArgs(functions, lines, error),
       ...(crashLine && { crashLine }),
+      ...(reporter.length > 0 && { reporterStack: reporter.slice(0, FUNCTIONS_MAX).join('\n') }),
     };
   }
 

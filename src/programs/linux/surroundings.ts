@@ -97,7 +97,7 @@ export interface Launch {
   /** A signal has killed a process other than the first, or any process exits from its handler of SIGSEGV. */
   onChildKilled?(signal: string): void;
   /** The running thread is about to get a signal that usually means a crash. */
-  onCrashSignal?(): void;
+  onCrashSignal?(pid: number): void;
   /** The same for any thread, and also for a signal that was sent. `read` works only during this call. */
   onCrashScene?(read: () => CrashScene): void;
   /** The running thread is about to end its process with an error code. `program` is '' for a part of a script. */

@@ -79,7 +79,7 @@ export class LinuxProgram implements Running {
       onIgnored: (sentence) => factsIn(this.host.world).note('caveats', { sentence: `Not simulated: ${sentence}` }),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
-      onCrashSignal: () => this.watch.keepStack(),
+      onCrashSignal: (pid) => this.watch.keepStack(pid),
       onCrashScene: (read) => this.watch.keepScene(read),
       onErrorExit: (program, code) => this.watch.keepExit(program, code),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),

@@ -10,25 +10,67 @@ import {
 
 const ITEMS_MAX = 6;
 
-/** Of a long list it shows the first item, and three from `focus` on. */
-function listText(items: readonly string[], focus = items.length): string {
-  if (items.length <= ITEMS_MAX) return `[${items.join(', ')}]`;
-  const from = Math.max(1, Math.min(focus, items.length - 3));
-  const more = (count: number): string[] => (count > 0 ? [`${count} more`] : []);
-  return `[${[items[0], ...more(from - 1), ...items.slice(from, from + 3), ...more(items.length - from - 3)].join(', ')}]`;
+/** The keys and values that an anomaly is about. A shortened text keeps them, and leaves out the rest. */
+type Conflict = ReadonlySet<string>;
+
+const NO_CONFLICT: ReadonlySet<string> = new Set();
+
+const mentions = (text: string, conflict: Conflict): boolean =>
+  conflict.size > 0 && text.split(/[^\w.-]+/).some((word) => conflict.has(word));
+
+/** What its text names, what a list holds twice, and the first values in which two lists of one key differ. */
+export function conflictOf(text: string, attempts: readonly Attempt<unknown>[]): Conflict {
+  const lists = attempts.flatMap(({ input, output, outcome, node }) => {
+    const { op, steps = [] } = Object(input) as { op?: string; steps?: readonly ListStep[] };
+    if (outcome !== 'ok' || op !== 'transact' || node === undefined) return [];
+    return steps.flatMap(({ op, key }, at) => (op === 'read' ? { key, values: (output as string[][])[at]! } : []));
+  });
+  const odd = lists.flatMap(({ key, values }) => {
+    const peers = lists.filter((other) => other.key === key);
+    const seen = new Set<string>();
+    return [
+      values.find((value) => seen.size === seen.add(value).size),
+      values.find((value, at) => peers.some((other) => (other.values[at] ?? value) !== value)),
+    ];
+  });
+  return new Set([...(text.match(/\b[a-z]+\d+\b/gi) ?? []), ...odd.filter((value) => value !== undefined)]);
 }
 
-function stepText(step: ListStep, list: unknown): string {
+/** Of a long list it shows the first item, and those in conflict with the last, or else three from `focus` on. */
+function listText(items: readonly string[], conflict: Conflict, focus = items.length): string {
+  if (items.length <= ITEMS_MAX) return `[${items.join(', ')}]`;
+  const from = Math.max(1, Math.min(focus, items.length - 3));
+  const inConflict = [...items.keys()].filter((at) => mentions(items[at]!, conflict)).slice(0, ITEMS_MAX);
+  const kept = inConflict.length > 0 ? [...inConflict, items.length - 1] : [from, from + 1, from + 2];
+  return `[${shortened(items, [0, ...kept]).join(', ')}]`;
+}
+
+/** The items at these places, and the numbers of those between them. */
+function shortened(items: readonly string[], places: readonly number[]): string[] {
+  const sorted = [...new Set([...places, items.length])].sort((one, other) => one - other);
+  return sorted.flatMap((place, at) => {
+    const left = place - (sorted[at - 1] ?? -1) - 1;
+    return [...(left > 0 ? [`${left} more`] : []), ...items.slice(place, place + 1)];
+  });
+}
+
+function transactionText(steps: readonly ListStep[], output: unknown, conflict: Conflict): string {
+  const texts = steps.map((step, at) => stepText(step, (output as unknown[])?.[at], conflict));
+  const kept = [...texts.keys()].filter((at) => mentions(texts[at]!, conflict));
+  return `transaction (${(kept.length > 0 ? shortened(texts, kept) : texts).join('; ')})`;
+}
+
+function stepText(step: ListStep, list: unknown, conflict: Conflict): string {
   if (step.op === 'append') return `append ${step.value} to ${step.key}`;
-  return Array.isArray(list) ? `read ${step.key} = ${listText(list)}` : `read ${step.key}`;
+  return Array.isArray(list) ? `read ${step.key} = ${listText(list, conflict)}` : `read ${step.key}`;
 }
 
 /** An operation of a workload in a few words. */
-export function inputText(input: WorkloadInput, output?: unknown): string {
-  return requestText(input, output) + ('partition' in input ? ` in partition ${input.partition}` : '');
+export function inputText(input: WorkloadInput, output?: unknown, conflict = NO_CONFLICT): string {
+  return requestText(input, output, conflict) + ('partition' in input ? ` in partition ${input.partition}` : '');
 }
 
-function requestText(input: WorkloadInput, output: unknown): string {
+function requestText(input: WorkloadInput, output: unknown, conflict: Conflict): string {
   switch (input.op) {
     case 'get':
     case 'delete':
@@ -66,7 +108,7 @@ function requestText(input: WorkloadInput, output: unknown): string {
     case 'release':
       return `${input.op} as ${input.owner}`;
     case 'transact':
-      return `transaction (${input.steps.map((step, at) => stepText(step, (output as unknown[])?.[at])).join('; ')})`;
+      return transactionText(input.steps, output, conflict);
     case 'action':
       return `the action ${input.name}`;
   }
@@ -83,44 +125,44 @@ function itemText(item: LogEntry | WatchEvent, { input }: Attempt): string {
 }
 
 /** A reader must see the place at which the offsets or revisions go back. */
-function itemsText(attempt: Attempt): string {
+function itemsText(attempt: Attempt, conflict: Conflict): string {
   const items = itemsOf(attempt);
   const positions = items.map((item) => ('offset' in item ? item.offset : item.revision));
   const turn = positions.findIndex((position, at) => position > (positions[at + 1] ?? Infinity));
   const texts = items.map((item) => itemText(item, attempt));
-  return listText(texts, turn < 0 ? items.length : turn);
+  return listText(texts, turn < 0 ? conflict : NO_CONFLICT, turn < 0 ? items.length : turn);
 }
 
 /** A label leaves out the auxiliary words. */
-function outcomeWords(attempt: Attempt): [words: string, auxiliary?: string] {
+function outcomeWords(attempt: Attempt, conflict: Conflict): [words: string, auxiliary?: string] {
   const { input, outcome, output } = attempt;
   if (outcome !== 'ok') return outcome === 'unknown' ? ['unknown outcome', 'has an '] : ['not done', 'is reported as '];
   if (input.op === 'transact') return ['commits'];
-  if (input.op === 'list') return [`returns ${listText(output as string[])}`];
+  if (input.op === 'list') return [`returns ${listText(output as string[], conflict)}`];
   if (input.op === 'dump') return [`returns ${(output as unknown[]).length} items`];
   if (compactionOf(attempt) !== undefined) return [`reports that history before ${compactionOf(attempt)} is compacted`];
-  if (Array.isArray(output)) return [`returns ${itemsText(attempt)}`];
+  if (Array.isArray(output)) return [`returns ${itemsText(attempt, conflict)}`];
   if (output === null && input.op !== 'get' && input.op !== 'committed') return ['acknowledged', 'is '];
   if ('key' in input && typeof output === 'number') return [`acknowledged with revision ${output}`, 'is '];
   return input.op === 'append' ? [`acknowledged with offset ${output}`, 'is '] : [`returns ${output}`];
 }
 
-function outcomeText(attempt: Attempt): string {
-  const [words, auxiliary = ''] = outcomeWords(attempt);
-  return auxiliary + words;
-}
-
 /** The request and its outcome, for a drawing. */
-export function attemptLabel(attempt: Attempt<unknown>): string[] {
+export function attemptLabel(attempt: Attempt<unknown>, conflict = NO_CONFLICT): string[] {
   const { input, output, node } = attempt;
   if (node === undefined) return [attemptText(attempt)];
-  return [`${inputText(input as WorkloadInput, output)} on ${node}`, outcomeWords(attempt as Attempt)[0]];
+  return [
+    `${inputText(input as WorkloadInput, output, conflict)} on ${node}`,
+    outcomeWords(attempt as Attempt, conflict)[0],
+  ];
 }
 
 /** An operation and how it ended. One without a node was recorded by a user's own client, so it may have any form. */
-export function attemptText(attempt: Attempt<unknown>): string {
+export function attemptText(attempt: Attempt<unknown>, conflict = NO_CONFLICT): string {
   const { input, output, node, outcome } = attempt;
-  if (node !== undefined)
-    return `${inputText(input as WorkloadInput, output)} on ${node} ${outcomeText(attempt as Attempt)}`;
-  return `${JSON.stringify(input)} ${outcome === 'ok' ? `returns ${JSON.stringify(output)}` : 'has an unknown outcome'}`;
+  if (node === undefined)
+    return `${JSON.stringify(input)} ${outcome === 'ok' ? `returns ${JSON.stringify(output)}` : 'has an unknown outcome'}`;
+  const [words, auxiliary = ''] = outcomeWords(attempt as Attempt, conflict);
+  // An operation without an answer is known by its whole text.
+  return `${inputText(input as WorkloadInput, output, outcome === 'ok' ? conflict : NO_CONFLICT)} on ${node} ${auxiliary}${words}`;
 }

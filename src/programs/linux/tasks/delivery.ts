@@ -44,7 +44,7 @@ export function deliverSignals(host: LinuxHost, thread: Thread): void {
 }
 
 function announceCrash(host: LinuxHost, thread: Thread, signal: number): void {
-  thread.process.job.launch.onCrashSignal?.();
+  thread.process.job.launch.onCrashSignal?.(thread.process.pid);
   host.onTrouble?.(thread, signal);
 }
 
