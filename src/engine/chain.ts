@@ -1,8 +1,25 @@
 /** The shortest story of a cluster's failure, before `src/report/explain/brief.ts` adds the faults and cuts it to size. */
-import type { CodeStack } from '../sim/events.ts';
+import type { CodeStack, OperationEvent } from '../sim/events.ts';
 
 /** Where there are too many steps, those of the lower ranks stay. Within a rank, those that are listed first do. */
-export const RANK = { symptom: 0, evidence: 1, context: 2, detail: 3 } as const;
+export const RANK = {
+  symptom: 0,
+  evidence: 1,
+  context: 2,
+  detail: 3,
+  /** Never a step. Like any link without room, it is a line in the details of the step before it. */
+  aside: 4,
+} as const;
+
+/** A suspicion that a failed call or a missing sync has caused the failure. It is shown only with evidence from the run. */
+export interface Blame {
+  /** The words of the arrow, and the sentences that say more. */
+  readonly mark?: string | undefined;
+  readonly facts?: readonly string[];
+  /** The file that was harmed, and the values of the workload that the call was to store. */
+  readonly path?: string;
+  readonly values?: readonly string[];
+}
 
 export interface Link {
   readonly atUs: number;
@@ -11,8 +28,13 @@ export interface Link {
   readonly host: number;
   readonly text: string;
   readonly rank: number;
-  /** A few words on what is remarkable about it. */
+  /** A few words on what is remarkable about it. They only state what happened, and anything more is a `blame`. */
   readonly mark?: string | undefined;
+  readonly blame?: Blame | undefined;
+  /** Lines for the views that have room for more than its text. */
+  readonly details?: readonly string[] | undefined;
+  /** Of one of the operations that contradict each other. */
+  readonly operation?: Pick<OperationEvent, 'number' | 'node'> | undefined;
   readonly stack?: CodeStack | undefined;
   /** The frame of the stack that is shown. */
   readonly frame?: CodeStack[number] | undefined;
@@ -40,6 +62,8 @@ export interface FirstWrong {
 export interface Chain {
   /** In the place of the sentence of the finding. */
   readonly symptom?: string | undefined;
+  /** A sentence that dates the first symptom, with which the headline begins. */
+  readonly opening?: string | undefined;
   /** Sentences that this one run proves, the most important one first. */
   readonly facts: readonly string[];
   /** What to change in the config if the failure is a false alarm. It comes before the facts, so that no screen cuts it. */
@@ -47,10 +71,16 @@ export interface Chain {
   readonly links: readonly Link[];
   /** The last step. Later links are left out. */
   readonly end: Link;
+  /** The time from which the failure was there, if that is before the last step. */
+  readonly failedUs?: number;
   /** Faults that were over by this time, or that hit none of these hosts, are bystanders. */
   readonly sinceUs: number;
   readonly hosts: readonly number[];
   /** A node has failed on its own files, so neither its peers nor the network have a part in it. */
   readonly isLocal?: boolean;
   readonly firstWrong?: FirstWrong;
+  /** The acknowledged value that the failure lacks, because too few disks had it. */
+  readonly lostValue?: string | undefined;
+  /** The files on which a node has failed. */
+  readonly failedFiles?: readonly string[];
 }

@@ -3,7 +3,7 @@ import type { Finding } from '../plan/result.ts';
 import type { OperationEvent } from '../sim/events.ts';
 import { RECORD, type TraceRecord } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
-import type { Chain } from './chain.ts';
+import type { Blame, Chain } from './chain.ts';
 
 /** A system's own words for the explanation of a failure. `src/report/explain` adds faults, commands and alerts, and chooses. */
 export interface Narrator {
@@ -18,7 +18,7 @@ export interface Narrator {
   weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
   /** The operations of clients that contradict each other, in the order of their numbers in the steps. */
   contradiction?(run: FailedRun): readonly OperationEvent[];
-  /** For a cluster: what leads to the first symptom. `moments` are this narrator's own. */
+  /** For a cluster: what leads to the first symptom. It takes the place of the choice among the `moments`. */
   chain?(run: FailedRun, moments: readonly Moment[]): Chain | undefined;
   /** For a cluster whose nodes can be read one by one: when to read them next, after the `probes` so far. */
   nextProbeUs?(run: FailedRun): number | undefined;
@@ -37,6 +37,8 @@ export interface FailedRun {
   readonly passing?: readonly (readonly TraceRecord[])[] | undefined;
   /** The losses without which a further run has failed in the same way. */
   readonly harmless?: readonly LostFile[] | undefined;
+  /** The labels of the faults without which a further run has not failed so. */
+  readonly needed?: ReadonlySet<string> | undefined;
   nameOf(host: number): string;
   readonly probes?: readonly Probe[] | undefined;
 }
@@ -52,14 +54,6 @@ export interface NodeCopy {
   /** Copies with the same position must have the same items. */
   readonly position: number;
   readonly items: readonly (readonly [name: string, value: string])[];
-}
-
-/** Marks the first symptom of a failure. The steps are chosen backwards from it. */
-export interface Symptom {
-  /** Only weighty steps lie before this time. */
-  readonly sinceUs: number;
-  /** The host has failed on its own files, so neither its peers nor the network have a part in it. */
-  readonly isLocal?: boolean;
 }
 
 /** The unsynced changes to a kind of file that power losses undo from a time on. */
@@ -84,8 +78,9 @@ export interface Moment {
   /** Moments with the same topic are repeats of each other. By default it is the text without its numbers. */
   readonly topic?: string;
   readonly details?: readonly string[];
-  /** Of a call that may have harmed the data: what is wrong with it, in a few words. */
+  /** As in the links of a chain. */
   readonly mark?: string;
+  readonly blame?: Blame;
   /** Who acts, where that is no host. */
   readonly actor?: string;
   /** Of one of the operations that contradict each other. */
@@ -94,13 +89,6 @@ export interface Moment {
   readonly source?: string;
   /** The failure is a fact from here on, although a check may notice it only later. */
   readonly isDecisive?: boolean;
-  /** The last acknowledged write before an outage. */
-  readonly isOnset?: boolean;
-  readonly symptom?: Symptom;
-  /** The fault that has hit its host last is shown with it. */
-  readonly followsFault?: boolean;
-  /** A sentence with which the headline begins. */
-  readonly opening?: string;
   /** The headline has its `cause` only if the failure goes away in a run that is spared this loss. */
   readonly loss?: LostFile;
   /** How the headline refers to it after the word "after". */

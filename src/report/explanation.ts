@@ -9,11 +9,11 @@ import { plainText } from './plain-text.ts';
 export interface Explanation {
   /** The failure, and what it needs. Further sentences may date its first symptom, or name the command that finds its cause. */
   readonly headline: string;
-  /** At most {@link STEPS_MAX}, or a few more for a workload, in the order of time. The last one is the violation. */
+  /** At most {@link STEPS_MAX}, in the order of time. The last one is the violation. */
   readonly steps: readonly Step[];
   /** What else a reader has to know: that the failure is expected, safeguards that are off, faults that are not shown. */
   readonly notes: readonly string[];
-  /** Of a user's cluster. Older files do not have it. */
+  /** Of a user's cluster. It has the same steps, without their details. Older files do not have it. */
   readonly brief?: Brief;
   readonly tested?: Tested;
   /** Of a user's cluster, if the run shows it. */
@@ -36,19 +36,15 @@ export interface Brief {
   readonly otherFaults: number;
   /** A sentence for each of the faults that remain or were last in force, where its kind describes itself. */
   readonly faults?: readonly string[];
-  /** The notes of the long form that do not hold for these steps. */
+  /** In older files, the notes that are only about their other list of steps. */
   readonly unfitNotes?: readonly string[];
 }
 
-export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text' | 'source'> {
-  /** A few words on what is remarkable about it. */
-  readonly mark?: string;
+export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text' | 'source' | 'mark' | 'isWhole'> {
   /** The user's functions with their files and lines, the innermost first. */
   readonly stack?: readonly string[];
   /** If it is a fault: the label of the fault of the plan that has brought it about. */
   readonly plannedAs?: string;
-  /** The text quotes a node's own account of the failure, so a screen must not cut it. */
-  readonly isWhole?: boolean;
 }
 
 /** The labels of the plan's faults that are among the steps of a failure. */
@@ -85,6 +81,10 @@ export interface Step {
   readonly actor: string;
   readonly kind: 'fault' | 'command' | 'alert' | 'check' | 'event' | 'defect' | 'wait' | 'violation';
   readonly text: string;
+  /** A few words on what is remarkable about it. */
+  readonly mark?: string;
+  /** The text quotes a node's own account of the failure, so a screen must not cut it. */
+  readonly isWhole?: boolean;
   /** Lines below the text, such as commands with their output. */
   readonly details: readonly string[];
   /** `file:line` in the user's code. */
@@ -133,16 +133,47 @@ export function oddsText({ runs, failures }: OddsPoint): string {
   return `${failures} of ${countText(runs, 'run')}`;
 }
 
+/** Up to 0.4.0, `steps` was another list than that of `brief`. All views show the latter, with what the former adds to it. */
+export function withOneList(explanation: Explanation): Explanation {
+  const { brief, steps, notes } = explanation;
+  const textOf = (all: readonly BriefStep[]): string => all.map(({ atUs, text }) => `${atUs} ${text}`).join();
+  if (brief === undefined || brief.steps.length === 0 || textOf(brief.steps) === textOf(steps)) return explanation;
+  const twins = brief.steps.map((step) =>
+    steps.find(({ atUs, actor, operation }) => atUs === step.atUs && (actor === step.actor || operation !== undefined)),
+  );
+  const merged = brief.steps.map(({ stack = [], ...step }, at): Step => {
+    const { event = -1, host = -1, operation, text = [], details = stack } = twins[at] ?? {};
+    const after = steps
+      .filter(
+        (each) =>
+          !twins.includes(each) &&
+          Math.max(
+            0,
+            brief.steps.findLastIndex(({ atUs }) => atUs <= each.atUs),
+          ) === at,
+      )
+      .flatMap((each) => [
+        `at ${secondsText(each.atUs)}, ${stepText(each)}`,
+        ...each.details.map((line) => `  ${line}`),
+      ]);
+    return { ...step, event, host, details: [text, details, after].flat(), ...(operation && { operation }) };
+  });
+  const { unfitNotes, otherFaults } = brief;
+  const hidden = unfitNotes && otherFaults > 0 ? [`Not shown: ${countText(otherFaults, 'other fault')}.`] : [];
+  return { ...explanation, steps: merged, notes: [...hidden, ...notes.filter((note) => !unfitNotes?.includes(note))] };
+}
+
 /** A step in one line, without its number and details. */
-export function stepText({ actor, text, source }: Step): string {
-  return `${actor}: ${text}${source === undefined ? '' : ` (${source})`}`;
+export function stepText({ actor, text, source, mark }: Step): string {
+  return `${actor}: ${text}${source === undefined ? '' : ` (${source})`}${mark ? `  <- ${mark}` : ''}`;
 }
 
 const ACTOR_WIDTH_MAX = 20;
 
 /** The long form, for `--verbose`, the files for CI and error messages. */
 export function explanationLines(explanation: Explanation, paint: Painter = painter(false)): string[] {
-  const { headline, comparison, steps, notes } = explanation;
+  const { headline, comparison, steps, notes, brief } = withOneList(explanation);
+  const facts = brief?.facts.filter((fact) => !headline.includes(fact)) ?? [];
   const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
   const timeWidth = widthOf(steps.map(({ atUs }) => secondsText(atUs)));
   const actorWidth = widthOf(steps.map(({ actor }) => actor).filter(({ length }) => length <= ACTOR_WIDTH_MAX));
@@ -150,7 +181,7 @@ export function explanationLines(explanation: Explanation, paint: Painter = pain
   const lines = steps.flatMap((step, index) => {
     const time = paint.faint(secondsText(step.atUs).padStart(timeWidth));
     const source = step.source === undefined ? '' : paint.faint(`  [${oneLine(step.source)}]`);
-    const words = `${toneOf(step, paint)(oneLine(step.text))}${source}`;
+    const words = `${toneOf(step, paint)(oneLine(step.text))}${source}${step.mark ? `  <- ${oneLine(step.mark)}` : ''}`;
     return [
       `${String(index + 1).padStart(2)}. ${time}  ${oneLine(step.actor).padEnd(actorWidth)}  ${words}`,
       ...step.details.map((detail) => `${indent}${oneLine(detail)}`),
@@ -158,7 +189,14 @@ export function explanationLines(explanation: Explanation, paint: Painter = pain
     ];
   });
   const compared = comparison === undefined ? [] : [...comparisonLines(comparison), ''];
-  return [oneLine(headline), '', ...compared, ...lines, ...(notes.length === 0 ? [] : ['']), ...notes.map(oneLine)];
+  return [
+    ...[headline, ...facts].map(oneLine),
+    '',
+    ...compared,
+    ...lines,
+    ...(notes.length === 0 ? [] : ['']),
+    ...notes.map(oneLine),
+  ];
 }
 
 /** A table of the statuses, and then the cells that differ. */

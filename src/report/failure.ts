@@ -3,14 +3,14 @@ import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { canaryWords } from '../plan/planted.ts';
 import { runTitle } from '../plan/run-name.ts';
-import { type Brief, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
+import { type Brief, type Explanation, STEPS_MAX, type Step, withOneList } from './explanation.ts';
 
 export interface FailureDocument extends Brief {
   /** The beginning of the run's hash, which commands take in place of a path. */
   readonly id: string;
   /** The run in words, such as "kv with random faults, seed 1". */
   readonly run: string;
-  /** The long form, with all steps, their details and the notes. It is absent if the failure was not explained. */
+  /** The long form, with the details of the steps and the notes. It is absent if the failure was not explained. */
   readonly explanation?: Explanation;
 }
 
@@ -29,7 +29,7 @@ export function failureOf(
 ): FailureDocument {
   const names = { id: run.traceHash.slice(0, 8), run: runWords(run) };
   if (typeof explanation === 'string') return { ...unexplained(explanation), ...names };
-  return { ...names, ...(explanation.brief ?? briefOf(explanation)), explanation };
+  return { ...names, ...(explanation.brief ?? briefOf(explanation)), explanation: withOneList(explanation) };
 }
 
 export function unexplained(symptom: string): FailureDocument {

@@ -11,7 +11,10 @@ export function headlineWithNode({
   const names = trace.hosts.map(({ name }) => name);
   // The check of a history belongs to no host. Its last operation names the node that has answered.
   const answering = steps.flatMap((step) => operationOf(step) ?? []).at(-1)?.node;
-  const node = names[steps.at(-1)?.host ?? -1] ?? names.find((name) => name === answering);
+  const last = trace.hosts[steps.at(-1)?.host ?? -1];
+  const node =
+    (explanation.brief && last?.role !== 'replica' ? undefined : last?.name) ??
+    names.find((name) => name === answering);
   return node === undefined || headline.split(/[^\w-]+/).includes(node)
     ? headline
     : `${headline} It showed on ${node}.`;

@@ -57,7 +57,9 @@ it('ends at the first fatal line, and blames a fault and a file only after runs 
   expect(text).toMatch(
     /^n1 first failed at \S+ s \(FATAL the snapshot is corrupt\)\. In the end, .* It failed in load_snapshot/,
   );
-  expect(text).toMatch(/snapshot.tmp, and no sync.*save_snapshot.*fault host.power-loss.*FATAL.*such exits followed/s);
+  expect(text).toMatch(
+    /snapshot.tmp, in save_snapshot.*<- no fsync yet.*fault host.power-loss.*FATAL.*such exits followed/s,
+  );
   expect(text).not.toContain('process.crash');
 
   const { headline, tested } = (await explainChecked(system, recorded, run))!;
@@ -77,13 +79,17 @@ it('shows a short write that the node did not finish', async () => {
     fault('host.power-loss', 101, { target: ALL, trigger: on('write-acknowledged', 'at-100', 4) }),
   ];
   const { text } = await failure('short-write-ignored', faults);
-  expect(text).toMatch(/fault disk.short-write.*stores only \d+ of \d+ bytes.*does not write the rest.*write_all/s);
+  expect(text).toMatch(
+    /fault disk.short-write.*stores \d+ of \d+ bytes.*<- not resumed.*write_all.*does not write the rest/s,
+  );
 });
 
 it('says which node has stopped advancing, when, and what hit it last', async () => {
   const faults = [fault('host.down', 100, { target: FOLLOWER, durationUs: 1_500_000 }), burst(150, 70)];
   const { text } = await failure('transfer-never-retried', faults);
-  expect(text).toMatch(/^(n\d) stopped advancing at .*\1 +fault host.down.*sending the snapshot at \d+ to \1/s);
+  expect(text).toMatch(
+    /^(n\d) stopped advancing at .*\1 +power loss.*fault host.down.*sending the snapshot at \d+ to \1/s,
+  );
 });
 
 it('tells who acknowledged a lost value, which disks had it, and what removed its last copy', async () => {
@@ -98,7 +104,7 @@ it('tells who acknowledged a lost value, which disks had it, and what removed it
     }),
   ]);
   expect(text).toMatch(
-    /writes (v\d+), which is not durable.*flush_peers.*(n\d) +acknowledges \1, which is now durable on \2\n/s,
+    /writes (v\d+) .*<- before the sync.*flush_peers.*(n\d) +acknowledges \1.*<- on 1 of 3 disks.*durable on \2 /s,
   );
-  expect(text).toMatch(/last durable copy of v\d+ ends.* truncation.*log_truncate/s);
+  expect(text).toMatch(/durable on n\d .* until its truncation .*log_truncate/);
 });

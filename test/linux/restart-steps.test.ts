@@ -38,8 +38,8 @@ it('a report has the steps of a replay, which leave out an exit that the first b
   for (const site of ['service-stays-down', 'not-within-mttr']) {
     const findings = recorded.result.findings.map((finding) => ({ ...finding, site }));
     const { steps } = explainRun(system, { ...recorded, result: { ...recorded.result, findings } })!;
-    const text = steps.map(stepText).join('\n');
-    expect(text).toMatch(/process.crash.*starts again.*prints ERROR cannot join.*exits with 1/s);
+    const text = steps.flatMap((step) => [stepText(step), ...step.details]).join('\n');
+    expect(text).toMatch(/killed; back at.*process.crash.*fails: "ERROR cannot join".*exits with 1/s);
     expect(text).not.toMatch(/not up yet|stacktrace/);
   }
 });

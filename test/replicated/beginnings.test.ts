@@ -110,14 +110,14 @@ describe('a Linux program that restarts twice', () => {
     const { text } = await explained('cut', 'process.crash');
     expect(text).toMatch(/^The last write was acknowledged at 3\.\d+ s\./);
     expect(text).toMatch(
-      /No write of this node to another file shows v\d+\..*last acknowledged write: add.*process.crash.*truncates \/app\/set .* discards \d+ acknowledged/s,
+      /<- the last write.*No write of this node to another file shows v\d+\..*process.crash.*truncates \/app\/set .* discards \d+ acknowledged/s,
     );
     expect(text).not.toMatch(/hint|fault host.power-loss|life 2/);
   });
 
   it('loses a rename, which is told with the write to the old file and the right recovery', async () => {
     const { text, files } = await explained('rename', 'host.power-loss');
-    expect(text).toMatch(/renames \/app\/new.*used to be \/app\/set, and syncs it.*while it recovers: .* life 3/s);
+    expect(text).toMatch(/renames \/app\/new.*used to be \/app\/set, and syncs it.*"recovered the set in life 3"/s);
     expect(text).not.toContain('life 2');
     expect(files).toMatch(/renames new to set.*sync the file that used to be set.*this undoes the rename/s);
   });
@@ -149,7 +149,9 @@ describe('a run with many crash points', () => {
     const result = { ...first.result, plan: { ...first.result.plan, decisions: [] } };
     const text = explanationLines(explainRun(system, { ...first, result, decisions })!).join('\n');
     expect(text.match(/fault host.power-loss-in-call/g)!.length).toBeLessThanOrEqual(3);
-    expect(text).toMatch(/loses power (before|after) the \w+, and \w+ unsynced change is lost.*\n.* in append < main/);
+    expect(text).toMatch(
+      /loses power (before|after) the \w+, and \w+ unsynced change is lost.*is lost \w+ the \w+ of \S+ in append < main/s,
+    );
     expect(text).not.toContain('at random');
   });
 });

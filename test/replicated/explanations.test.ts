@@ -35,7 +35,7 @@ it('a headline names the action that the failure needs, and not the fault beside
 
 it.each([
   [50, /fault disk.full just after the action compact:/],
-  [900, /fault disk.full:/],
+  [900, /^(?!.*just after the action).*Not shown: .*disk.full at/s],
 ])('a fault of %d ms is tied to an action only if it meets no later one', async (forMs, text) => {
   const store = (host: Host) => {
     let data = keyValue();
@@ -112,7 +112,7 @@ describe('a Linux program that loses power', () => {
       (error) => error,
     );
     expect(message).toMatch(/^The last write .* After .*changes to identity, which the restarted program looked for/m);
-    expect(message).toMatch(/n1 +prints.*: ERROR this node is a stranger/);
+    expect(message).toMatch(/writes identity +<- no fsync yet.*n1 +"ERROR this node is a stranger"/s);
     expect(message).not.toMatch(/scratch|before that write|INFO started/);
   });
 

@@ -137,7 +137,7 @@ describe('the standard incidents', { timeout }, () => {
     const burst = source.plan('lagging-follower', 'safe', 1).faults.find(({ kind }) => kind === 'load.burst')!;
     const faults = [...plan.faults, { ...burst, trigger: plan.faults[0]!.trigger, params: { writes: 2 } }];
     const { headline, steps } = (await explained({ ...plan, faults }))!;
-    expect(steps.map(({ text }) => text)).toContain('the clients begin a burst of 2 writes');
+    expect(steps.flatMap(({ details }) => details).join()).toContain('the clients begin a burst of 2 writes');
     expect(headline).toMatch(/^In this run, (?!.*(fault|burst|shrink))/);
   });
 });

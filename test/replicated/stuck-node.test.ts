@@ -26,6 +26,6 @@ it('the steps of a stuck node have its last line, even if that is no error and n
   const { message } = await explore(system, { seeds: 1, shrinkRuns: 1, shrinkMs: 180_000, reports: false }).catch(
     (error) => error,
   );
-  expect(message).toMatch(/ b +has last printed [^|]*\| mode: catching up\n.*b has committed 0 of 7/s);
+  expect(message).toMatch(/ b: "mode: catching up"\n.*b has committed 0 of 7/s);
   expect(message).not.toMatch(/^ +on b$/m);
 });

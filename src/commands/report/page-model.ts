@@ -1,9 +1,10 @@
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Exercised, exercisedLines } from '../../report/exercised.ts';
 import { countText } from '../../report/explain/words.ts';
+import { withOneList } from '../../report/explanation.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf, scenarioWords, unexplained } from '../../report/failure.ts';
-import type { ReportModel, ReportSignature } from '../../report/model.ts';
+import type { ReportDetail, ReportModel, ReportSignature } from '../../report/model.ts';
 import type { ListedFailure, PageModel, Verdict } from '../../report/overview.ts';
 import { plainTexts } from '../../report/plain-text.ts';
 import { roundRows } from '../../report/round-table.ts';
@@ -17,6 +18,7 @@ export function pageModel(model: ReportModel): PageModel {
   const failures = model.signatures.map((signature) => listed(signature, model));
   return plainTexts({
     ...model,
+    signatures: model.signatures.map((each) => ({ ...each, detail: each.detail && withListedSteps(each.detail) })),
     verdict: gateVerdict(model) ?? campaignVerdict(model, failures),
     failures,
     tested: testedLines(model),
@@ -24,6 +26,17 @@ export function pageModel(model: ReportModel): PageModel {
     roundRows: model.exercised?.rounds === undefined ? [] : roundRows(model.exercised.rounds),
     groupNames: model.groups.map((group) => (group.variant === 'swarm' ? scenarioWords(group) : group.scenario)),
   });
+}
+
+/** The excerpts of older files have the numbers of steps that are no longer shown. */
+function withListedSteps(detail: ReportDetail): ReportDetail {
+  const explanation = detail.explanation && withOneList(detail.explanation);
+  if (explanation === undefined || explanation === detail.explanation) return detail;
+  const excerpts = (detail.excerpts ?? []).flatMap((excerpt) => {
+    const step = explanation.steps.findIndex(({ source }) => source?.startsWith(`${excerpt.file}:${excerpt.line}`)) + 1;
+    return step > 0 ? { ...excerpt, step } : [];
+  });
+  return { ...detail, explanation, excerpts };
 }
 
 function listed(signature: ReportSignature, model: ReportModel): ListedFailure {

@@ -2,6 +2,7 @@
 
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { partOf } from '../../faults/kind.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import { durationText } from '../duration.ts';
@@ -59,12 +60,10 @@ function isStrong({ traits }: FaultMoment, { isLocal }: Chain): boolean {
   return !isLocal && !traits.isMild && traits.disturbs !== undefined && traits.disturbs !== 'clock';
 }
 
-/** `needed` are the labels of the faults without which a further run did not fail so. */
 export function faultLinks(
-  { records, nameOf }: FailedRun,
+  { records, nameOf, needed }: FailedRun,
   chain: Chain,
   all: readonly FaultMoment[],
-  needed: ReadonlySet<string> | undefined,
 ): FaultLink[] {
   const timeOf = ({ place }: FaultMoment): number => records[place]!.atUs;
   // A thread has a step of its own, with its line of code.
@@ -74,7 +73,11 @@ export function faultLinks(
   const add = (fault: FaultMoment | undefined, rank: number): void => {
     if (fault !== undefined) ranks.set(fault, Math.min(rank, ranks.get(fault) ?? rank));
   };
-  for (const { atUs, host, rank, afterFaultOn = -1, beforeStop } of [chain.end, ...chain.links]) {
+  for (const { atUs, host, place, rank, afterFaultOn = -1, beforeStop } of [chain.end, ...chain.links]) {
+    if (rank === RANK.aside) continue;
+    const ofDisk = faults.filter((each) => partOf(each.fault.kind) === 'disk' && each.hosts.includes(host));
+    const isError = isOfType(records[place]?.event, 'failure', 'short-write');
+    if (isError) add(ofDisk.filter((each) => timeOf(each) <= atUs).at(-1), RANK.aside);
     const earlier = strong.filter((each) => each.hosts.includes(afterFaultOn) && timeOf(each) <= atUs);
     const recent = earlier.filter(({ endUs }) => endUs >= Math.min(chain.sinceUs, atUs - AFTERMATH_US));
     add(recent.findLast(({ endUs }) => endUs >= atUs) ?? recent.at(-1), Math.max(rank, RANK.evidence));
@@ -100,18 +103,10 @@ export function faultLinks(
       ),
       RANK.detail,
     );
-  if (ranks.size === 0) add(faults.findLast(isNear), RANK.detail);
+  if ([...ranks.values()].every((rank) => rank === RANK.aside)) add(faults.findLast(isNear), RANK.detail);
   return [...ranks].map(([fault, rank]) => {
-    const { place, host } = fault;
+    const [{ place, host }, atUs] = [fault, timeOf(fault)];
     const mark = needed?.has(fault.fault.label) ? 'needed' : undefined;
-    return {
-      atUs: timeOf(fault),
-      place,
-      host,
-      text: textOf(nameOf, fault, timeOf(fault), chain.end.atUs),
-      rank,
-      mark,
-      fault,
-    };
+    return { atUs, place, host, text: textOf(nameOf, fault, atUs, chain.end.atUs), rank, mark, fault };
   });
 }

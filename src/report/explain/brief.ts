@@ -1,4 +1,4 @@
-/** Cuts the chain of a failure and its faults to what fits one screen. */
+/** Makes the steps that all views show, from the chain of a failure and its faults. */
 
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
@@ -6,15 +6,17 @@ import { eventsOf } from '../../engine/recorded-events.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import { ROUND, storyOf } from '../../plan/rounds.ts';
 import { inFunction } from '../../plan/site-words.ts';
-import { type Brief, type BriefStep, STEPS_MAX, secondsText } from '../explanation.ts';
+import { type Brief, type BriefStep, STEPS_MAX, type Step, secondsText } from '../explanation.ts';
 import { type FaultLink, faultLinks, isHarmful, withAllHosts } from './brief-faults.ts';
-import { cut } from './words.ts';
+import { detailsOf } from './details.ts';
+import type { FaultMoment } from './fault-moments.ts';
+import { cut, frameText } from './words.ts';
 import { CAUSE_WEIGHT, isFault } from './workload-faults.ts';
 
 /** The columns that the time and the node leave of 100, and those that stand before a source and a mark. */
 const [WIDTH, BEFORE_SOURCE, BEFORE_MARK] = [78, 2, 5];
 const FACTS_MAX = 3;
-const ACTOR_MAX = 8;
+const [ACTOR_MAX, TEXT_MAX] = [8, 280];
 
 type Candidate = Link & Partial<FaultLink> & Partial<Pick<BriefStep, 'actor' | 'kind'>>;
 
@@ -43,7 +45,7 @@ function outsideLinks(run: FailedRun, moments: readonly Moment[]): Candidate[] {
   ];
 }
 
-/** What changes the meaning of a failure, so that it must not wait for the notes of the long explanation. */
+/** What changes the meaning of a failure, so that it must not wait for the notes of `--verbose`. */
 function caveatsOf(run: FailedRun): string[] {
   const bug = plantedIn(run.plan);
   if (bug !== '') return [`firedrill has planted a bug in this run: ${plantedText(bug)}.`];
@@ -62,7 +64,7 @@ function actorOf({ plan, nameOf }: FailedRun, same: readonly Candidate[]): strin
   return nodes.length === 1 || names.length <= ACTOR_MAX ? names : `${nodes.length} nodes`;
 }
 
-function stepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
+function briefStepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
   const {
     atUs,
     text,
@@ -77,59 +79,81 @@ function stepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
   } = same[0]!;
   const source = frame?.source;
   const room = WIDTH - (source ? source.length + BEFORE_SOURCE : 0) - (mark ? mark.length + BEFORE_MARK : 0);
-  const isLong = isWhole === true && text.length > room;
   const located = frame?.name ? text + inFunction(frame.name) : text;
   return {
     atUs,
     actor,
     kind: rank === RANK.symptom ? 'violation' : kind,
-    text: located.length <= room ? located : cut(text, isLong ? text.length : Math.max(room, WIDTH / 3)),
-    ...(isLong && { isWhole }),
+    text: located.length <= room ? located : isWhole ? text : cut(text, TEXT_MAX),
+    ...(isWhole && text.length > room && { isWhole }),
     ...(source && { source }),
     ...(mark && { mark }),
     ...(fault && { plannedAs: fault.plannedAs }),
-    ...(stack.length > 0 && { stack: stack.map(({ name, source: at }) => (at ? `${name} (${at})` : name)) }),
+    ...(stack.length > 0 && { stack: stack.map(frameText) }),
   };
 }
 
-/** `moments` lack the faults that further runs have ruled out. `sentence` is that of the finding. */
-export function briefOf(
-  run: FailedRun,
-  chain: Chain,
-  moments: readonly Moment[],
-  sentence: string,
-  needed?: ReadonlySet<string>,
-): Brief {
-  const end = { ...chain.end, rank: RANK.symptom };
-  const faults = moments
-    .filter(isFault)
-    .filter((each) => isHarmful(each) && run.records[each.place]!.atUs <= end.atUs)
-    .map((each) => withAllHosts(run, each));
-  const all: Candidate[] = [...outsideLinks(run, moments), ...chain.links, ...faultLinks(run, chain, faults, needed)];
+function stepOf({ records }: FailedRun, { place, atUs, host }: Link, brief: BriefStep): Omit<Step, 'details'> {
+  const { stack: _stack, plannedAs: _plannedAs, ...step } = brief;
+  const record = records[place]?.atUs === atUs ? records[place] : records.findLast((each) => each.atUs <= atUs);
+  return { ...step, host, event: record?.index ?? 0 };
+}
+
+/** The links of each step in the order of time, and those for which there is no room. */
+function chosenLinks(run: FailedRun, all: readonly Candidate[], end: Link): [Candidate[][], Candidate[]] {
   const ranked = all.filter(({ atUs }) => atUs <= end.atUs).sort((one, other) => one.rank - other.rank);
   // Several rules may find one call, and several nodes may do the same at once.
   const distinct = ranked.filter(
     (link, at) => link.place >= run.records.length || ranked.findIndex(({ place }) => place === link.place) === at,
   );
-  const groups = [...Map.groupBy(distinct, ({ atUs, text }) => `${secondsText(atUs)} ${text}`).values()];
-  const shown = groups
+  const eligible = distinct.filter(({ rank }) => rank < RANK.aside);
+  const shown = [...Map.groupBy(eligible, ({ atUs, text }) => `${secondsText(atUs)} ${text}`).values()]
     .slice(0, STEPS_MAX - 1)
     .sort(([one], [other]) => one!.atUs - other!.atUs || one!.place - other!.place);
-  const rounds = moments
-    .filter(isFault)
-    .filter(({ fault, place }) => fault.kind === ROUND && run.records[place]!.atUs <= end.atUs);
+  return [[...shown, [end]], distinct.filter((link) => !shown.flat().includes(link))];
+}
+
+interface Told {
+  /** Both have the same steps. */
+  readonly steps: readonly Step[];
+  readonly brief: Brief;
+  readonly otherFaults: readonly FaultMoment[];
+}
+
+/** `moments` lack the faults that further runs have ruled out. `sentence` is that of the finding. */
+export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment[], sentence: string): Told {
+  const end = { ...chain.end, rank: RANK.symptom };
+  const injected = moments.filter(isFault);
+  const faults = injected.filter(isHarmful).map((each) => withAllHosts(run, each));
+  const links = [...outsideLinks(run, moments), ...chain.links, ...faultLinks(run, chain, faults)];
+  const [shown, left] = chosenLinks(run, links, end);
+  const round = injected.findLast(({ fault }) => fault.kind === ROUND);
   const caveats = caveatsOf(run);
   const hints = chain.hint === undefined ? [] : [`Hint: ${chain.hint}.`];
   const proved = moments.flatMap(({ loss, cause }) =>
     loss && cause ? `The failure went away in a run whose power losses spared ${loss.kind}.` : [],
   );
+  const otherFaults = faults.filter(
+    (fault) => !run.needed?.has(fault.plannedAs) && !shown.flat().some((link) => link.fault === fault),
+  );
+  const steps = shown.map((same) => briefStepOf(run, same));
+  // A round and the suspected loss of a file are told elsewhere.
+  const details = detailsOf(
+    run,
+    shown,
+    left,
+    moments.filter((each) => each !== round && !each.loss),
+  );
   return {
-    ...(rounds.length > 0 && { faults: [storyOf(rounds.at(-1)!.fault.params)] }),
-    symptom: (chain.symptom ?? sentence).replace(/(?<![.?!])$/, '.'),
-    facts: [...hints, ...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
-    steps: [...shown, [end]].map((same) => stepOf(run, same)),
-    otherFaults: faults.filter(
-      (fault) => !needed?.has(fault.plannedAs) && !shown.flat().some((link) => link.fault === fault),
-    ).length,
+    steps: steps.map((step, at) => ({ ...stepOf(run, shown[at]![0]!, step), ...details[at]! })),
+    otherFaults,
+    brief: {
+      ...(round && { faults: [storyOf(round.fault.params)] }),
+      symptom: (chain.symptom ?? sentence).replace(/(?<![.?!])$/, '.'),
+      facts: [...hints, ...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
+      steps,
+      otherFaults: otherFaults.length,
+      unfitNotes: [],
+    },
   };
 }

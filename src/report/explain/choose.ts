@@ -32,20 +32,13 @@ const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defec
  * the hosts and the names of the finding, and what happened when the odds of the failure jumped.
  * Only shrinking proves that a fault is needed.
  */
-export function choose(
-  run: FailedRun,
-  moments: readonly Moment[],
-  jumpsUs: readonly number[] = [],
-  stepsMax = STEPS_MAX,
-): Chosen[] {
+export function choose(run: FailedRun, moments: readonly Moment[], jumpsUs: readonly number[] = []): Chosen[] {
   const groups = folded(moments.toSorted((one, other) => one.place - other.place));
   const isAtJump = ({ place }: Moment): boolean => jumpsUs.includes(run.records[place]?.atUs ?? -1);
   const scores = scoresOf(run, groups).map((score, at) => (isAtJump((groups[at] as Group).moment) ? score * 4 : score));
   const picked = new Map<number, number>();
-  // The steps of a workload often have stacks below them.
-  const linesMax = stepsMax > STEPS_MAX ? 2 * LINES_MAX : LINES_MAX;
   let lines = 0;
-  while (picked.size < stepsMax - 1) {
+  while (picked.size < STEPS_MAX - 1) {
     const best = scores.reduce((found, score, at) => (score > (scores[found] ?? 0) ? at : found), -1);
     const group = groups[best];
     const score = scores[best] ?? 0;
@@ -53,8 +46,8 @@ export function choose(
     scores[best] = 0;
     const cost = 1 + (group.moment.details?.length ?? 0);
     // The last place is kept for a fault, if none has been picked.
-    const isLast = picked.size === stepsMax - 2 && group.moment.kind !== 'fault';
-    if (lines + cost > linesMax || (isLast && lacksFault(groups, scores, picked))) continue;
+    const isLast = picked.size === STEPS_MAX - 2 && group.moment.kind !== 'fault';
+    if (lines + cost > LINES_MAX || (isLast && lacksFault(groups, scores, picked))) continue;
     lines += cost;
     picked.set(best, score);
     if (group.moment.kind === 'fault') continue;
@@ -106,9 +99,8 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
     moment.kind === 'event' && moment.weight >= 8 ? [timeOf(moment)] : [],
   );
   const isLate = finding.property === 'INV-AT-END' && pivotMoment === undefined && weighty.length > 0;
-  const symptom = groups.find(({ moment }) => moment.symptom)?.moment;
-  const failedUs = symptom === undefined ? finding.atUs : timeOf(symptom);
-  const pivotUs = pivotMoment === undefined ? (isLate ? (weighty.at(-1) as number) : failedUs) : timeOf(pivotMoment);
+  const pivotUs =
+    pivotMoment === undefined ? (isLate ? (weighty.at(-1) as number) : finding.atUs) : timeOf(pivotMoment);
   // A wait is made endless by what happens after it has begun.
   const [fromUs, toUs] =
     pivotMoment?.kind === 'wait' ? [pivotUs, pivotUs + SECOND] : [isLate ? (weighty[0] as number) : pivotUs, pivotUs];

@@ -1,3 +1,4 @@
+import type { Chain } from '../../engine/chain.ts';
 import type { FailedRun, LostFile, Moment } from '../../engine/narrator.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
@@ -16,11 +17,11 @@ import {
   secondsText,
   type Tested,
 } from '../explanation.ts';
-import { briefOf } from './brief.ts';
+import { toldChain } from './brief.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
 import { allFaultMoments, type FaultMoment, faultList } from './fault-moments.ts';
-import { backFromSymptom, faultsBehind, fromOnset, withFewHits } from './focus.ts';
+import { withFewHits } from './focus.ts';
 import { givenExplanation } from './given.ts';
 import { ruleLines, violationOf, withoutOldError } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
@@ -59,8 +60,6 @@ export interface FaultCheck {
   readonly smaller?: { readonly recorded: Recorded; readonly finding: Finding } | undefined;
 }
 
-/** The operations that contradict each other take several steps by themselves. */
-const WORKLOAD_STEPS_MAX = 14;
 const NEEDED_NOTE =
   'The failure vanished when any fault in the headline was left out. One may matter only by its effect on timing.';
 
@@ -83,31 +82,30 @@ function withProof(
 }
 
 function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
-  const run = {
-    ...failedRun(system, recorded, finding),
-    passing: check.passing,
-    harmless: check.harmless,
-    probes: check.probes,
-  };
+  const { passing, harmless, needed, needless, probes } = check;
+  const run = { ...failedRun(system, recorded, finding), passing, harmless, needed, probes };
   const all = withProof(run, momentsOf(system, recorded, run), check);
-  const behind = faultsBehind(run, all);
-  const dropped = all.filter(isFault).filter(({ plannedAs }) => check.needless?.has(plannedAs));
-  const left = all.flatMap((moment) => {
-    if (behind.has(moment) && system.hasWorkload) return { ...moment, weight: CAUSE_WEIGHT };
-    return dropped.includes(moment as FaultMoment) ? [] : moment;
-  });
-  const narrowed = system.hasWorkload ? fromOnset(run, backFromSymptom(run, withKeyFaults(left, check.needed))) : left;
-  const moments = withFewHits(run, narrowed);
+  const dropped = all.filter(isFault).filter(({ plannedAs }) => needless?.has(plannedAs));
+  const possible = all.filter((moment) => !dropped.includes(moment as FaultMoment));
+  const chain = system.narrator?.chain?.(run, possible);
+  // What an operator does after the symptom is the subject of a scenario.
+  const early = possible.filter(
+    ({ place, kind }) => kind === 'command' || run.records[place]!.atUs <= (chain?.end.atUs ?? Infinity),
+  );
+  const weighed = system.hasWorkload ? withKeyFaults(early, needed) : early;
+  const moments = chain ? weighed : withFewHits(run, weighed);
+  // A chain has its own steps, so only what its headline may name is chosen.
+  const candidates = chain ? moments.filter(({ cause }) => cause !== undefined) : moments;
   return {
     run,
     moments,
-    possible: all.filter((moment) => !dropped.includes(moment as FaultMoment)),
     dropped,
+    chain,
+    hasFaults: all.some(isFault),
     chosen: choose(
       run,
-      moments,
+      candidates,
       odds?.jumps.map(({ to }) => to.atUs),
-      system.hasWorkload ? WORKLOAD_STEPS_MAX : undefined,
     ),
   };
 }
@@ -133,40 +131,29 @@ export function explain(
 ): Explanation {
   const given = givenExplanation(recorded.records);
   if (given !== undefined) return given;
-  const { run, moments, possible, dropped, chosen } = chosenOf(system, recorded, finding, check ?? {}, odds);
+  const { run, moments, dropped, chain, chosen, hasFaults } = chosenOf(system, recorded, finding, check ?? {}, odds);
   const leading = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
   const needsProof = system.hasWorkload || check?.needed !== undefined;
   const faults = needsProof ? neededPhrases(run, moments, check?.needed) : leading;
-  const { symptom } = moments.find((moment) => moment.symptom) ?? {};
   const hasCause = faults.length > 0 || chosen.some(({ moment }) => moment.kind === 'check' && moment.cause);
-  const [sentence, facts] = violationOf(system, withoutOldError(run, symptom?.sinceUs), run.nameOf);
-  const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
-  const named = finding.args['replica'] ?? finding.args['host'] ?? on;
-  const violation: Step = {
-    atUs: finding.atUs,
-    event: run.records.at(-1)?.index ?? 0,
-    host: typeof named === 'number' ? named : -1,
-    actor: 'firedrill',
-    kind: 'violation',
-    text: `${finding.property} fails: ${sentence}`,
-    details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
-    ...(typeof finding.args['at'] === 'string' && finding.args['at'] !== '' ? { source: finding.args['at'] } : {}),
-  };
-  const headline = [
-    ...moments.flatMap(({ opening }) => opening ?? []),
-    headlineOf(withoutClientError(system, run, sentence, moments), moments, chosen, faults, dropped.length > 0),
-  ].join(' ');
-  const chain = system.hasWorkload ? system.narrator?.chain?.(run, possible) : undefined;
-  const brief = chain && briefOf(run, chain, possible, sentence, check?.needed);
-  const hiddenFaults = faultNotes(moments, chosen, run);
+  const [sentence, facts] = violationOf(system, withoutOldError(run, chain?.sinceUs), run.nameOf);
+  const violation = violationStep(system, run, sentence, facts);
+  const told = chain && toldChain(run, chain, moments, sentence);
+  const steps = told
+    ? withViolation(told.steps, violation)
+    : [...inOrder(chosen).map((each) => stepOf(each, run)), violation];
+  const hidden =
+    told?.otherFaults ?? moments.filter(isFault).filter((fault) => !chosen.some(({ moment }) => moment === fault));
+  const lead = hasFaults ? (chain?.opening ? 'In the end' : 'In this run') : 'Without any injected fault';
+  const headline = headlineOf(withoutClientError(system, run, sentence, chain), moments, chosen, faults, lead);
   return {
-    headline: [headline, ...(hasCause ? [] : (brief?.facts ?? []))].join(' '),
-    ...(brief && { brief: { ...brief, unfitNotes: hiddenFaults } }),
+    headline: [chain?.opening ?? [], headline, hasCause ? [] : (told?.brief.facts ?? [])].flat().join(' '),
+    ...(told && { brief: told.brief }),
     ...(chain?.firstWrong && { firstWrong: chain.firstWrong }),
     ...(check?.faults && {
       tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
     }),
-    steps: withJumps([...inOrder(chosen).map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
+    steps: withJumps(steps, odds?.jumps ?? []),
     ...(odds === undefined ? {} : { odds }),
     notes: [
       ...(odds === undefined ? [] : [odds.summary]),
@@ -174,23 +161,40 @@ export function explain(
       ...weaknessNotes(system, run),
       ...((check?.needed?.size ?? 0) > 1 ? [NEEDED_NOTE] : []),
       ...settingNotes(run),
-      ...hiddenFaults,
+      ...faultNotes(hidden, run),
       ...(dropped.length === 0 ? [] : [`The same failure also comes without ${briefList(dropped, run)}.`]),
       ...(check?.notes ?? []),
     ],
   };
 }
 
-/** The step of the last write has the clients' error, so the headline of an outage leaves it out. */
-function withoutClientError(
-  system: System,
-  { plan, finding }: FailedRun,
-  sentence: string,
-  moments: readonly Moment[],
-): string {
+function violationStep(system: System, run: FailedRun, sentence: string, facts: readonly string[]): Step {
+  const { atUs, property, args } = run.finding;
+  const on = system.hosts(run.plan).findIndex(({ name }) => name === args['on']);
+  const named = args['replica'] ?? args['host'] ?? on;
+  return {
+    atUs,
+    event: run.records.at(-1)?.index ?? 0,
+    host: typeof named === 'number' ? named : -1,
+    actor: 'firedrill',
+    kind: 'violation',
+    text: `${property} fails: ${sentence}`,
+    details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
+    ...(typeof args['at'] === 'string' && args['at'] !== '' ? { source: args['at'] } : {}),
+  };
+}
+
+/** A chain ends with the symptom, which the check may notice much later. */
+function withViolation(steps: readonly Step[], { atUs, text, details }: Step): Step[] {
+  const last = steps.at(-1)!;
+  return steps.with(-1, { ...last, details: [...last.details, `at ${secondsText(atUs)}, ${text}`, ...details] });
+}
+
+/** The last step of an outage has the clients' error, so its headline leaves that out. */
+function withoutClientError(system: System, { plan, finding }: FailedRun, sentence: string, chain?: Chain): string {
   const [lack, quoted] = String(finding.args['pending']).split(': ');
   const isOfNode = system.hosts(plan).some(({ name }) => pendingWords(finding).includes(name));
-  if (quoted === undefined || isOfNode || !moments.some(({ isOnset }) => isOnset)) return sentence;
+  if (quoted === undefined || isOfNode || chain?.opening === undefined) return sentence;
   return sentence.split(`: ${lack}`)[0]!;
 }
 
@@ -275,13 +279,13 @@ function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }:
 /** A fault that is shown only because there is room is not named in the headline. */
 const NAMED_SCORE_MIN = 3;
 
-/** "After" claims only the order of events, which is all that one run shows. */
+/** "After" claims only the order of events, which is all that one run shows. Without any cause it begins with `lead`. */
 function headlineOf(
   sentence: string,
   moments: readonly Moment[],
   chosen: readonly Chosen[],
   faults: readonly string[],
-  hasOtherFaults: boolean,
+  lead: string,
 ): string {
   const best = (kind: Moment['kind']): Moment[] =>
     chosen
@@ -295,10 +299,7 @@ function headlineOf(
   const phases = best('check').map(({ cause }) => cause ?? '');
   const phrases = [...new Set([...causes, repair, ...phases])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
-  if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
-  return hasOtherFaults || moments.some(({ kind }) => kind === 'fault')
-    ? `${moments.some(({ opening }) => opening) ? 'In the end' : 'In this run'}, ${what}.`
-    : `Without any injected fault, ${what}.`;
+  return `${phrases.length > 0 ? `After ${listText(phrases)}` : lead}, ${what}.`;
 }
 
 /** So much more than the next one a fault has to score, to be named alone. */
@@ -350,9 +351,8 @@ function briefList(faults: readonly FaultMoment[], run: FailedRun): string {
   return faultList(faults.slice(0, LISTED_MAX), run) + (more > 0 ? ` and ${countText(more, 'later fault')}` : '');
 }
 
-function faultNotes(moments: readonly Moment[], chosen: readonly Chosen[], run: FailedRun): string[] {
-  const hidden = moments.filter((moment) => moment.kind === 'fault' && !chosen.some((each) => each.moment === moment));
-  const last = (hidden as FaultMoment[]).slice(-LISTED_MAX);
+function faultNotes(hidden: readonly FaultMoment[], run: FailedRun): string[] {
+  const last = hidden.slice(-LISTED_MAX);
   const such = hidden.length > last.length ? ', the last being' : ':';
   return hidden.length === 0
     ? []

@@ -150,7 +150,9 @@ export async function checkFaults(
   const failed = failedRun(system, recorded, finding);
   const moments = momentsOf(system, recorded, failed);
   const all = faultMoments(failed, system.faults);
-  const symptomPlace = moments.find(({ symptom }) => symptom)?.place ?? failed.records.length;
+  const chain = system.narrator?.chain?.(failed, moments);
+  const symptomUs = chain?.failedUs ?? chain?.end.atUs ?? Infinity;
+  const symptomPlace = failed.records.findLastIndex(({ atUs }) => atUs <= symptomUs);
   const runs = new Omissions(failed, all, run, symptomPlace);
   if (isMinimal) runs.needed = all.filter(({ weight }) => weight > 0);
   else await runs.findLast();

@@ -39,7 +39,11 @@ const EVENTS_MAX = 40;
 export async function findOdds(system: System, recorded: Recorded, finding: Finding, tools: WhyTools): Promise<Odds> {
   const run = failedRun(system, recorded, finding);
   const all = momentsOf(system, recorded, run);
-  const suspects = suspectsOf(run, all);
+  const links = system.narrator?.chain?.(run, all)?.links.filter(({ place }) => place < run.records.length) ?? [];
+  const steps = links.map(
+    ({ place, host, text, rank }): Moment => ({ place, host, text, kind: 'event', weight: 10 - rank }),
+  );
+  const suspects = suspectsOf(run, [...all, ...steps]);
   const times = timesOf(run, suspects);
   const fired = all.flatMap((moment): Fired[] =>
     moment.kind === 'fault' ? [{ fault: (moment as FaultMoment).fault, atUs: timeOf(run, moment) }] : [],

@@ -148,13 +148,13 @@ function stepsPart({ detail }: ReportSignature): string {
   return [title, [symptom, ...facts].map(safe).join(' '), ...failureParts(document)].join('\n\n');
 }
 
-/** The steps of the terminal's block, with the long form folded below them. Where there is only that form, it is open. */
+/** The steps of the terminal's block, with their details folded below them. Where there is only that form, it is open. */
 function failureParts({ steps, faults = [], explanation }: FailureDocument): string[] {
   const whole = explanation === undefined ? [] : explanationParts(explanation);
   if (explanation?.brief === undefined) return whole;
-  const items = steps.map((step, index) => stepItem(step, index) + (step.mark ? ` **${safe(step.mark)}**` : ''));
+  const items = steps.map(stepItem);
   const folded = [
-    '<details><summary>All steps and notes</summary>',
+    '<details><summary>The steps in detail, and notes</summary>',
     safe(explanation.headline),
     ...whole,
     '</details>',
@@ -162,8 +162,9 @@ function failureParts({ steps, faults = [], explanation }: FailureDocument): str
   return [items.join('\n'), ...faults.map((fault) => `Fault: ${safe(fault)}`), folded.join('\n\n')];
 }
 
-function stepItem({ atUs, actor, text, source }: BriefStep, index: number): string {
-  return `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
+function stepItem({ atUs, actor, text, source, mark, isWhole }: BriefStep, index: number): string {
+  const tail = `${source === undefined ? '' : ` ${code(source)}`}${mark ? ` **${safe(mark)}**` : ''}`;
+  return `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${isWhole ? escaped(text) : safe(text)}${tail}`;
 }
 
 /** An indented block shows its text as it is, whatever signs the data has. */
@@ -312,12 +313,16 @@ const MARKUP = [
 const ANY_MARKUP = new RegExp(MARKUP.map(({ source }) => source).join('|'), 'gu');
 
 /** Text that stays text: no markup, no HTML, no mention, one line. Without a bracket, parentheses make no link. */
-function safe(value: string): string {
-  return clipped(value)
+function escaped(value: string): string {
+  return plainText(value.replace(/\s+/g, ' ').trim())
     .replace(ANY_MARKUP, '\\$&')
     .replace(/&(?=#?\w+;)/g, '&amp;')
     .replace(/<(?! )/g, '&lt;')
     .replace(/(?<!\w)@(?=\w)|^\|/g, (sign) => `&#${sign.charCodeAt(0)};`);
+}
+
+function safe(value: string): string {
+  return escaped(clipped(value));
 }
 
 /** Text in the font of code: as an HTML element, because a table cell cannot escape a bar inside backticks. */

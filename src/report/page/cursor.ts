@@ -26,3 +26,16 @@ export function cursorOf(detail: ReportDetail, { step, event }: Chosen): Cursor 
   if (record === undefined) return { step: steps.length, event, atUs: failedUsOf(detail) };
   return { step: steps.findLastIndex(({ atUs }) => atUs <= record.atUs) + 1, event, atUs: record.atUs };
 }
+
+export type Period = readonly [fromUs: number, toUs: number];
+
+/** The room on each side of the steps, as a share of their time and at least. */
+const [MARGIN_SHARE, MARGIN_US_MIN] = [0.1, 250_000];
+
+/** The time of a cluster's steps, on which its plots open. A run may go on for long before and after them. */
+export function periodOfSteps({ explanation }: ReportDetail): Period | undefined {
+  if (explanation?.brief === undefined) return undefined;
+  const [fromUs, toUs] = [explanation.steps[0]!.atUs, explanation.steps.at(-1)!.atUs];
+  const marginUs = Math.max(MARGIN_US_MIN, (toUs - fromUs) * MARGIN_SHARE);
+  return [Math.max(0, fromUs - marginUs), toUs + marginUs];
+}

@@ -3,7 +3,7 @@ import { type ClientHistory, type ClientOperation, ENDINGS, type Ending, isContr
 import { operationOf } from '../clients/older-files.ts';
 import type { ReportDetail } from '../model.ts';
 import { Answers } from './answers.tsx';
-import type { Cursor } from './cursor.ts';
+import { type Cursor, type Period, periodOfSteps } from './cursor.ts';
 import { aroundContradiction } from './history-layout.ts';
 import { OperationBars } from './operation-bars.tsx';
 import { Section } from './parts.tsx';
@@ -80,10 +80,7 @@ export function History({ detail, history, cursor: { atUs }, onStep }: HistoryPr
     </Section>
   );
   const plots = (
-    <Section title="Answers and latency">
-      <Legend history={history} />
-      <Answers {...{ detail, history, room, atUs, shown, onSay }} onPick={(us) => setCentre(placeNear(all, us))} />
-    </Section>
+    <Plots {...{ detail, history, room, atUs, shown, onSay }} onPick={(us) => setCentre(placeNear(all, us))} />
   );
   return (
     <div class="history" ref={box}>
@@ -93,6 +90,26 @@ export function History({ detail, history, cursor: { atUs }, onStep }: HistoryPr
       </p>
       {marked.length > 0 ? plots : bars}
     </div>
+  );
+}
+
+function Plots(props: Omit<Parameters<typeof Answers>[0], 'period'>) {
+  const { detail, history } = props;
+  const [isWhole, setWhole] = useState(false);
+  const endUs = history.answers.length * history.intervalUs;
+  const [fromUs, toUs] = periodOfSteps(detail) ?? [0, endUs];
+  const period: Period = isWhole ? [0, endUs] : [fromUs, Math.min(toUs, endUs)];
+  return (
+    <Section title="Answers and latency">
+      <Legend history={history} />
+      <Answers {...props} period={period} />
+      {fromUs === 0 && toUs >= endUs ? null : (
+        <label>
+          <input type="checkbox" checked={isWhole} onChange={() => setWhole(!isWhole)} /> show the whole run, and not
+          only the time of the steps
+        </label>
+      )}
+    </Section>
   );
 }
 

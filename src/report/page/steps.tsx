@@ -35,7 +35,8 @@ export function Steps({ explanation: { steps }, current, onChoose }: StepsProps)
   );
 }
 
-function StepWords({ step: { atUs, actor, text, details, source, jump }, number }: { step: Step; number: number }) {
+function StepWords({ step, number }: { step: Step; number: number }) {
+  const { atUs, actor, text, details, source, mark, jump } = step;
   return (
     <>
       <span class="ordinal">{number}</span>
@@ -43,7 +44,9 @@ function StepWords({ step: { atUs, actor, text, details, source, jump }, number 
         <b>{actor}</b> {source === undefined ? null : <span class="source">{source}</span>}
         <span class="when">{secondsOf(atUs)}</span>
       </span>
-      <span class="what">{text}</span>
+      <span class="what">
+        {text} {mark === undefined ? null : <b class="bad">← {mark}</b>}
+      </span>
       {details.length === 0 ? null : <span class="more-lines">{details.join('\n')}</span>}
       {jump === undefined ? null : <span class="jump">▲ {jump}</span>}
     </>

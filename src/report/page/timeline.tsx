@@ -2,7 +2,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Odds, Step } from '../explanation.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceModel, TraceSpan } from '../trace-model.ts';
-import { type Cursor, failedUsOf } from './cursor.ts';
+import { type Cursor, failedUsOf, periodOfSteps } from './cursor.ts';
 import { Names, useSideways } from './sideways.tsx';
 import { type Bar, type Fold, foldedScale, LETTER, lanesOf } from './timeline-layout.ts';
 import { countOf, durationOf, momentOf } from './words.ts';
@@ -22,11 +22,14 @@ interface TimelineProps {
 }
 
 function layoutOf(detail: ReportDetail) {
-  const { trace, explanation } = detail;
+  const { explanation } = detail;
+  // The faults that were over before the steps would take their room.
+  const [beginUs = 0] = periodOfSteps(detail) ?? [];
+  const trace = { ...detail.trace, spans: detail.trace.spans.filter(({ toUs }) => toUs >= beginUs) };
   const { steps = [], odds } = explanation ?? {};
   const endUs = Math.max(1, explanation === undefined ? trace.virtualUs : failedUsOf(detail));
   const moments = [...trace.spans.flatMap(({ fromUs, toUs }) => [fromUs, toUs]), ...steps.map(({ atUs }) => atUs)];
-  const { shareOf, folds } = foldedScale(moments, endUs);
+  const { shareOf, folds } = foldedScale([beginUs, ...moments.filter((us) => us >= beginUs)], endUs);
   const named = trace.hosts.filter(({ host }) =>
     trace.spans.some((span) => span.host === host && span.kind !== 'fault'),
   );

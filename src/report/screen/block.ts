@@ -95,14 +95,11 @@ export function blockParts(
 
 /** For `--verbose`: the long form, with all details, stacks and notes. */
 export function wholeBlock({ label, document, remarks = [] }: ShownFailure, paint: Painter): string[] {
-  const { explanation, symptom, steps, faults = [], id, run } = document;
-  const stacks = steps.flatMap(({ atUs, actor, text, stack = [] }) =>
-    stack.length === 0 ? [] : [`At ${secondsText(atUs)}, ${actor} ${text}`, ...stack.map((frame) => `    in ${frame}`)],
-  );
+  const { explanation, symptom, faults = [], id, run } = document;
   return [
     shownText([`${label} ${id} (${run})`, ...remarks].join('; ')),
     ...(explanation === undefined ? [shownText(symptom)] : explanationLines(explanation, paint)),
-    ...[...faults, ...stacks].map(shownText),
+    ...faults.map(shownText),
     '',
   ];
 }

@@ -12,18 +12,19 @@ import { shellWord } from '../../plan/shell-word.ts';
 import type { Account } from '../../report/account.ts';
 import { failedRun, type Recorded } from '../../report/explain/explain.ts';
 import { cut } from '../../report/explain/words.ts';
-import { type Explanation, secondsText } from '../../report/explanation.ts';
+import { type Explanation, secondsText, withOneList } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
+import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { fileListing } from './file-listing.ts';
-import { recoveryLines } from './new-lines.ts';
-import { CRASH } from './printed-words.ts';
+import { ABOUT_DATA, CRASH } from './printed-words.ts';
 import { faultListing, requestListing } from './repeat-listings.ts';
-import { suspectRestart } from './restart.ts';
+import { type Restart, suspectRestart } from './restart.ts';
 import { programLines } from './story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
+const RECOVERY_US = 2 * SECOND;
 const VERSION = /version(=\w|\b\W{1,4}(v|go)?\d+\.\d+)/i;
 
 interface Printed {
@@ -82,12 +83,7 @@ export function listingsOf(
   const finding = mainFinding(system, recorded.result);
   const run = finding && failedRun(system, recorded, finding);
   const restart = run && suspectRestart(run, programLines(run.records));
-  const recovery = restart
-    ? recoveryLines(run, restart)
-        .slice(0, WARNINGS_MAX)
-        .map(({ place }) => place)
-    : [];
-  const symptomUs = (explanation?.brief ?? explanation)?.steps.at(-1)?.atUs ?? recorded.result.virtualUs;
+  const symptomUs = (explanation && withOneList(explanation))?.steps.at(-1)?.atUs ?? recorded.result.virtualUs;
   const listings: ReportListing[] = [
     ...(run && explanation ? [faultListing(system, run, explanation, symptomUs)] : []),
     ...(run ? [requestListing(system, run, symptomUs)] : []),
@@ -100,7 +96,7 @@ export function listingsOf(
     },
     { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
     ...fileListings(launches).map(({ title, lines }) => ({ title, lines: lines.map(outlineOf) })),
-    ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recovery)),
+    ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recoveryLines(lines, restart))),
   ];
   return listings.filter(({ lines }) => lines.length > 0);
 }
@@ -109,6 +105,14 @@ const shortened = ({ text }: Printed): string => cut(masked(withoutTime(text)), 
 
 function firstOfEachKind(lines: readonly Printed[]): Printed[] {
   return [...Map.groupBy(lines, ({ text }) => kindOfLine(text)).values()].map(([first]) => first!);
+}
+
+/** What a node says about its data while it recovers. These lines count even if an earlier boot had them, with other numbers. */
+function recoveryLines(lines: readonly Printed[], restart: Restart | undefined): Printed[] {
+  const places = new Set(restart?.after.map(({ place }) => place));
+  const own = lines.filter(({ place, text }) => places.has(place) && /^\S/.test(text));
+  const early = own.filter(({ atUs, text }) => atUs <= own[0]!.atUs + RECOVERY_US && ABOUT_DATA.test(kindOfLine(text)));
+  return firstOfEachKind(early).slice(0, WARNINGS_MAX);
 }
 
 function commandLines({ host, words, variables, files }: Launch): string[] {
@@ -128,12 +132,12 @@ function fileListings(launches: readonly Launch[]): ReportListing[] {
   }));
 }
 
-/** Each kind of error and warning, the lines at the places of `recovery`, the beginning of the first crash, and the end. */
+/** Each kind of error and warning, the lines of `recovery`, the beginning of the first crash, and the end. */
 function logListing(
   host: string,
   lines: readonly Printed[],
   firstFault: number,
-  recovery: readonly number[],
+  recovery: readonly Printed[],
 ): ReportListing {
   // Many servers complain at every boot, so the lines since the first fault are preferred.
   const kinds = firstOfEachKind([...lines.filter(({ place }) => place > firstFault), ...lines]);
@@ -142,7 +146,7 @@ function logListing(
   const chosen = new Set([
     ...warnings.slice(0, WARNINGS_MAX),
     ...(crash < 0 ? [] : lines.slice(crash, crash + CRASH_LINES)),
-    ...lines.filter(({ place }) => recovery.includes(place)),
+    ...recovery,
     ...lines.slice(-LAST_LINES),
   ]);
   return {

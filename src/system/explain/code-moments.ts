@@ -3,9 +3,9 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { sentenceOf } from '../../programs/linux/steps.ts';
-import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
+import { stackLines, stackText } from '../../report/explain/words.ts';
+import type { TraceEvent, Waiter } from '../../sim/events.ts';
 
-const FRAMES_PER_LINE = 3;
 const WAITS_SHOWN = 3;
 /** A round has so many sleepers, and those of earlier rounds have passed their checks. */
 const SLEEPERS_MAX = 3;
@@ -20,17 +20,11 @@ const OWN_EVENTS: ReadonlySet<TraceEvent['type'] | undefined> = new Set([
   'wake',
 ] as const);
 
-export function stackText(stack: CodeStack): string {
-  const frames = stack.slice(0, FRAMES_PER_LINE).map(({ name, source }) => (source ? `${name} (${source})` : name));
-  return frames.join(', from ');
-}
-
 function withStack(moment: Moment, event: TraceEvent | undefined): Moment {
   const stack = (moment.kind === 'event' && event !== undefined && 'stack' in event && event.stack) || [];
   if (stack.length === 0 || moment.atUs !== undefined) return moment;
   if (moment.weight < DECISIVE_WEIGHT) return { ...moment, source: stack[0]!.source };
-  const callers = stack.length > FRAMES_PER_LINE ? [`  from ${stackText(stack.slice(FRAMES_PER_LINE))}`] : [];
-  return { ...moment, details: [`in ${stackText(stack)}`, ...callers, ...(moment.details ?? [])] };
+  return { ...moment, details: [...stackLines(stack), ...(moment.details ?? [])] };
 }
 
 /** Those at a lock come first. An idle thread waits in its main loop, so deeper stacks come before shallow ones. */

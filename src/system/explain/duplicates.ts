@@ -5,7 +5,7 @@ import { isOfType } from '../../engine/recorded-events.ts';
 import { countText } from '../../report/explain/words.ts';
 import { callText } from './damage.ts';
 import { pathOf, stepOf } from './file-moments.ts';
-import { notesOfFinding } from './notes.ts';
+import { contradictionOf, notesOfFinding } from './notes.ts';
 import { namedHosts } from './restart.ts';
 import type { ProgramLine } from './story.ts';
 
@@ -39,18 +39,17 @@ function repeats(run: FailedRun, lines: readonly ProgramLine[], value: string): 
   ];
 }
 
-/** Undefined for other failures. If clients have only seen entries move, the node's files may show the duplicate. */
-export function duplicateMoments(
-  run: FailedRun,
-  lines: readonly ProgramLine[],
-  untilPlace: number,
-): Moment[] | undefined {
+/** If clients have only seen entries move, the node's files may show the duplicate. */
+export function duplicateMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const duplicate = notesOfFinding(run, 'duplicate')[0]?.event;
-  if (duplicate === undefined) return undefined;
+  if (duplicate === undefined) return [];
+  const untilUs = Math.max(...contradictionOf(run).map(({ callUs, returnUs }) => returnUs ?? callUs));
   if (!duplicate.hasOnlyMoved) return repeats(run, lines, duplicate.value);
   const [host] = namedHosts(run);
   const all = lines.flatMap((line) =>
-    line.place > untilPlace ? [] : twiceIn(line).map((value) => ({ line, value, key: `${pathOf(line)} ${value}` })),
+    run.records[line.place]!.atUs > untilUs
+      ? []
+      : twiceIn(line).map((value) => ({ line, value, key: `${pathOf(line)} ${value}` })),
   );
   const ofOthers = new Set(all.filter(({ line }) => line.host !== host).map(({ key }) => key));
   const own = all.findLast(({ key }) => !ofOthers.has(key));

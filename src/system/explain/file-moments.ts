@@ -1,6 +1,7 @@
 /** The file calls around a restart that can explain missing data: what it undid, what it kept, and what the recovery discarded. */
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
@@ -9,10 +10,11 @@ import type { Loss } from './losses.ts';
 import type { Restart } from './restart.ts';
 import type { ProgramLine } from './story.ts';
 
-const VALUES_SHOWN = 4;
+const [VALUES_SHOWN, STORIES_SHOWN] = [4, 2];
 /** A call so soon after another one is taken to belong to the same piece of work. */
 const SAME_WORK_US = SECOND / 10;
 
+type Stop = Pick<Restart, 'before' | 'atUs'>;
 type ValuesOf = (line: ProgramLine) => string[];
 
 export const pathOf = ({ event }: ProgramLine): string => (event !== undefined && 'path' in event ? event.path : '');
@@ -20,6 +22,10 @@ const discards = ({ event }: ProgramLine): boolean => event?.type === 'remove' |
 
 export function stepOf({ place, host, text }: ProgramLine, more: string, details: string[] = []): Moment {
   return { place, host, kind: 'event', text: text + more, details, weight: 13, topic: `${place}` };
+}
+
+function blamed(moment: Moment, mark: string | undefined, path: string, values: readonly string[] = []): Moment {
+  return { ...moment, blame: { mark, path, values } };
 }
 
 function valuesText(values: readonly string[]): string {
@@ -56,21 +62,23 @@ function firstUnsyncedWrite(before: readonly ProgramLine[], finalPath: string): 
   return first;
 }
 
-function lostRename({ before, atUs }: Restart, path: string): Moment[] {
+function lostRename({ before, atUs }: Stop, path: string): Moment[] {
   const rename = before.findLast(({ event }) => event?.type === 'rename' && event.to === path);
   if (rename === undefined) return [];
-  const undone = { ...stepOf(rename, `, which is still not durable at ${secondsText(atUs)}`), mark: 'no fsync yet' };
   const onOld = before.filter(
     ({ place, event }) => place > rename.place && event && 'formerPath' in event && event.formerPath === path,
   );
   const sync = onOld.findLast(({ event }) => event?.type === 'sync-end');
   const writes = onOld.filter(({ place, event }) => event?.type === 'write' && place < (sync?.place ?? 0));
+  const values = writes.flatMap(({ event }) => (event?.type === 'write' ? event.values : []));
+  const late = stepOf(rename, `, which is still not durable at ${secondsText(atUs)}`);
+  const undone = blamed(late, 'no fsync yet', path, values);
   if (writes.length === 0) return [undone];
   const detail = `The power loss gives this old file its name back, with the ${countText(writes.length, 'write')} that it got after the rename.`;
-  return [undone, { ...stepOf(writes[0]!, ', and syncs it', [detail]), mark: 'the replaced file' }];
+  return [undone, blamed(stepOf(writes[0]!, ', and syncs it', [detail]), 'the replaced file', path, values)];
 }
 
-function lostWrite(run: FailedRun, { before, atUs }: Restart, path: string, losses: readonly Loss[]): Moment[] {
+function lostWrite(run: FailedRun, { before, atUs }: Stop, path: string, losses: readonly Loss[]): Moment[] {
   const write = firstUnsyncedWrite(before, path);
   if (write === undefined) return [];
   const valuesOf = acknowledgedIn(run);
@@ -81,28 +89,34 @@ function lostWrite(run: FailedRun, { before, atUs }: Restart, path: string, loss
   const removal = before.find(
     (line) => line.event?.type === 'remove' && isNear(line) && !isUndone(line) && valuesOf(line).length > 0,
   );
-  const unsynced = stepOf(write, `, and no sync of that file ends before the power loss at ${secondsText(atUs)}`);
-  if (removal === undefined) return [{ ...unsynced, mark: 'no fsync yet' }];
+  const late = stepOf(write, `, and no sync of that file ends before the power loss at ${secondsText(atUs)}`);
+  // Any write may be lost just before its sync. A sync is missing only if the node went on to something else.
+  const goesOn = ({ place, event }: ProgramLine): boolean =>
+    place > write.place && isOfType(event, 'send', 'answer', 'rename', 'remove', 'create');
+  const unsynced = blamed(late, before.some(goesOn) ? 'no fsync yet' : undefined, path, valuesOf(write));
+  if (removal === undefined) return [unsynced];
   const held = countText(valuesOf(removal).length, 'acknowledged value');
   const removed = stepOf(removal, `, which holds ${held}; the power loss does not undo this`);
-  return [
-    { ...unsynced, mark: 'no fsync yet' },
-    { ...removed, mark: 'stays removed' },
-  ];
+  return [unsynced, blamed(removed, 'stays removed', path, valuesOf(removal))];
 }
 
-/** The calls behind the likeliest loss of a power loss. `all` is sorted by that likelihood. */
-export function undoneMoments(run: FailedRun, restart: Restart, all: readonly Loss[]): Moment[] {
-  const losses = all.filter(({ host, atUs }) => host === restart.host && atUs === restart.atUs);
-  const stories = losses
-    .filter(({ lookup }) => lookup !== undefined)
-    .map(({ change, file }) => {
-      const path = posix.resolve(HOME, file);
-      if (change === 'rename') return lostRename(restart, path);
-      return change === 'write' ? lostWrite(run, restart, path, losses) : [];
-    })
-    .filter((steps) => steps.length > 0);
-  const steps = stories.slice(0, 2).flat();
+/** The calls behind the likeliest losses of each power loss. `all` is sorted by that likelihood. */
+export function undoneMoments(run: FailedRun, lines: readonly ProgramLine[], all: readonly Loss[]): Moment[] {
+  const steps = [...Map.groupBy(all, ({ host, atUs }) => `${host} ${atUs}`).values()].flatMap((losses) => {
+    const { host, atUs, place } = losses[0]!;
+    const stop = { atUs, before: lines.filter((line) => line.host === host && line.place < place) };
+    const stories = losses
+      .filter(({ lookup }) => lookup !== undefined)
+      .map(({ change, file }) => {
+        const path = posix.resolve(HOME, file);
+        if (change === 'rename') return lostRename(stop, path);
+        return change === 'write' ? lostWrite(run, stop, path, losses) : [];
+      });
+    return stories
+      .filter(({ length }) => length > 0)
+      .slice(0, STORIES_SHOWN)
+      .flat();
+  });
   return [...new Map(steps.map((step) => [step.place, step])).values()];
 }
 
@@ -122,7 +136,7 @@ export function discardedMoments(run: FailedRun, { before, after }: Restart, lin
   if (cut === undefined) return [];
   const gone = goneIn(cut);
   const what = `, which discards ${countText(gone.length, 'acknowledged value')} (${valuesText(gone)})`;
-  const discarded = { ...stepOf(cut, what), mark: `discards ${gone[0]}` };
+  const discarded = blamed(stepOf(cut, what), `discards ${gone[0]}`, pathOf(cut), gone);
   const copies = writesIn(before).filter(
     (line) => pathOf(line) !== pathOf(cut) && valuesOf(line).some((value) => gone.includes(value)),
   );

@@ -99,34 +99,17 @@ function lastPair({ records }: FailedRun, { writes, answers }: Life): Pair {
   return [write, answer && records[answer.place]!.atUs - records[write.line.place]!.atUs < SECOND ? answer : undefined];
 }
 
-/** The answer to a write that no node had even begun to store. That shows only where values are readable in the files. */
-function answerBeforeWrite(run: FailedRun, lines: readonly ProgramLine[], operation: OperationEvent): Moment[] {
-  const { client, callUs, returnUs, value, isWrite } = operation;
-  if (!isWrite || value === undefined) return [];
-  const timeOf = ({ place }: ProgramLine): number => run.records[place]!.atUs;
-  const answer = lines.findLast(
-    (line) => line.event?.type === 'answer' && line.event.address === addressOf(client) && timeOf(line) <= returnUs!,
-  );
-  if (answer === undefined || timeOf(answer) < callUs) return [];
-  const stop = run.records.findIndex(
-    ({ event, host }, place) => event?.type === 'stop' && host === answer.host && place > answer.place,
-  );
-  const written = lines.flatMap(({ event, place }) => (event?.type === 'write' && place < stop ? event.values : []));
-  if (written.length === 0 || written.some((each) => each.startsWith(value))) return [];
-  const text = `answers ${run.nameOf(client)}, and stops before any write to a file has contained ${value}`;
-  return [{ place: answer.place, host: answer.host, kind: 'event', text, weight: 14 }];
-}
-
 /** For a failed check of the data: an acknowledgement whose write had not become durable when its host stopped. */
 export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const { property } = run.finding;
   if (property === 'INV-RECOVERS' || property === 'INV-NO-EXCEPTION') return [];
   const [clients, operations] = [clientsOf(run), contradictionOf(run)];
+  const writing = operations.filter(({ isWrite }) => isWrite);
   const lasting = new Set(
     lines.map(({ event }) => (event?.type === 'sync-begin' || event?.type === 'lookup' ? event.path : '')),
   );
   const startedAt = new Map<number, number>();
-  const moments = run.records.flatMap(({ kind, host, atUs, event: stop }, end): Moment[] => {
+  return run.records.flatMap(({ kind, host, atUs, event: stop }, end): Moment[] => {
     if (kind === RECORD.start) startedAt.set(host, end);
     if (stop?.type !== 'stop' || atUs > (operations.at(-1)?.returnUs ?? Infinity)) return [];
     const own = lines.filter((line) => line.host === host && line.place > startedAt.get(host)! && line.place < end);
@@ -137,10 +120,7 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
     );
     const writes = unfinishedWrites(own, stop.cause === 'power-loss').filter(({ path }) => lasting.has(path));
     const life = { lines: own, answers, writes };
-    const pairs =
-      operations.length === 0
-        ? [lastPair(run, life)]
-        : operations.filter(({ isWrite }) => isWrite).map((each) => pairFor(run, life, each));
+    const pairs = operations.length === 0 ? [lastPair(run, life)] : writing.map((each) => pairFor(run, life, each));
     const [write, answer] = pairs.findLast((pair) => pair.every(Boolean)) ?? [];
     if (write === undefined || answer === undefined) return [];
     const step = (place: number, text: string): Moment => ({
@@ -151,11 +131,10 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
       weight: 14,
       topic: `${place}`,
     });
+    const values = writing.flatMap(({ value }, at) => (pairs[at]![0] === write && value) || []);
     return [
-      { ...step(write.line.place, write.line.text), mark: 'no fsync yet' },
+      { ...step(write.line.place, write.line.text), blame: { mark: 'no fsync yet', path: write.path, values } },
       step(answer.place, `answers ${clients.get(answer.address)} before that write is synced: ${contentOf(answer)}`),
     ];
   });
-  // The last write may be the one that has shown the loss, such as a compare-and-set.
-  return moments.length > 0 ? moments : operations.flatMap((each) => answerBeforeWrite(run, lines, each)).slice(-1);
 }

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { isOfType } from '../../engine/recorded-events.ts';
+import { isOfType, type Placed } from '../../engine/recorded-events.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
@@ -60,10 +60,14 @@ function unsurvived(run: FailedRun, lines: readonly ProgramLine[]): ReturnType<t
 const nodeNames = ({ plan, nameOf }: FailedRun): string[] =>
   Array.from({ length: plan.cluster.replicaCount }, (_, host) => nameOf(host));
 
+/** The names that further runs may have used for the kind of this file. */
+export const kindsOf = (run: FailedRun, file: string): string[] =>
+  [nodeNames(run), []].map((names) => kindOfFile(posix.resolve(HOME, file), new Set(names)));
+
 /** Further runs may have shown which files the failure needs. */
 function mayBeNeeded(run: FailedRun, file: string, atUs: number): boolean {
   const needed = neededFilesOf(run.finding) ?? [];
-  const kinds = [nodeNames(run), []].map((names) => kindOfFile(posix.resolve(HOME, file), new Set(names)));
+  const kinds = kindsOf(run, file);
   if (run.harmless?.some(({ kind, fromUs }) => kinds.includes(kind) && atUs >= fromUs)) return false;
   return needed.length === 0 || kinds.some((kind) => needed.includes(kind));
 }
@@ -120,6 +124,23 @@ export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] 
     .sort((one, other) => rankOf(one) - rankOf(other) || spreadOf(other) - spreadOf(one));
 }
 
+/** The losses in the files that a program has opened before this exit, unless it has since replaced or truncated them. */
+export function lossesBehind(exit: Placed<unknown>, lines: readonly ProgramLine[], losses: readonly Loss[]): Loss[] {
+  const own = lines.filter(({ host, place }) => host === exit.host && place <= exit.place);
+  const opened = own.slice(own.findLastIndex(({ event }) => event?.type === 'restart') + 1).map(pathRead);
+  const lasting = losses.filter(({ host, place, file }) => {
+    const path = posix.resolve(HOME, file);
+    const repairs = ({ event }: ProgramLine): boolean =>
+      event?.type === 'rename'
+        ? event.to === path
+        : isOfType(event, 'truncate', 'remove', 'create') && event.path === path;
+    const isEarlier = host === exit.host && place < exit.place;
+    return isEarlier && opened.includes(path) && !own.some((line) => line.place > place && repairs(line));
+  });
+  const times = [...new Set(lasting.map(({ atUs }) => atUs))].sort((one, other) => other - one).slice(0, SOUGHT_MAX);
+  return lasting.filter(({ atUs }) => times.includes(atUs));
+}
+
 function lossText(losses: readonly Loss[], shownMax: number): string {
   const sought = losses.filter(({ lookup }) => lookup !== undefined);
   const shown = [...new Set((sought.length > 0 ? sought : losses).map(({ text }) => text))].slice(0, shownMax);
@@ -147,8 +168,7 @@ function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
   return sought.filter(({ file }, at) => sought.findIndex((each) => each.file === file) === at).slice(0, SOUGHT_MAX);
 }
 
-/** `telling` are the losses that other steps build on. */
-export function lossMoments(run: FailedRun, losses: readonly Loss[], telling: readonly Loss[]): Moment[] {
+export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
   const sought = soughtIn(run, losses);
   const fromUs = suspectFromUs(run) ?? Infinity;
   const undone = [...Map.groupBy(losses, ({ host, atUs }) => `${host} ${atUs}`).values()].map((group): Moment => {
@@ -158,8 +178,6 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[], telling: re
     const place = Math.max(group[0]!.place, fault);
     const text = `the power loss undoes what was never synced: ${lossText(group, LOSSES_MAX)}`;
     const details = sought.length > 0 ? lossDetails(group, text) : [];
-    if (group.some((loss) => telling.includes(loss)))
-      return { place, host, kind: 'event', text, details, weight: 14, topic: text, followsFault: true };
     const isSuspect = atUs >= fromUs || group.some((loss) => sought.includes(loss));
     return { place, host, kind: 'event', text, details, weight: isSuspect ? 12 : 6, topic: text };
   });

@@ -4,42 +4,26 @@ import { addressOf } from '../../programs/kernel/packet.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
-import { chainOf } from './chain/chain.ts';
+import { chainOf, isOfNodes } from './chain/chain.ts';
 import { withCode } from './code-moments.ts';
-import { discardedFiles, failedSyncs, shortWrites } from './damage.ts';
-import { earlierFatal, leadToExit } from './fatal.ts';
-import { discardedMoments, undoneMoments } from './file-moments.ts';
-import { leadToLag } from './lag.ts';
+import { discardedFiles, shortWrites } from './damage.ts';
 import { isOfScrape, lineWeight } from './line-weights.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
 import { type Loss, lastRestartCause, lossesOf, lossMoments } from './losses.ts';
-import { newLineMoments } from './new-lines.ts';
 import { contradictionOf, notedMoments } from './notes.ts';
-import { outageMoments } from './outage.ts';
-import { suspectRestart } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
+import { suspectCalls, suspectLosses } from './suspect-calls.ts';
 import { suspectStatements } from './suspect-statements.ts';
 import { isAboutWaiting, waitMoments } from './waits.ts';
-import { leadToWrongAnswer } from './wrong-answer.ts';
-import { leadToWrongState } from './wrong-state.ts';
-
-export interface ClusterNarrator {
-  /** The steps of the programs that explain a failed check of the cluster, and undefined for any other failure. */
-  moments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined;
-}
 
 /** By the number of a host. */
 type Addresses = readonly (string | undefined)[];
 
 /** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
-export function narratorWith(
-  replication: ClusterNarrator | undefined,
-  source?: Narrator['source'],
-  fixedAddresses: Addresses = [],
-): Narrator {
+export function narratorWith(hasWorkload: boolean, source?: Narrator['source'], addresses: Addresses = []): Narrator {
   return {
-    moments: (run) => withCode(run, moments(run, replication, source, fixedAddresses)),
-    chain: chainOf,
+    moments: (run) => withCode(run, moments(run, isOfNodes(run, hasWorkload), source, addresses)),
+    chain: (run, all) => chainOf(run, all, hasWorkload),
     violations: VIOLATIONS,
     contradiction: contradictionOf,
     ...(source && { source }),
@@ -83,12 +67,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
 /** A word of the finding that more lines than this contain leads nowhere. */
 const CLUE_LINES_MAX = 40;
 
-function moments(
-  run: FailedRun,
-  replication: ClusterNarrator | undefined,
-  source: Narrator['source'],
-  fixed: Addresses,
-): Moment[] {
+/** Nodes talk all the time, so a failure that is `ofNodes` gets only the moments on which its chain may build. */
+function moments(run: FailedRun, ofNodes: boolean, source: Narrator['source'], fixed: Addresses): Moment[] {
   const nameOf = (address: string): string =>
     fixed.includes(address) ? run.nameOf(fixed.indexOf(address)) : hostAt(run, address);
   // An address that pods give up and take over does not stand for one host.
@@ -101,32 +81,16 @@ function moments(
   }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && isOfScrape(run, line)));
   const losses = lossesOf(run, lines);
-  const ofExit = leadToExit(run, lines, losses);
-  const ofNode = ofExit ?? leadToLag(run, lines, losses);
-  const lead = ofNode ?? leadToWrongAnswer(run, lines, losses) ?? leadToWrongState(run, lines, losses);
-  const common = [
-    ...phaseMoments(run, losses),
-    ...lossMoments(run, ofNode?.losses ?? losses, lead?.losses ?? []),
-    ...outageMoments(run, lines),
-    ...(lead?.moments ?? []),
-    ...earlierFatal(run, ofExit?.moments ?? []),
-    ...discardedFiles(run, lines),
-    ...(ofExit === undefined ? shortWrites(run, lines) : []),
-    ...(run.finding.property === 'INV-WORKLOAD' ? failedSyncs(run, lines, lostValues(run)) : []),
-  ];
-  if (ofExit !== undefined) return [...common, ...notedMoments(run)];
+  const suspects = ofNodes ? suspectLosses(run, lines, losses) : losses;
   const early = earlyAnswers(run, lines);
-  const ofCluster = replication?.moments(run, lines);
-  if (ofCluster === undefined)
-    return [...common, ...serviceMoments(run, all, lines, early, source), ...notedMoments(run)];
-  const restart = ofNode === undefined ? suspectRestart(run, lines) : undefined;
-  // An answer before the sync is the whole story of the files.
-  const ofFiles =
-    early.length > 0 || restart === undefined
-      ? early
-      : [...undoneMoments(run, restart, losses), ...discardedMoments(run, restart, lines)];
-  const printed = newLineMoments(run, lines, restart, common);
-  return [...ofFiles, ...common, ...ofCluster, ...printed, ...notedMoments(run)];
+  return [
+    ...phaseMoments(run, losses),
+    ...lossMoments(run, suspects),
+    ...discardedFiles(run, lines),
+    ...shortWrites(run, lines),
+    ...(ofNodes ? suspectCalls(run, lines, suspects, early) : serviceMoments(run, all, lines, early, source)),
+    ...notedMoments(run),
+  ];
 }
 
 /** Steps quote these parts of an event, so they get the names of hosts too. */
@@ -135,12 +99,6 @@ function withNames(event: TraceEvent, named: (text: string) => string): TraceEve
   if (event.type === 'open-handles') return { ...event, what: named(event.what) };
   return event.type === 'pending-answer' ? { ...event, quoted: named(event.quoted ?? '') } : event;
 }
-
-/** The values of the writes that a later answer contradicts. */
-const lostValues = (run: FailedRun): string[] =>
-  contradictionOf(run)
-    .slice(0, -1)
-    .flatMap(({ isWrite, value }) => (isWrite && value) || []);
 
 /** `all` has the lines about waiting, too. */
 function serviceMoments(

@@ -1,7 +1,7 @@
 /** Notes that a recorded run leaves for its explanation, and the steps that they become. */
 
 import { type Anomaly, type Attempt, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
-import { attemptLabel, attemptText } from '../../engine/histories/workloads/words.ts';
+import { attemptLabel, attemptText, conflictOf } from '../../engine/histories/workloads/words.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
 import { masked } from '../../plan/secrets/masking.ts';
@@ -23,7 +23,7 @@ const tagOf = (problem: string): number => (mixString(0, masked(problem)) >>> 1)
 export function noteAnomaly(
   world: World,
   attempts: readonly Attempt<unknown>[],
-  { course, duplicate }: Pick<Anomaly, 'course' | 'duplicate'> = {},
+  { course, duplicate, text: anomaly = '' }: Partial<Anomaly> = {},
   problem?: string,
 ): void {
   if (!world.trace.recording) return;
@@ -34,6 +34,7 @@ export function noteAnomaly(
     note(-1, `course at ${atUs} ${text}`, { type: 'course', atUs, words: text });
   if (duplicate !== undefined)
     note(-1, `${duplicate.value} points to a duplicate`, { type: 'duplicate', ...duplicate });
+  const conflict = conflictOf(anomaly, attempts);
   for (const [at, attempt] of attempts.entries()) {
     const { callUs, returnUs, client, node, outcome, output } = attempt;
     const { op, to, value = to } = Object(attempt.input);
@@ -48,8 +49,8 @@ export function noteAnomaly(
       isWrite,
       value: node && value,
       number: at + 1,
-      words: attemptText(attempt),
-      label: attemptLabel(attempt),
+      words: attemptText(attempt, conflict),
+      label: attemptLabel(attempt, conflict),
     };
     note(client, `contradiction at ${returnUs ?? callUs} ${operationText(event)}`, event);
   }

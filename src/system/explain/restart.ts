@@ -18,6 +18,11 @@ export interface Restart {
   readonly after: readonly ProgramLine[];
 }
 
+/** The place of the first fault, or of the restart at the end. */
+export function firstDisturbance({ records }: FailedRun): number {
+  return records.findIndex(({ kind, event }) => kind === RECORD.fault || event?.type === 'last-restart');
+}
+
 /** The nodes that the finding names, or that gave the contradicting answer. */
 export function namedHosts(run: FailedRun): number[] {
   const { on, problem } = run.finding.args;
@@ -38,14 +43,10 @@ export function suspectFromUs(run: FailedRun): number | undefined {
   return operations.length === 0 ? undefined : Math.min(...operations.map(({ callUs }) => callUs));
 }
 
-export function suspectUntilUs(run: FailedRun): number {
-  return courseMoments(run)[0]?.atUs ?? contradictionOf(run).at(-1)?.returnUs ?? Infinity;
-}
-
 export function suspectRestart(run: FailedRun, lines: readonly ProgramLine[]): Restart | undefined {
   const { records, plan } = run;
   const fromUs = suspectFromUs(run);
-  const untilUs = suspectUntilUs(run);
+  const untilUs = courseMoments(run)[0]?.atUs ?? contradictionOf(run).at(-1)?.returnUs ?? Infinity;
   const all = records.flatMap(({ event, host, atUs }, place) =>
     event?.type === 'stop' && host < plan.cluster.replicaCount ? { host, place, atUs, cause: event.cause } : [],
   );
@@ -71,7 +72,7 @@ export function suspectRestart(run: FailedRun, lines: readonly ProgramLine[]): R
 }
 
 /** `place` is that of a stop. */
-export function restartAt({ records }: FailedRun, lines: readonly ProgramLine[], place: number): Restart {
+function restartAt({ records }: FailedRun, lines: readonly ProgramLine[], place: number): Restart {
   const { host, atUs, event } = records[place]!;
   const end = records.findIndex((next, at) => at > place && next.host === host && next.event?.type === 'stop');
   const own = lines.filter((line) => line.host === host);
@@ -83,9 +84,4 @@ export function restartAt({ records }: FailedRun, lines: readonly ProgramLine[],
     before: own.filter((line) => line.place < place),
     after: own.filter((line) => line.place > place && (end < 0 || line.place < end)),
   };
-}
-
-/** The place of the last stop of a host until a time, or -1. */
-export function lastStop({ records }: FailedRun, host: number, untilUs: number): number {
-  return records.findLastIndex((each) => each.host === host && each.atUs <= untilUs && each.event?.type === 'stop');
 }

@@ -143,7 +143,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
     );
   const faulty = withServers(
     {
-      ...withSources(system, hosts, runnable.replication),
+      ...withSources(system, hosts),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),

@@ -96,7 +96,7 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
     mutants: [],
     meanings: {},
     narrator: {
-      ...narratorWith(replication),
+      ...narratorWith(definition.workload !== undefined),
       ...(definition.state !== undefined && { isReplicated: true }),
       ...(canProbe(definition) && { nextProbeUs }),
     },

@@ -40,7 +40,7 @@ it('its gate names a last release that is missing', REPETITION, () => {
 
 const BEFORE_SYNC = /\.wal.* answers workload-\d before that write is synced: 200 OK/s;
 /** A searched delay may also hold the write itself back. */
-const BEFORE_WRITE = /answers workload-\d, and stops before any write to a file has contained v\d+/;
+const BEFORE_WRITE = /^(?!.*writes v\d+ to).*acknowledges v\d+.*<- on 0 of 1 disk/s;
 const FAULTS = sweep([SCHEDULED], [SCHEDULED, SEARCHED]);
 
 it.for(FAULTS)(

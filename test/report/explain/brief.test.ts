@@ -2,118 +2,29 @@
 import { expect, it } from 'vitest';
 import { labelKey } from '../../../src/faults/strike.ts';
 import { PLAIN, ROUND } from '../../../src/plan/rounds.ts';
-import { addressOf } from '../../../src/programs/kernel/packet.ts';
-import { clusterMoments } from '../../../src/replicated/moments.ts';
 import { ROUND_KIND } from '../../../src/replicated/rounds/kind.ts';
-import { explainRun } from '../../../src/report/explain/explain.ts';
 import { allFaultMoments } from '../../../src/report/explain/fault-moments.ts';
 import { checkFaults } from '../../../src/report/explain/needed-faults.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
-import { narratorWith } from '../../../src/system/explain/narrator.ts';
-
-type Row = [ms: number, host: number, event: { type: string; [field: string]: unknown }];
-
-const [N1, N2, N3, N4, CLIENT] = [0, 1, 2, 3, 4];
-const KINDS: Record<string, number> = {
-  fault: RECORD.fault,
-  'fault-end': RECORD.fault,
-  packet: RECORD.deliver,
-  start: RECORD.start,
-};
-const system = {
-  hosts: () => ['n1', 'n2', 'n3', 'n4', 'workload-1'].map((name) => ({ name })),
-  meanings: {},
-  mutants: [],
-  hasWorkload: true,
-  narrator: narratorWith({ moments: clusterMoments }),
-};
-
-function explained(property: string, site: string, args: object, rows: Row[]): string {
-  const records = rows
-    .toSorted(([one], [other]) => one - other)
-    .map(([ms, host, event], index) => {
-      const kind = KINDS[event.type] ?? RECORD.log;
-      return { index, atUs: ms * 1_000, kind, host, a: event['from'] ?? 0, b: 0, c: 0, text: 'store: ', event };
-    });
-  // The plan has none of the faults, like that of a round.
-  const plan = {
-    cluster: { replicaCount: 4, clientCount: 1 },
-    faults: [],
-    guardsOff: [],
-    alerts: null,
-    operator: null,
-    expectedFailure: null,
-  };
-  const findings = [{ property, site, args, atUs: records.at(-1)!.atUs }];
-  const result = { plan, findings, property, verdict: 'failed', commands: [], alerts: [] };
-  const { headline, brief } = explainRun(system as never, { result, records } as never)!;
-  const { symptom, facts, steps, otherFaults } = brief!;
-  const lines = steps.map(({ text, source, mark }) => [text, source, mark && `<- ${mark}`].filter(Boolean).join('  '));
-  expect(lines.length).toBeLessThanOrEqual(10);
-  expect(lines.filter(({ length }, at) => length > 78 && !steps[at]!.isWhole)).toEqual([]);
-  expect(headline).toContain(facts.join(' '));
-  const timed = steps.map(({ atUs, actor }, at) => `${atUs / 1_000} ${actor}: ${lines[at]}`);
-  return [symptom, ...facts, ...timed, `other faults: ${otherFaults}`].join('\n');
-}
-
-const at = (name: string, line: number) => ({ name, source: `store.c:${line}` });
-const state = (ms: number, host: number, role: string, term: number, commit: number, more = {}): Row => [
-  ms,
-  host,
-  { type: 'state', role, term, commit, ...more },
-];
-const leads = (ms: number, host: number, term: number, more = {}): Row[] => [
-  state(ms, host, 'leader', term, 5, more),
-  [ms, host, { type: 'election', term, voters: [N1, N2, N3] }],
-];
-const fault = (ms: number, host: number, kind: string, params = {}): Row => [
-  ms,
-  host,
-  { type: 'fault', hosts: [host], fault: { label: `round/${ms}`, kind, durationUs: 0, params } },
-];
-const restarts = (ms: number, host: number): Row[] => [
-  [ms, host, { type: 'stop', cause: 'power-loss' }],
-  fault(ms, host, 'host.power-loss'),
-  [ms + 50, host, { type: 'start' }],
-  [ms + 50, host, { type: 'restart' }],
-];
-const prints = (ms: number, host: number, line: string): Row => [ms, host, { type: 'print', line }];
-const sends = (ms: number, host: number, to: number, bytes = 40, stack: object[] = []): Row => [
-  ms,
-  host,
-  { type: 'send', address: addressOf(to), bytes, excerpt: '', stack },
-];
-const writes = (ms: number, host: number, value: string, stack: object[] = []): Row => [
-  ms,
-  host,
-  { type: 'write', path: '/data/wal', values: [value], stack },
-];
-const outcome = (ms: number, value: string, isOk: boolean): Row => [
-  ms,
-  CLIENT,
-  {
-    type: 'outcome',
-    op: 'put',
-    value,
-    isOk,
-    isProgress: isOk,
-    callUs: (ms - 10) * 1_000,
-    label: [`put ${value}`, 'done'],
-  },
-];
-
-/** v101 is acknowledged by n1 at 1,010 ms, and a read of n2 at 3,000 ms does not have it. */
-function contradiction(...holders: number[]): Row[] {
-  const operation = { type: 'operation', client: CLIENT };
-  const copies = holders.map((host) => ({ host, path: '/data/wal', fromUs: 1_005_000 }));
-  return [
-    ...holders.map((host) => writes(1_001, host, 'v101')),
-    outcome(1_010, 'v101', true),
-    [3_000, CLIENT, { ...operation, node: 'n1', callUs: 1e6, returnUs: 1_010_000, isWrite: true, value: 'v101' }],
-    [3_000, CLIENT, { ...operation, node: 'n2', callUs: 2_990_000, returnUs: 3e6, words: 'get on n2 returns v100' }],
-    [3_000, -1, { type: 'value-life', value: 'v101', node: 'n1', copies }],
-  ];
-}
+import {
+  at,
+  contradiction,
+  explained,
+  fault,
+  leads,
+  N1,
+  N2,
+  N3,
+  N4,
+  outcome,
+  prints,
+  type Row,
+  restarts,
+  sends,
+  state,
+  system,
+  writes,
+} from './traces.ts';
 
 it('a lost write has its disks, and the reply before the sync in the function that orders them', () => {
   const rows: Row[] = [
@@ -328,7 +239,7 @@ it('a node that stays behind has the fall of its commit number, and its last dis
 
 it('a crash after a power loss has the write that an earlier kill had left without a sync', () => {
   const after = (...rows: Row[]): string =>
-    explained('INV-NO-EXCEPTION', 'panic', { on: 'n1', error: 'is the log lost?' }, [
+    explained('INV-NO-EXCEPTION', 'panic', { on: 'n1', error: 'is the wal lost?' }, [
       writes(100, N1, 'v100'),
       [101, N1, { type: 'stop', cause: 'crash' }],
       fault(101, N1, 'process.crash'),
@@ -337,6 +248,7 @@ it('a crash after a power loss has the write that an earlier kill had left witho
       ...rows,
       ...restarts(300, N1),
       [300, N1, { type: 'loss', undone: { change: 'write', path: '/data/wal' } }],
+      [351, N1, { type: 'lookup', path: '/data/wal' }],
       sends(360, N1, N2),
       [400, N1, { type: 'exit' }],
     ]);
@@ -383,4 +295,11 @@ it.each(['', 'WARN ', '|7|db|INFO|'])('the first new line after a fault is whole
 it('a node that stays behind has its first new line', () => {
   const said = prints(400, N2, 'the flusher has ended');
   expect(lagAfter(fault(300, N2, 'disk.no-space'), said)).toContain('n2: "the flusher has ended"');
+});
+
+it("the stack of a child that has crashed does not stand under its parent's assertion", () => {
+  const args = { on: 'n1', error: 'Assertion failed', crashStack: 'write_snapshot', reporterStack: 'poll_snapshot' };
+  expect(explained('INV-NO-EXCEPTION', 'crash', args, [[100, N1, { type: 'exit' }]])).toContain(
+    'It failed in poll_snapshot.\nJust before, another of its processes had crashed in write_snapshot.',
+  );
 });

@@ -67,7 +67,7 @@ describe.skipIf(!needs())('the history of a failure', { timeout: 600_000 }, () =
     expect(await page.locator('.answers .leads').count()).toBeGreaterThan(1);
     expect(await page.locator('.node-output').textContent()).toContain('#1 append');
     await bars.first().click();
-    await soon(() => page.locator('.steps [aria-current]').textContent()).toContain('#1 append');
+    await soon(() => page.locator('.steps [aria-current]').textContent()).toMatch(/acknowledges v\d+/);
     expect(heard).toEqual([]);
 
     const run = saved.view();
@@ -75,8 +75,8 @@ describe.skipIf(!needs())('the history of a failure', { timeout: 600_000 }, () =
     const screen = (view: Partial<View>) =>
       textOf(screenLines(session, { ...firstView(session), ...view }, { columns: 80, rows: 23 }));
     expect(screen({})).toMatch(/workload-\d +\[=+\] +#1 append.*workload-\d +\[=+\] +#2 /s);
-    const step = run.facts.explained!.steps.find(({ text }) => text.startsWith('#1 '))!;
-    expect(screen({ showsSteps: false, row: rowOfStep(run, step) })).toMatch(/^>.* #1 append/m);
+    const step = run.facts.explained!.steps.at(-1)!;
+    expect(screen({ showsSteps: false, row: rowOfStep(run, step) })).toMatch(/^>.* #2 /m);
   });
 
   it('shows a stale read after the write that it misses', REPETITION, async () => {

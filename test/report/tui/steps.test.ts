@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Explanation, Step } from '../../../src/report/explanation.ts';
+import { type Explanation, type Step, withOneList } from '../../../src/report/explanation.ts';
 import { recordingBeside } from '../../../src/report/recording/load.ts';
-import { shownSteps, stepsLines } from '../../../src/report/tui/panes/steps.ts';
+import { stepsLines } from '../../../src/report/tui/panes/steps.ts';
 import { press } from '../../../src/report/tui/press.ts';
 import { firstView } from '../../../src/report/tui/view.ts';
 import { enterRecords } from '../../screens/records.ts';
@@ -28,7 +28,7 @@ const screen = (explanation: Explanation): string =>
 it('Esc lands at the chosen step, and e where the trace was', () => {
   const run = recordingBeside(enterRecords().bundle)!.view();
   const session = { runs: [run], comparison: null } as const;
-  for (const [step, { atUs }] of shownSteps(run.facts.explained!).entries()) {
+  for (const [step, { atUs }] of withOneList(run.facts.explained!).steps.entries()) {
     const chosen = { ...firstView(session), step };
     const { showsSteps, row } = press(session, chosen, 'escape');
     expect([showsSteps, run.timeAt(row)]).toEqual([false, atUs]);

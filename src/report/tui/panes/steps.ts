@@ -1,6 +1,5 @@
-import { countText } from '../../../plan/count-text.ts';
 import { operationOf } from '../../clients/older-files.ts';
-import { type BriefStep, type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
+import { type Explanation, type Step, secondsText, stepText, withOneList } from '../../explanation.ts';
 import { cellText, type Line, line, type Tone } from '../line.ts';
 import { contradictingRows } from '../recording/contradiction.ts';
 import type { Recording, RecordingFacts } from '../recording/recording.ts';
@@ -13,26 +12,6 @@ const TONES: Partial<Record<Step['kind'], Tone>> = { violation: 'bad', fault: 'w
 /** The operations get more of the screen only if the steps do not need it. */
 const OPERATIONS_SHARE = 0.35;
 
-interface ShownStep extends Step, Pick<BriefStep, 'mark'> {}
-
-/** The steps that `replay` prints. One that the long form has too takes its place in the trace from there. */
-export function shownSteps({ brief, steps }: Explanation): readonly ShownStep[] {
-  if (brief === undefined || brief.steps.length === 0) return steps;
-  return brief.steps.map(({ stack, ...step }) => {
-    const atOnce = steps.filter(({ atUs, kind }) => atUs === step.atUs && kind === step.kind);
-    const long = atOnce.find(({ actor, operation }) => actor === step.actor || operation !== undefined);
-    return { event: -1, host: -1, ...long, ...step, details: stack ?? long?.details ?? [] };
-  });
-}
-
-/** The short form has other steps than the long one, so it leaves out other faults. */
-function shownNotes({ brief, notes }: Explanation): readonly string[] {
-  if (brief?.unfitNotes === undefined || brief.steps.length === 0) return notes;
-  const { unfitNotes, otherFaults } = brief;
-  const hidden = otherFaults > 0 ? [`Not shown: ${countText(otherFaults, 'other fault')}.`] : [];
-  return [...hidden, ...notes.filter((note) => !unfitNotes.includes(note))];
-}
-
 /** The explanation over the whole screen. Where it does not fit, some steps are cut to one line, but never the chosen one. */
 export function stepsLines(
   explanation: Explanation,
@@ -41,15 +20,13 @@ export function stepsLines(
   width: number,
   { contradiction = [], otherBuild = '' }: Partial<RecordingFacts> = {},
 ): Line[] {
-  const { brief, headline } = explanation;
-  const notes = shownNotes(explanation);
-  const steps = shownSteps(explanation);
+  const { brief, headline, steps, notes } = withOneList(explanation);
   const timeWidth = Math.max(...steps.map(({ atUs }) => secondsText(atUs).length));
   const indent = ' '.repeat(timeWidth + 7);
-  const linesOf = (step: ShownStep, index: number, isWhole: boolean): Line[] => {
+  const linesOf = (step: Step, index: number, isWhole: boolean): Line[] => {
     const head = `${index === chosen ? '>' : ' '}${String(index + 1).padStart(2)}. ${secondsText(step.atUs).padStart(timeWidth)}  `;
     const tone = index === chosen ? 'cursor' : step.mark ? 'bad' : (TONES[step.kind] ?? 'plain');
-    const words = stepText(step) + (step.mark ? `  <- ${step.mark}` : '');
+    const words = stepText(step);
     const details = brief === undefined || index === chosen ? step.details : [];
     const wrap = (text: string): string[] => wrapped(cellText(text), width - indent.length);
     if (!isWhole) return [line(`${head}${cellText(words)}`, tone)];
@@ -76,7 +53,7 @@ export function stepsLines(
   // A cause comes before its effects, so the earlier steps get the room that is left.
   const blocks = whole.map((lines, index) => {
     if (index === chosen) return lines;
-    if (lines.length - 1 > room) return linesOf(steps[index]!, index, false);
+    if (lines.length - 1 > room && !steps[index]!.isWhole) return linesOf(steps[index]!, index, false);
     room -= lines.length - 1;
     return lines;
   });

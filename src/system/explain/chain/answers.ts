@@ -7,11 +7,10 @@ import type { OperationEvent } from '../../../sim/events.ts';
 import { termText } from '../../definition/terms.ts';
 import { contradictionOf, courseMoments, notesOfFinding } from '../notes.ts';
 import { namedHosts } from '../restart.ts';
-import { lifeIn } from '../value-life.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
-import { fateOf } from './lost-write.ts';
+import { fateOf, lifeIn } from './lost-write.ts';
 import { recoveryLines, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 import { staleTail } from './stale-tail.ts';
@@ -87,9 +86,9 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const wrong = operations.pop();
   if (wrong === undefined || run.finding.property !== 'INV-WORKLOAD') return undefined;
   const linkOf = (each: OperationEvent): Link => scene.linkAt(endOf(each), each.client, each.words, RANK.evidence);
-  const life = isDuplicate(scene) ? undefined : lifeIn(run);
+  const life = isDuplicate(scene) ? undefined : lifeIn(scene);
   const fate = life && fateOf(scene, life, endOf(wrong));
-  if (life && fate?.isLost) return ofLoss(scene, fate, life.write.callUs, linkOf(wrong));
+  if (life && fate?.isLost) return { ...ofLoss(scene, fate, life.write.callUs, linkOf(wrong)), lostValue: life.value };
 
   const host = scene.answerTo(wrong.client, wrong.callUs, endOf(wrong))?.host ?? scene.hostOf(wrong.node);
   if (host === undefined) return undefined;
@@ -113,6 +112,9 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
     end: { ...linkOf(wrong), afterFaultOn: host },
     sinceUs,
     hosts,
+    // Where the disks cannot be read, only a single voter is known to have had no other copy.
+    lostValue:
+      !life && scene.votersAt(sinceUs).length === 1 ? others.findLast(({ isWrite }) => isWrite)?.value : undefined,
   };
 }
 

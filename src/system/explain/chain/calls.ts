@@ -56,7 +56,7 @@ function tellingFrame(scene: Scene, call: Call): CodeStack[number] | undefined {
   return stack.find(({ source }) => !shared.has(source)) ?? stack[0];
 }
 
-export function callLink(scene: Scene, call: Call, rank: number, otherwise = ''): Link {
+export function callLink(scene: Scene, call: Call, rank: number, otherwise?: string): Link {
   const { atUs, place, host, event } = call;
   // A short write is noted when it returns, and its stack when it begins.
   const begun =
@@ -68,7 +68,7 @@ export function callLink(scene: Scene, call: Call, rank: number, otherwise = '')
     place,
     host,
     rank,
-    text: wordsOf(scene, call) ?? otherwise,
+    text: wordsOf(scene, call) ?? otherwise ?? scene.run.records[place]!.text.replace(/^.*?: /, ''),
     stack: stackOf(begun),
     frame: tellingFrame(scene, begun),
   };

@@ -1,19 +1,26 @@
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
+import { READY } from '../../definition/cluster.ts';
+import { exitsMeant } from '../exits-meant.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { callLink } from './calls.ts';
 import { memberLinks } from './elections.ts';
+import { withEvidence } from './evidence.ts';
 import { ofExit } from './exits.ts';
+import { markedCalls } from './files.ts';
 import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
 import { withOwnWords } from './own-words.ts';
-import { messageIn } from './printed.ts';
+import { messageIn, printLink } from './printed.ts';
 import { Scene } from './scene.ts';
-import { ofLag, ofOutage } from './stalls.ts';
+import { ofLag, ofOtherCheck, ofOutage } from './stalls.ts';
 import { ofWrongState } from './states.ts';
 
 /** The first rule that fits counts. A node that does not start also lags, and may cause an outage. */
 const RULES = [ofDigests, ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
-const SLEEPS_SHOWN = 2;
+const [SLEEPS_SHOWN, TROUBLES_SHOWN] = [2, 3];
+const OF_WORKLOAD = /^INV-(WORKLOAD|QUORUM-SERVES|WRITE-NEEDS-QUORUM)$/;
+const OF_RECOVERY =
+  /no-(progress|final-read)$|^(catch-up-needs-a-write|writes-stay-slow|not-healthy|node-does-not-answer|needless-election)$/;
 
 /** Threads that were put to sleep or held. Among many, only the last ones on the nodes concerned are shown. */
 function threadLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
@@ -33,10 +40,34 @@ function threadLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
   ];
 }
 
+/** The suspect calls of the nodes concerned, their last trouble, and what they last said. */
+function asides(scene: Scene, { hosts, sinceUs, end, lostValue }: Chain): Link[] {
+  const trouble = scene
+    .all('failure', 'file-call', 'crash', 'exit', 'error-exit', 'killed-in-call')
+    .filter(({ event }) => event.type !== 'file-call' || event.errno === 'EIO' || event.errno === 'ENOSPC')
+    .filter(({ host, atUs }) => hosts.includes(host) && atUs >= sinceUs && atUs < end.atUs);
+  const said = hosts.flatMap((host) => scene.on(host, sinceUs, end.atUs - 1, 'print').slice(-1));
+  return [
+    // Where the disks already say why a value was lost, other suspects would only mislead.
+    ...(lostValue === undefined ? markedCalls(scene, hosts, RANK.aside) : []),
+    ...trouble.slice(-TROUBLES_SHOWN).map((each) => callLink(scene, each, RANK.aside)),
+    ...said.map((line) => printLink(line, RANK.aside)),
+  ];
+}
+
+/** Whether a check of firedrill's own has found the nodes at fault, and no check that a user or a scenario has written. */
+export function isOfNodes(run: FailedRun, hasWorkload: boolean): boolean {
+  const { property, site } = run.finding;
+  if (Object.values<string>(READY).includes(site) || exitsMeant(run).length > 0) return true;
+  const isOfLinux = property === 'INV-NO-EXCEPTION' && run.records.some(({ event }) => event?.type === 'write');
+  return hasWorkload && (isOfLinux || OF_WORKLOAD.test(property) || OF_RECOVERY.test(site));
+}
+
 /** Undefined for a failure that is none of a replicated log, such as an assertion of the user's. */
-export function chainOf(run: FailedRun, moments: readonly Moment[]): Chain | undefined {
+export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload: boolean): Chain | undefined {
   const scene = new Scene(run, moments);
-  for (const rule of RULES) {
+  const rules = isOfNodes(run, hasWorkload) ? [...RULES, ofOtherCheck] : hasWorkload ? RULES : [];
+  for (const rule of rules) {
     const chain = rule(scene);
     if (chain === undefined) continue;
     const fatal = scene
@@ -50,8 +81,9 @@ export function chainOf(run: FailedRun, moments: readonly Moment[]): Chain | und
       ),
       ...(chain.isLocal ? [] : memberLinks(scene, chain.end.atUs)),
       ...chain.links,
+      ...asides(scene, chain),
     ];
-    return withFirstWrong(scene, withOwnWords(scene, { ...chain, links }));
+    return withFirstWrong(scene, withEvidence(scene, withOwnWords(scene, { ...chain, links })));
   }
   return undefined;
 }

@@ -2,14 +2,32 @@
 
 import { posix } from 'node:path';
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import type { Placed } from '../../../engine/recorded-events.ts';
+import { levelOf } from '../../../plan/line-kinds.ts';
+import { listIn } from '../../../plan/losses.ts';
 import { bareName } from '../../../plan/site-words.ts';
 import { durationText } from '../../../report/duration.ts';
+import { countText, cut } from '../../../report/explain/words.ts';
+import { secondsText } from '../../../report/explanation.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { isErrorLine } from '../excerpt.ts';
+import { exitsMeant } from '../exits-meant.ts';
+import { electionBeforeUs } from '../notes.ts';
 import { callLink, fileName, kindOfName } from './calls.ts';
 import { electionsUntil } from './elections.ts';
-import { diskErrors, lossLinks, lostAfterRestart, markedCalls } from './files.ts';
+import { diskErrors, lossLinks, lostAfterRestart, markedCalls, withFormerPaths } from './files.ts';
 import { messageIn, recoveryLines, unusualLines } from './printed.ts';
-import type { Part, Scene } from './scene.ts';
+import type { Scene } from './scene.ts';
+
+interface Exit {
+  readonly host: number;
+  readonly startedUs: number;
+  readonly toUs: number;
+  /** The node's error. */
+  readonly words: string;
+  /** It has failed at its start, before it has talked to anybody. */
+  readonly isLocal: boolean;
+}
 
 const CALLERS_SHOWN = 4;
 /** The innermost callers of a removal are usually wrappers of the file system. */
@@ -20,36 +38,40 @@ const START_US_MAX = 5 * SECOND;
 /** The functions that only report an error. */
 const REPORTS = /panic|fatal|abort|assert|^(raise|die|_*exit)$|logger\./i;
 
-/** The files that the node has opened in its last life. They are of the kinds that its error names, or else the last ones. */
-function filesConcerned(scene: Scene, host: number, fromUs: number, toUs: number, error: string): string[] {
-  const paths = scene.on(host, fromUs, toUs, 'lookup').map(({ event }) => event.path);
-  const named = paths.filter(
-    (path) => error.includes(posix.basename(path)) && !paths.some((other) => other.startsWith(`${path}/`)),
-  );
-  return named.length > 0
-    ? paths.filter((path) => named.map(kindOfName).includes(kindOfName(path)))
-    : paths.slice(-FILES_SHOWN);
+/** Of the files that a node has opened, those of the kinds that these lines name. */
+function filesNamed(opened: readonly string[], lines: readonly string[]): string[] {
+  const isFolder = (path: string): boolean => opened.some((other) => other.startsWith(`${path}/`));
+  const named = opened.filter((path) => lines.some((line) => line.includes(posix.basename(path))) && !isFolder(path));
+  return opened.filter((path) => named.map(kindOfName).includes(kindOfName(path)));
 }
 
-/** `startedUs` is given for a failed start. Otherwise a peer may have sent a file that it had kept after an error. */
-function errorsBehind(
-  scene: Scene,
-  host: number,
-  paths: readonly string[],
-  startedUs: number | undefined,
-  toUs: number,
-): Part | undefined {
-  const used = scene.on(host, startedUs ?? toUs - SECOND, toUs, 'lookup', 'write').map(({ event }) => event.path);
+/** A node fails on the files that its last complaints name, or else on the one that it has just opened or failed to use. */
+function filesFailedOn(scene: Scene, exit: Exit, opened: readonly string[]): string[] {
+  const { host, startedUs, toUs, words, isLocal } = exit;
+  const fromUs = Math.max(startedUs, toUs - SECOND);
+  const lines = scene.on(host, fromUs, toUs, 'print').map(({ event }) => event.line);
+  const named = filesNamed(opened, [words, ...lines.filter((line) => levelOf(line) !== 'other' || isErrorLine(line))]);
+  const failed = scene.on(host, fromUs, toUs, 'failure');
+  const last = [...(isLocal ? opened.slice(-1) : []), ...failed.slice(-1).map(({ event }) => event.path)];
+  return withFormerPaths(scene, named.length > 0 ? named : last);
+}
+
+/** A node that fails at its start has only its own files. Otherwise a peer may have sent one that it had kept after an error. */
+function errorsBehind(scene: Scene, { host, startedUs, toUs, isLocal }: Exit, paths: readonly string[]): Link[] {
+  const calls = scene.on(host, isLocal ? startedUs : toUs - SECOND, toUs, 'lookup', 'write');
+  const used = calls.map(({ event }) => event.path);
   const own = [paths, used].flatMap((each) => diskErrors(scene, host, each, toUs));
-  const peers = startedUs === undefined ? scene.nodes.filter((node) => node !== host) : [];
+  const peers = isLocal ? [] : scene.nodes.filter((node) => node !== host);
   const ignored = [...own, ...peers.flatMap((peer) => diskErrors(scene, peer, used, toUs))].find(
-    ({ links }) => links.length > 1,
+    ({ length }) => length > 1,
   );
-  return ignored ?? own.find(({ links }) => links.length > 0);
+  const isEarly = !isLocal && toUs - startedUs < START_US_MAX;
+  const last = own.find(([error]) => error?.blame) ?? own.find(({ length }) => length > 0);
+  return ignored ?? last ?? (isEarly ? lostAfterRestart(scene, host, startedUs) : []);
 }
 
 /** What a node had done to its files before a start that fails on them. */
-function ofFiles(scene: Scene, host: number, paths: readonly string[], startedUs: number, toUs: number): Link[] {
+function ofFiles(scene: Scene, { host, startedUs, toUs }: Exit, paths: readonly string[]): Link[] {
   const changes = scene.on(host, 0, startedUs - 1, 'write', 'rename', 'remove', 'truncate', 'create');
   const isConcerned = ({ event }: (typeof changes)[number]): boolean =>
     paths.includes('to' in event ? event.to : event.path);
@@ -63,17 +85,26 @@ function ofFiles(scene: Scene, host: number, paths: readonly string[], startedUs
   const resumed = changes.find((each) => each.atUs > lostUs && isConcerned(each));
   if (resumed !== undefined) {
     const said = recoveryLines(scene, host, lostUs, resumed.atUs);
-    return [...losses, { ...callLink(scene, resumed, RANK.evidence), mark: 'after that loss' }, ...said];
+    const blame = { path: 'to' in resumed.event ? resumed.event.to : resumed.event.path, mark: 'after that loss' };
+    return [...losses, { ...callLink(scene, resumed, RANK.evidence), blame }, ...said];
   }
   if (marked.length > 0) return [...losses, ...marked.toReversed()];
   const last = changes
     .slice(-FILES_SHOWN)
     .map((each) => ({ ...callLink(scene, each, RANK.context), beforeStop: true }));
-  return [...losses, ...last.toReversed()];
+  // A file that was left behind long ago shows only when the node next reads its files.
+  const writes = paths.flatMap(
+    (path) => changes.findLast(({ event }) => event.type === 'write' && event.path === path) ?? [],
+  );
+  return [
+    ...losses,
+    ...last.toReversed(),
+    ...writes.slice(-FILES_SHOWN).map((each) => callLink(scene, each, RANK.aside)),
+  ];
 }
 
 /** A recovery that has thrown data away is the first suspect for a crash soon after it. */
-function removalFacts(scene: Scene, host: number, startedUs: number, toUs: number): string[] {
+function removalFacts(scene: Scene, { host, startedUs, toUs }: Exit): string[] {
   if (startedUs === 0 || toUs - startedUs >= START_US_MAX) return [];
   const marked = markedCalls(scene, [host], RANK.detail).map(({ place }) => place);
   const removal = scene.on(host, startedUs, toUs, 'remove').findLast(({ place }) => marked.includes(place));
@@ -87,61 +118,76 @@ function removalFacts(scene: Scene, host: number, startedUs: number, toUs: numbe
   ];
 }
 
-export function ofExit(scene: Scene): Chain | undefined {
-  const { records, finding } = scene.run;
-  const first = scene.moments.find(({ symptom, place }) => symptom && records[place]?.event?.type === 'exit');
-  const host = first?.host ?? (finding.property === 'INV-NO-EXCEPTION' ? scene.hostOf(finding.args['on']) : undefined);
+function callerFacts(what: string, stack: string | number | undefined): string[] {
+  const callers = listIn(stack).filter((name) => !REPORTS.test(name));
+  return callers.length > 0 ? [`${what} in ${callers.slice(0, CALLERS_SHOWN).map(bareName).join(' < ')}.`] : [];
+}
+
+function exitOf(scene: Scene, first: Placed<unknown> | undefined): Exit | undefined {
+  const { property, args, atUs } = scene.run.finding;
+  const host = first?.host ?? (property === 'INV-NO-EXCEPTION' ? scene.hostOf(args['on']) : undefined);
   if (host === undefined) return undefined;
-  const { lastWords, error, line, printed, crashStack = '', exitedUs, at } = finding.args;
-  const toUs = first ? records[first.place]!.atUs : Number(exitedUs ?? finding.atUs);
+  const { lastWords, error, line, printed, exitedUs } = args;
+  const toUs = first?.atUs ?? Number(exitedUs ?? atUs);
   const words = messageIn(
     String(lastWords ?? error ?? line ?? printed ?? scene.on(host, 0, toUs, 'print').at(-1)?.event.line ?? ''),
   );
   const startedUs = scene.on(host, 0, toUs, 'restart').at(-1)?.atUs ?? 0;
   const isSilent = scene.seesMessages
     ? scene.messages(host, scene.nodes, startedUs, toUs).length === 0
-    : first?.symptom?.isLocal === true;
-  const isLocal = isSilent && startedUs > 0 && toUs - startedUs < START_US_MAX;
-  const paths = filesConcerned(scene, host, startedUs, toUs, words);
-  const errors =
-    errorsBehind(scene, host, paths, isLocal ? startedUs : undefined, toUs) ??
-    (isLocal || toUs - startedUs >= START_US_MAX ? undefined : lostAfterRestart(scene, host, startedUs));
-  const electedUs =
-    scene
-      .all('election')
-      .filter(({ atUs }) => atUs <= toUs)
-      .at(-2)?.atUs ?? 0;
+    : first !== undefined && scene.on(host, startedUs, toUs, 'send', 'answer').length === 0;
+  return { host, startedUs, toUs, words, isLocal: isSilent && startedUs > 0 && toUs - startedUs < START_US_MAX };
+}
+
+export function ofExit(scene: Scene): Chain | undefined {
+  const [first, ...later] = exitsMeant(scene.run);
+  const exit = exitOf(scene, first);
+  if (exit === undefined) return undefined;
+  const { host, startedUs, toUs, words, isLocal } = exit;
+  const { crashStack, reporterStack, at } = scene.run.finding.args;
+  const opened = scene.on(host, startedUs, toUs, 'lookup').map(({ event }) => event.path);
+  const named = filesNamed(opened, [words]);
+  const paths = named.length > 0 ? named : opened.slice(-FILES_SHOWN);
+  const electedUs = electionBeforeUs(scene.run, toUs);
   const lead = isLocal
-    ? { facts: [], links: ofFiles(scene, host, paths, startedUs, toUs) }
+    ? { facts: [], links: ofFiles(scene, exit, paths) }
     : electionsUntil(scene, electedUs, toUs, true);
   const said = unusualLines(scene, [host], Math.max(startedUs, toUs - SECOND), toUs, 3).filter(
     ({ text }) => !words.includes(text.slice(1, -1)) && !text.includes(words),
   );
-  const callers = String(crashStack)
-    .split('\n')
-    .filter((name) => name !== '' && !REPORTS.test(name));
-  const where =
-    callers.length > 0 ? [`It failed in ${callers.slice(0, CALLERS_SHOWN).map(bareName).join(' < ')}.`] : [];
+  const where = [
+    ...callerFacts('It failed', reporterStack ?? crashStack),
+    ...callerFacts('Just before, another of its processes had crashed', reporterStack && crashStack),
+  ];
   const start = isLocal
     ? [`It had run for ${durationText(toUs - startedUs)}, and had sent nothing to any other node.`]
     : [];
-  const end = scene.linkAt(toUs, host, words ? `fails: "${words}"` : 'fails', RANK.symptom);
+  const details = [
+    ...(first ? [callLink(scene, first, RANK.aside).text] : []),
+    ...(crashStack ? [`in ${listIn(reporterStack ?? crashStack).join(', from ')}`] : []),
+    ...later
+      .slice(-1)
+      .map(({ atUs }) => `${countText(later.length, 'such exit')} followed, until ${secondsText(atUs)}`),
+  ];
   return {
     symptom: `${scene.names(host)} failed${isLocal ? ' at its start' : ''}${words && `: ${words}`}`,
-    facts: [...(errors?.facts ?? []), ...lead.facts, ...where, ...removalFacts(scene, host, startedUs, toUs), ...start],
+    opening: first && `${scene.names(host)} first failed at ${secondsText(toUs)}${words && ` (${cut(words, 160)})`}.`,
+    facts: [...lead.facts, ...where, ...removalFacts(scene, exit), ...start],
     links: [
-      ...(errors?.links ?? []),
+      ...errorsBehind(scene, exit, paths),
       ...lead.links,
       ...said,
       ...(isLocal ? [] : markedCalls(scene, [host], RANK.detail)),
     ],
     end: {
-      ...end,
+      ...scene.linkAt(toUs, host, words ? `fails: "${words}"` : 'fails', RANK.symptom),
       afterFaultOn: isLocal && lead.links.length > 0 ? undefined : host,
       frame: at ? { name: '', source: String(at) } : undefined,
+      details,
     },
     sinceUs: isLocal ? toUs : electedUs,
     hosts: [host],
     isLocal,
+    failedFiles: filesFailedOn(scene, exit, opened),
   };
 }

@@ -6,23 +6,23 @@ import { type EventOf, isOfType, type Placed } from '../../../engine/recorded-ev
 import { bareName } from '../../../plan/site-words.ts';
 import { undoneText } from '../../../sim/disk/undone.ts';
 import { callLink, fileName } from './calls.ts';
-import type { Part, Scene } from './scene.ts';
+import type { Scene } from './scene.ts';
 
 const CALLERS_SHOWN = 5;
 /** A full disk may fail thousands of calls. */
 const ERRORS_MAX = 10;
 
-/** The calls that the long explanation has found suspect. */
+/** The calls that src/system/explain/suspect-calls.ts has found. */
 export function markedCalls(scene: Scene, hosts: readonly number[], rank: number): Link[] {
-  return scene.moments.flatMap(({ place, host, text, mark }): Link[] => {
+  return scene.moments.flatMap(({ place, host, text, mark, blame }): Link[] => {
     const { atUs, event } = scene.run.records[place] ?? {};
-    if (mark === undefined || event === undefined || (scene.nodes.includes(host) && !hosts.includes(host))) return [];
-    return [{ ...callLink(scene, { place, host, atUs: atUs!, event }, rank, text), mark, beforeStop: true }];
+    if (!(mark ?? blame) || event === undefined || (scene.nodes.includes(host) && !hosts.includes(host))) return [];
+    return [{ ...callLink(scene, { place, host, atUs: atUs!, event }, rank, text), mark, blame, beforeStop: true }];
   });
 }
 
 /** A failed call, with what the node then did to that file. */
-function afterError(scene: Scene, error: Placed<EventOf<'failure'>>, toUs: number): Part {
+function afterError(scene: Scene, error: Placed<EventOf<'failure'>>, toUs: number): Link[] {
   const { host } = error;
   const { call, path, errno } = error.event;
   const [stop] = scene.on(host, error.atUs, toUs, 'stop', 'exit');
@@ -33,25 +33,30 @@ function afterError(scene: Scene, error: Placed<EventOf<'failure'>>, toUs: numbe
   const next = later.find(({ event }) => event.type !== 'write') ?? later[0];
   // A node that has thrown the data away, or has exited at once, has handled the error.
   const hasExited = next === undefined && stop?.event.type === 'exit' && stoppedUs < toUs;
-  if (isOfType(next?.event, 'remove', 'truncate')) return { facts: [], links: [] };
-  if (hasExited) return { facts: [], links: [callLink(scene, error, RANK.detail)] };
-  const failed = { ...callLink(scene, error, RANK.evidence), beforeStop: true };
+  if (isOfType(next?.event, 'remove', 'truncate')) return [];
+  if (hasExited) return [callLink(scene, error, RANK.detail)];
+  const failed = callLink(scene, error, RANK.evidence);
   const callers = (failed.stack ?? []).slice(0, CALLERS_SHOWN).map(({ name }) => bareName(name));
-  return {
-    facts: [
-      `The ${call} of ${fileName(path)} on ${scene.names(host)} had failed with ${errno}${next ? ', and it went on with that file' : ''}.`,
-      ...(callers.length > 1 ? [`That error was returned to ${callers.join(' < ')}.`] : []),
-    ],
-    links:
-      next === undefined ? [failed] : [failed, { ...callLink(scene, next, RANK.evidence), mark: 'after the error' }],
-  };
+  const facts = [
+    `The ${call} of ${fileName(path)} on ${scene.names(host)} had failed with ${errno}${next ? ', and it went on with that file' : ''}.`,
+    ...(callers.length > 1 ? [`That error was returned to ${callers.join(' < ')}.`] : []),
+  ];
+  return [
+    { ...failed, blame: { path, facts, mark: next ? undefined : 'disk error' }, beforeStop: true },
+    ...(next ? [{ ...callLink(scene, next, RANK.evidence), blame: { path, mark: 'after the error' } }] : []),
+  ];
+}
+
+/** These files, with the names that they had before a rename. */
+export function withFormerPaths(scene: Scene, paths: readonly string[]): string[] {
+  const names = paths.map((path) => posix.basename(path));
+  const renames = scene.all('rename').filter(({ event }) => names.includes(posix.basename(event.to)));
+  return [...paths, ...new Set(renames.map(({ event }) => event.path))];
 }
 
 /** The failed calls on these files, the latest first. A file or its folder may since have been renamed. */
-export function diskErrors(scene: Scene, host: number, paths: readonly string[], toUs: number): Part[] {
-  const names = new Set(paths.map((path) => posix.basename(path)));
-  for (const { event } of scene.on(host, 0, toUs, 'rename'))
-    if (names.has(posix.basename(event.to))) names.add(posix.basename(event.path));
+export function diskErrors(scene: Scene, host: number, paths: readonly string[], toUs: number): Link[][] {
+  const names = new Set(withFormerPaths(scene, paths).map((path) => posix.basename(path)));
   const errors = scene.on(host, 0, toUs, 'failure').filter(({ event }) => names.has(posix.basename(event.path)));
   return errors
     .slice(-ERRORS_MAX)
@@ -71,10 +76,10 @@ export function lossLinks(scene: Scene, host: number, paths: readonly string[], 
 }
 
 /** A killed program leaves its writes in the page cache. The next one reads them, and may take them for durable. */
-export function lostAfterRestart(scene: Scene, host: number, startedUs: number): Part | undefined {
+export function lostAfterRestart(scene: Scene, host: number, startedUs: number): Link[] {
   const stoppedUs = scene.on(host, 0, startedUs, 'stop').at(-1)?.atUs ?? startedUs;
   const restart = scene.on(host, 0, stoppedUs - 1, 'restart').at(-1);
-  if (restart === undefined) return undefined;
+  if (restart === undefined) return [];
   const bootedUs =
     scene.on(host, 0, restart.atUs, 'stop').findLast(({ event }) => event.cause === 'power-loss')?.atUs ?? 0;
   for (const { path, change } of scene.on(host, stoppedUs, startedUs, 'loss').map(({ event }) => event.undone)) {
@@ -84,14 +89,12 @@ export function lostAfterRestart(scene: Scene, host: number, startedUs: number):
       .filter(({ event }) => event.path === path);
     const write = calls[calls.findLastIndex(({ event }) => event.type === 'sync-end') + 1];
     if (write === undefined || write.place > restart.place) continue;
-    return {
-      facts: [`A write to ${fileName(path)} had no finished fsync, even after a restart, when the power failed.`],
-      links: [
-        { ...callLink(scene, write, RANK.evidence), mark: 'no fsync yet' },
-        { ...callLink(scene, restart, RANK.evidence, 'starts with that write in the page cache'), afterFaultOn: host },
-        ...lossLinks(scene, host, [path], stoppedUs, startedUs),
-      ],
-    };
+    const facts = [`A write to ${fileName(path)} had no finished fsync, even after a restart, when the power failed.`];
+    return [
+      { ...callLink(scene, write, RANK.evidence), blame: { path, facts, mark: 'no fsync yet' } },
+      { ...callLink(scene, restart, RANK.evidence, 'starts with that write in the page cache'), afterFaultOn: host },
+      ...lossLinks(scene, host, [path], stoppedUs, startedUs),
+    ];
   }
-  return undefined;
+  return [];
 }

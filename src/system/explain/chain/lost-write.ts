@@ -3,19 +3,70 @@
 import { type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { durationText } from '../../../report/duration.ts';
-import { countText } from '../../../report/explain/words.ts';
+import { countText, stackText } from '../../../report/explain/words.ts';
+import { secondsText } from '../../../report/explanation.ts';
+import type { DurableCopy, OperationEvent } from '../../../sim/events.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { RECORD } from '../../../sim/trace.ts';
+import { contradictionOf } from '../notes.ts';
 import { programLines } from '../story.ts';
-import type { Life } from '../value-life.ts';
 import { callLink, callLinks, fileName, holds } from './calls.ts';
 import { wonUs } from './elections.ts';
 import type { Part, Scene } from './scene.ts';
 
 const LONE_US = SECOND / 2;
+const COPIES_SHOWN = 6;
 
 interface Fate extends Part {
   /** Too few disks had the value, at its acknowledgement or later. */
   readonly isLost: boolean;
+}
+
+interface Life {
+  readonly value: string;
+  readonly write: Pick<OperationEvent, 'client' | 'node' | 'callUs' | 'returnUs'>;
+  readonly copies: readonly DurableCopy[];
+}
+
+/** Of the last acknowledged write that a later operation contradicts. One that the finding names is preferred. */
+export function lifeIn(scene: Scene): Life | undefined {
+  const named: readonly string[] = String(scene.run.finding.args['problem']).match(/\bv\d{3,}\b/g) ?? [];
+  const earlier = contradictionOf(scene.run).slice(0, -1);
+  const written = earlier.flatMap(({ isWrite, value }) => (isWrite && value) || []);
+  const value = written.findLast((each) => named.includes(each)) ?? written.at(-1) ?? named[0];
+  const life = scene.all('value-life').find(({ event }) => event.value === value)?.event;
+  const outcome = scene.all('outcome').find(({ event }) => event.isOk && event.value === value);
+  if (life === undefined || outcome === undefined) return undefined;
+  return {
+    ...life,
+    write: { client: outcome.host, node: life.node, callUs: outcome.event.callUs, returnUs: outcome.atUs },
+  };
+}
+
+function endingCall(scene: Scene, { host, path, untilUs = 0, endedBy }: DurableCopy): Link | undefined {
+  const type = endedBy === 'overwrite' ? 'write' : 'truncate';
+  const calls = scene.on(host, untilUs - SECOND, untilUs, type, 'remove', 'rename');
+  const call = calls.findLast(({ event }) => ('to' in event ? event.to : event.path) === path);
+  return call && callLink(scene, call, RANK.evidence);
+}
+
+function copyText(scene: Scene, copy: DurableCopy): string {
+  const { host, path, fromUs, untilUs, endedBy } = copy;
+  const begin = `durable on ${scene.names(host)} in ${path} from ${secondsText(fromUs)}`;
+  if (untilUs === undefined) return `${begin} on`;
+  const callers = stackText(endingCall(scene, copy)?.stack ?? []);
+  return `${begin} until ${endedBy ? `its ${endedBy} at ` : ''}${secondsText(untilUs)}${callers && `, in ${callers}`}`;
+}
+
+/** The reply on which an acknowledgement may rest is the last message of that voter which has reached the leader by then. */
+function replyOf(scene: Scene, write: Placed<unknown>, leader: number | undefined, answeredUs: number) {
+  const { host, atUs, place } = write;
+  if (host === leader) return undefined;
+  const peers = leader === undefined ? scene.nodes : [leader];
+  const arrival = scene.run.records.findLast(
+    (each) => each.kind === RECORD.deliver && each.a === host && peers.includes(each.host) && each.atUs <= answeredUs,
+  );
+  return scene.messages(host, peers, atUs, arrival?.atUs ?? answeredUs).findLast((each) => each.place > place);
 }
 
 function holdersAt({ nodes }: Scene, { copies }: Life, atUs: number): number[] {
@@ -40,17 +91,17 @@ function unsyncedOn(
     .filter((each) => each.place > place && each.event.path === event.path);
   const end = later.find((each) => each.atUs <= answeredUs && each.event.type !== 'sync-begin');
   const sync = later.find((each) => each.event.type === 'sync-begin');
-  const sent =
-    host === leader
-      ? undefined
-      : scene.messages(host, scene.nodes, atUs, answeredUs).find((each) => each.place > place);
+  const sent = replyOf(scene, write, leader, answeredUs);
   const written = { text: `writes ${value} to ${fileName(event.path)}`, beforeStop: true };
   if (end !== undefined && end.event.type !== 'sync-end')
     return {
       facts: [
         `${name} had written it, but with a ${end.event.type === 'failure' ? `failed ${end.event.call}` : 'short write'}.`,
       ],
-      links: [{ ...callLink(scene, write, RANK.evidence), ...written }, callLink(scene, end, RANK.evidence)],
+      links: [
+        { ...callLink(scene, write, RANK.evidence), ...written },
+        { ...callLink(scene, end, RANK.evidence), blame: { mark: 'disk error', values: [value] } },
+      ],
     };
   const calls = [write, sent, sync].filter((each) => each !== undefined);
   const [first, ...rest] = callLinks(scene, calls, RANK.evidence);
@@ -60,7 +111,7 @@ function unsyncedOn(
   const mark = sync !== undefined && sync.place < sent.place ? 'during the sync' : 'before the sync';
   return {
     facts: [`${name} had written it, and sent to a peer before any sync of that write had ended.`],
-    links: links.with(1, { ...links[1]!, mark }),
+    links: links.with(1, { ...links[1]!, blame: { mark, values: [value] } }),
   };
 }
 
@@ -72,7 +123,8 @@ function unwrittenOn(scene: Scene, hosts: readonly number[], { value, write }: L
   const stoppedUs = scene.on(host, answeredUs, Infinity, 'stop')[0]?.atUs ?? Infinity;
   const late = scene.on(host, answeredUs, stoppedUs, 'write').find((each) => holds(each, value));
   const name = scene.names(host);
-  const links: Link[] = [{ ...callLink(scene, sent, RANK.evidence), mark: `${value} not written`, beforeStop: true }];
+  const blame = { mark: `${value} not written`, values: [value] };
+  const links: Link[] = [{ ...callLink(scene, sent, RANK.evidence), blame, beforeStop: true }];
   if (late !== undefined) {
     links.push({ ...callLink(scene, late, RANK.evidence), text: `writes ${value}` });
     return { facts: [`${name} sent to a peer meanwhile, and wrote it only after the acknowledgement.`], links };
@@ -120,9 +172,8 @@ function ofNodePrograms(scene: Scene, { value, write }: Life, lacking: readonly 
     const { atUs, place, event } = call;
     const frame = { name: '', source: programLines([scene.run.records[place]!])[0]!.site };
     const text = `writes ${own ? `${value} ` : ''}to ${fileName(event.file)}`;
-    return [
-      { atUs, place, host, text, frame, rank: RANK.evidence, mark: own && 'not durable in time', beforeStop: true },
-    ];
+    const blame = own && { mark: 'not durable in time', values: [value] };
+    return [{ atUs, place, host, text, frame, rank: RANK.evidence, blame, beforeStop: true }];
   });
   return { facts: [], links: links.slice(0, 2) };
 }
@@ -136,7 +187,7 @@ function shortfall(scene: Scene, life: Life, lacking: readonly number[], answere
   );
   const parts = writes.map((write) => unsyncedOn(scene, write, life.value, answeredUs, leader));
   const unwritten = lacking.filter((host) => !writes.some((write) => write.host === host));
-  const early = parts.find(({ links }) => links.some(({ mark }) => mark));
+  const early = parts.find(({ links }) => links.some(({ blame }) => blame));
   return (
     early ??
     parts[writes.findIndex(({ host }) => host === leader)] ??
@@ -153,19 +204,8 @@ function endOfCopy(scene: Scene, life: Life, failedUs: number): Link[] {
     (one, other) => one.untilUs! - other.untilUs!,
   );
   if (first === undefined) return [];
-  const { host, path, untilUs = 0, endedBy } = first;
-  const calls = scene.on(
-    host,
-    untilUs - SECOND,
-    untilUs,
-    endedBy === 'overwrite' ? 'write' : 'truncate',
-    'remove',
-    'rename',
-  );
-  const call = calls.findLast(({ event }) => ('to' in event ? event.to : event.path) === path);
-  const link = call
-    ? callLink(scene, call, RANK.evidence)
-    : scene.linkAt(untilUs, host, `${fileName(path)} changes`, RANK.evidence);
+  const { host, path, untilUs = 0 } = first;
+  const link = endingCall(scene, first) ?? scene.linkAt(untilUs, host, `${fileName(path)} changes`, RANK.evidence);
   return [{ ...link, mark: `drops ${life.value}` }];
 }
 
@@ -180,7 +220,13 @@ export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
   );
   const share = `${holders.length} of ${countText(voters.length, 'disk')}`;
   const link = answer ? callLink(scene, answer, RANK.evidence) : scene.linkAt(answeredUs, host, '', RANK.evidence);
-  const acknowledged = { ...link, text: `acknowledges ${value}` };
+  const own = contradictionOf(scene.run).find((each) => each.isWrite && each.value === value);
+  const acknowledged = {
+    ...link,
+    text: `acknowledges ${value}`,
+    details: life.copies.slice(0, COPIES_SHOWN).map((copy) => copyText(scene, copy)),
+    operation: own && { number: own.number, node: own.node },
+  };
   const durable = `${value} was durable on ${share}${holders.length > 0 ? ` (${scene.names(...holders)})` : ''} when it was acknowledged`;
   if (2 * holders.length > voters.length) {
     // A compaction may rightly rewrite the value of a key, in a form that cannot be recognised.

@@ -2,8 +2,8 @@ import { type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../../plan/line-kinds.ts';
 import { withoutColours } from '../../../plan/log-line.ts';
-import { firstDisturbance } from '../new-lines.ts';
 import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY, ABOUT_TRANSFER } from '../printed-words.ts';
+import { firstDisturbance } from '../restart.ts';
 import type { Scene } from './scene.ts';
 
 export type Print = Placed<EventOf<'print'>>;

@@ -8,11 +8,12 @@ import { secondsText } from '../../../report/explanation.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { READY } from '../../definition/cluster.ts';
 import { termText } from '../../definition/terms.ts';
-import { outageBegin } from '../outage.ts';
+import { firstRefusedWrite, outageBegin } from '../outage.ts';
 import { FAILS } from '../printed-words.ts';
-import { namedHosts } from '../restart.ts';
+import { namedHosts, suspectFromUs } from '../restart.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
+import { markedCalls } from './files.ts';
 import { lastError, lastTransfer, printLink, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
@@ -83,8 +84,8 @@ function lastWrite(scene: Scene, host: number, fromUs: number): Link[] {
   return last.map((write) => ({ ...callLink(scene, write, RANK.context), mark: 'its last write', beforeStop: true }));
 }
 
-function lastDiskError(scene: Scene, host: number, fromUs: number): Link[] {
-  const errors = scene.on(host, fromUs, Infinity, 'failure');
+function lastDiskError(scene: Scene, hosts: readonly number[], fromUs: number): Link[] {
+  const errors = scene.all('failure').filter(({ host, atUs }) => hosts.includes(host) && atUs >= fromUs);
   return errors.slice(-1).map((error) => callLink(scene, error, RANK.evidence));
 }
 
@@ -140,11 +141,15 @@ export function ofLag(scene: Scene): Chain | undefined {
     symptom: isBehind
       ? `${scene.names(host)} did not catch up: it stayed at commit ${commitOf(host)}, while the leader ${scene.names(leader)} reached ${commitOf(leader)}`
       : undefined,
+    ...(isBehind && {
+      opening: `${scene.names(host)} stopped advancing at ${secondsText(stuckUs)}.`,
+      failedUs: Math.max(stuckUs, hitUs),
+    }),
     facts: [...elections.facts, ...(isBehind ? [...transfer.facts, ...trafficFacts(scene, leader, host, calmUs)] : [])],
     links: [
       ...(isBehind ? [stops, ...transfer.links] : []),
       ...lockLinks(scene, hosts),
-      ...lastDiskError(scene, host, sinceUs),
+      ...lastDiskError(scene, [host], sinceUs),
       // Once a transfer of this leader has failed, its predecessors say nothing.
       ...elections.links.filter(({ rank }) => transfer.facts.length === 0 || rank === RANK.evidence),
       ...lastError(scene, hosts, ledUs),
@@ -181,6 +186,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
     );
   }
   const failed = scene.all('outcome').filter(({ place, event }) => place > last.place && !event.isOk);
+  const failures = countText(failed.length, 'operation');
   const acknowledged = {
     ...scene.linkAt(last.atUs, last.host, last.event.label.join(': '), RANK.evidence),
     mark: 'the last write',
@@ -198,15 +204,41 @@ export function ofOutage(scene: Scene): Chain | undefined {
       run.finding.site === 'not-healthy' && namedHosts(run).length === 0
         ? `No write was acknowledged in the last ${durationText(toUs - last.atUs)} of the run`
         : undefined,
+    opening: `The last write was acknowledged at ${secondsText(last.atUs)}.`,
     facts,
-    links: [acknowledged, ...lockLinks(scene, voters), ...elections.links, ...said],
-    end: scene.linkAt(
-      toUs,
-      last.host,
-      `${countText(failed.length, 'operation')} failed since the last write`,
-      RANK.symptom,
-    ),
+    links: [
+      acknowledged,
+      ...lockLinks(scene, voters),
+      ...lastDiskError(scene, voters, last.atUs),
+      ...elections.links,
+      ...said,
+      ...markedCalls(scene, voters, RANK.detail).filter(({ atUs }) => atUs >= last.atUs),
+    ],
+    end: {
+      ...scene.linkAt(toUs, last.host, `${failures} failed since the last write`, RANK.symptom),
+      details: failed.slice(-1).map((each) => `such as: ${callLink(scene, each, RANK.aside).text}`),
+    },
     sinceUs: last.atUs,
     hosts: voters,
+  };
+}
+
+/** For a check that has no rule of its own. A system that never worked must not read like one that has not recovered. */
+export function ofOtherCheck(scene: Scene): Chain {
+  const { run, nodes } = scene;
+  const refused = firstRefusedWrite(run);
+  const toUs = refused?.atUs ?? run.finding.atUs;
+  const sinceUs = suspectFromUs(run) ?? toUs - Number(run.finding.args['waitedUs'] ?? RETRY_US);
+  const { facts, links } = electionsUntil(scene, sinceUs, toUs);
+  const first = refused && callLink(scene, refused, RANK.symptom);
+  return {
+    opening: refused && 'No write was ever acknowledged.',
+    facts,
+    links: [...links, ...markedCalls(scene, nodes, RANK.context), ...unusualLines(scene, nodes, sinceUs, toUs, 2)],
+    end: first
+      ? { ...first, text: `the first write fails, like all after it: ${first.text}` }
+      : scene.linkAt(toUs, -1, 'notices the failure', RANK.symptom),
+    sinceUs,
+    hosts: nodes,
   };
 }

@@ -7,7 +7,7 @@ import { READY } from '../../definition/cluster.ts';
 import { BALLOT_HINT, termText } from '../../definition/terms.ts';
 import { callLink } from './calls.ts';
 import { electionLink, electionsUntil, voteLinks, wonUs } from './elections.ts';
-import { lossLinks } from './files.ts';
+import { lossLinks, markedCalls } from './files.ts';
 import { unusualLines } from './printed.ts';
 import type { Scene } from './scene.ts';
 
@@ -28,7 +28,7 @@ function beforeRestart(scene: Scene, host: number, fromUs: number, toUs: number)
     const isEarly = 'address' in act.event && act.place < synced;
     return {
       ...callLink(scene, act, isEarly ? RANK.evidence : RANK.context),
-      mark: isEarly ? 'before any sync' : undefined,
+      blame: isEarly ? { mark: 'before any sync' } : undefined,
       beforeStop: true,
     };
   });
@@ -58,7 +58,11 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
   const lead =
     voter === undefined
       ? both.flatMap((each) => voteLinks(scene, each, RANK.evidence, 'count'))
-      : [...votes, ...beforeRestart(scene, voter, votes[0]?.atUs ?? sinceUs, toUs)];
+      : [
+          ...votes.map((vote) => ({ ...vote, beforeStop: true })),
+          ...beforeRestart(scene, voter, votes[0]?.atUs ?? sinceUs, toUs),
+          ...markedCalls(scene, [voter], RANK.context).filter(({ atUs }) => atUs >= sinceUs),
+        ];
   return {
     symptom: `${scene.names(...leaders)} both led in ${termText(both[0]!.event)}`,
     ...(ballot === undefined && { hint: BALLOT_HINT }),
