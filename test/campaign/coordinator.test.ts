@@ -44,7 +44,7 @@ describe('the coordinator', () => {
     const engine = new PretendedEngine({ rangesMax: 1, rangeRuns: 1 });
     const secondRuns: number[] = [];
     const heard = () => void secondRuns.push(engine.jobs.filter(({ priority }) => priority === 'retest').length);
-    await campaignIn(database()).run(engine, { news: { heard, found: () => undefined, explained() {} } });
+    await campaignIn(database()).run(engine, { news: { heard, sampled() {}, found: () => undefined, explained() {} } });
     expect(secondRuns).toHaveLength(40);
     expect([secondRuns[0], secondRuns[2]]).toEqual([0, 1]);
   });

@@ -63,3 +63,17 @@ it('a search with a limit of time pays for second runs from the share, and leave
   expect(searchMs('new', ...Array(10).fill(10_000))).toBe(600 - (25 - 3));
   expect(searchMs('earlier', 10_000)).toBe(600 - (25 - 3));
 });
+
+it('shrinking, and not the search, pays for the start and for the runs that check that runs repeat', () => {
+  const { failed } = requestsOfUser();
+  const ignored = { save: () => null, stderr() {}, coversAll: () => false };
+  const shrinkingS = (startMs: number, sampledMs: number): number => {
+    const beganMs = performance.now() - startMs;
+    const endsMs = beganMs + 600_000;
+    const news = new FuzzNews({ out: ignored, bundles: ignored, accepted: ignored, jobs: 1, beganMs, endsMs }, 1);
+    news.found(failed(3_000));
+    news.sampled(failed(sampledMs));
+    return Math.round((endsMs - news.searchEndsMs) / 1_000);
+  };
+  expect([shrinkingS(0, 0), shrinkingS(40_000, 20_000), shrinkingS(200_000, 0)]).toEqual([120, 150 - 60, 5]);
+});

@@ -33,6 +33,8 @@ const FLUSH_MS = 400;
 export interface FailureNews {
   /** For any first run, so that a failure can be compared with a passed run whose second run still waits. */
   heard(run: PoolRun): void;
+  /** Before a second run that only checks that runs repeat. */
+  sampled(run: PoolRun): void;
   /** Before its second run. It may ask for that run to explain the failure. */
   found(run: PoolRun): ExplainRequest | undefined;
   explained(index: number, first: PoolRun, explained: unknown): void;
@@ -313,6 +315,7 @@ export class Coordinator {
     }
     const reason = this.secondRuns.reasonFor(index, result, isAccepted);
     if (reason === undefined) return null;
+    if (reason === 'sample') this.task.news?.sampled(run);
     if (reason === 'sample' && run.wallMs >= SLOW_MS)
       announceWait(`running ${runTitle(result.plan)} a second time, to check that runs repeat`);
     const explain = reason === 'first' ? this.task.news?.found({ ...run, result }) : undefined;

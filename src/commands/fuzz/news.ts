@@ -19,7 +19,7 @@ import { faultsInSteps } from '../../report/explanation.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { ExplainRequests } from '../runner/explain-requests.ts';
-import { EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
+import { EXPLAINING_MS_MIN, EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
 import { foundText } from '../runner/found-failure.ts';
 import { CUTTING_RUNS, type HandedOver, SHRINKING_RUNS_MAX } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
@@ -47,11 +47,14 @@ export class FuzzNews implements FailureNews {
   /** By symptom: the time of its run, or 0 if the campaign sets no time aside for it. */
   private readonly runMs = new Map<string, number>();
   private longestFailureMs = 0;
+  /** The time of the start, and each worker's part of the runs that only check that runs repeat. */
+  private overheadMs: number;
 
   constructor(setting: Setting, id: number) {
     this.setting = setting;
     this.id = id;
     this.requests = new ExplainRequests(setting.versions);
+    this.overheadMs = performance.now() - setting.beganMs;
   }
 
   /** A search with a limit of time ends early enough to shrink the failures that it has found, and to explain one more. */
@@ -59,7 +62,10 @@ export class FuzzNews implements FailureNews {
     const { beganMs, endsMs, jobs } = this.setting;
     const { usedMs, repeatingMs, recordingFactor } = this.requests;
     const shareMs = EXPLAINING_SHARE * (endsMs - beganMs);
-    const shrinkingMs = Math.min(SHRINKING_RUNS_MAX * this.oneRunEachMs, shareMs - (usedMs + repeatingMs) / jobs);
+    const unusedMs = shareMs - (usedMs + repeatingMs) / jobs;
+    // Shrinking pays for the overhead, so that the search keeps its share. A short command would then shrink nothing.
+    const freeMs = Math.max(unusedMs - this.overheadMs, Math.min(unusedMs, EXPLAINING_MS_MIN));
+    const shrinkingMs = Math.min(SHRINKING_RUNS_MAX * this.oneRunEachMs, freeMs);
     const lastStepsMs = Math.min(shareMs, (1 + recordingFactor) * this.longestFailureMs - GRACE_MS);
     return endsMs - Math.max(0, shrinkingMs, lastStepsMs);
   }
@@ -101,6 +107,10 @@ export class FuzzNews implements FailureNews {
 
   heard(run: PoolRun): void {
     this.requests.heard(run);
+  }
+
+  sampled({ wallMs }: PoolRun): void {
+    this.overheadMs += wallMs / this.setting.jobs;
   }
 
   found(run: PoolRun): ExplainRequest | undefined {
