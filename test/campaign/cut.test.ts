@@ -70,6 +70,14 @@ it('a script keeps the quiet stretches around it, and begins at once', async () 
   expect(plans.map((plan) => plan.faults)).toEqual([[fault('q2', QUIET), faults[3], faults[4]]]);
 });
 
+it('the last cut of a script keeps its beginning as it was, and so has the same run', async () => {
+  const faults = [fault('q0', QUIET, next('write', 'none'))];
+  for (const nth of [1, 2, 3, 4])
+    faults.push(fault(`f${nth}`, 'net.partition', endOf(`q${nth - 1}`)), fault(`q${nth}`, QUIET, endOf(`f${nth}`)));
+  const plans = await tried(failed(faults, 'q0 f1 q1 f2 q2 f3'));
+  expect(plans.at(-1)!.faults).toEqual(faults.slice(0, 7));
+});
+
 it('an episode no longer waits for its beginning', async () => {
   const write = { kind: 'on', mark: 'write', nth: 1, host: -1, delayUs: 0 } as const;
   const episode = (nth: number) => [

@@ -42,7 +42,9 @@ function cutsOf(failed: RunResult, { named = [], isOnlyForFailure = false }: Cut
   const second = inSteps.length > 1 ? inSteps[0] : before.at(-1);
   const firsts = new Set([suspect, second ?? suspect, before[0] ?? suspect]);
   const hasLater = suspect < (isOnlyForFailure ? begun.at(-1)! : parts.count - 1);
-  return [...firsts].filter((first) => first > begun[0]! || hasLater).map((first) => parts.planOf(first, suspect));
+  const useful = [...firsts].filter((first) => first > begun[0]! || hasLater);
+  // A plan that keeps its very beginning gives the same run up to its end, so that cut needs no luck.
+  return useful.map((first) => parts.planOf(first === begun[0] && first < suspect ? 0 : first, suspect));
 }
 
 /** The same as the first step of shrinking. */
