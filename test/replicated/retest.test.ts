@@ -102,9 +102,28 @@ describe('a plan is tied to roles', () => {
     expect(plans.map((plan) => isVariationOf(plan, measured.plan))).toEqual([true, false]);
     const tested = await retest({ plan: failed!.plan, sought, measured }, await clusterWith(() => false));
     expect(retestText(tested)).toMatch(
-      /^the failure's faults took effect in 5 runs, and none failed, where 7 of 8 failed before; \d+ runs with changed faults passed too$/,
+      /^the failure's faults took effect in 6 runs, and none failed, where 7 of 8 failed before; \d+ runs with changed faults passed too$/,
     );
   });
+});
+
+it('a measurement counts the trial of a plan that fails often enough, and runs no variation twice', async () => {
+  const { execute, planWith } = await clusterWith(() => true);
+  const [failed] = await execute([planWith(restart(2_100_000))]);
+  const made: RunPlan[] = [];
+  const counting = (plans: readonly RunPlan[]) => execute(plans).finally(() => made.push(...plans));
+  const { measurement } = await measure(failed!, sought, { execute: counting, width: 1 });
+  expect([measurement.runs, measurement.failing.length]).toEqual([7, 7]);
+  expect(measurement.failing.map((number) => variationOf(measurement.plan, number))).toEqual(made);
+});
+
+it('the sites of the run without faults are not new, although no failing run has come to them', async () => {
+  const { system, planWith, ...runner } = await clusterWith(() => true);
+  const sites = [{ id: 'late', words: 'fsync of data in recover', count: 1 }];
+  register();
+  register({ ...system, firstRun: { ...system.firstRun!, facts: { sites } } });
+  const [failed] = await runner.execute([planWith(restart(2_100_000))]);
+  expect((await measure(failed!, sought, runner)).measurement.sites).toEqual({ late: sites[0]!.words });
 });
 
 it('a correct cluster passes after all rewrites, and each added fault takes effect', async () => {
@@ -189,7 +208,8 @@ describe('a time limit', () => {
     const { runPlan, endings, plan } = await timed(() => true);
     const { result } = await runPlan(plan, { recording: false });
     const { measurement } = await measure(result, sought, { ...oneByOne(runPlan), forMs: 6_500 });
-    expect([measurement.runs, measurement.failing, endings.length]).toEqual([2, [1, 2], 8]);
+    // The first run, three of the trial and two further ones have ended. Each limit has cut off one more.
+    expect([measurement.runs, measurement.failing.length, endings.length]).toEqual([5, 5, 8]);
     await expect(measure(result, sought, { ...oneByOne(runPlan), forMs: 500 })).rejects.toThrow('raise --for');
   });
 

@@ -107,7 +107,7 @@ export class Experiments {
     this.mayExceedRuns = mayExceedRuns;
     // Without a measurement nobody knows which rewrite helps, so they take turns.
     this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
-    const otherPlans = measured ? [plan, ...rewritten(measured.plan, sought)] : [];
+    const otherPlans = measured ? rewritten(measured.plan, sought) : [];
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
     this.neighbours = new Neighbours(
       this.stems[0]!,

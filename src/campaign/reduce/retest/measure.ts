@@ -1,4 +1,4 @@
-/** On the build that has a bug: improves a failing plan until most of its variations fail, and measures how many do. */
+/** On the build that has a bug: improves a failing plan until half of its variations fail, and measures how many do. */
 
 import { z } from 'zod';
 import { systemOf } from '../../../engine/systems/known.ts';
@@ -22,9 +22,11 @@ const MEASURED_RUNS = 20;
 const FAILURES_ENOUGH = 7;
 /** Each rewrite gets at most so many runs. */
 const TRIAL_RUNS = 8;
+/** At this rate a retest needs no more variations than the ten passes that it demands in any case. */
+const RATE_ENOUGH = 0.5;
 /** The rest of the time is for the measurement. */
 const TRIALS_SHARE = 0.6;
-/** Trials have variations of their own, because the best of several trials overstates its rate. */
+/** Trials have variations of their own, so that a new measurement does not repeat those that have chosen its plan. */
 const FIRST_OF_TRIALS = 100_000;
 
 export const MEASUREMENT = z
@@ -61,54 +63,76 @@ interface Sampling {
   readonly endsAtMs: number;
 }
 
-/** Runs variations until `isEnough` holds, or the time ends. */
-async function sample(
-  plan: RunPlan,
+interface Sample {
+  readonly plan: RunPlan;
+  /** By the numbers of the variations. */
+  readonly results: ReadonlyMap<number, RunResult>;
+  readonly failing: readonly number[];
+}
+
+const emptySample = (plan: RunPlan): Sample => ({ plan, results: new Map(), failing: [] });
+
+const passedIn = ({ results }: Sample): number =>
+  [...results.values()].filter(({ verdict }) => verdict === 'passed').length;
+
+const rateOf = ({ failing, results }: Sample): number => failing.length / Math.max(1, results.size);
+
+/** Adds these variations to the sample, until `isEnough` holds or the time ends. */
+async function extended(
+  sample: Sample,
   numbers: readonly number[],
   { sought, runner, endsAtMs }: Sampling,
   isEnough: (failed: number, runs: number) => boolean,
-) {
-  const results: RunResult[] = [];
-  const failing: number[] = [];
-  for await (const [number, result] of resultsOf(numbers, (each) => variationOf(plan, each), runner, endsAtMs)) {
-    results.push(result);
+): Promise<Sample> {
+  const { plan } = sample;
+  const results = new Map(sample.results);
+  const failing = [...sample.failing];
+  const left = isEnough(failing.length, results.size) ? [] : numbers;
+  for await (const [number, result] of resultsOf(left, (each) => variationOf(plan, each), runner, endsAtMs)) {
+    results.set(number, result);
     if (soughtFinding(result, sought)) failing.push(number);
-    if (isEnough(failing.length, results.length)) break;
+    if (isEnough(failing.length, results.size)) break;
   }
-  return { results, failing, passed: results.filter(({ verdict }) => verdict === 'passed').length };
+  return { plan, results, failing };
 }
 
 const numbersFrom = (first: number, count: number): number[] => Array.from({ length: count }, (_, at) => first + at);
 
-/** A trial ends halfway if none of its runs has failed, or all have. */
+/** A trial ends as soon as its rate is sure to be enough, and halfway if none of its runs has failed. */
 const isClear = (failed: number, runs: number): boolean =>
-  2 * failed > TRIAL_RUNS || (2 * runs === TRIAL_RUNS && (failed === 0 || failed === runs));
+  failed >= RATE_ENOUGH * TRIAL_RUNS || (2 * runs === TRIAL_RUNS && failed === 0);
 
-/** `whole` is the plan from which `given` was cut, if it was. */
-async function improve(given: RunPlan, whole: RunPlan | undefined, sampling: Sampling): Promise<RunPlan> {
+/**
+ * Returns the best plan, with the runs that count for its measurement. The best of several trials overstates its rate, so
+ * only a trial without a rival counts. `whole` is the plan from which `given` was cut, if it was.
+ */
+async function improve(given: RunPlan, whole: RunPlan | undefined, sampling: Sampling): Promise<Sample> {
   const { sought, runner, endsAtMs } = sampling;
   const rewrites = rewritesOf(given, hasWorkload(given));
-  if (whole === undefined && rewrites.every(({ apply }) => apply(given, sought) === undefined)) return given;
+  if (whole === undefined && rewrites.every(({ apply }) => apply(given, sought) === undefined))
+    return emptySample(given);
   const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
-  const trial = async (plan: RunPlan, words: string) => {
-    const { results, failing, passed } = await sample(plan, numbers, sampling, isClear);
-    if (results.length > 0)
-      runner.say?.(`trying the plan ${words}: ${failing.length} of ${countText(results.length, 'variation')} fail`);
-    const isMostlyValid = 2 * (failing.length + passed) > results.length;
-    return { plan, rate: failing.length / Math.max(1, results.length), isMostlyValid };
+  const trial = async (plan: RunPlan, words: string): Promise<Sample> => {
+    const tried = await extended(emptySample(plan), numbers, sampling, isClear);
+    const { failing, results } = tried;
+    if (results.size > 0)
+      runner.say?.(`trying the plan ${words}: ${failing.length} of ${countText(results.size, 'variation')} fail`);
+    return tried;
   };
   let best = await trial(given, whole === undefined ? 'as it is' : 'cut to the part that the failure needs');
+  if (rateOf(best) >= RATE_ENOUGH) return best;
   // The cut may have failed by luck. The whole plan costs about twice as much, so it must fail more than twice as often.
-  const uncut = whole !== undefined && best.rate < 0.5 ? await trial(whole, 'as it is') : undefined;
-  if (uncut !== undefined && uncut.rate > 2 * best.rate) best = uncut;
+  const uncut = whole && (await trial(whole, 'as it is'));
+  if (uncut !== undefined && rateOf(uncut) > 2 * rateOf(best)) best = uncut;
   for (const { apply, words, onlyAdds } of rewrites) {
-    if (best.rate > 0.5 || Date.now() >= endsAtMs) break;
+    if (rateOf(best) >= RATE_ENOUGH || Date.now() >= endsAtMs) break;
     const plan = apply(best.plan, sought);
     if (plan === undefined) continue;
     const tried = await trial(plan, words);
-    if (tried.rate > best.rate || (onlyAdds && tried.rate === best.rate && tried.isMostlyValid)) best = tried;
+    const isMostlyValid = 2 * (tried.failing.length + passedIn(tried)) > tried.results.size;
+    if (rateOf(tried) > rateOf(best) || (onlyAdds && rateOf(tried) === rateOf(best) && isMostlyValid)) best = tried;
   }
-  return best.plan;
+  return emptySample(best.plan);
 }
 
 /** A repetition would wait in vain for faults that have not come. */
@@ -157,21 +181,25 @@ export async function measure(
   const trials = { sought, runner, endsAtMs: trialsEndAtMs };
   const short = await shortRun(failed, named, trials);
   const isCut = short.plan.faults.length < failed.plan.faults.length;
-  const plan = await improve(withoutIdleFaults(short), isCut ? withoutIdleFaults(failed) : undefined, trials);
-  const numbers = numbersFrom(1, runner.runs ?? MEASURED_RUNS);
+  const begun = await improve(withoutIdleFaults(short), isCut ? withoutIdleFaults(failed) : undefined, trials);
+  const runsMax = runner.runs ?? MEASURED_RUNS;
   const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
-  runner.say?.(`measuring how often it fails, with up to ${numbers.length} new variations`);
-  const { results, failing, passed } = await sample(plan, numbers, { sought, runner, endsAtMs }, isEnough);
-  const runs = results.length;
+  runner.say?.(`measuring how often it fails, with up to ${runsMax} variations`);
+  const numbers = numbersFrom(1, runsMax - begun.results.size);
+  const sample = await extended(begun, numbers, { sought, runner, endsAtMs }, isEnough);
+  const { plan, results } = sample;
+  const failing = [...sample.failing];
+  const runs = results.size;
   if (runs === 0) throw new UserError('the time ended before a variation of the plan was measured', 'raise --for');
-  if (runs < numbers.length && !isEnough(failing.length))
+  if (runs < runsMax && !isEnough(failing.length))
     runner.say?.(`the time ended after ${runs} of them; raise --for to measure all`);
-  const failures = failing.length === 0 ? [short] : failing.map((number) => results[number - 1]!);
+  const failures = failing.length === 0 ? [short] : failing.map((number) => results.get(number)!);
   const fired = failures.map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
-  const seen = sitesIn([failed, ...results]);
+  // Failing runs end early. Only the run without faults has passed the sites of the last restart and its checks.
+  const seen = sitesIn([systemOf(plan.system).firstRun ?? {}, failed, ...results.values()]);
   const sites = Object.keys(seen).length > 0 ? seen : undefined;
-  const code = codeOf(plan, failures, [failed, ...results]);
+  const code = codeOf(plan, failures, [failed, ...results.values()]);
   const measurement: Measurement = { sought, trigger, runs, failing, sites, code, plan };
-  return { measurement, passed };
+  return { measurement, passed: passedIn(sample) };
 }

@@ -1,13 +1,13 @@
 /** An edit can give a file call other callers, and so another site. This finds the call again in the present build. */
 import { pointsOf } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
-import type { RunResult } from '../../../plan/result.ts';
 import { isUnderFunctionsOf, readSiteWords } from '../../../plan/site-words.ts';
+import type { JudgedFacts } from '../../../plan/tried.ts';
 
 /** The words of sites, by their ids. */
 export type Sites = Readonly<Record<string, string>>;
 
-export const sitesIn = (results: readonly RunResult[]): Sites =>
+export const sitesIn = (results: readonly JudgedFacts[]): Sites =>
   Object.fromEntries(results.flatMap((result) => [...pointsOf(result).sites]));
 
 /** From 0, for a site that cannot stand for the other. One that both builds have is another call, unless it has no functions. */
