@@ -71,6 +71,23 @@ from_conda_forge() {
   return 0
 }
 
+unpack_kernel() (
+  cd "$work" && timeout --foreground 300 apt-get -qq download "$(apt-cache depends linux-image-cloud-amd64 | awk '/Depends/ { print $2; exit }')" &&
+    dpkg -x linux-image-*.deb "$1" && rm linux-image-*.deb
+)
+
+install_qemu() {
+  [ "$(id -u)" -eq 0 ] && timeout --foreground 120 apt-get -qq update &&
+    DEBIAN_FRONTEND=noninteractive timeout --foreground 600 apt-get -qq install -y --no-install-recommends qemu-system-x86
+}
+
+# These are fetched by themselves, so that their failure costs no other package. The emulator's tests skip without them.
+for_emulator() {
+  { command -v qemu-system-x86_64 || install_qemu; } >"$logs/emulator.log" 2>&1 &&
+    kept FIREDRILL_KERNEL kernel unpack_kernel >>"$logs/emulator.log" 2>&1 ||
+    printf -- '-- not installed, so the tests of the emulator skip: QEMU or its kernel\n%s\n' "$(tail -n 3 "$logs/emulator.log")"
+}
+
 # A name that changes with these files, so that what is kept follows them.
 by_content() { echo "$1-$(cat "${@:2}" | cksum | cut -d ' ' -f 1)"; }
 

@@ -21,7 +21,7 @@ narrow_parts() {
   if is_whole; then
     printf 'pairs:%s\n' "${PAIR_SEEDS[@]}"
     printf 'storage:%s\n' logs "${STORAGE_GROUPS[@]}"
-    echo edits
+    printf '%s\n' edits emulated
     node scripts/check/released-examples.mjs --list | sed 's/^/released:/'
     basename -s .md docs/guides/*.md | sed 's/^/guides:/'
     for each in controls without-faults without-resolve; do numbered "$each" "$SCENARIO_SHARDS"; done
@@ -54,6 +54,11 @@ part_storage() {
   local IFS='|' pattern=$1
   [ "$1" != logs ] || pattern="^(?!.*(${STORAGE_GROUPS[*]}))"
   vitest run "$STORAGE_TEST" -t "$pattern"
+}
+
+# Tests of traced programs, again in QEMU. Those that are left out need the real processor.
+part_emulated() {
+  FIREDRILL_EMULATE=1 vitest run --maxWorkers=1 test/linux/{machine,spinning,copies,facilities,debug/gdb}.test.ts -t '^(?!.*tied to its machine)'
 }
 
 part_released() { test_inputs && node scripts/check/released-examples.mjs "$1"; }

@@ -42,6 +42,7 @@ import type { ReplayOptions } from './replay/options.ts';
 import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
 import {
+  EMULATE_FLAG,
   flag,
   isSet,
   JSON_FLAG,
@@ -376,7 +377,8 @@ const WITHOUT_CONFIG: readonly string[] = ['mutants', 'bench', 'check-history', 
 function withConfig(row: CommandRow): CommandRow {
   if (WITHOUT_CONFIG.includes(row.name)) return row;
   const config = value('config', 'module that exports your own systems (default: firedrill.config.* of the project)');
-  return { ...row, options: [...row.options, config, flag('no-config', 'do not look for firedrill.config.*')] };
+  const noConfig = flag('no-config', 'do not look for firedrill.config.*');
+  return { ...row, options: [...row.options, config, noConfig, EMULATE_FLAG] };
 }
 
 /** The commands by the job that they do, in the order of the help. */

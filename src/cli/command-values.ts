@@ -5,7 +5,13 @@ import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';
 
 /** What an argument list asks for. */
 export type CommandLine =
-  | { readonly kind: 'command'; readonly command: Command; readonly places: ScenarioPlaces; readonly isVerbose?: true }
+  | {
+      readonly kind: 'command';
+      readonly command: Command;
+      readonly places: ScenarioPlaces;
+      readonly isVerbose?: true;
+      readonly emulates?: true;
+    }
   /** Help or the version: printed on stdout, exit code 0. */
   | { readonly kind: 'text'; readonly text: string }
   /** A mistake: printed on stderr, exit code 64. */
@@ -20,6 +26,7 @@ export function commandOf(row: CommandRow, values: Record<string, unknown>): Com
     command: row.read(underPresentNames(row, single(values))),
     places: placesOf(row, values),
     ...(isSet(values, 'verbose') && { isVerbose: true }),
+    ...(isSet(values, 'emulate') && { emulates: true }),
   };
 }
 

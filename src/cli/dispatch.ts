@@ -10,6 +10,7 @@ import { lastMsOf, tellOutOfTime } from '../commands/runner/time-limit.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { planOfError } from '../plan/run-error.ts';
+import { onSlowdown } from '../plan/slowdown.ts';
 import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
@@ -30,6 +31,8 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
       case 'command': {
+        // Workers inherit the variable.
+        if (line.emulates) process.env['FIREDRILL_EMULATE'] = '1';
         const command = (await import('./hashes.ts')).withPaths(line.command);
         return await startInTime(command, line.places, line.isVerbose ? { ...out, isVerbose: true } : out, versions);
       }
@@ -72,6 +75,10 @@ function limitOf({
 /** These write to the terminal by themselves, so a panel would be in their way. */
 const INTERACTIVE: readonly Command['name'][] = ['tui', 'shell', 'record', 'init', 'bisect'];
 
+const SEARCHES: readonly Command['name'][] = ['fuzz', 'explore', 'gate'];
+const SLOW_SEARCH =
+  'a search makes few runs at this speed, so CI on x86-64 is the place for it. Its failures replay here.';
+
 async function startInTime(
   command: Command,
   places: ScenarioPlaces,
@@ -83,6 +90,7 @@ async function startInTime(
   const limit = limitOf(command);
   const display = displayOf(out, INTERACTIVE.includes(command.name) || Object(command.options).json === true);
   showRunProgress(tell, (line) => display.showRun(line));
+  onSlowdown(SEARCHES.includes(command.name) ? () => tell(SLOW_SEARCH) : undefined);
   limitPreparation(lastMsOf(limit?.forMs, engine));
   try {
     return await start(command, places, out, engine, tell);

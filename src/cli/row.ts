@@ -53,6 +53,7 @@ export const SCENARIOS_OPTION = value(
 );
 export const RERUN_FLAG = flag('rerun', 'run the plan even if the bundle has a recording beside it');
 export const VERBOSE_FLAG = flag('verbose', 'also print all steps, stacks and counts, and shorten no line');
+export const EMULATE_FLAG = flag('emulate', 'run Linux programs in QEMU, even where they could be traced');
 export const JSON_FLAG = flag('json', 'print exactly one JSON document on stdout');
 
 /** The text that was given for an option or positional; undefined: none. */

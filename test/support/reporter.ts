@@ -18,6 +18,7 @@ const PACKAGES = {
   jlink: 'default-jdk-headless',
   postgres: 'postgresql',
   ps: 'procps',
+  'qemu-system-x86_64': 'qemu-system-x86',
   '/usr/bin/python3': 'python3',
   '/usr/include/liburing.h': 'liburing-dev',
   '/usr/include/lmdb.h': 'liblmdb-dev',

@@ -3,6 +3,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { errorOfRun } from '../../plan/run-error.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { slowdown } from '../../plan/slowdown.ts';
 import { BEFORE_REMEDY, UserError } from '../../plan/user-error.ts';
 import { announceWait } from './run-progress.ts';
 import { Worker, type WorkerOptions } from './worker-process.ts';
@@ -124,7 +125,7 @@ export class Pool {
 
   private async attempt(task: Task, worker: Worker): Promise<void> {
     const { request, plan, settle, fail } = task;
-    const { watchdogMs } = this.options;
+    const watchdogMs = this.options.watchdogMs * slowdown();
     this.begunMs.set(task, performance.now());
     let tried = await worker.run(request, plan, watchdogMs);
     if (tried.kind === 'lost' && !this.isClosed) {

@@ -15,6 +15,7 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import type { Finding } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
+import { slowdown } from '../../plan/slowdown.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
 import type { Recorded } from '../../report/explain/explain.ts';
@@ -65,8 +66,9 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
       'name the bundle of a failed run',
     );
   }
-  const { odds, runs } = await search(recorded, finding, given, out, engine);
-  const untilMs = (engine.beganMs ?? performance.now()) + given.secondsMax * 1_000;
+  const secondsMax = given.secondsMax * (given.forMs === undefined ? slowdown() : 1);
+  const { odds, runs } = await search(recorded, finding, { ...given, secondsMax }, out, engine);
+  const untilMs = (engine.beganMs ?? performance.now()) + secondsMax * 1_000;
   const saved = save(path, result.traceHash, odds, out);
   const explanation = (await explainWithin(recorded, new Variations(await engine.runPlan()), untilMs, odds))!;
   if (saved !== null && parted.length === 0) {

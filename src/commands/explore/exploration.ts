@@ -19,6 +19,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { slowdown } from '../../plan/slowdown.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
@@ -127,7 +128,8 @@ class Exploration {
 
   constructor(system: System, options: ExploreOptions, setting: Setting) {
     const { config, test, isStepped, variables = process.env } = setting;
-    const { reports = variables['FIREDRILL_REPORTS'] || 'reports', shrinkRuns = 150, shrinkMs = 60_000 } = options;
+    const { reports = variables['FIREDRILL_REPORTS'] || 'reports', shrinkRuns = 150 } = options;
+    const { shrinkMs = 60_000 * slowdown() } = options;
     const say = (text: string): void =>
       void process.stderr.write(`firedrill: ${system.id}: ${plainText(masked(text))}\n`);
     const origin = { config, test, reports: reports && pathOf(reports) };

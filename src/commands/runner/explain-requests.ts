@@ -7,6 +7,7 @@ import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { slowdown } from '../../plan/slowdown.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import type { SentExplanation } from './explaining-run.ts';
 import { EXPLAINING_MS_MIN, explainingMs } from './explaining-time.ts';
@@ -56,7 +57,7 @@ export class ExplainRequests {
     if (isBuiltIn(result.plan.system)) return undefined;
     const name = narrowSignatureOf(result) + symptomOf(result);
     if (!this.asked.has(name) && this.asked.size >= DETAILS_MAX) return undefined;
-    const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN - this.checksMs);
+    const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN * slowdown() - this.checksMs);
     this.asked.add(name);
     return this.within(result, wallMs + leftMs);
   }

@@ -4,7 +4,7 @@ import { BusyTime } from './busy-time.ts';
 import { FineClock } from './clock.ts';
 import { Copies } from './files/copies.ts';
 import { Watches } from './files/inotify.ts';
-import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
+import { MappedFiles } from './files/mapped-files.ts';
 import type { Pipe } from './files/pipe.ts';
 import type { TcpSocket, TcpTable } from './net/tcp.ts';
 import type { UnixSocket, UnixTable } from './net/unix.ts';
@@ -13,6 +13,7 @@ import type { Surroundings } from './surroundings.ts';
 import { Futexes } from './tasks/futexes.ts';
 import type { CodeMapping, Process, Thread } from './tasks/tasks.ts';
 import type { Addon } from './tracing/addon.ts';
+import type { MemoryFile } from './tracing/memory-file.ts';
 import { WaitQueue } from './waiting.ts';
 
 /** Pids differ between the boots of a host, so that a stale pid file names no process. */

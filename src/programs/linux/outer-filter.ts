@@ -4,10 +4,9 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { UserError } from '../../plan/user-error.ts';
 import { ARGUMENTS, SYSTEM_CALLS } from './calls/table.ts';
 import { AF } from './net/addresses.ts';
-import { type Addon, ARGUMENTS_OFFSET, GATE, SHARED_AT } from './tracing/addon.ts';
+import { type Addon, ARGUMENTS_OFFSET, GATE, SHARED_AT, TracingForbidden } from './tracing/addon.ts';
 import { REGISTER, STOP, Tracee } from './tracing/tracee.ts';
 
 /** No server does without these. Programs may never make the others, or have a fallback. */
@@ -24,8 +23,8 @@ const REMEDY =
 const problemOf = (names: readonly string[]): string =>
   `a seccomp filter of this container or system takes away ${names.join(', ')}`;
 
-function blocked(names: readonly string[]): UserError {
-  return new UserError(`Linux programs cannot run here, because ${problemOf(names)}`, REMEDY);
+function blocked(names: readonly string[]): TracingForbidden {
+  return new TracingForbidden(`Linux programs cannot run here, because ${problemOf(names)}`, REMEDY);
 }
 
 function startProbe(addon: Addon): Tracee {
@@ -50,10 +49,11 @@ function stopsAtCall(probe: Tracee, number: number, name: string): boolean {
 
 /** The calls that do not reach the simulation. Throws if no program could run without them. */
 export function findHiddenCalls(addon: Addon): string[] {
-  if (!/^Seccomp:\s*2/m.test(readFileSync('/proc/self/status', 'utf8'))) return [];
+  const hasFilter = /^Seccomp:\s*2/m.test(readFileSync('/proc/self/status', 'utf8'));
   const hidden: string[] = [];
+  // Tracing may be forbidden without a filter too.
   let probe = startProbe(addon);
-  for (const [number, { name, kinds }] of SYSTEM_CALLS) {
+  for (const [number, { name, kinds }] of hasFilter ? SYSTEM_CALLS : []) {
     // clone3 is not simulated, but glibc tries it for every thread, and that enters the hash.
     if ((kinds === '' && name !== 'clone3') || stopsAtCall(probe, number, name)) continue;
     hidden.push(name);

@@ -14,8 +14,8 @@ export interface Wanted {
   readonly variable: string;
   /** Where packages put it outside `PATH`. These are glob patterns, and the highest version wins. */
   readonly folders?: readonly string[];
-  /** Where the system's own package manager lacks it, conda is recommended. */
-  readonly packages: { readonly apt?: string; readonly dnf?: string; readonly brew?: string; readonly conda: string };
+  /** Where the system's own package manager lacks it, conda is recommended if it has it. */
+  readonly packages: { readonly apt?: string; readonly dnf?: string; readonly brew?: string; readonly conda?: string };
 }
 
 const USUAL_FOLDERS = ['/usr/bin', '/usr/local/bin', '/opt/homebrew/bin', '/home/linuxbrew/.linuxbrew/bin'];
@@ -90,5 +90,6 @@ function installCommand({ packages }: Wanted): string {
     return `run the tests in WSL, after \`sudo apt-get install ${packages.apt}\``;
   if (existsSync('/etc/debian_version') && packages.apt) return `run \`sudo apt-get install ${packages.apt}\``;
   if (existsSync('/etc/redhat-release') && packages.dnf) return `run \`sudo dnf install ${packages.dnf}\``;
+  if (packages.conda === undefined) return `install what Debian calls ${packages.apt}`;
   return `run \`conda install -c conda-forge ${packages.conda}\``;
 }

@@ -15,30 +15,48 @@ const COMPILER: Wanted = {
   packages: { apt: 'gcc libc6-dev', dnf: 'gcc', brew: 'gcc', conda: 'c-compiler' },
 };
 
+const CROSS_COMPILER: Wanted = {
+  title: 'A C compiler for x86-64',
+  names: ['x86_64-linux-gnu-gcc'],
+  variable: 'FIREDRILL_CROSS_CC',
+  packages: { apt: 'gcc-x86-64-linux-gnu libc6-dev-amd64-cross' },
+};
+
+export const LIBRARY_FLAGS = ['-shared', '-fPIC'];
+
 /**
  * Compiles C files into one shared library, once for each text and platform, and puts a copy into a server's folder. The
  * server may run as a user who cannot read the cache. Headers are listed too, so that a change of one compiles again.
  */
 export function compileLibrary(sources: readonly URL[], folder: string, options: readonly string[] = ['-ldl']): string {
+  return compileOnce(COMPILER, sources, folder, [...LIBRARY_FLAGS, ...options]);
+}
+
+/** The same for code that runs beside Linux programs, which are for x86-64 on every machine. */
+export function compileForPrograms(sources: readonly URL[], folder: string, options: readonly string[]): string {
+  return compileOnce(process.arch === 'x64' ? COMPILER : CROSS_COMPILER, sources, folder, options);
+}
+
+function compileOnce(wanted: Wanted, sources: readonly URL[], folder: string, options: readonly string[]): string {
   const paths = sources.map((source) => fileURLToPath(source));
   const key = hash('sha256', [process.platform, process.arch, ...paths.map((path) => readFileSync(path))].join('\0'));
-  const name = `${basename(paths[0]!, '.c')}-${key.slice(0, 16)}.so`;
+  const name = `${basename(paths[0]!, '.c')}-${key.slice(0, 16)}${options.includes('-shared') ? '.so' : ''}`;
   const library = join(folder, name);
   watchSpace(folder);
   if (!restoreCached(`library-${name}`, library)) {
-    compile(paths, library, options);
+    compile(wanted, paths, library, options);
     keepCached(`library-${name}`, library);
   }
   chmodSync(library, 0o755);
   return library;
 }
 
-function compile(paths: readonly string[], library: string, options: readonly string[]): void {
-  const compiler = findBinary(COMPILER);
-  const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE', '-o', library];
+function compile(wanted: Wanted, paths: readonly string[], library: string, options: readonly string[]): void {
+  const compiler = findBinary(wanted);
+  const flags = ['-O2', '-U_FORTIFY_SOURCE', '-o', library];
   const scripts = paths.flatMap((path) => (path.endsWith('.lds') ? ['-T', path] : []));
   // GCC looks for its assembler and linker in PATH, which need not have the folder in which it was found.
-  const PATH = [...searchedFolders(COMPILER), dirname(compiler)].join(delimiter);
+  const PATH = [...searchedFolders(wanted), dirname(compiler)].join(delimiter);
   try {
     execFileSync(compiler, [...flags, ...paths.filter((path) => path.endsWith('.c')), ...scripts, ...options], {
       stdio: 'pipe',
@@ -48,7 +66,7 @@ function compile(paths: readonly string[], library: string, options: readonly st
     const lines = String(Object(error).stderr ?? error).split('\n');
     throw new UserError(
       `${compiler} cannot compile ${basename(paths[0]!)}:\n${lines.slice(0, 5).join('\n')}`,
-      "install binutils and the C library's headers (on Debian: libc6-dev), or name another compiler in FIREDRILL_CC",
+      `install binutils and the C library's headers (on Debian: ${wanted.packages.apt}), or name another compiler in ${wanted.variable}`,
     );
   }
 }

@@ -62,7 +62,8 @@ it('a failure that does not replay exits with 3, and shows the first differing c
 
 function without(call: string, server = '') {
   const words = [`${CALL_NUMBERS.get(call)}`, process.execPath, MAIN, 'explore', '--seeds', '1', '--jobs', '1'];
-  return spawnSync(join(tools, 'forbid'), words, { cwd: project(server), encoding: 'utf8' });
+  const env = { ...process.env, FIREDRILL_EMULATE: '0' };
+  return spawnSync(join(tools, 'forbid'), words, { cwd: project(server), env, encoding: 'utf8' });
 }
 
 it.each(sweep(['ptrace', 'bind'], ['ptrace', 'bind', 'memfd_create', 'process_vm_readv']))(

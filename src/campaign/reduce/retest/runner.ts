@@ -1,6 +1,7 @@
 /** How a command makes the runs of a retest, and for how long. */
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import { slowdown } from '../../../plan/slowdown.ts';
 import type { KeyedFailure } from '../../known-failures/waivers.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
 
@@ -29,7 +30,7 @@ export interface Runner extends Limits {
   say?(progress: string): void;
 }
 
-export const endOf = ({ forMs = LIMIT_MS }: Limits): number => Date.now() + forMs;
+export const endOf = ({ forMs = LIMIT_MS * slowdown() }: Limits): number => Date.now() + forMs;
 
 /** Runs the plans in this process. */
 export function oneByOne(runPlan: RunPlanFunction): Runner {

@@ -22,7 +22,7 @@ import { adderFor, addWithFirstRun, lacksFirstRun, machineFiles } from '../one-r
 import { hostOf } from '../part.ts';
 import { Client } from './client.ts';
 import { type Destination, type Failure, runWatched, timeText, toStep, toTime } from './failure.ts';
-import { GdbSession } from './gdb-session.ts';
+import { GDB, GdbSession } from './gdb-session.ts';
 import { runInspected } from './inspector-session.ts';
 import type { DebugOptions } from './options.ts';
 import { candidatesAmong, type Executable, noteExecutables } from './programs.ts';
@@ -139,10 +139,10 @@ async function runWithDebugger(
       `${failure.name} runs in Node, so it gets Node's inspector and not gdb`,
       'leave out --program and the words after --',
     );
-  if (candidates && port === undefined && spawnSync('gdb', ['--version']).status !== 0)
+  if (candidates && port === undefined && spawnSync(GDB, ['--version']).status !== 0)
     throw new UserError(
-      'gdb was not found',
-      'install it, as with `apt-get install gdb`, or use --port for another debugger',
+      `${GDB} was not found`,
+      `install it, as with \`apt-get install ${GDB}\`, or use --port for another debugger`,
     );
   // A run that waits for a person is not slow.
   showRunProgress(() => {});

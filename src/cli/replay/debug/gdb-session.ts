@@ -18,6 +18,9 @@ import { Monitor } from './monitor.ts';
 import type { DebugOptions } from './options.ts';
 import { type Executable, fileOf } from './programs.ts';
 
+/** The programs are for x86-64, which the usual gdb of another processor does not know. */
+export const GDB = process.arch === 'x64' ? 'gdb' : 'gdb-multiarch';
+
 const ABANDONED = 'the debugger has left this run';
 const CHANGED =
   'The debugger has changed the run, so it is no longer the one that failed. Does the program read its own code?';
@@ -170,13 +173,13 @@ export class GdbSession implements Director {
     try {
       if (port !== undefined) {
         const address = `${LOOPBACK}:${client.listenOn(port)}`;
-        out.stderr(`Waiting on ${address}, as for: gdb ${shellWord(executable)} -ex 'target remote ${address}'\n`);
+        out.stderr(`Waiting on ${address}, as for: ${GDB} ${shellWord(executable)} -ex 'target remote ${address}'\n`);
         return client.accept();
       }
       out.stderr('`monitor help` lists the commands for the simulation.\n');
       // gdb prints a line for each file that it reads through the connection, and does so again at each restart.
       const sysroot = this.candidates.get(this.file)!.hasLocalLibraries ? ['-iex', 'set sysroot /'] : [];
-      const gdb = ['gdb', '-q', executable, ...sysroot];
+      const gdb = [GDB, '-q', executable, ...sysroot];
       if (client.startConnected((socket) => [...gdb, '-ex', `target remote ${socket}`, ...gdbArguments])) return true;
       throw new UserError(`gdb has ended with ${client.ending} before it connected`, 'check the words after --');
     } catch (error) {

@@ -2,7 +2,7 @@
 
 import { fail, MAP, PAGE_BYTES, PROT } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
-import { MemoryFile } from '../files/mapped-files.ts';
+import { newMemoryFile } from '../files/mapped-files.ts';
 import { FLAG } from '../files/open-file.ts';
 import { onDisk, ReadOnlyFile } from '../files/plain-files.ts';
 import { MEMORY_BYTES } from '../host.ts';
@@ -120,7 +120,7 @@ function shmget({ host }: Caller, key: number, size: number, flags: number): num
   if (size <= 0) fail('EINVAL');
   if (size > MEMORY_BYTES) fail('ENOMEM');
   const made = host.nextPid();
-  host.segments.set(made, { key, size, memory: new MemoryFile(host.addon, size) });
+  host.segments.set(made, { key, size, memory: newMemoryFile(host.addon, size) });
   return made;
 }
 

@@ -1,4 +1,3 @@
-import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { Disk } from '../../../sim/disk/disk.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { SECOND } from '../../../sim/time.ts';
@@ -6,32 +5,19 @@ import type { Agenda } from '../../kernel/agenda.ts';
 import { type Closable, OPEN } from '../../kernel/calls.ts';
 import type { Files } from '../../kernel/files.ts';
 import type { Inode } from '../../kernel/inodes.ts';
-import { fail, LimitReached, PAGE_BYTES } from '../abi.ts';
+import { fail, PAGE_BYTES } from '../abi.ts';
 import type { Addon } from '../tracing/addon.ts';
+import type { MemoryFile } from '../tracing/memory-file.ts';
 
 const STEP_BYTES = 16 * PAGE_BYTES;
 /** Stores are looked for so often, so that the background write-back takes them too. Each look compares whole files. */
 const COLLECT_US = 30 * SECOND;
 const ZEROS = Buffer.alloc(STEP_BYTES);
 
-/** Real memory that programs can map. It has no name in any real folder. */
-export class MemoryFile {
-  readonly fd: number;
-  /** The path by which a traced thread opens it. */
-  readonly path: string;
-  readonly realInode: number;
-
-  constructor(addon: Addon, size: number) {
-    this.fd = addon.memoryFile();
-    if (this.fd < 0) throw new LimitReached('has mapped more files than firedrill may have open (ulimit -n)');
-    this.path = `/proc/${process.pid}/fd/${this.fd}`;
-    this.realInode = fstatSync(this.fd).ino;
-    ftruncateSync(this.fd, size);
-  }
-
-  close(): void {
-    closeSync(this.fd);
-  }
+export function newMemoryFile(addon: Addon, size: number): MemoryFile {
+  const memory = addon.memoryFile();
+  memory.resize(size);
+  return memory;
 }
 
 interface Copy {
@@ -71,7 +57,7 @@ export class MappedFiles {
     const inode = this.files.inode(name);
     if (!this.copies.has(inode)) {
       const size = this.disk.fileSizeBytes(name);
-      const memory = new MemoryFile(this.addon, size);
+      const memory = newMemoryFile(this.addon, size);
       this.copies.set(inode, { memory, handle: this.files.open(name, OPEN.O_RDWR) as number, isWritable });
       if (!this.refresh(inode, 0, Math.min(size, this.disk.writtenBytes(name)))) {
         this.drop(inode);
@@ -95,24 +81,24 @@ export class MappedFiles {
   refresh(inode: Inode, offset: number, length: number): boolean {
     const copy = this.copies.get(inode);
     if (copy === undefined) return true;
-    const { fd } = copy.memory;
+    const { memory } = copy;
     const name = this.nameOf(copy.handle);
-    ftruncateSync(fd, this.disk.fileSizeBytes(name));
+    memory.resize(this.disk.fileSizeBytes(name));
     for (let at = offset; at < offset + length; at += STEP_BYTES) {
       const bytes = this.disk.peekCached(name, at, Math.min(STEP_BYTES, offset + length - at));
       if (bytes === null) return false;
-      const staysHole = ZEROS.equals(bytes) && this.addon.nextData(fd, at) < 0;
-      if (!staysHole) writeSync(fd, bytes, 0, bytes.length, at);
+      const staysHole = ZEROS.equals(bytes) && memory.nextData(at) < 0;
+      if (!staysHole) memory.write(bytes, at);
     }
     return true;
   }
 
   /** A range has become zeros on the disk. It may be gigabytes long, so the holes of the copy are passed over. */
   clear(inode: Inode, from: number, until: number): void {
-    const fd = this.copies.get(inode)?.memory.fd;
-    if (fd === undefined) return;
-    for (let at = this.addon.nextData(fd, from); at >= 0 && at < until; at = this.addon.nextData(fd, at + STEP_BYTES))
-      writeSync(fd, ZEROS, 0, Math.min(STEP_BYTES, until - at), at);
+    const memory = this.copies.get(inode)?.memory;
+    if (memory === undefined) return;
+    for (let at = memory.nextData(from); at >= 0 && at < until; at = memory.nextData(at + STEP_BYTES))
+      memory.write(ZEROS.subarray(0, until - at), at);
   }
 
   /** Takes over what programs have stored in a range. It is in the page cache already, so no fault may refuse it. */
@@ -124,13 +110,13 @@ export class MappedFiles {
   writeOut(inode: Inode, offset = 0, length = Infinity): string {
     const copy = this.copies.get(inode);
     if (!copy?.isWritable) return '';
-    const { fd } = copy.memory;
+    const { memory } = copy;
     // The thread that has truncated the file may not have run again yet.
     this.refresh(inode, 0, 0);
     const now = Buffer.allocUnsafe(STEP_BYTES);
-    let at = this.addon.nextData(fd, offset - (offset % PAGE_BYTES));
-    for (; at >= 0 && at < offset + length; at = this.addon.nextData(fd, at + STEP_BYTES)) {
-      const count = readSync(fd, now, 0, STEP_BYTES, at);
+    let at = memory.nextData(offset - (offset % PAGE_BYTES));
+    for (; at >= 0 && at < offset + length; at = memory.nextData(at + STEP_BYTES)) {
+      const count = memory.read(now, at);
       const before = this.disk.peekCached(this.nameOf(copy.handle), at, count);
       for (let from = 0; from < count; from += PAGE_BYTES) {
         const page = now.subarray(from, Math.min(count, from + PAGE_BYTES));

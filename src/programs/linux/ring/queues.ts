@@ -1,8 +1,8 @@
-import { readSync, writeSync } from 'node:fs';
 import { fail, ints, LimitReached } from '../abi.ts';
-import { MemoryFile } from '../files/mapped-files.ts';
+import { newMemoryFile } from '../files/mapped-files.ts';
 import type { LinuxHost } from '../host.ts';
 import { struct, u32, type ValueOf } from '../struct.ts';
+import type { MemoryFile } from '../tracing/memory-file.ts';
 import { CQE, type Cqe, SETUP, SQE } from './layout.ts';
 
 /** The start of the shared memory. The layout is our own, and programs learn it from `io_uring_setup`. */
@@ -43,7 +43,7 @@ export class Queues {
     this.arrayAt = HEADER.size + this.cqeBytes * cqEntries;
     // The kernel's polling thread is always asleep, so that each submission comes with a system call.
     this.usualFlags = setup & SETUP.SQPOLL ? SQ_NEED_WAKEUP : 0;
-    this.memory = new MemoryFile(host.addon, OFF.SQES + this.sqeBytes * sqEntries);
+    this.memory = newMemoryFile(host.addon, OFF.SQES + this.sqeBytes * sqEntries);
     host.ringMemories.add(this.memory);
     const masks = { sqMask: sqEntries - 1, cqMask: cqEntries - 1 };
     this.write(0, HEADER.encode({ ...masks, sqEntries, cqEntries, sqFlags: this.usualFlags }));
@@ -135,11 +135,11 @@ export class Queues {
 
   private read(at: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length).fill(0);
-    if (this.isOpen) readSync(this.memory.fd, bytes, 0, length, at);
+    if (this.isOpen) this.memory.read(bytes, at);
     return bytes;
   }
 
   private write(at: number, bytes: Buffer): void {
-    if (this.isOpen) writeSync(this.memory.fd, bytes, 0, bytes.length, at);
+    if (this.isOpen) this.memory.write(bytes, at);
   }
 }

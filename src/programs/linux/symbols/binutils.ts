@@ -7,7 +7,10 @@ const OUTPUT_BYTES_MAX = 500_000_000;
 /** binutils go on after these, and leave out what they could not read. Variables are not needed here. */
 const BAD_DWARF = /DWARF error: (?!could not find variable).*/;
 const VARIABLE = 'FIREDRILL_BINUTILS';
-const REMEDY = `install GNU binutils, or set ${VARIABLE} to their folder`;
+/** The binutils of another processor may not read binaries for x86-64. */
+const CROSS_PREFIX = process.arch === 'x64' ? '' : 'x86_64-linux-gnu-';
+const PACKAGE = CROSS_PREFIX && ' for x86-64 (`sudo apt-get install binutils-x86-64-linux-gnu`)';
+const REMEDY = `install GNU binutils${PACKAGE}, or set ${VARIABLE} to their folder`;
 const USUAL_FOLDERS = ['/usr/bin', '/usr/local/bin'];
 
 export class UnreadableDwarf extends Error {}
@@ -16,7 +19,8 @@ export class UnreadableDwarf extends Error {}
  * The output of a program of GNU binutils. They come with the C compiler that the tracer needs anyway. Only a fault of the
  * file is an `UnreadableBinary`. A missing or broken program must stop the command, because other machines would get other runs.
  */
-export function binutil(name: string, args: readonly string[], input: readonly string[] = []): string {
+export function binutil(tool: string, args: readonly string[], input: readonly string[] = []): string {
+  const name = (process.env[VARIABLE] ? '' : CROSS_PREFIX) + tool;
   const folders = process.env[VARIABLE] || [process.env['PATH'] || [], USUAL_FOLDERS].flat().join(':');
   // Without the user's variables, the output is in English and no debuginfod server is asked.
   const env = { PATH: folders };

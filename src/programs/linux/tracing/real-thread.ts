@@ -1,4 +1,3 @@
-import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';
 import { LimitReached } from '../abi.ts';
 import { type Addon, ARGUMENTS_OFFSET, SHARED_AT } from './addon.ts';
@@ -14,7 +13,6 @@ export class RealThread {
   readonly state: Buffer;
   private readonly addon: Addon;
   private pid: number;
-  private memoryFd: number | undefined;
 
   /** `state` is what the addon has filled in for a new thread. */
   constructor(addon: Addon, state: Buffer) {
@@ -36,7 +34,7 @@ export class RealThread {
 
   /** Returns a real descriptor. */
   open(path: string, flags: number): number {
-    this.addon.shared.write(`${path}\0`, ARGUMENTS_OFFSET);
+    this.addon.shared.write(`${this.addon.pathFor(path, flags)}\0`, ARGUMENTS_OFFSET);
     return this.perform([CALL_NUMBERS.get('open')!, SHARED_AT + ARGUMENTS_OFFSET, flags]);
   }
 
@@ -50,14 +48,12 @@ export class RealThread {
 
   /** Writes even where the thread itself may not. */
   patch(address: number, bytes: Uint8Array): void {
-    this.memoryFd ??= openSync(`/proc/${this.pid}/mem`, 'r+');
-    writeSync(this.memoryFd, bytes, 0, bytes.length, address);
+    this.addon.patch(this.pid, address, bytes);
   }
 
   /** Closes the file that `patch` has opened. */
   endPatches(): void {
-    if (this.memoryFd !== undefined) closeSync(this.memoryFd);
-    this.memoryFd = undefined;
+    this.addon.endPatches(this.pid);
   }
 
   /** The floating-point and vector registers, in the format of XSAVE. */
@@ -81,7 +77,7 @@ export class RealThread {
 
   /** A file of its real folder in /proc. */
   procFile(name: string): string {
-    return readFileSync(`/proc/${this.pid}/${name}`, 'utf8');
+    return this.addon.procFile(this.pid, name);
   }
 
   duplicate(sharesMemory: boolean): RealThread {

@@ -1,8 +1,7 @@
 import { getSystemErrorName } from 'node:util';
-import { UserError } from '../../../plan/user-error.ts';
 import { fail, LimitReached, MAP, PROT, SIGNAL } from '../abi.ts';
 import { pointer, struct, u16 } from '../struct.ts';
-import { type Addon, ARGUMENTS_OFFSET, FIRST_LOOK_MS, GATE_OFFSET, SHARED_AT } from './addon.ts';
+import { type Addon, ARGUMENTS_OFFSET, FIRST_LOOK_MS, GATE_OFFSET, SHARED_AT, TracingForbidden } from './addon.ts';
 import { CALL_NUMBERS } from './call-names.ts';
 import { filterBytes } from './filter.ts';
 import { Memory } from './memory.ts';
@@ -43,8 +42,8 @@ let gaps: readonly Span[] | undefined;
 /** Whether a hard limit keeps Linux from letting the stack grow to its full size. */
 let isStackLimited = false;
 
-function forbidden(errno: string): UserError {
-  return new UserError(
+function forbidden(errno: string): TracingForbidden {
+  return new TracingForbidden(
     `Linux programs cannot run here, because ptrace, seccomp or turning off address randomisation is forbidden (${errno})`,
     'start a Docker container with --security-opt seccomp=unconfined; elsewhere set the sysctl kernel.yama.ptrace_scope to 0 or 1, and do not run firedrill under strace -f',
   );
@@ -72,7 +71,7 @@ export class Tracee {
   /** Starts a real process that has a stack and no program. */
   static spawn(addon: Addon): Tracee {
     const state = Buffer.alloc(STATE_BYTES);
-    let result = addon.spawn(state, Buffer.from(`${addon.emptyProgram}\0`));
+    let result = addon.spawn(state);
     const tracee = new Tracee(addon, new RealThread(addon, state), new Space());
     if (result === 0) result = tracee.confine();
     if (result === 0) return tracee;

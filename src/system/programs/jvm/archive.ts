@@ -1,12 +1,11 @@
 /** Gives a JVM an archive of the classes that it may load, so that it need not unpack, parse and verify them at each start. */
 import { hash } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Viewer } from '../../../programs/linux/files/made-up.ts';
-import { MemoryFile } from '../../../programs/linux/files/mapped-files.ts';
 import type { Entry } from '../../../programs/linux/files/open-file.ts';
 import { namesIn } from '../../../programs/linux/files/paths.ts';
 import { madeUpStatus } from '../../../programs/linux/files/status.ts';
+import type { MemoryFile } from '../../../programs/linux/tracing/memory-file.ts';
 import { digestOf } from '../digests.ts';
 import { tracer } from '../tracer.ts';
 import { type ClassList, classListOf } from './class-list.ts';
@@ -43,8 +42,8 @@ const archives = new Derived<Uint8Array | string, { memory: MemoryFile; digest: 
   (bytes) => {
     if (typeof bytes === 'string') return bytes;
     // Another process may remove the file of the cache at any time.
-    const memory = new MemoryFile(tracer(), 0);
-    writeFileSync(memory.fd, bytes);
+    const memory = tracer().memoryFile();
+    memory.write(bytes, 0);
     return { memory, digest: hash('sha1', bytes).slice(0, 8), size: bytes.length };
   },
   (held) => void (typeof held === 'string' || held.memory.close()),

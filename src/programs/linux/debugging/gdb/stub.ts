@@ -31,7 +31,7 @@ const GDB_SIGNALS: Readonly<Record<number, number>> = { [SIGNAL.SIGBUS]: 10 };
 const CONSOLE_CHARACTERS_MAX = 1_000;
 const WOULD_CHANGE = 'is refused, because the run would no longer be the one that failed';
 const TOO_MANY_WATCHED =
-  'The processor cannot watch this: it has four registers, each for up to 8 aligned bytes. Watch less, or use `set can-use-hw-watchpoints 0`, which is slow.';
+  'The processor cannot watch this: it has four registers, each for up to 8 aligned bytes, and an emulated one sees only writes. Watch less, or use `set can-use-hw-watchpoints 0`, which is slow.';
 
 /** A stopped run. */
 interface Scene {

@@ -2,6 +2,7 @@
  * Runs a thread under a debugger. This lies below the scheduler and below firedrill's own breakpoints, which see only the stops
  * that they would see anyway. The debugger's breakpoints are in memory only while the thread runs.
  */
+import { slowdown } from '../../../../plan/slowdown.ts';
 import { SIGNAL } from '../../abi.ts';
 import type { Thread } from '../../tasks/tasks.ts';
 import { INT3 } from '../../tracing/breakpoints.ts';
@@ -56,7 +57,7 @@ export class DebuggedThread implements Runner {
     const { tracee } = this.thread;
     this.owner.resumes(this.thread);
     if (isOneStep) return this.execute(true, this.arrive());
-    for (let stops = 0; stops < lookMs * STOPS_PER_MS; stops++) {
+    for (let stops = 0; stops < (lookMs * STOPS_PER_MS) / slowdown(); stops++) {
       const traps = this.arrive();
       const mustStep = traps.isStepping || traps.breakpoints.includes(tracee.get(REGISTER.rip));
       const stop = mustStep ? this.stepUnseen(traps) : this.runToTrap(traps);
