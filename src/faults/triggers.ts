@@ -6,6 +6,8 @@ export const WRITE_MARK = 'write:';
 export const STRUCK_MARK = 'struck:';
 /** The same for the end of a lasting fault. Only triggers hear of it. */
 export const ENDED_MARK = 'ended:';
+/** Begins the mark that is reached when any fault of that kind takes effect: `fault:net.partition`. */
+export const FAULT_MARK = 'fault:';
 
 type OnState = NonNullable<FaultPlan['endsOn']>;
 

@@ -4,9 +4,11 @@ import type { StoredFailure } from '../../src/campaign/reduce/retest/experiments
 import type { Sites } from '../../src/campaign/reduce/retest/moved-sites.ts';
 import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
 import type { Runner } from '../../src/campaign/reduce/retest/runner.ts';
+import { withCircumstance } from '../../src/campaign/reduce/retest/sought.ts';
 import { certaintyLines, certaintyOf } from '../../src/cli/bisect/users.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
+import { readCircumstance } from '../../src/plan/circumstance.ts';
 import { isAtSite, type PointFault, pointKey } from '../../src/plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
@@ -144,6 +146,21 @@ describe('a sync that an edit has added', () => {
   it('prevents a pass if the runs are too few to try it', async () => {
     expect((await tried(false, ALLOWED, [], { runs: 5 }))[0]).toBe('unsure');
   });
+});
+
+it.each([
+  [['process.pause', 'net.partition'], {}, 'none'],
+  [['net.partition', 'process.crash'], {}, undefined],
+  [['host.power-loss'], {}, undefined],
+  [['unknown.kind'], {}, undefined],
+  [[], {}, undefined],
+  [['net.partition'], { hasLastRestart: true }, undefined],
+])('a crash after the faults %j and %j is known to need the restart %s', async (kinds, facts, restart) => {
+  const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
+  register(system);
+  const failed = { plan: system.draw(1), facts, reached: kinds.map((kind) => [`fault:${kind}`, 1]) } as RunResult;
+  expect(readCircumstance(withCircumstance({ property: CRASH }, [failed]).circumstance)?.restart).toBe(restart);
+  expect(withCircumstance({ property: 'INV-WORKLOAD' }, [failed]).circumstance).toBeUndefined();
 });
 
 describe('another failure', () => {

@@ -14,7 +14,7 @@ import { sitesIn } from './moved-sites.ts';
 import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
 import { endOf, type Runner, resultsOf } from './runner.ts';
-import { SOUGHT, type Sought, soughtFinding, soughtOf } from './sought.ts';
+import { SOUGHT, type Sought, soughtFinding, soughtOf, withCircumstance } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
 const MEASURED_RUNS = 20;
@@ -200,6 +200,14 @@ export async function measure(
   const seen = sitesIn([systemOf(plan.system).firstRun ?? {}, failed, ...results.values()]);
   const sites = Object.keys(seen).length > 0 ? seen : undefined;
   const code = codeOf(plan, failures, [failed, ...results.values()]);
-  const measurement: Measurement = { sought, trigger, runs, failing, sites, code, plan };
+  const measurement: Measurement = {
+    sought: withCircumstance(sought, failures),
+    trigger,
+    runs,
+    failing,
+    sites,
+    code,
+    plan,
+  };
   return { measurement, passed: passedIn(sample) };
 }

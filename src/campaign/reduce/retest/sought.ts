@@ -1,6 +1,9 @@
 /** How a stored failure is recognised in a run of another build. */
 import { z } from 'zod';
-import { readCircumstance } from '../../../plan/circumstance.ts';
+import { systemOf } from '../../../engine/systems/known.ts';
+import { faultKind } from '../../../faults/kinds.ts';
+import { FAULT_MARK } from '../../../faults/triggers.ts';
+import { readCircumstance, writeCircumstance } from '../../../plan/circumstance.ts';
 import { formerFinding } from '../../../plan/former-finding.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
@@ -24,6 +27,21 @@ export function soughtOf({ property, site, args }: Finding): Sought {
     function: args['function']?.toString(),
     circumstance: args['circumstance']?.toString(),
   };
+}
+
+/** Whether faults have taken effect in this run of a workload, but none has ended a node, and no last restart has come. */
+function isWithoutRestart({ plan, reached, facts }: RunResult): boolean {
+  const { hasWorkload, faults } = systemOf(plan.system);
+  const names = reached.flatMap(([mark]) => (mark.startsWith(FAULT_MARK) ? mark.slice(FAULT_MARK.length) : []));
+  const kinds = names.map((name) => faultKind(name, faults));
+  const sparesNodes = kinds.every((kind) => kind !== null && !kind.stops && !kind.restarts);
+  return hasWorkload === true && kinds.length > 0 && sparesNodes && !facts?.hasLastRestart;
+}
+
+/** Only a wrong answer says by itself whether it needs a restart. For other failures, these runs with it may show that. */
+export function withCircumstance(sought: Sought, failures: readonly RunResult[]): Sought {
+  if (sought.property === 'INV-WORKLOAD' || !failures.every(isWithoutRestart)) return sought;
+  return { ...sought, circumstance: writeCircumstance({ restart: 'none' }) };
 }
 
 export function soughtIn({ expected, failure }: BundleContent): Sought {
