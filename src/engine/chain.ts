@@ -19,6 +19,8 @@ export interface Blame {
   /** The file that was harmed, and the values of the workload that the call was to store. */
   readonly path?: string;
   readonly values?: readonly string[];
+  /** It is about an error that the node has gone on with. */
+  readonly isError?: true;
 }
 
 export interface Link {

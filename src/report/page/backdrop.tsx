@@ -1,4 +1,5 @@
 /** The faults and the leaders, as lanes above a drawing of operations and as shades behind it. */
+import { QUIET_WORDS } from '../../plan/cluster-episodes.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceSpan } from '../trace-model.ts';
 import { ROW, Span } from './timeline.tsx';
@@ -14,7 +15,7 @@ interface Entry {
   readonly span: TraceSpan;
 }
 
-const isOfLoad = ({ detail }: TraceSpan): boolean => detail.startsWith('load.');
+const isOfLoad = ({ detail }: TraceSpan): boolean => detail.startsWith('load.') || detail === QUIET_WORDS;
 
 /** A node that fails at each start is not down for long, but reports no state. Any start takes a moment. */
 const isSilent = ({ name, fromUs, toUs }: TraceSpan): boolean => name === 'no state' && toUs - fromUs > START_US;
@@ -25,7 +26,7 @@ function entriesOf({ trace: { spans, hosts }, history }: ReportDetail): Entry[] 
     .filter(({ kind }) => kind === 'fault')
     .map((span): Entry => {
       const [kind = '', where = ''] = span.detail.split(': ');
-      if (isOfLoad(span)) return { lane: 'load', label: kind.slice('load.'.length), span };
+      if (isOfLoad(span)) return { lane: 'load', label: kind.replace('load.', ''), span };
       return { lane: kind, label: /^hosts? ([\d, ]+)$/.exec(where)?.[1]?.replace(/\d+/g, nameOf) ?? '', span };
     });
   // The power loss at the end of a run is no fault of its plan.

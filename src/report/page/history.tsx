@@ -12,6 +12,7 @@ import { countOf, grouped, secondsOf } from './words.ts';
 /** So many operations are drawn at a time. */
 const PAGE = 24;
 const ROOM_MIN = 560;
+const INTERVALS_MIN = 8;
 const MEANINGS: Readonly<Record<Ending, string>> = {
   written: 'acknowledged writes',
   answered: 'other answers',
@@ -98,7 +99,9 @@ function Plots(props: Omit<Parameters<typeof Answers>[0], 'period'>) {
   const [isWhole, setWhole] = useState(false);
   const endUs = history.answers.length * history.intervalUs;
   const [fromUs, toUs] = periodOfSteps(detail) ?? [0, endUs];
-  const period: Period = isWhole ? [0, endUs] : [fromUs, Math.min(toUs, endUs)];
+  // The counts of a long run are coarse, and a plot needs several of their intervals.
+  const slackUs = Math.max(0, INTERVALS_MIN * history.intervalUs - (toUs - fromUs)) / 2;
+  const period: Period = isWhole ? [0, endUs] : [Math.max(0, fromUs - slackUs), Math.min(toUs + slackUs, endUs)];
   return (
     <Section title="Answers and latency">
       <Legend history={history} />

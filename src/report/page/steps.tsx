@@ -11,7 +11,7 @@ interface StepsProps {
 }
 
 /** The numbered steps. A click, or `n` and `p`, moves the cursor of all panels to one. */
-export function Steps({ explanation: { steps }, current, onChoose }: StepsProps) {
+export function Steps({ explanation: { steps, brief }, current, onChoose }: StepsProps) {
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent) => {
@@ -23,7 +23,7 @@ export function Steps({ explanation: { steps }, current, onChoose }: StepsProps)
   });
   useLayoutEffect(() => keepInSight(list.current), [current]);
   return (
-    <ol class="steps" ref={list} aria-label="Steps that led to the failure">
+    <ol class={brief ? 'steps of-chain' : 'steps'} ref={list} aria-label="Steps that led to the failure">
       {steps.map((step, index) => (
         <li key={index} class={step.kind} aria-current={index + 1 === current ? 'step' : undefined}>
           <button type="button" onClick={() => onChoose(index + 1)}>

@@ -61,6 +61,17 @@ describe('a node that goes on with its log after an error, and later does not st
     const details = explanationOf(...failure(...args)).steps.flatMap((step) => step.details);
     expect(details).toContain('Nothing in this run shows that this has caused the failure.');
   });
+
+  it('has no arrow at the end of the same log, which its power loss has taken', () => {
+    const loss: Row[] = [
+      sends(2_999, N1, N2),
+      [3_000, N1, { type: 'loss', undone: { change: 'write', path: '/data/wal' } }],
+      [2_990, N1, { type: 'sync-end', path: '/data/wal' }],
+      writes(2_998, N1, 'v200'),
+    ];
+    const text = explained(...failure('wal has a gap', [...loss, ...LOG_FIRST]));
+    expect(text).toMatch(/<- after the error\n2998 n1: writes wal\n/);
+  });
 });
 
 describe('a node that loses an unsynced write in a power loss', () => {

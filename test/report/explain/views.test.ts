@@ -20,7 +20,7 @@ const made = (): Explanation =>
   explanationOf('INV-WORKLOAD', 'lost', { problem: 'v101 is gone' }, [
     ...leads(700, N1, 1),
     ...restarts(800, N3),
-    prints(900, N3, OWN_WORDS),
+    prints(900, N3, `WARN ${OWN_WORDS}`),
     writes(1_002, N2, 'v101', [at('write_all', 9), at('turn', 21)]),
     sends(1_003, N2, N1, 40, [at('flush', 5), at('turn', 22)]),
     [1_004, N2, { type: 'sync-begin', path: '/data/wal', stack: [at('turn', 23)] }],

@@ -27,13 +27,15 @@ function isNeeded(scene: Scene, { atUs, host, place, blame }: Link): boolean {
 }
 
 /** What ties a suspect call to the failure: its value, its file, or a changed run. */
-function evidenceFor(scene: Scene, { lostValue, failedFiles = [], end }: Chain, link: Link): string | undefined {
-  const { path, values = [] } = link.blame!;
+function evidenceFor(scene: Scene, { lostValue, failedFiles = [], end, links }: Chain, link: Link): string | undefined {
+  const { path, values = [], isError } = link.blame!;
   // The byte after a value may happen to be a digit.
   if (lostValue !== undefined && values.some((value) => value.startsWith(lostValue)))
     return `it is about ${lostValue}, which too few disks had`;
-  if (path !== undefined && failedFiles.some((file) => kindOfName(file) === kindOfName(path)))
-    return `${scene.names(end.host)} failed on such a file`;
+  const isOfFile = (file: string | undefined): boolean => !!file && !!path && kindOfName(file) === kindOfName(path);
+  // Any power loss takes the end of a log. Where an error has harmed that file too, the file speaks only for the error.
+  const hasRival = !isError && links.some(({ blame }) => blame?.isError && isOfFile(blame.path));
+  if (failedFiles.some(isOfFile) && !hasRival) return `${scene.names(end.host)} failed on such a file`;
   return isNeeded(scene, link) ? 'the failure went away in a run without that fault or loss' : undefined;
 }
 

@@ -42,8 +42,10 @@ function afterError(scene: Scene, error: Placed<EventOf<'failure'>>, toUs: numbe
     ...(callers.length > 1 ? [`That error was returned to ${callers.join(' < ')}.`] : []),
   ];
   return [
-    { ...failed, blame: { path, facts, mark: next ? undefined : 'disk error' }, beforeStop: true },
-    ...(next ? [{ ...callLink(scene, next, RANK.evidence), blame: { path, mark: 'after the error' } }] : []),
+    { ...failed, blame: { path, facts, isError: true, mark: next ? undefined : 'disk error' }, beforeStop: true },
+    ...(next
+      ? [{ ...callLink(scene, next, RANK.evidence), blame: { path, isError: true as const, mark: 'after the error' } }]
+      : []),
   ];
 }
 

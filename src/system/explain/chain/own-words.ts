@@ -5,6 +5,9 @@ import { firstDisturbance } from '../restart.ts';
 import { messageIn, type Print, printLink } from './printed.ts';
 import type { Scene } from './scene.ts';
 
+/** A line of a backtrace is no complaint, even if its function is called `replyError`. */
+const FRAME = /\+0x[\da-f]+\)/;
+
 function firstNewLines(scene: Scene, { hosts, sinceUs, end }: Chain): Print[] {
   const calmUntil = firstDisturbance(scene.run);
   if (calmUntil < 0) return [];
@@ -24,7 +27,7 @@ function firstNewLines(scene: Scene, { hosts, sinceUs, end }: Chain): Print[] {
   const within = hits.find(({ atUs }) => atUs >= sinceUs && atUs < end.atUs)?.place ?? before;
   const [later, all] = [within, before].map((from) => prints.filter((each) => each.place > from && isNew(each)));
   // The first new line may only announce a recovery that no passing run has needed, so the first complaint counts too.
-  const complaint = all!.find(({ event }) => levelOf(event.line) !== 'other');
+  const complaint = all!.find(({ event }) => levelOf(event.line) !== 'other' && !FRAME.test(event.line));
   return [...new Set([later![0] ?? all![0], complaint])].filter((each) => each !== undefined);
 }
 
