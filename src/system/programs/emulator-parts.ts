@@ -17,10 +17,10 @@ const VARIABLE = 'FIREDRILL_KERNEL';
 const OWN_FOLDER = '.local/share/firedrill/kernel';
 
 /** Unpacking the package, and not installing it, leaves alone how the user's machine boots. */
-export function kernelCommand(architecture: string = process.arch): string {
+function kernelCommand(): string {
   const newest = `apt-cache depends linux-image-cloud-amd64:amd64 | awk '/Depends/ { print $2; exit }'`;
   return [
-    ...(architecture === 'x64' ? [] : ['sudo dpkg --add-architecture amd64', 'sudo apt-get update']),
+    ...(process.arch === 'x64' ? [] : ['sudo dpkg --add-architecture amd64', 'sudo apt-get update']),
     `mkdir -p ~/${OWN_FOLDER}`,
     `(cd ~/${OWN_FOLDER} && apt-get download $(${newest}) && dpkg -x linux-image-*.deb . && rm linux-image-*.deb)`,
   ].join(' && ');
