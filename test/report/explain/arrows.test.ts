@@ -74,6 +74,24 @@ describe('a node that goes on with its log after an error, and later does not st
   });
 });
 
+it('a node that has synced again after an error has not handled it, even if it exits soon', () => {
+  const fails = (ms: number, path: string): Row[] => [
+    [ms, N1, { type: 'sync-begin', path }],
+    [ms, N1, { type: 'failure', call: 'fsync', errno: 'EIO', path }],
+  ];
+  const text = explained('INV-RECOVERS', 'service-stays-down', { on: 'n1', lastWords: '2.wal does not follow' }, [
+    fault(90, N1, 'disk.fsync-error'),
+    ...['1.wal', '2.wal', 'snapshot'].flatMap((name, nth) => fails(100 + nth, `/data/${name}`)),
+    [103, N1, { type: 'print', line: 'cannot save the snapshot' }],
+    [103, N1, { type: 'exit' }],
+    [200, N1, { type: 'restart' }],
+    ...['1.wal', '2.wal'].map((name) => opens(201, `/data/${name}`)),
+    prints(202, N1, '2.wal does not follow'),
+    [202, N1, { type: 'exit' }],
+  ]);
+  expect(text.match(/\S+(?= fails: EIO +<- disk error)/g)).toEqual(['1.wal', '2.wal']);
+});
+
 describe('a node that loses an unsynced write in a power loss', () => {
   const lossOn = (host: number): Row[] => [
     writes(1_002, host, 'v101'),

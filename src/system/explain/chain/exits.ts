@@ -32,7 +32,7 @@ interface Exit {
 const CALLERS_SHOWN = 4;
 /** The innermost callers of a removal are usually wrappers of the file system. */
 const REMOVERS_SHOWN = 6;
-const FILES_SHOWN = 3;
+const [FILES_SHOWN, ERRORS_SHOWN] = [3, 2];
 /** A node that is silent for longer may only be cut off. */
 const START_US_MAX = 5 * SECOND;
 /** The functions that only report an error. */
@@ -66,7 +66,12 @@ function errorsBehind(scene: Scene, { host, startedUs, toUs, isLocal }: Exit, pa
     ({ length }) => length > 1,
   );
   const isEarly = !isLocal && toUs - startedUs < START_US_MAX;
-  const last = own.find(([error]) => error?.blame) ?? own.find(({ length }) => length > 0);
+  // The harm of a failed sync may show only in a later file, so the error before the last one counts too.
+  const unhandled = [...new Map(own.flatMap(([error]) => (error?.blame ? [[error.place, error]] : []))).values()];
+  const [latest, ...earlier] = unhandled.slice(0, ERRORS_SHOWN);
+  const last = latest
+    ? [latest, ...earlier.map((error) => ({ ...error, blame: { ...error.blame, facts: [] } }))]
+    : own.find(({ length }) => length > 0);
   return ignored ?? last ?? (isEarly ? lostAfterRestart(scene, host, startedUs) : []);
 }
 

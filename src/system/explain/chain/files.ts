@@ -32,7 +32,8 @@ function afterError(scene: Scene, error: Placed<EventOf<'failure'>>, toUs: numbe
     .filter(({ place, event }) => place > error.place && `${path}/`.startsWith(`${event.path}/`));
   const next = later.find(({ event }) => event.type !== 'write') ?? later[0];
   // A node that has thrown the data away, or has exited at once, has handled the error.
-  const hasExited = next === undefined && stop?.event.type === 'exit' && stoppedUs < toUs;
+  const storesMore = scene.on(host, error.atUs, stoppedUs, 'sync-begin').some(({ place }) => place > error.place);
+  const hasExited = next === undefined && !storesMore && stop?.event.type === 'exit' && stoppedUs < toUs;
   if (isOfType(next?.event, 'remove', 'truncate')) return [];
   if (hasExited) return [callLink(scene, error, RANK.detail)];
   const failed = callLink(scene, error, RANK.evidence);
