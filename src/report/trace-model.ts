@@ -73,6 +73,8 @@ export interface TraceSpan {
   readonly fromUs: number;
   /** Up to the end of the run where it never ended. */
   readonly toUs: number;
+  /** Of a planned pause between faults, which harms nothing. */
+  readonly isPause?: boolean;
 }
 
 /** How a replica stood from a moment on. */

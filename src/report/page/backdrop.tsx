@@ -1,5 +1,4 @@
 /** The faults and the leaders, as lanes above a drawing of operations and as shades behind it. */
-import { QUIET_WORDS } from '../../plan/cluster-episodes.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceSpan } from '../trace-model.ts';
 import { ROW, Span } from './timeline.tsx';
@@ -15,7 +14,7 @@ interface Entry {
   readonly span: TraceSpan;
 }
 
-const isOfLoad = ({ detail }: TraceSpan): boolean => detail.startsWith('load.') || detail === QUIET_WORDS;
+const isOfLoad = ({ detail, isPause }: TraceSpan): boolean => isPause === true || detail.startsWith('load.');
 
 /** A node that fails at each start is not down for long, but reports no state. Any start takes a moment. */
 const isSilent = ({ name, fromUs, toUs }: TraceSpan): boolean => name === 'no state' && toUs - fromUs > START_US;

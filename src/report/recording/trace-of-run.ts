@@ -191,7 +191,10 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     const toUs = end?.atUs ?? (isLasting && !kind?.restarts ? virtualUs : atUs);
     const host = hosts.length === 1 ? hosts[0]! : -1;
     const isQuiet = fault?.kind === QUIET || fault?.kind === NEXT_EPISODE;
-    if (isQuiet) return [{ kind: 'fault' as const, name: label, detail: QUIET_WORDS, host: -1, fromUs: atUs, toUs }];
+    if (isQuiet)
+      return [
+        { kind: 'fault' as const, name: label, detail: QUIET_WORDS, isPause: true, host: -1, fromUs: atUs, toUs },
+      ];
     const detail = `${fault?.kind ?? ''}: ${hostsText(hosts)}`;
     return [{ kind: 'fault' as const, name: label, detail, host, fromUs: atUs, toUs }];
   });
