@@ -28,9 +28,9 @@ const hasQemu = isInstalled('qemu-system-x86_64');
 const hasEmulator = hasQemu && unlessUserError(findEmulator, undefined) !== undefined;
 if (hasQemu && !hasEmulator) missing.add('a kernel for QEMU');
 
-/** Runs a command line of firedrill, behind a filter like that of Docker if `isConfined`. */
-function firedrill(cwd: string, line: string, variables: object = {}, isConfined = false) {
-  const filter = isConfined ? [join(root, 'forbid'), `${CALL_NUMBERS.get('personality')}`] : [];
+/** Runs a command line of firedrill, behind a seccomp filter if a system call is `forbidden`. */
+function firedrill(cwd: string, line: string, variables: object = {}, forbidden = '') {
+  const filter = forbidden ? [join(root, 'forbid'), `${CALL_NUMBERS.get(forbidden)}`] : [];
   const [file = '', ...words] = [...filter, process.execPath, MAIN, ...line.split(' ')];
   const env = { ...process.env, FIREDRILL_EMULATE: '', ...variables };
   return spawnSync(file, words, { cwd, env, encoding: 'utf8' });
@@ -48,7 +48,7 @@ const expectNoneLeft = (mark: string): Promise<void> => expect.poll(() => proces
 it('where tracing is forbidden and the emulator is missing, the error has both remedies', () => {
   const folder = projectFailingBy('n1', { services: { n1: IDLE } });
   const variables = { FIREDRILL_QEMU: '/nowhere', FIREDRILL_KERNEL: MAIN };
-  const { status, stderr } = firedrill(folder, 'boot', variables, true);
+  const { status, stderr } = firedrill(folder, 'boot', variables, 'personality');
   expect(stderr).toMatch(/is forbidden.*QEMU is not there.*no readable Linux kernel.*seccomp=unconfined/s);
   expect(stderr).toMatch(/To emulate: .*qemu-system-x86.*apt-get download .*linux-image-cloud-amd64.* && dpkg -x /s);
   expect(status).toBe(64);
@@ -58,7 +58,8 @@ describe.runIf(hasEmulator)('in the emulator', () => {
   it('a container that forbids tracing replays a failure with its hash, and says why it is slow', TIME, async () => {
     const folder = projectFailingBy('n1', { ...lightKvStore(root, 'kv'), faults: [], ...CRASH });
     const [hash, mark] = [await failureIn(folder), randomUUID()];
-    const { status, stdout, stderr } = firedrill(folder, 'replay', { MARK: mark }, true);
+    // With this call, the local tracer has started a process before it fails.
+    const { status, stdout, stderr } = firedrill(folder, 'replay', { MARK: mark }, 'process_vm_readv');
     expect(stdout, stderr).toContain(`FAILED again, and exactly reproduced: hash ${hash}`);
     expect(stderr.match(/.*QEMU.*/g)).toEqual([expect.stringContaining('because this container or machine forbids')]);
     expect(status).toBe(1);

@@ -37,10 +37,16 @@ export interface Mapping {
   path: string;
 }
 
-/** What Linux leaves free around its own pages. It is the same in every empty process. */
-let gaps: readonly Span[] | undefined;
-/** Whether a hard limit keeps Linux from letting the stack grow to its full size. */
-let isStackLimited = false;
+/** It is the same in every empty process of one kernel. */
+interface Layout {
+  /** What Linux leaves free around its own pages. */
+  readonly gaps: readonly Span[];
+  /** Whether a hard limit keeps Linux from letting the stack grow to its full size. */
+  readonly isStackLimited: boolean;
+}
+
+/** A process that was refused one back end goes on with another, which has another kernel. */
+const layouts = new WeakMap<Addon, Layout>();
 
 function forbidden(errno: string): TracingForbidden {
   return new TracingForbidden(
@@ -181,15 +187,20 @@ export class Tracee {
     }));
   }
 
+  private readLayout(): Layout {
+    const own = this.mappings().filter(({ from, to }) => from >= KERNEL_PAGES_AT && to <= MAPPINGS_TOP);
+    const ends = [KERNEL_PAGES_AT, ...own.flatMap(({ from, to }) => [from, to]), MAPPINGS_TOP];
+    const gaps = ends.flatMap((from, at): Span[] =>
+      at % 2 === 0 && from < ends[at + 1]! ? [[from, ends[at + 1]!]] : [],
+    );
+    const limit = /^Max stack size +(\d+)/m.exec(this.control.procFile('limits'))?.[1];
+    return { gaps, isStackLimited: Number(limit) < STACK_BYTES };
+  }
+
   /** Makes the free addresses the same on every kernel and with every limit. */
   private levelAddresses(): void {
-    if (gaps === undefined) {
-      const own = this.mappings().filter(({ from, to }) => from >= KERNEL_PAGES_AT && to <= MAPPINGS_TOP);
-      const ends = [KERNEL_PAGES_AT, ...own.flatMap(({ from, to }) => [from, to]), MAPPINGS_TOP];
-      gaps = ends.flatMap((from, at): Span[] => (at % 2 === 0 && from < ends[at + 1]! ? [[from, ends[at + 1]!]] : []));
-      const limit = /^Max stack size +(\d+)/m.exec(this.control.procFile('limits'))?.[1];
-      isStackLimited = Number(limit) < STACK_BYTES;
-    }
+    if (!layouts.has(this.addon)) layouts.set(this.addon, this.readLayout());
+    const { gaps, isStackLimited } = layouts.get(this.addon)!;
     const flags = MAP.PRIVATE | MAP.ANONYMOUS | MAP.FIXED;
     for (const [from, to] of gaps) this.perform('mmap', from, to - from, PROT.NONE, flags, -1, 0);
     if (isStackLimited)
