@@ -205,3 +205,11 @@ it.each([1, 3, 8])('a retest finds a bug whose lost change has moved from place 
   const result = await retested(FORMER, failure, {}, { kind: 'host.power-loss-in-call', params });
   expect(retestText(result)).toContain('it still fails');
 });
+
+it('a retest finds such a bug although it passes the first run at its new place', async () => {
+  const params = { site: 'old', nth: 2, when: 'before', state: 'one-lost', change: 2 };
+  let runs = 0;
+  const failure: Failure = (_site, _nth, { faults }) =>
+    faults.find(isAtSite).params.change === 8 && ++runs > 1 && CRASH;
+  expect((await retested(FORMER, failure, {}, { kind: 'host.power-loss-in-call', params })).answer).toBe('fails');
+});

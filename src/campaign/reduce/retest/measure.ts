@@ -22,8 +22,6 @@ const MEASURED_RUNS = 20;
 const FAILURES_ENOUGH = 7;
 /** Each rewrite gets at most so many runs. */
 const TRIAL_RUNS = 8;
-/** At this rate a retest needs no more variations than the ten passes that it demands in any case. */
-const RATE_ENOUGH = 0.5;
 /** The rest of the time is for the measurement. */
 const TRIALS_SHARE = 0.6;
 /** Trials have variations of their own, so that a new measurement does not repeat those that have chosen its plan. */
@@ -98,9 +96,15 @@ async function extended(
 
 const numbersFrom = (first: number, count: number): number[] => Array.from({ length: count }, (_, at) => first + at);
 
-/** A trial ends as soon as its rate is sure to be enough, and halfway if none of its runs has failed. */
-const isClear = (failed: number, runs: number): boolean =>
-  failed >= RATE_ENOUGH * TRIAL_RUNS || (2 * runs === TRIAL_RUNS && failed === 0);
+/**
+ * If half of its variations fail, a plan needs no more than the ten passes that every retest demands. A plan with crash
+ * points must fail more often, because each of their other passes gets only one or two runs.
+ */
+const isGoodEnough = ({ faults }: RunPlan, rate: number): boolean => (faults.some(isAtSite) ? rate > 0.5 : rate >= 0.5);
+
+/** A trial ends as soon as its plan is sure to be good enough, and halfway if none of its runs has failed, or all have. */
+const isClear = (plan: RunPlan, failed: number, runs: number): boolean =>
+  isGoodEnough(plan, failed / TRIAL_RUNS) || (2 * runs === TRIAL_RUNS && (failed === 0 || failed === runs));
 
 /**
  * Returns the best plan, with the runs that count for its measurement. The best of several trials overstates its rate, so
@@ -113,19 +117,19 @@ async function improve(given: RunPlan, whole: RunPlan | undefined, sampling: Sam
     return emptySample(given);
   const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
   const trial = async (plan: RunPlan, words: string): Promise<Sample> => {
-    const tried = await extended(emptySample(plan), numbers, sampling, isClear);
+    const tried = await extended(emptySample(plan), numbers, sampling, (failed, runs) => isClear(plan, failed, runs));
     const { failing, results } = tried;
     if (results.size > 0)
       runner.say?.(`trying the plan ${words}: ${failing.length} of ${countText(results.size, 'variation')} fail`);
     return tried;
   };
   let best = await trial(given, whole === undefined ? 'as it is' : 'cut to the part that the failure needs');
-  if (rateOf(best) >= RATE_ENOUGH) return best;
+  if (isGoodEnough(best.plan, rateOf(best))) return best;
   // The cut may have failed by luck. The whole plan costs about twice as much, so it must fail more than twice as often.
   const uncut = whole && (await trial(whole, 'as it is'));
   if (uncut !== undefined && rateOf(uncut) > 2 * rateOf(best)) best = uncut;
   for (const { apply, words, onlyAdds } of rewrites) {
-    if (rateOf(best) >= RATE_ENOUGH || Date.now() >= endsAtMs) break;
+    if (isGoodEnough(best.plan, rateOf(best)) || Date.now() >= endsAtMs) break;
     const plan = apply(best.plan, sought);
     if (plan === undefined) continue;
     const tried = await trial(plan, words);

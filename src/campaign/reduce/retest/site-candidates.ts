@@ -96,9 +96,14 @@ export class SiteCandidates implements CandidateSource {
     const around = this.around(hit, site);
     const atPasses = around.flatMap((nth) => (isUsual && nth === passOfHit(hit) ? [] : { nth }));
     const atChanges = otherChanges(hit).map((change) => ({ nth: around[0] ?? 1, change }));
-    return [atPasses, atChanges].flatMap((passes) =>
-      this.runsAt(hit, site, passes, Math.max(passes.length, this.runsEach * Math.min(passes.length, CALLS_USUAL))),
-    );
+    const runsFor = ({ length }: readonly Pass[]): number =>
+      Math.max(length, this.runsEach * Math.min(length, CALLS_USUAL));
+    // Any added write moves the lost change, and a single run at its new place would often miss the bug.
+    const runsAtChanges = isUsual ? this.runsEach * atChanges.length : runsFor(atChanges);
+    return [
+      ...this.runsAt(hit, site, atPasses, runsFor(atPasses)),
+      ...this.runsAt(hit, site, atChanges, runsAtChanges),
+    ];
   }
 
   private atNew(hit: FaultPlan, site: string): Candidate[] {
