@@ -81,8 +81,18 @@ export interface Chain {
   /** A node has failed on its own files, so neither its peers nor the network have a part in it. */
   readonly isLocal?: boolean;
   readonly firstWrong?: FirstWrong;
+  readonly cause?: Cause | undefined;
   /** The acknowledged value that the failure lacks, because too few disks had it. */
   readonly lostValue?: string | undefined;
   /** The files on which a node has failed. */
   readonly failedFiles?: readonly string[];
+}
+
+/** What failures of one bug have in common, in words that leave out times, values and nodes. */
+export interface Cause {
+  /** The first wrong thing, and the fault at a call that has led to it. */
+  readonly beginning?: string;
+  /** The last words and the stack of a node that has crashed or stopped. */
+  readonly exit?: string;
+  readonly stack?: string;
 }

@@ -26,6 +26,7 @@ export const accountForm = z.object({
     steps: z.array(step),
     notes: lines,
     brief: brief.optional(),
+    cause: z.record(z.string(), z.string()).optional(),
     firstWrong: z.looseObject({ kind: z.string(), node: z.string(), atUs: z.number() }).optional(),
     tested: tested.optional(),
   }),

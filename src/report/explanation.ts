@@ -1,4 +1,4 @@
-import type { FirstWrong } from '../engine/chain.ts';
+import type { Cause, FirstWrong } from '../engine/chain.ts';
 import type { LostFile } from '../engine/narrator.ts';
 import { countText } from '../plan/count-text.ts';
 import type { FaultPlan } from '../plan/plan.ts';
@@ -18,6 +18,8 @@ export interface Explanation {
   readonly tested?: Tested;
   /** Of a user's cluster, if the run shows it. */
   readonly firstWrong?: FirstWrong;
+  /** Lists show the failures with one cause as one entry. */
+  readonly cause?: Cause;
   /** What `firedrill why` found, where it was run. */
   readonly odds?: Odds;
   /** Of a finding of the search for races. It stands before the steps. */

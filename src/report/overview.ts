@@ -16,6 +16,8 @@ export interface ListedFailure extends Omit<FailureDocument, 'explanation'> {
   readonly steps: readonly (BriefStep & Partial<Pick<Step, 'details'>>)[];
   /** Only a campaign or a gate knows whether a failure is new. */
   readonly status: 'new' | 'known' | 'accepted' | 'expected' | 'unexpected';
+  /** The place of the failure in whose entry this one is listed, because they have one cause. */
+  readonly sameCauseAs?: number;
 }
 
 /** The data of the HTML report. What it adds to the model is made for each page, so older reports get it too. */

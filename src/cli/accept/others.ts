@@ -11,8 +11,11 @@ import {
   waives,
 } from '../../campaign/known-failures/waivers.ts';
 import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { findSystem } from '../../engine/systems/known.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { unlessUserError } from '../../plan/user-error.ts';
+import { isAccount } from '../../report/account.ts';
+import { groupedByCause } from '../../report/causes.ts';
 import { countText } from '../../report/explain/words.ts';
 
 const SHOWN_MAX = 5;
@@ -25,6 +28,8 @@ export interface Comparison {
   /** The failures that the entry covers, although something tells them from its own. */
   readonly alsoCovered: readonly string[];
   readonly notCovered: readonly string[];
+  /** The bundles beside this one that lists show in its entry. Accepting it does not accept them for that reason. */
+  readonly sameCause: readonly string[];
 }
 
 async function ofCampaign(db: string, scenario: string): Promise<{ name: string; failures: Matched[] } | undefined> {
@@ -43,18 +48,31 @@ async function ofCampaign(db: string, scenario: string): Promise<{ name: string;
   }
 }
 
+interface Beside {
+  readonly path: string;
+  readonly content: Readonly<Record<string, unknown>>;
+}
+
+function bundlesBeside(bundle: string): Beside[] {
+  const paths = globSync('*.json', { cwd: dirname(bundle) }).map((name) => join(dirname(bundle), name));
+  const others = paths.sort().filter((path) => resolve(path) !== resolve(bundle));
+  return others.flatMap((path) => unlessUserError(() => [{ path, content: readIntact(path).content }], []));
+}
+
 /** `explore` keeps no database, but names the failure in each of its bundles. */
-function ofBundles(bundle: string): Matched[] {
-  const others = globSync('*.json', { cwd: dirname(bundle) }).map((name) => join(dirname(bundle), name));
-  return others.sort().flatMap((path) => {
-    try {
-      const { data } = FAILURE_KEY.safeParse(readIntact(path).content['failure']);
-      return data === undefined || resolve(path) === resolve(bundle) ? [] : [matchedOf(data)];
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      return [];
-    }
-  });
+function ofBundles(others: readonly Beside[]): Matched[] {
+  return others.flatMap(({ content }) => FAILURE_KEY.safeParse(content['failure']).data ?? []).map(matchedOf);
+}
+
+/** One bundle for each other signature that has the cause of this one. */
+function withSameCause(bundle: string, others: readonly Beside[]): string[] {
+  const explained = [{ path: bundle, content: readIntact(bundle).content }, ...others].flatMap(
+    ({ path, content: { account } }) => (isAccount(account) ? { path, ...account } : []),
+  );
+  const entry = groupedByCause(explained, ({ explanation }) => explanation.cause).find(
+    ([first]) => first!.path === bundle,
+  );
+  return [...Map.groupBy(entry ?? [], ({ signature }) => signature).values()].slice(1).map(([first]) => first!.path);
 }
 
 /** `db` is the database that the user has named. The default is the one beside the folder of the bundle. */
@@ -66,7 +84,8 @@ export async function compare(
 ): Promise<Comparison> {
   const path = db ?? [join(dirname(bundle), '..', 'campaigns.db'), 'reports/campaigns.db'].find(existsSync);
   const campaign = path === undefined ? undefined : await ofCampaign(path, key.scenario);
-  const bundled = ofBundles(bundle);
+  const beside = bundlesBeside(bundle);
+  const bundled = ofBundles(beside);
   const all = [...(campaign?.failures ?? []), ...bundled].filter((each) => each.key.scenario === key.scenario);
   const covered = all.filter((each) => waives(key, each));
   // Lines move between builds, so they tell failures apart only in a campaign that has this one's line too.
@@ -81,11 +100,16 @@ export async function compare(
     covered: covered.length,
     alsoCovered: [...new Set(covered.filter((each) => !isOwn(each)).map(nameOf))],
     notCovered: [...new Set(all.filter((each) => !covered.includes(each)).map(({ key }) => keyText(key)))],
+    sameCause: withSameCause(bundle, beside),
   };
 }
 
-export function comparisonLines({ source, failures, covered, alsoCovered, notCovered }: Comparison): string[] {
-  if (source === '') return ['There is no other failure of a search to test it against.'];
+export function comparisonLines(comparison: Comparison): string[] {
+  const { source, failures, covered, alsoCovered, notCovered, sameCause } = comparison;
+  const further = sameCause.map(
+    (path) => `Another symptom of its cause needs an entry of its own: ${commandOn('accept', path)}`,
+  );
+  if (source === '') return ['There is no other failure of a search to test it against.', ...further];
   const some = (head: string, names: readonly string[]): string[] => [
     ...names.slice(0, SHOWN_MAX).map((name) => `  ${head}: ${name}`),
     ...(names.length > SHOWN_MAX ? [`  ${head}: ${names.length - SHOWN_MAX} more`] : []),
@@ -94,5 +118,6 @@ export function comparisonLines({ source, failures, covered, alsoCovered, notCov
     `It covers ${covered} of ${countText(failures, 'failure')} in ${source}.`,
     ...some('also covered', alsoCovered),
     ...some('not covered in every run', notCovered),
+    ...further,
   ];
 }

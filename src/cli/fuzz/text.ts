@@ -16,7 +16,7 @@ import { durationText } from '../../report/duration.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { type FailureDocument, failureOf, runWords, unexplained } from '../../report/failure.ts';
 import { painter } from '../../report/paint.ts';
-import type { ShownFailure } from '../../report/screen/block.ts';
+import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { noticedParts } from '../../report/screen/noticed.ts';
 import { type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
@@ -38,7 +38,7 @@ export function fuzzText(
   style: ScreenStyle & { readonly columns?: number },
   isNewest = true,
 ): string {
-  const failures = failuresOf(report);
+  const failures = entriesOf(failuresOf(report));
   const { system, db, id } = report.campaign;
   const again = [...report.nondeterministic, ...report.lost][0]?.again;
   const which = isNewest && !style.isVerbose ? '' : ` --campaign ${id}`;

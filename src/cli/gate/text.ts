@@ -13,7 +13,7 @@ import { countText, listText } from '../../report/explain/words.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf } from '../../report/failure.ts';
 import type { ReportModel, ReportRun, ReportSignature, ReportTotals } from '../../report/model.ts';
-import type { ShownFailure } from '../../report/screen/block.ts';
+import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { command, type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import {
@@ -39,7 +39,7 @@ export interface EndedGate {
 
 export function gateText(gate: EndedGate, style: ScreenStyle): string {
   const { attestation, model, written } = gate;
-  const failures = failuresOf(gate);
+  const failures = entriesOf(failuresOf(gate));
   const others = attestation.reasons.filter((reason) => failedRunOf(reason, model) === undefined);
   const next = failures[0]?.replay ?? others.find(({ replay }) => replay !== null)?.replay ?? undefined;
   const page = written.find((path) => path.endsWith('.html')) ?? written.at(-1);

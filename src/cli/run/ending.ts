@@ -9,7 +9,7 @@ import { countText } from '../../report/explain/words.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import { failureOf } from '../../report/failure.ts';
 import { type JudgedRun, totalsOf } from '../../report/run-report.ts';
-import type { ShownFailure } from '../../report/screen/block.ts';
+import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import { subjectOf } from '../../report/subject.ts';
 
@@ -23,7 +23,7 @@ export function runEnding(
   { exitCode, isOnlyBlock }: { readonly exitCode: number; readonly isOnlyBlock: boolean },
   style: ScreenStyle,
 ): string {
-  const failures = groupedByFailure(runs.filter(hasBlock)).map((alike): ShownFailure => {
+  const symptoms = groupedByFailure(runs.filter(hasBlock)).map((alike): ShownFailure => {
     const first = alike[0]!;
     const { plan, traceHash } = first.result;
     return {
@@ -36,6 +36,7 @@ export function runEnding(
       replay: replayOf(first),
     };
   });
+  const failures = entriesOf(symptoms);
   const saved = runs.find(({ bundle }) => bundle !== null);
   const next = failures[0]?.replay ?? (saved && replayOf(saved));
   const models = runs.map(({ result }) => result.plan).filter(({ system }) => isBuiltIn(system));

@@ -1,4 +1,5 @@
 import { EXIT } from '../../plan/exit-codes.ts';
+import { groupedByCause } from '../../report/causes.ts';
 import { type Exercised, exercisedLines } from '../../report/exercised.ts';
 import { countText } from '../../report/explain/words.ts';
 import { withOneList } from '../../report/explanation.ts';
@@ -15,7 +16,10 @@ const NAMED_MAX = 3;
 
 /** A browser obeys the marks that reverse text, and hides other control characters, so all of them are spelt out. */
 export function pageModel(model: ReportModel): PageModel {
-  const failures = model.signatures.map((signature) => listed(signature, model));
+  const failures = withEntries(
+    model.signatures.map((signature) => listed(signature, model)),
+    model,
+  );
   return plainTexts({
     ...model,
     signatures: model.signatures.map((each) => ({ ...each, detail: each.detail && withListedSteps(each.detail) })),
@@ -37,6 +41,18 @@ function withListedSteps(detail: ReportDetail): ReportDetail {
     return step > 0 ? { ...excerpt, step } : [];
   });
   return { ...detail, explanation, excerpts };
+}
+
+/** As on the terminal, a new failure stands for its entry, and an accepted one joins none. */
+function withEntries(failures: readonly ListedFailure[], { signatures }: ReportModel): ListedFailure[] {
+  const placesOf = (status: ListedFailure['status']): number[] =>
+    [...failures.keys()].filter((place) => failures[place]!.status === status);
+  const open = [...placesOf('new'), ...placesOf('unexpected'), ...placesOf('known')];
+  const entries = groupedByCause(open, (place) => signatures[place]!.detail?.explanation?.cause);
+  return failures.map((failure, place) => {
+    const [first = place] = entries.find((entry) => entry.includes(place)) ?? [];
+    return first === place ? failure : { ...failure, sameCauseAs: first };
+  });
 }
 
 function listed(signature: ReportSignature, model: ReportModel): ListedFailure {
@@ -84,7 +100,7 @@ function gateVerdict(model: ReportModel): Verdict | null {
 function campaignVerdict({ conclusion }: ReportModel, failures: readonly ListedFailure[]): Verdict | null {
   if (conclusion === undefined) return null;
   const counts = (['new', 'known', 'accepted'] as const).flatMap((status) => {
-    const { length } = failures.filter((each) => each.status === status);
+    const { length } = failures.filter((each) => each.status === status && each.sameCauseAs === undefined);
     return length === 0 ? [] : [countText(length, `${status} failure`)];
   });
   const reasons = conclusion.reasons.map((text) => ({ text, replay: null }));

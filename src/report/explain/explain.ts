@@ -150,6 +150,7 @@ export function explain(
     headline: [chain?.opening ?? [], headline, hasCause ? [] : (told?.brief.facts ?? [])].flat().join(' '),
     ...(told && { brief: told.brief }),
     ...(chain?.firstWrong && { firstWrong: chain.firstWrong }),
+    ...(chain?.cause && { cause: chain.cause }),
     ...(check?.faults && {
       tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
     }),

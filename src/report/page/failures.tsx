@@ -12,15 +12,22 @@ interface Numbered {
   readonly number: number;
 }
 
+/** A failure with the others that have its cause. */
+interface Entry extends Numbered {
+  readonly others: readonly Numbered[];
+}
+
 /** Failures on the first page; the part Failures has all of them. */
 const FIRST = 5;
 const ORDER: readonly ListedFailure['status'][] = ['new', 'unexpected', 'known', 'accepted', 'expected'];
 
 /** A new failure is usually rarer than the known ones, and must still come first. */
-function numbered({ signatures, failures }: PageModel): Numbered[] {
+function numbered({ signatures, failures }: PageModel): Entry[] {
   const rank = ({ failure }: Numbered): number => ORDER.indexOf(failure.status);
-  return signatures
-    .map((signature, index) => ({ signature, failure: failures[index]!, number: index + 1 }))
+  const all = signatures.map((signature, index) => ({ signature, failure: failures[index]!, number: index + 1 }));
+  return all
+    .filter(({ failure }) => failure.sameCauseAs === undefined)
+    .map((row) => ({ ...row, others: all.filter(({ failure }) => failure.sameCauseAs === row.number - 1) }))
     .sort((one, other) => rank(one) - rank(other));
 }
 
@@ -28,11 +35,10 @@ export function Failures({ model }: { model: PageModel }) {
   const [search, setSearch] = useKept('failures search', '');
   const [kind, setKind] = useKept('failures kind', '');
   const all = numbered(model);
-  const rows = all.filter(
-    ({ signature: { signature, meaning, scenarios, note }, failure: { id, symptom, facts, status } }) =>
-      (kind === '' || kind === status) &&
-      matches(search, [id, symptom, ...facts, signature, meaning, ...scenarios, note].join(' ')),
-  );
+  const isSought = ({ signature: { signature, meaning, scenarios, note }, failure }: Numbered): boolean =>
+    (kind === '' || kind === failure.status) &&
+    matches(search, [failure.id, failure.symptom, ...failure.facts, signature, meaning, ...scenarios, note].join(' '));
+  const rows = all.filter((entry) => [entry, ...entry.others].some(isSought));
   const { first, more } = useFirst('failures', rows);
   const statuses = [...new Set(all.map(({ failure }) => failure.status))];
   return (
@@ -71,7 +77,7 @@ export function FirstFailures({ model }: { model: PageModel }) {
 
 const isTolerated = ({ status }: ListedFailure): boolean => status === 'accepted' || status === 'expected';
 
-function Card({ signature, failure, number, runs, isOpen }: Numbered & { runs: number; isOpen: boolean }) {
+function Card({ signature, failure, number, others, runs, isOpen }: Entry & { runs: number; isOpen: boolean }) {
   const { count, note, replay } = signature;
   const about = [
     `In ${grouped(count)} of ${countOf(runs, 'run')}`,
@@ -98,6 +104,12 @@ function Card({ signature, failure, number, runs, isOpen }: Numbered & { runs: n
         </p>
       )}
       <p class="quiet">{about.filter((part) => part !== '').join(' · ')}</p>
+      {others.map((other) => (
+        <p key={other.number}>
+          The same cause in {countOf(other.signature.count, 'more run')}:{' '}
+          <a href={addressOf({ view: 'failure', number: other.number, event: -1 })}>{other.failure.symptom}</a>
+        </p>
+      ))}
     </article>
   );
 }

@@ -1,6 +1,7 @@
 /** A failure on the terminal: the block that all commands show. */
 import { countText } from '../../plan/count-text.ts';
 import { inFunction } from '../../plan/site-words.ts';
+import { groupedByCause } from '../causes.ts';
 import { type BriefStep, explanationLines, secondsText, toneOf } from '../explanation.ts';
 import type { FailureDocument } from '../failure.ts';
 import { widthOf } from '../fitted-table.ts';
@@ -17,6 +18,21 @@ export interface ShownFailure {
   readonly plainRemarks?: readonly string[];
   /** The command that repeats it. */
   readonly replay?: string | undefined;
+  /** The failures with the same cause and another symptom. */
+  readonly others?: readonly ShownFailure[];
+}
+
+/** One entry for each cause, which the first of its failures stands for. */
+export function entriesOf(failures: readonly ShownFailure[]): ShownFailure[] {
+  const groups = groupedByCause(failures, ({ document }) => document.explanation?.cause);
+  return groups.map(([first, ...others]) => ({ ...first!, others }));
+}
+
+/** Each keeps its hash, because a fix or an accepted entry may hold for one symptom only. */
+export function symptomParts({ others = [] }: ShownFailure): Part[] {
+  return others.flatMap(({ document: { id, symptom }, remarks = [] }, index) =>
+    row(index === 0 ? 'Also as' : '', [`${id} (${remarks[0] ?? 'seen once'}): ${symptom}`], { rank: 'fact', most: 2 }),
+  );
 }
 
 const ACTOR_WIDTH_MAX = 12;

@@ -1,7 +1,7 @@
 /** What a command prints at its end: the failures, a few rows, one next command, and the verdict as the last line. */
 import { type Painter, painter } from '../paint.ts';
-import { blockParts, type ShownFailure, wholeBlock } from './block.ts';
-import { command, fitted, GAP, type Part, paragraph, shownText } from './parts.ts';
+import { blockParts, type ShownFailure, symptomParts, wholeBlock } from './block.ts';
+import { command, fitted, type Part, paragraph, shownText } from './parts.ts';
 
 /** The heights of screens with at most one failure. `run` and `fuzz` have printed a line with their seeds before. */
 export const LINES_MAX = { failure: 20, run: 19, passedGate: 12, search: 24 } as const;
@@ -39,7 +39,11 @@ export function screenText(screen: Screen, { colour, isVerbose }: ScreenStyle): 
 function wholeLines({ subject, failures, details, next, verdict }: Screen, paint: Painter): string[] {
   return [
     ...(subject === undefined ? [] : [subject]),
-    ...failures.flatMap((failure) => wholeBlock(failure, paint)),
+    ...failures.flatMap((failure) => {
+      const remark = `it has the same cause as ${failure.document.id}`;
+      const others = failure.others?.map((each) => ({ ...each, remarks: [...(each.remarks ?? []), remark] })) ?? [];
+      return [failure, ...others].flatMap((each) => wholeBlock(each, paint));
+    }),
     ...details,
     ...(next === undefined ? [] : [`Next: ${shownText(next)}`]),
     paint[verdict.tone](shownText(verdict.text)),
@@ -53,13 +57,13 @@ function briefLines({ subject, failures, rows, next, verdict, linesMax }: Screen
     ...command('Next', next),
     paragraph(verdict.plain ?? verdict.text, { tone: paint[verdict.tone] }),
   ];
-  if (failures.length <= 1)
+  if (failures.length <= 1 && !failures[0]?.others?.length)
     return fitted([...head, ...failures.flatMap((failure) => blockParts(failure, paint)), ...end], linesMax);
   const blocks = failures.flatMap((failure, index) => {
     const hasSteps = index === 0 || (index < WITH_STEPS_MAX && failure.label !== 'KNOWN');
     const shown = hasSteps ? failure : { ...failure, document: { ...failure.document, steps: [], otherFaults: 0 } };
-    const parts = [...blockParts(shown, paint), ...command('Replay', failure.replay), { ...GAP, least: 1 }];
-    return fitted(parts, LINES_MAX.failure);
+    const parts = [...blockParts(shown, paint), ...command('Replay', failure.replay)];
+    return [...fitted(parts, LINES_MAX.failure - 1), ...fitted(symptomParts(failure), Infinity), ''];
   });
   return [...fitted(head, linesMax), ...blocks, ...fitted(end, linesMax)];
 }

@@ -4,6 +4,7 @@ import { READY } from '../../definition/cluster.ts';
 import { exitsMeant } from '../exits-meant.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { callLink } from './calls.ts';
+import { causeOf } from './cause.ts';
 import { memberLinks } from './elections.ts';
 import { withEvidence } from './evidence.ts';
 import { ofExit } from './exits.ts';
@@ -83,7 +84,8 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       ...chain.links,
       ...asides(scene, chain),
     ];
-    return withFirstWrong(scene, withEvidence(scene, withOwnWords(scene, { ...chain, links })));
+    const whole = withFirstWrong(scene, withEvidence(scene, withOwnWords(scene, { ...chain, links })));
+    return { ...whole, cause: causeOf(scene, whole) };
   }
   return undefined;
 }
