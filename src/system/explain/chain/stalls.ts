@@ -157,7 +157,7 @@ export function ofLag(scene: Scene): Chain | undefined {
       ...hosts.flatMap((each) => unusualLines(scene, [each], each === leader ? ledUs : calmUs, toUs, 2)),
     ],
     end: {
-      ...scene.linkAt(toUs, host, `reports at the end: ${stateText(scene, host)}`, RANK.symptom),
+      ...scene.linkAt(toUs, host, `has last reported: ${stateText(scene, host)}`, RANK.symptom),
       afterFaultOn: host,
     },
     sinceUs,
