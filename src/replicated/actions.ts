@@ -41,7 +41,7 @@ export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
     const name = kind.slice(ACTION.length);
     return ownKind({
       kind,
-      words: 'the adapter begins this action',
+      words: `the adapter begins the action ${name}`,
       ordinary: 'action',
       lasts: 'instant',
       params: [choice(IF_FUTILE, ['run', 'move', 'skip'], 'run')],
