@@ -1,3 +1,4 @@
+/** Finds the commit that brought a failure in: `git bisect run` retests it in a worktree, so the user's checkout stays as it is. */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
