@@ -18,7 +18,7 @@ import { ofWrongState } from './states.ts';
 
 /** The first rule that fits counts. A node that does not start also lags, and may cause an outage. */
 const RULES = [ofDigests, ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
-const [SLEEPS_SHOWN, TROUBLES_SHOWN] = [2, 3];
+const [SLEEPS_SHOWN, NOTES_SHOWN, TROUBLES_SHOWN] = [2, 2, 3];
 const OF_WORKLOAD = /^INV-(WORKLOAD|QUORUM-SERVES|WRITE-NEEDS-QUORUM)$/;
 const OF_RECOVERY =
   /no-(progress|final-read)$|^(catch-up-needs-a-write|writes-stay-slow|not-healthy|node-does-not-answer|needless-election)$/;
@@ -56,6 +56,21 @@ function asides(scene: Scene, { hosts, sinceUs, end, lostValue }: Chain): Link[]
   ];
 }
 
+/** What firedrill itself has last noted about the nodes, such as that one still sends to an address that is gone. */
+function noteLinks(scene: Scene, { end }: Chain): Link[] {
+  const notes = scene.all('node').filter(({ atUs }) => atUs <= end.atUs);
+  return notes
+    .slice(-NOTES_SHOWN)
+    .map(({ atUs, place, host, event }) => ({
+      atUs,
+      place,
+      host,
+      text: event.words,
+      rank: RANK.detail,
+      isWhole: true,
+    }));
+}
+
 /** Whether a check of firedrill's own has found the nodes at fault, and no check that a user or a scenario has written. */
 export function isOfNodes(run: FailedRun, hasWorkload: boolean): boolean {
   const { property, site } = run.finding;
@@ -82,6 +97,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       ),
       ...(chain.isLocal ? [] : memberLinks(scene, chain.end.atUs)),
       ...chain.links,
+      ...noteLinks(scene, chain),
       ...asides(scene, chain),
     ];
     const whole = withFirstWrong(scene, withEvidence(scene, withOwnWords(scene, { ...chain, links })));
