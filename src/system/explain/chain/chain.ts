@@ -59,16 +59,14 @@ function asides(scene: Scene, { hosts, sinceUs, end, lostValue }: Chain): Link[]
 /** What firedrill itself has last noted about the nodes, such as that one still sends to an address that is gone. */
 function noteLinks(scene: Scene, { end }: Chain): Link[] {
   const notes = scene.all('node').filter(({ atUs }) => atUs <= end.atUs);
-  return notes
-    .slice(-NOTES_SHOWN)
-    .map(({ atUs, place, host, event }) => ({
-      atUs,
-      place,
-      host,
-      text: event.words,
-      rank: RANK.detail,
-      isWhole: true,
-    }));
+  return notes.slice(-NOTES_SHOWN).map(({ atUs, place, host, event }) => ({
+    atUs,
+    place,
+    host,
+    text: event.words,
+    rank: RANK.detail,
+    isWhole: true,
+  }));
 }
 
 /** Whether a check of firedrill's own has found the nodes at fault, and no check that a user or a scenario has written. */
