@@ -43,6 +43,13 @@ export async function until(what, attempt, everyMs = 200) {
 /** The options with which strace kills a process just before it makes this system call on this file. */
 export const killBefore = (name, file) => ['-f', '-P', file, `--trace=${name}`, `--inject=${name}:signal=KILL`];
 
+/** Attaches strace to a running server, and returns strace's process. */
+export async function tracing(server, options) {
+  const tracer = start(['strace', ...options, '-p', `${server.pid}`]);
+  await until('strace', () => tracer.log.includes('attached'), 10);
+  return tracer;
+}
+
 /** Mounts a tmpfs of 4 MiB. That needs root, or `unshare -rm` before the script. */
 export function smallDisk(folder) {
   const filler = join(folder, 'filler');
