@@ -2,6 +2,7 @@
  * A site is a file call of a service, with its stack. A crash point is a site together with one fault that can hit there.
  * Runs report both in their facts, so that the search and all reports count the same.
  */
+import { isAtSend } from './message-points.ts';
 import type { FaultPlan } from './plan.ts';
 import { countsAsTried, type JudgedFacts } from './tried.ts';
 
@@ -35,8 +36,10 @@ export const CRASH_POINTS = 'crash-points';
 /** The kind of fault that chooses crash points while its plan runs. */
 export const SWEEP = 'host.crash-points';
 
-/** Whether this fault of a plan is a recorded hit of a crash point. */
+/** Whether this fault of a plan is a recorded hit of a crash point or a message point. */
 export const isAtSite = ({ params }: FaultPlan): boolean => Boolean(params['site']);
+
+export const isAtFileCall = (fault: FaultPlan): boolean => isAtSite(fault) && !isAtSend(fault);
 
 /** When the hit came in the run that recorded it. The hits of a host come in this order. */
 export const timeOfHit = ({ params }: FaultPlan): number => Number(params['time']) || 0;

@@ -31,7 +31,12 @@ const WORDS = {
     network: 'has a network fault',
     slow: 'is slowed down',
   },
-  request: { none: '', 'in-flight': 'during a write', unanswered: 'while a client misses an answer' },
+  request: {
+    none: '',
+    'in-flight': 'during a write',
+    unanswered: 'while a client misses an answer',
+    held: 'while a message is held',
+  },
   action: { none: '', 'under-way': 'as an action runs', 'while-away': 'and gets an action' },
   leader: { same: '', changed: 'an election' },
   members: { same: '', changed: 'a change of members' },
@@ -45,6 +50,8 @@ const WORDS = {
     'crash-points': 'fails at file calls as it catches up',
     election: 'finds the leader gone',
     'brief-leaders': 'meets two short-lived leaders',
+    messages: 'has lost or late messages as it catches up',
+    'late-message': 'has a message of its catch-up held until the next leader',
   },
   restart: { no: '', yes: 'restarts' },
   proof: { converge: '', lead: 'must lead', quorum: 'is needed for the quorum' },
@@ -63,6 +70,11 @@ export const levelWords = (dimension: Dimension, level: string): string | undefi
   Reflect.get(WORDS[dimension], level);
 
 export const PLAIN = Object.fromEntries(DIMENSIONS.map((name) => [name, levelsOf(name)[0]])) as Levels;
+
+/** Whether this is a round with a level that hits message points. */
+export const hitsMessages = ({ kind, params }: FaultPlan): boolean =>
+  kind === ROUND &&
+  (params['request'] === 'held' || params['back'] === 'messages' || params['back'] === 'late-message');
 
 /** What threads of a node can sleep through. */
 export const SLEPT_EVENTS = {

@@ -15,6 +15,11 @@ export interface SiteWords {
 const AFTER = ', after the ';
 const CALLER = ' < ';
 
+/** The name of the site of a message begins so, and that of no file call does. */
+export const SEND = 'send of';
+
+export const isOfSend = (words: string): boolean => words.startsWith(SEND);
+
 export function writeSiteWords({ call, functions, after }: SiteWords): string {
   const inside = functions.length === 0 ? '' : ` in ${functions.join(CALLER)}`;
   return `${call}${inside}${after === undefined ? '' : AFTER + after}`;

@@ -2,7 +2,7 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { writeLostChange } from '../plan/circumstance.ts';
-import { isAtSite, pointsOf } from '../plan/crash-points.ts';
+import { isAtFileCall, pointsOf } from '../plan/crash-points.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
@@ -54,7 +54,7 @@ export class Conditions {
     this.hostNames = new Set(nodes.length > 1 ? nodes.map(({ name }) => name) : []);
     for (const { disk, id } of nodes) disk.watchLosses((undone) => this.noteLoss(id, undone));
     nemesis.fireListeners.push((fault) => {
-      if (!isAtSite(fault)) return;
+      if (!isAtFileCall(fault)) return;
       const isCrash = nemesis.kindOf(fault).stops !== undefined;
       this.hits.push({ atUs: world.nowUs, site: String(fault.params['site']), isCrash });
     });

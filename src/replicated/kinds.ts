@@ -8,6 +8,7 @@ import { READER, stayAndRead } from './between/stale-reader.ts';
 import { clusterOf } from './cluster.ts';
 import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';
 import { LOAD_KINDS } from './load.ts';
+import { MESSAGE_KINDS } from './message-points/kinds.ts';
 import { ROUND_KIND } from './rounds/kind.ts';
 
 export const WORKLOAD_KINDS: readonly FaultKind[] = [
@@ -58,4 +59,5 @@ export const WORKLOAD_KINDS: readonly FaultKind[] = [
     strike: () => fired(),
   }),
   ROUND_KIND,
+  ...MESSAGE_KINDS,
 ];

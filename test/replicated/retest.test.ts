@@ -230,6 +230,8 @@ it.each([
   ['write of log in db.append < put', 'write of log in db.append < compact', 'known', false],
   ['write of log in db.append < put', 'write of log in db.rewrite < compact', 'new', false],
   ['write of log in db.append < put', 'fsync of log in db.append < put', 'new', false],
+  ['send of under 64 B in flush < main', 'send of under 64 B in flush < turn < main', 'new', true],
+  ['send of under 64 B in flush < main', 'send of under 4 KiB in flush < main', 'new', false],
   ['rename of tmp, after the write of tmp', 'rename of tmp, after the fsync of tmp', 'known', true],
   ['rename of tmp, after the write of tmp', 'rename of log, after the write of tmp', 'new', false],
 ])('whether the %s has become the %s, which is %s: %s', (stored, present, id, hasMoved) => {

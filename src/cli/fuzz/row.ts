@@ -27,6 +27,7 @@ export const STRATEGY_NAMES = [
   'copies',
   'members',
   'sleep',
+  'messages',
   'replacement',
   'crash-points',
   'uniform',

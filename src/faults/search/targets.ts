@@ -2,6 +2,7 @@
 
 import { pointsOf } from '../../plan/crash-points.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
+import { triedMessagesOf } from '../../plan/message-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { combinationsOf, roundsIn } from '../../plan/rounds.ts';
@@ -12,7 +13,16 @@ import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
 /** A circumstance is a crash point together with what came before it, such as a kill. Only the databases of earlier releases have overlaps. */
-export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks', 'levels', 'sleep'] as const;
+export const SORTS = [
+  'crash point',
+  'circumstance',
+  'overlap',
+  'mark',
+  'pair of marks',
+  'levels',
+  'sleep',
+  'message point',
+] as const;
 export type Sort = (typeof SORTS)[number];
 
 /** Plans and databases hold the table, so no sort may grow without end. */
@@ -158,7 +168,7 @@ export function targetsOf(run: JudgedFacts & Pick<RunResult, 'reached'>): string
     ...[...tried.keys()].filter((key) => passed.has(key)),
     ...(countsAsTried(run) ? (run.facts?.overlaps ?? []).map((each) => nameOfFact('overlaps', each)) : []),
     ...(countsAsTried(run) ? roundsIn(run, 'rounds').flatMap((keys) => combinationsOf(keys, 2)) : []),
-    ...sleepsOf(run).map(([key]) => key),
+    ...[...sleepsOf(run), ...triedMessagesOf(run)].map(([key]) => key),
     ...marks.filter((mark) => isCoveragePoint(mark) && mark !== FAULT_EPISODE),
   ];
 }

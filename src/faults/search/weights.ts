@@ -10,6 +10,8 @@ export interface Share {
   readonly every: number;
   /** It also makes the second run of a search that is limited by its runs or its time. */
   readonly opens?: true;
+  /** It leaves so many runs to the other sources first, which find the more common bugs. */
+  readonly afterRuns?: number;
 }
 
 export const SEED_WEIGHT = 32;
@@ -25,6 +27,7 @@ export const OF_CLUSTERS = {
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
   maintenance: { weight: 16, from: 6, every: 1 },
+  message: { weight: 32, from: 4, every: 1, afterRuns: 20 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
 

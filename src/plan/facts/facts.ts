@@ -38,10 +38,12 @@ export interface Fact {
   logged: { readonly kind: LoggedKind; readonly line: string };
   /** A node has lost part of its state in memory, and nothing has proved that this breaks the property. */
   lossesInDoubt: { readonly property: string };
-  /** The sites of file calls, the crash points that the run has passed, and those that it has hit. */
+  /** The sites of file calls and sends, the crash points that the run has passed, and those that it has hit. */
   sites: { readonly id: string; readonly words: string };
   passedPoints: { readonly point: string };
   hitPoints: { readonly point: string };
+  /** The message points that it has hit. */
+  hitSends: { readonly point: string };
   /** The sites of syncs, which only a run with the planted bug `ONE_SYNC` lists. */
   syncSites: { readonly site: string };
   /** A thread has slept at this role and place, as `sleepKey` writes them. */

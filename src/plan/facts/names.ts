@@ -49,6 +49,7 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   sites: joined('work:site ', ['id', 'words']),
   passedPoints: joined('work:point ', ['point']),
   hitPoints: joined('work:tried ', ['point']),
+  hitSends: joined('work:message-point ', ['point']),
   syncSites: joined('work:total sync at ', ['site']),
   sleeps: joined('work:slept ', ['place']),
   overlaps: joined('work:overlap ', ['activity', 'kind', 'role'], ' ', 'first'),

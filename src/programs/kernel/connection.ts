@@ -110,6 +110,19 @@ export class Connection implements StreamEnd {
     const count = this.owner.writesWhole ? bytes.length : Math.min(bytes.length, room);
     this.isFull = bytes.length > room;
     if (count === 0) return 0;
+    const fate = this.wire.fateOf(this, this.owner, bytes.length, this.writtenBytes === 0);
+    if (fate !== 'lost') this.append(bytes, count, site);
+    if (fate !== 'sent') this.sever(true);
+    return count;
+  }
+
+  /** The number of the segment with which the next write will begin. */
+  nextSegment(): number {
+    this.cutSegments();
+    return this.confirmed + this.unconfirmed.length;
+  }
+
+  private append(bytes: Uint8Array, count: number, site: string): void {
     // Not by `site`, which is known only while a trace is recorded: a plan must run alike without one.
     this.wire.passes({ type: 'send', peer: this.peer, isFirst: this.writtenBytes === 0 });
     this.written.push(Buffer.from(count < bytes.length ? bytes.subarray(0, count) : bytes));
@@ -118,7 +131,6 @@ export class Connection implements StreamEnd {
     if (this.wire.due.at(-1) !== this) this.wire.due.push(this);
     this.bufferedBytes += count;
     this.writtenBytes += count;
-    return count;
   }
 
   end(): void {
@@ -159,8 +171,9 @@ export class Connection implements StreamEnd {
   }
 
   /** Something between the two ends resets both, as a firewall or a load balancer does. */
-  sever(): void {
-    this.send('reset');
+  sever(isBehindData = false): void {
+    if (isBehindData) this.flush();
+    this.send('reset', isBehindData ? this.sent : 0);
     this.fail('ECONNRESET');
   }
 

@@ -66,6 +66,14 @@ export function reversed({ connection, fromPort, toPort, address }: Flow): Flow 
   return { connection, fromPort: toPort, toPort: fromPort, address };
 }
 
+/** The test for the segments of a connection from number `first` on, and for a reset, which would overtake them. */
+export function isFromSegment(flow: Flow, first: number): (packet: Packet) => boolean {
+  return ({ kind, connection, fromPort, sequence }) =>
+    connection === flow.connection &&
+    fromPort === flow.fromPort &&
+    (kind === 'reset' || ((kind === 'data' || kind === 'fin') && sequence >= first));
+}
+
 /** Whether the packet with this tag only says that no program is there. */
 export const isRebuff = (tag: number): boolean => tag === TAGS.reset || tag === TAGS.unreachable;
 

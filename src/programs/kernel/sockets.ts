@@ -9,8 +9,9 @@ import { Connection } from './connection.ts';
 import { markOf } from './io-marks.ts';
 import type { Names, Silence } from './names.ts';
 import type { Owner } from './owner.ts';
-import { addressOn, hostAmong, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
+import { addressOn, hostAmong, isFromSegment, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
+import type { SendFate, SendWatcher } from './send-watcher.ts';
 import type { Wire } from './wire.ts';
 
 /** Linux's ip_local_port_range. */
@@ -30,6 +31,7 @@ export class Sockets implements Wire<Connection> {
   readonly connections = new Map<number, Connection>();
   hasConnected = false;
   names: Names | undefined;
+  conditions: { readonly sends?: SendWatcher | undefined } = {};
   private readonly world: World;
   private readonly firstSeed: number;
   private readonly clock: TurnClock;
@@ -157,9 +159,29 @@ export class Sockets implements Wire<Connection> {
       };
       if (this.names?.pods?.silenceOf({ ...flow, protocol: 'UDP', from: host.id, to: peer })) return;
       counts[peer] = (counts[peer] ?? 0) + 1;
-      this.send(peer, packetOf('datagram', flow, counts[peer], onRefused ? 1 : 0, Buffer.from(bytes)));
+      this.sendDatagram(owner, peer, packetOf('datagram', flow, counts[peer], onRefused ? 1 : 0, Buffer.from(bytes)));
     };
     return { ...bound, send };
+  }
+
+  fateOf(connection: Connection, owner: Owner, bytes: number, isFirst: boolean): SendFate {
+    const { sends } = this.conditions;
+    if (sends === undefined) return 'sent';
+    const packets = () => isFromSegment(connection.flow, connection.nextSegment());
+    return sends.visit({ host: this.host.id, peer: connection.peer, owner, bytes, connection, isFirst, packets });
+  }
+
+  private sendDatagram(owner: Owner, peer: number, packet: Packet): void {
+    const fate = this.conditions.sends?.visit({
+      host: this.host.id,
+      peer,
+      owner,
+      bytes: packet.bytes.length,
+      connection: undefined,
+      isFirst: false,
+      packets: () => (other) => other === packet,
+    });
+    if (fate !== 'lost') this.send(peer, packet);
   }
 
   receive(from: number, packet: Packet): void {
@@ -196,6 +218,7 @@ export class Sockets implements Wire<Connection> {
   send(to: number, packet: Packet): void {
     if (this.silenced.size > 0 && this.silenced.has(keyOf(to, packet.connection, packet.fromPort))) return;
     if (this.clock.isBusy) this.held.push([to, packet]);
+    else if (this.conditions.sends?.holds(this.host.id, to, packet)) return;
     else if (this.host.isUp) this.host.send(to, packet);
     else this.world.network.send(this.host.id, to, packet);
   }

@@ -1,7 +1,9 @@
 import type { Host } from '../../sim/api.ts';
 import type { IoEvent } from '../../sim/events.ts';
 import type { Agenda } from './agenda.ts';
+import type { Owner } from './owner.ts';
 import type { Packet } from './packet.ts';
+import type { SendFate } from './send-watcher.ts';
 
 /** What connections need of their host. */
 export interface Wire<Connection> {
@@ -12,6 +14,8 @@ export interface Wire<Connection> {
   readonly due: Connection[];
   /** Connections that may have something for their programs. */
   readonly readable: Set<Connection>;
+  /** What becomes of the bytes that a program is writing. `isFirst` says that they are the first of their connection. */
+  fateOf(connection: Connection, owner: Owner, bytes: number, isFirst: boolean): SendFate;
   send(to: number, packet: Packet): void;
   answersArp(connection: Connection): boolean;
   /** A coverage point, at which the search can aim faults. */

@@ -7,6 +7,7 @@ import type { TurnClock } from '../kernel/clock.ts';
 import type { FileChanges } from '../kernel/file-changes.ts';
 import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Names } from '../kernel/names.ts';
+import type { SendWatcher } from '../kernel/send-watcher.ts';
 import type { Sockets } from '../kernel/sockets.ts';
 import type { Children } from './children.ts';
 import type { RunContext, Unit } from './unit.ts';
@@ -16,6 +17,7 @@ export interface Conditions {
   /** Whether unsynced changes reach the disk by themselves after about 30 s. */
   readonly writesBack: boolean;
   readonly calls: CallWatcher;
+  readonly sends?: SendWatcher | undefined;
   /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
   lookupFailsUs(host: number, named: number): Us;
   /** Hears of each name that is asked of the name server. */

@@ -83,6 +83,7 @@ export class Kernel implements Process, Facilities {
     this.agenda = kept?.agenda ?? new Agenda(machine, this.clock);
     this.sockets = kept?.sockets ?? new Sockets(world, machine, this.agenda, this.clock, accepted);
     this.sockets.names = this.around.names;
+    this.sockets.conditions = this.conditions;
     this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
     const files = new Files(machine, world.seed, inodes, this.changes, () => this.unixMs());
     this.files = new FileRequests(machine, files, this.conditions.calls);

@@ -20,8 +20,10 @@ import { MS, type Us } from '../../sim/time.ts';
 import { POINTS_FROM } from '../../system/faults/call-kinds.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
 import { MARK } from '../incidents/terms.ts';
+import { messagePointsOf } from '../message-points/kinds.ts';
 import { play } from './course.ts';
 import { possibleLevels } from './levels.ts';
+import { endMessageFaults } from './messages.ts';
 import { withholdsWrites } from './returning.ts';
 import { Round, type Waiting } from './round.ts';
 import { Timings } from './timings.ts';
@@ -102,6 +104,7 @@ class Rounds {
     round.isOver = true;
     round.onPacket = undefined;
     round.end(...round.labels);
+    endMessageFaults(round);
     round.clients.pace.calm();
     round.clients.isWorking = false;
     if (states !== undefined) states.haste = 1;
@@ -127,6 +130,7 @@ class Rounds {
     return possibleLevels(definition, {
       hasLeader: this.cluster.states?.hasElected === true,
       hasCrashPoints: Number(engine.plan.settings?.[POINTS_FROM] ?? -1) >= 0,
+      hasMessagePoints: messagePointsOf(engine.world) !== undefined,
       hasTransfer: params.transfer !== '',
     });
   }

@@ -6,6 +6,7 @@ import { paramsOf, recipesOf } from '../../system/planner/draw.ts';
 import { STRONG_PARAMS } from '../search/repertoire.ts';
 import { act, admit, beginAction, canAct, learners, outsiders, targetOf } from './actions.ts';
 import { actionsOf, CUT, KILL, kindsOfWay, PAUSE, POWER_LOSS } from './levels.ts';
+import { holdMessage } from './messages.ts';
 import { flood, loseAnswer, write, writeInFlight, writePatiently } from './requests.ts';
 import type { Round, RoundParams, Waiting } from './round.ts';
 
@@ -54,6 +55,7 @@ export function* leave(round: Round, node: Machine): Waiting<Absence> {
     // A fault that waits for a call must be there before the action makes any.
     if (!PARTIAL.includes(away)) yield* round.sleep(round.draw.int(0, 2 * round.timings.writeUs));
   }
+  if (request === 'held') round.reach('request', yield* holdMessage(round));
   if (request === 'in-flight') round.reach('request', yield* writeInFlight(round, node, startAction()));
   else yield* startAction();
   const absence = yield* takeAway(round, node);

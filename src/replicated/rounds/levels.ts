@@ -1,6 +1,7 @@
 /** Which levels of a round a config allows. */
 
 import { partOf } from '../../faults/kind.ts';
+import { messageFaultsOf } from '../../plan/message-points.ts';
 import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
 import { ACTION, ADD, actionFaultsOf, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
@@ -17,6 +18,7 @@ export const RESET = 'net.reset';
 export interface Observed {
   readonly hasLeader: boolean;
   readonly hasCrashPoints: boolean;
+  readonly hasMessagePoints?: boolean;
   /** Whether one of its actions hands the leadership to a node. */
   readonly hasTransfer: boolean;
 }
@@ -57,6 +59,8 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
   const canPromote = actions.includes(PROMOTE) && learners.length > 0;
   const canBurst = workload.burstMax > 0;
   const hasData = workload.kind !== 'lock';
+  const ofMessages = observed.hasMessagePoints ? messageFaultsOf(kinds) : [];
+  const canHold = ofMessages.includes('hold');
   const ways = levelsOf('away') as Levels['away'][];
   const conditions: Conditions = {
     who: {
@@ -70,7 +74,7 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
       ...Object.fromEntries(ways.map((way) => [way, kindsOfWay(kinds, way).length > 0])),
       'crash-point': hasCrashPoints,
     },
-    request: { unanswered: canCut && hasData && clientNames(workload).length > 1 },
+    request: { unanswered: canCut && hasData && clientNames(workload).length > 1, held: canHold },
     action: { 'under-way': actions.length > 0, 'while-away': actions.length > 0 },
     leader: { changed: hasLeader && (hasTransfer || canKill) },
     members: { changed: canAdd || canRemove || canPromote },
@@ -83,6 +87,8 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
       'crash-points': hasCrashPoints,
       election: hasLeader && canCut,
       'brief-leaders': hasLeader && canCut && canKill && kinds.includes(DELAY),
+      messages: ofMessages.length > 0,
+      'late-message': hasLeader && canCut && canHold,
     },
     restart: { yes: canKill || kinds.includes(POWER_LOSS) },
     proof: { lead: hasLeader && (hasTransfer || canCut), quorum: canCut },

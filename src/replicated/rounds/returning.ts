@@ -7,6 +7,7 @@ import { loseFirstLeader, loseSecondLeader } from './brief-leaders.ts';
 import { elect, loseLeader } from './election.ts';
 import { type Absence, isAway } from './leaving.ts';
 import { DELAY, RESET } from './levels.ts';
+import { aimAtCatchUp, hitCatchUp } from './messages.ts';
 import { type Reading, shortTimeoutUs, write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
 
@@ -28,6 +29,7 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
   const lags = isAway(round, absence) || isOutside;
   const committed = round.cluster.states?.committed ?? -1;
   const slow = link === 'slow' ? slowLink(round, node) : undefined;
+  const hitsBefore = aimAtCatchUp(round, node);
   if (isOutside) {
     round.end(...earlier);
     round.absent.clear();
@@ -45,7 +47,7 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
   round.reach('traffic', lags && (traffic !== 'reads' || reading.reads > 0));
   const isThere = catchUpTest(round, node, committed);
   const ofLeaders = lost ? elect(round, lost, node, reading) : first && loseSecondLeader(round, first);
-  const isDisturbed = yield* ofLeaders ?? disturb(round, node, isThere);
+  const isDisturbed = yield* ofLeaders ?? disturb(round, node, isThere, hitsBefore);
   round.reach('back', lags && (back === 'clean' || isDisturbed));
   const hasCaughtUp = yield* catchUp(round, isThere);
   reading.isOver = true;
@@ -96,8 +98,9 @@ function resetConnections(round: Round, node: Machine): boolean {
 }
 
 /** Returns whether a fault has hit the node before it was seen to have caught up. */
-function* disturb(round: Round, node: Machine, isThere: () => boolean): Waiting<boolean> {
+function* disturb(round: Round, node: Machine, isThere: () => boolean, hitsBefore: number): Waiting<boolean> {
   const { back } = round.params;
+  if (back === 'messages' || back === 'late-message') return yield* hitCatchUp(round, isThere, hitsBefore);
   if (back === 'crash-points') return yield* hitCrashPoints(round, node, isThere);
   return (back === 'cut' || back === 'kill') && (yield* breakTransfers(round, node, isThere));
 }

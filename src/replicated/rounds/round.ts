@@ -47,6 +47,8 @@ export class Round {
   /** The nodes that it has taken away, and the client that hears no answers. */
   readonly absent = new Set<Machine>();
   readonly labels: string[] = [];
+  /** Those of the message points that it has chosen. A hold may outlast the step in which it began. */
+  readonly messageLabels: string[] = [];
   /** Lets its code go on right after the present event. */
   readonly wake: () => void;
   onPacket: PacketListener | undefined;

@@ -2,6 +2,7 @@
 import type { Lesson } from '../../engine/deriver.ts';
 import { ANY_SITE, keysOfPoint, LAST_RESTART_KEY } from '../../plan/avoided.ts';
 import { POINT_FAULTS, type PointFault, pointsOf } from '../../plan/crash-points.ts';
+import { MESSAGE_FAULTS, type MessageFault } from '../../plan/message-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { keysOf, PLAIN, roundsIn } from '../../plan/rounds.ts';
 import { masked } from '../../plan/secrets/masking.ts';
@@ -51,11 +52,12 @@ export class KnownFailures {
     const { verdict, signature = '', isAccepted = false, facts = {} } = lesson;
     if (verdict === 'inconclusive') return;
     const { sites, hit } = pointsOf(lesson);
+    const points = [...hit.keys(), ...(facts.hitSends ?? []).map(({ point }) => point)];
     const marks = new Map(lesson.reached);
     const settings = this.choices.size > 0 ? lesson.plan().settings : undefined;
     // The narrow ones come first, and so win a tie.
     const keys = new Set([
-      ...[0, 1, 2].flatMap((width) => [...hit.keys()].map((point) => keysOfPoint(point)[width]!)),
+      ...[0, 1, 2].flatMap((width) => points.map((point) => keysOfPoint(point)[width]!)),
       ...[...this.choices].flatMap(([key, { setting, value }]) => (settings?.[setting] === value ? key : [])),
       // A failure is laid to its own round, and not to those that have passed their checks.
       ...roundsIn(lesson, verdict === 'failed' ? 'openRounds' : 'rounds')
@@ -125,7 +127,10 @@ export class KnownFailures {
     if (choice !== undefined) return masked(`the setting ${choice.setting.slice(CHOSEN.length)} = ${choice.value}`);
     const [site = '', fault] = key.split(' ');
     if (fault === undefined) return key.includes('=') ? `rounds with ${key}` : key;
-    const words = FAMILY_WORDS[fault] ?? POINT_FAULTS[fault as PointFault];
-    return site === ANY_SITE ? `any crash point with ${words}` : `${words} at ${this.sites.get(site)}`;
+    const ofMessage = fault === 'reset' ? 'a reset' : MESSAGE_FAULTS[fault as MessageFault]?.words;
+    const words = ofMessage ?? FAMILY_WORDS[fault] ?? POINT_FAULTS[fault as PointFault];
+    return site === ANY_SITE
+      ? `any ${ofMessage ? 'message' : 'crash'} point with ${words}`
+      : `${words} at ${this.sites.get(site)}`;
   }
 }

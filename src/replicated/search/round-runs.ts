@@ -19,7 +19,7 @@ const STRATEGY = 'rounds';
 /** Command lines and policies may have this name. It also names the random stream, so that seeds keep their plans. */
 const FORMER_NAME = 'returns';
 /** These ways take any node away at once. A leader with a tail is cut off anyway. */
-const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
+export const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
 
 /**
  * The three hard ways to repair a log: cut its tail off, replace it by a snapshot, or both. Many levels undo these, as when
@@ -53,14 +53,22 @@ function narrowed(choices: Choices, wanted: Partial<Choices>): Choices {
 export class RoundPlans {
   private readonly repertoire: Repertoire;
   private readonly possible: Choices;
+  /** The same with the levels that hit messages. Those make a run dearer, so they have a source of their own. */
+  private readonly all: Choices;
 
   constructor(repertoire: Repertoire) {
     const { ground, transfers } = repertoire;
     this.repertoire = repertoire;
-    this.possible = possibleLevels(ground.definition, {
+    const observed = {
       hasLeader: ground.baseline.hasLeader === true,
       hasCrashPoints: new CrashPlans(ground).areWanted,
       hasTransfer: transfers.length > 0,
+    };
+    this.possible = possibleLevels(ground.definition, observed);
+    // Only programs are exposed to faults of their own, and only they have sockets.
+    this.all = possibleLevels(ground.definition, {
+      ...observed,
+      hasMessagePoints: ground.baseline.exposed !== undefined,
     });
   }
 
@@ -68,6 +76,10 @@ export class RoundPlans {
   get arePossible(): boolean {
     const { moves, absences, endings } = this.repertoire;
     return moves.nodes.length >= 3 && absences.length + endings.length > 0;
+  }
+
+  get canHitMessages(): boolean {
+    return this.arePossible && this.all.back.includes('messages');
   }
 
   /** Without `given`, the levels follow from the seed alone. */
@@ -87,6 +99,15 @@ export class RoundPlans {
       rounds.push(array.next(narrowed(this.choicesAfter(rounds), { ...IN_REPAIRS, ...repair }), draw, targets));
       rounds.push(array.next(this.choicesAfter(rounds), draw, targets));
     }
+    return rounds;
+  }
+
+  /** One round for each pattern. */
+  withMessages(patterns: readonly Partial<Choices>[], array: CoveringArray, draw: Stream, targets: Targets): Levels[] {
+    const { request, back } = this.all;
+    const rounds: Levels[] = [];
+    for (const pattern of draw.shuffle(patterns))
+      rounds.push(array.next(narrowed({ ...this.choicesAfter(rounds), request, back }, pattern), draw, targets));
     return rounds;
   }
 

@@ -4,6 +4,7 @@ import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
+import { isAtSend } from '../../plan/message-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { plannedLabel, ROUND } from '../../plan/rounds.ts';
 import type { FaultEvent } from '../../sim/events.ts';
@@ -70,7 +71,11 @@ export function allFaultMoments(run: FailedRun, ownKinds: readonly FaultKind[] =
     const isMild = traits.isMild || traits.disturbs === 'clock' || traits.ordinary === 'load';
     const backUs = hosts.map((each) => restartUs(run, place, each));
     const endUs = stops ? Math.max(atUs, ...backUs) : lasts ? (endedUs ?? Infinity) : atUs;
-    const words = described(fault, kind, listText(hosts.map(run.nameOf)));
+    const words = described(
+      isAtSend(fault) ? (event.fault as FaultPlan) : fault,
+      kind,
+      listText(hosts.map(run.nameOf)),
+    );
     const moment: FaultMoment = {
       place,
       host,

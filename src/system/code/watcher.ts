@@ -46,7 +46,7 @@ export class CodeWatcher {
   }
 
   /** The thread that is making this call. Undefined for a Node program, and for a request of io_uring. */
-  threadOf({ host, owner }: CallInProgress): Thread | undefined {
+  threadOf({ host, owner }: Pick<CallInProgress, 'host' | 'owner'>): Thread | undefined {
     const linux = this.hosts.get(host);
     const thread = linux?.isInBackground ? undefined : linux?.running;
     return thread?.hasEnded === false && thread.process.job === owner ? thread : undefined;

@@ -2,8 +2,10 @@ import type { Engine } from '../../engine/engine.ts';
 import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired, later } from '../../faults/strike.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
+import type { SendWatcher } from '../../programs/kernel/send-watcher.ts';
 import type { Conditions } from '../../programs/supervisor/facilities.ts';
 import type { Installation } from '../../programs/supervisor/kernel.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
@@ -35,6 +37,8 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   readonly named = new Set<number>();
   /** By host: when its latest failing lookup ends. */
   readonly failedLookupUs: Us[] = [];
+  /** Only in a run with message points. */
+  sends: (SendWatcher & { writtenInto(plan: RunPlan): RunPlan }) | undefined;
   onLookup: Conditions['onLookup'];
   onMessage: ((host: number, peer: number, isSent: boolean) => void) | undefined;
 
@@ -55,6 +59,12 @@ export class ProgramFaults implements Conditions, ProgramHosts {
     for (const { kind, canHit } of PROGRAM_FAULT_KINDS)
       exposed[kind] = this.installations.flatMap((each, host) => (canHit(each, host, this) ? [host] : []));
     return exposed;
+  }
+
+  /** The plan with the crash points, sleeps and message points that its run has chosen. */
+  writtenInto(plan: RunPlan): RunPlan {
+    const written = this.code.sleeps.writtenInto(this.points.record.writtenInto(plan));
+    return this.sends?.writtenInto(written) ?? written;
   }
 
   /** The cores of a Go program for which the definition names none. */

@@ -4,7 +4,7 @@
  */
 import { EVERYBODY, following, REACHER } from '../../../faults/script.ts';
 import { readCircumstance } from '../../../plan/circumstance.ts';
-import { isAtSite, type PointFault, pointKey, pointsOf } from '../../../plan/crash-points.ts';
+import { isAtFileCall, type PointFault, pointKey, pointsOf } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { readSiteWords } from '../../../plan/site-words.ts';
@@ -41,7 +41,7 @@ function crashesFor(plan: RunPlan, { circumstance }: Sought): readonly Crash[] {
   // A scenario's operator expects certain faults.
   if (plan.variant !== 'swarm' || readCircumstance(circumstance)?.restart === 'none') return [];
   // Stored hits go to the new sites themselves, but may come too late for a sync.
-  return plan.faults.some(isAtSite) ? [BEFORE_SYNC] : CRASHES;
+  return plan.faults.some(isAtFileCall) ? [BEFORE_SYNC] : CRASHES;
 }
 
 export class AddedHits implements CandidateSource {

@@ -1,7 +1,7 @@
 /** An edit can give a file call other callers, and so another site. This finds the call again in the present build. */
 import { pointsOf } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
-import { isUnderFunctionsOf, readSiteWords } from '../../../plan/site-words.ts';
+import { isOfSend, isUnderFunctionsOf, readSiteWords } from '../../../plan/site-words.ts';
 import type { JudgedFacts } from '../../../plan/tried.ts';
 
 /** The words of sites, by their ids. */
@@ -20,6 +20,8 @@ function likeness(formerWords: string, words: string, isNew: boolean): number {
   const share = common.length / former.functions.length;
   if (!isNew || share < 0.5) return 0;
   if (former.call === present.call) return 1 + share;
+  // The other messages of one sending loop have the same functions.
+  if (isOfSend(formerWords)) return 0;
   // A fix may let the same function write to a temporary file.
   const isSameStep = former.call.split(' ')[0] === present.call.split(' ')[0];
   return isSameStep && former.functions[0] === present.functions[0] ? share : 0;

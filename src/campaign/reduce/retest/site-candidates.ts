@@ -1,7 +1,9 @@
 /** The call at which a stored crash point has failed may now be another pass of its site, or belong to another site. */
 import { isAtSite, partsOfKey, pointsOf, timeOfHit } from '../../../plan/crash-points.ts';
+import { isAtSend } from '../../../plan/message-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import { isOfSend } from '../../../plan/site-words.ts';
 import { type Candidate, type CandidateSource, inTurns } from './candidate.ts';
 import { atMovedSites, movedSites, possibleSites, type Sites, sitesIn } from './moved-sites.ts';
 
@@ -62,6 +64,8 @@ export class SiteCandidates implements CandidateSource {
       const { site } = partsOfKey(point);
       this.passes.set(site, Math.max(count, this.passes.get(site) ?? 0));
     }
+    for (const { id, words, count } of result.facts?.sites ?? [])
+      if (isOfSend(words)) this.passes.set(id, Math.max(count, this.passes.get(id) ?? 0));
     this.moved = movedSites(this.plan, this.former ?? {}, this.sites);
   }
 
@@ -78,7 +82,9 @@ export class SiteCandidates implements CandidateSource {
     const { former, sites } = this;
     return this.hits.flatMap((hit) => {
       const similar = possibleSites(siteOfHit(hit), former ?? sites, sites);
-      const others = Object.keys(sites).filter((site) => former?.[site] === undefined && !similar.includes(site));
+      // Which messages are sent differs much from run to run, so a new site of a send says nothing about an edit.
+      const ofFiles = isAtSend(hit) ? [] : Object.keys(sites).filter((site) => !isOfSend(sites[site]!));
+      const others = ofFiles.filter((site) => former?.[site] === undefined && !similar.includes(site));
       return [
         ...similar.flatMap((site) => this.atSimilar(hit, site)),
         ...others.flatMap((site) => this.atNew(hit, site)),

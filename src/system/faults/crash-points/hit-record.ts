@@ -4,7 +4,7 @@
  * still find their place when shrinking has removed others.
  */
 
-import { isAtSite, SWEEP, timeOfHit } from '../../../plan/crash-points.ts';
+import { isAtFileCall, SWEEP, timeOfHit } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { plannedLabel } from '../../../plan/rounds.ts';
 import type { Us } from '../../../sim/time.ts';
@@ -23,7 +23,7 @@ export class HitRecord {
 
   /** Whether a recorded hit still waits for another one. */
   mustWait(fault: FaultPlan, { faults }: RunPlan): boolean {
-    const earlier = faults.filter((each) => isAtSite(each) && timeOfHit(each) < timeOfHit(fault));
+    const earlier = faults.filter((each) => isAtFileCall(each) && timeOfHit(each) < timeOfHit(fault));
     return earlier.some((each) => hostOf(each) === hostOf(fault) && !this.hits.has(each.label));
   }
 
@@ -51,7 +51,7 @@ export class HitRecord {
     const { crashTable, ...plan } = given;
     if (!this.hasChosen && crashTable === undefined) return given;
     const faults = plan.faults.flatMap((fault) => {
-      if (fault.kind !== SWEEP && !isAtSite(fault)) return [fault];
+      if (fault.kind !== SWEEP && !isAtFileCall(fault)) return [fault];
       const hits = this.hits.get(fault.label) ?? [];
       return hits[0]?.label === fault.label ? hits : [spent(fault), ...hits];
     });

@@ -86,10 +86,19 @@ export class Sites {
     const callers = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
     const shown = masked(path);
     if (!this.kinds.has(shown)) this.kinds.set(shown, kindOfFile(shown, this.hostNames));
-    if (!this.stackKeys.has(callers)) this.stackKeys.set(callers, withInlined(callers.names, callers).join('\n'));
     const call = `${name} of ${this.kinds.get(shown)}`;
     const before = callers.areKnown ? undefined : this.latest.get(thread ?? owner);
     this.latest.set(thread ?? owner, call);
+    return this.named(call, before, callers);
+  }
+
+  /** For a call whose own words tell it from the others where no functions are known. */
+  ofCall(call: string, thread: Thread | undefined): Site | undefined {
+    return this.named(call, undefined, thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread));
+  }
+
+  private named(call: string, before: string | undefined, callers: Callers): Site | undefined {
+    if (!this.stackKeys.has(callers)) this.stackKeys.set(callers, withInlined(callers.names, callers).join('\n'));
     const key = `${call}\n${before ?? ''}\n${this.stackKeys.get(callers)}`;
     if (!this.known.has(key) && this.known.size < SITES_MAX) this.known.set(key, siteOf(call, before, callers));
     return this.known.get(key);
