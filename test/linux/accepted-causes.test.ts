@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
@@ -138,4 +138,17 @@ it('a failure is not known from an earlier campaign that had only its signature'
     triage.push(/^(new|known from campaign \d+): /m.exec(await fuzz())?.[1]);
   }
   expect(triage).toEqual(['new', 'new', ...sweep([], ['known from campaign 2'])]);
+});
+
+it('replay explains the failure behind an accepted one', async () => {
+  const { cwd, exitWith, fuzz } = exitingProject();
+  const [known, behind] = ['FATAL the metrics cannot be opened', 'FATAL the journal cannot be opened'];
+  exitWith(known);
+  expect((await inProcess(cwd, 'accept', bundleIn(await fuzz()), '--reason', 'x')).code).toBe(0);
+  exitWith(known, behind);
+  const bundle = bundleIn(await fuzz());
+  const symptom = async () => /^FAILED .*/m.exec((await inProcess(cwd, 'replay', bundle, '--rerun')).out)![0];
+  expect(await symptom()).toContain(behind);
+  rmSync(join(cwd, 'firedrill.accepted.yaml'));
+  expect(await symptom()).toContain(known);
 });

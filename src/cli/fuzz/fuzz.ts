@@ -31,7 +31,7 @@ import { CoverageFolder, coverageText } from './code-coverage.ts';
 import { extentText, markLines, strategyText } from './details.ts';
 import { keepReport } from './keep.ts';
 import { fuzzProgressOn } from './progress.ts';
-import { fuzzText } from './text.ts';
+import { fuzzText, withEntries } from './text.ts';
 
 /**
  * Wall time after which a run of a campaign is killed, to be repeated with ten times as much. Its limit of events
@@ -112,7 +112,8 @@ function print(report: FuzzReport, { options, out, store }: PrintContext, codeCo
       out.stderr(`kept: ${keepReport(report, options.reports, options.keep, commandText(), ownCommit()).join(', ')}\n`);
   } finally {
     // The verdict comes last, and also if the report cannot be kept.
-    if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
+    if (options.json)
+      out.stdout(`${JSON.stringify({ ...report, signatures: withEntries(report), codeCoverage }, null, 2)}\n`);
     else out.stdout(fuzzText(report, out, store.campaigns().at(-1)?.id === report.campaign.id), 'painted');
   }
   return report.exitCode;

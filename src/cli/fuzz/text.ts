@@ -12,6 +12,7 @@ import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isAccount } from '../../report/account.ts';
+import { groupedByCause } from '../../report/causes.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { type FailureDocument, failureOf, runWords, unexplained } from '../../report/failure.ts';
@@ -110,22 +111,40 @@ function documentOf({ bundle, headline, signature }: ReportedSignature): Failure
   );
 }
 
-/** The new ones come first. A failure that looks like a fixed one is new. */
+/** A failure that looks like a fixed one is new. */
+const isNew = ({ triage }: ReportedSignature): boolean => triage.seen === 'new' || triage.seen === 'corpus';
+
+const newFirst = (failures: readonly ReportedSignature[]): ReportedSignature[] =>
+  failures.toSorted((one, other) => Number(isNew(other)) - Number(isNew(one)));
+
+/** Gives each unexpected failure the number of its entry in the list that the terminal shows. */
+export function withEntries({ signatures }: FuzzReport): ReportedSignature[] {
+  const all = signatures.flatMap((first) => [first, ...(first.otherSymptoms ?? [])]);
+  const unexpected = newFirst(all.filter((each) => each.unexpected));
+  const causes = new Map(unexpected.map((each) => [each, documentOf(each).explanation?.cause]));
+  const entries = groupedByCause(unexpected, (each) => causes.get(each));
+  const numbered = (failure: ReportedSignature): ReportedSignature => ({
+    ...failure,
+    ...(failure.unexpected && { entry: entries.findIndex((entry) => entry.includes(failure)) + 1 }),
+    ...(failure.otherSymptoms && { otherSymptoms: failure.otherSymptoms.map(numbered) }),
+  });
+  return signatures.map(numbered);
+}
+
 function failuresOf(report: FuzzReport): ShownFailure[] {
   const shown = (each: ReportedSignature): ShownFailure => {
     const { triage, count, bundle } = each;
     const share = `seen in ${count} of ${countText(report.summary.runs, 'run')}`;
     const history = triage.seen === 'new' ? 'not in the stored results of earlier fuzz commands' : seenText(triage);
     return {
-      label: triage.seen === 'new' || triage.seen === 'corpus' ? 'NEW' : 'KNOWN',
+      label: isNew(each) ? 'NEW' : 'KNOWN',
       document: documentOf(each),
       remarks: [share, ...(triage.seen === 'new' ? [] : [history]), ...shrinkingRemarks(each)],
       plainRemarks: [share, history, ...plainShrinkingRemarks(each)],
       replay: bundle === null ? undefined : commandOn('replay', bundle),
     };
   };
-  const failures = unexpectedOf(report).map(shown);
-  return failures.sort((one, other) => Number(one.label === 'KNOWN') - Number(other.label === 'KNOWN'));
+  return newFirst(unexpectedOf(report)).map(shown);
 }
 
 function testedRows({ summary, session, exercised, races, exitCode }: FuzzReport): Part[] {

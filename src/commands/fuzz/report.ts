@@ -31,6 +31,8 @@ export type ReportedSignature = TriagedSignature & {
   readonly shrunk?: Shrinkage & { readonly original: string | null };
   /** The work that did not fit into its share of the time, and the command that does all of it. */
   readonly putOff?: { readonly work: readonly FurtherWork[]; readonly command: string };
+  /** In the JSON, for an unexpected failure: the number of its entry, from 1. Failures with one cause have the same. */
+  readonly entry?: number;
   /** Failures with this signature and another message, stack or exit code. `count` includes their runs. */
   readonly otherSymptoms?: readonly ReportedSignature[];
 };

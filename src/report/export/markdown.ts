@@ -1,5 +1,6 @@
 import { countText } from '../../plan/count-text.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
+import { groupedByCause } from '../causes.ts';
 import { durationText } from '../duration.ts';
 import { type BriefStep, comparisonLines, type Explanation, secondsText } from '../explanation.ts';
 import { type FailureDocument, failureOf, scenarioWords } from '../failure.ts';
@@ -42,16 +43,28 @@ function bugReportParts(model: ReportModel): string[] | undefined {
   ];
 }
 
+/** One entry for each cause. As on the terminal, a new failure stands for its entry, and an expected one joins none. */
+function entriesOf({ signatures }: ReportModel): ReportSignature[][] {
+  const open = signatures.filter(({ unexpected }) => unexpected);
+  const entries = groupedByCause(
+    open.toSorted((one, other) => Number(!!one.known) - Number(!!other.known)),
+    ({ detail }) => detail?.explanation?.cause,
+  );
+  const grouped = signatures.map((each) => (each.unexpected ? entries.find(([first]) => first === each) : [each]));
+  return grouped.filter((entry) => entry !== undefined);
+}
+
 function summaryParts(model: ReportModel): string[] {
+  const entries = entriesOf(model);
   return [
     headPart(model),
     gatePart(model),
     problemsPart(model),
-    ...model.signatures
-      .filter((each, place) => each.unexpected || place === 0)
+    ...entries
+      .filter(([first], place) => first!.unexpected || place === 0)
       .slice(0, EXPLAINED_MAX)
       .map(stepsPart),
-    signaturesPart(model),
+    signaturesPart(entries),
     linesPart('The upgrade', model.upgrade),
     linesPart('The search for races', model.races),
     linesPart(
@@ -140,12 +153,21 @@ function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
   return parts.length === 0 ? '' : ['## What was exercised', ...parts].join('\n\n');
 }
 
-function stepsPart({ detail }: ReportSignature): string {
+function stepsPart([first, ...others]: readonly ReportSignature[]): string {
+  const { detail } = first!;
   if (detail?.explanation === undefined) return '';
   const document = failureOf(detail.run, detail.explanation);
   const { id, run, symptom, facts } = document;
   const title = `## Failure ${safe(id)} (${safe(run)})`;
-  return [title, [symptom, ...facts].map(safe).join(' '), ...failureParts(document)].join('\n\n');
+  return [title, [symptom, ...facts].map(safe).join(' '), ...failureParts(document), ...others.map(alsoPart)].join(
+    '\n\n',
+  );
+}
+
+/** Only a failure that was explained has a cause, and so joins an entry. */
+function alsoPart({ detail, count }: ReportSignature): string {
+  const { id, symptom } = failureOf(detail!.run, detail!.explanation!);
+  return `Also as ${safe(id)} (seen in ${countText(count, 'run')}): ${safe(symptom)}`;
 }
 
 /** The steps of the terminal's block, with their details folded below them. Where there is only that form, it is open. */
@@ -183,18 +205,25 @@ function explanationParts({ comparison, steps, notes }: Explanation): string[] {
 /** Notes have commands between backticks. */
 const withCode = (note: string): string => safe(note).replace(/\\`(.+?)\\`/g, '<code>$1</code>');
 
-function signaturesPart({ signatures }: ReportModel): string {
-  if (signatures.length === 0) return '';
-  const rows = signatures.map(
-    ({ signature, meaning, count, unexpected, note, seeds, derived, replay, shrink, detail }: ReportSignature) =>
-      row([
-        String(count),
-        unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'expected',
+/** An entry has one row. Each of its failures keeps its signature and its commands, because it is accepted by itself. */
+function signaturesPart(entries: readonly (readonly ReportSignature[])[]): string {
+  if (entries.length === 0) return '';
+  const rows = entries.map((entry) => {
+    const { unexpected, note } = entry[0]!;
+    const symptoms = entry.map(
+      ({ signature, meaning, detail }) =>
         `${code(signature)}<br>${safe((detail && headlineWithNode(detail)) ?? meaning)}`,
-        safe(derived ?? String(seeds[0] ?? '')),
-        [replay, shrink].flatMap((line) => (line === null ? [] : [code(line)])).join('<br>'),
-      ]),
-  );
+    );
+    return row([
+      entry.map(({ count }) => count).join(' + '),
+      unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'expected',
+      symptoms.join('<br>Also as '),
+      entry.map(({ derived, seeds }) => safe(derived ?? String(seeds[0] ?? ''))).join('<br>'),
+      entry
+        .flatMap(({ replay, shrink }) => [replay, shrink].flatMap((line) => (line === null ? [] : [code(line)])))
+        .join('<br>'),
+    ]);
+  });
   return table('## Failures by signature', ['failures', '', 'signature', 'first run', 'commands'], rows);
 }
 
