@@ -13,13 +13,13 @@ import { type FaultCheck, failedRun, momentsOf, type Recorded } from './explain.
 import { type FaultMoment, faultList, faultMoments } from './fault-moments.ts';
 import { checkLosses } from './needed-losses.ts';
 import { neededSplit } from './needed-splits.ts';
-import { countText } from './words.ts';
 
 /** Any fault changes the timing of all that follows. So a failure that needs none may still vanish with them, in this one seed. */
 const OTHER_SEEDS = 2;
 /** Among more faults than these, leaving out an early one makes another run altogether, which says little about that fault. */
 const FEW = 4;
 const NOTES_MAX = 2;
+const UNTESTED = 'The faults were too many to test each one. `firedrill shrink` tests them.';
 
 /** A round stands for the faults that it injects, which can only be left out with it. */
 const isOrdinary = ({ fault, traits }: FaultMoment): boolean => traits.ordinary !== undefined && fault.kind !== ROUND;
@@ -160,14 +160,13 @@ export async function checkFaults(
   const { plan } = runs;
   const { loss, harmless, notes } = await checkLosses(withOnly(failed, plan, runs.kept), finding, moments, run);
   await runs.tryUnaided();
-  const untested = runs.suspects.length > FEW ? runs.suspects.length - runs.needed.length : 0;
-  if (runs.suspects.length <= FEW) await runs.tryEach();
+  const areFew = runs.suspects.length <= FEW;
+  if (areFew) await runs.tryEach();
   const { kept, passing, smaller } = runs;
   const isUnaided = kept.every(isOrdinary);
   const split = await neededSplit({ ...failed, plan }, symptomPlace, isUnaided, run);
   // A round that never began was in none of these runs. It would take the turn of one that is left out.
   const hasPart = ({ kind, label }: FaultPlan): boolean => kind !== ROUND || labelsOf(all).has(label);
-  const rest = `${countText(untested, 'other fault')} may be needed. \`firedrill shrink\` tests them.`;
   return {
     needless: labelsOf(all.filter((each) => !kept.includes(each))),
     needed: labelsOf(runs.needed),
@@ -176,7 +175,7 @@ export async function checkFaults(
     notes: [
       ...kept.flatMap((each) => runs.notes.get(each) ?? []).slice(-NOTES_MAX),
       ...notes,
-      ...(untested > 0 ? [rest] : []),
+      ...(areFew ? [] : [UNTESTED]),
     ],
     loss,
     harmless,

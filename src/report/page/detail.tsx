@@ -8,7 +8,7 @@ import { Facts } from './failures.tsx';
 import { History } from './history.tsx';
 import { Commands, Logs, States } from './logs.tsx';
 import { Output } from './output.tsx';
-import { Figures, Section, ShellLine, Verdict } from './parts.tsx';
+import { Figures, Section, ShellLine, Verdict, WithCode } from './parts.tsx';
 import { Source } from './source.tsx';
 import { SpaceTime } from './space-time.tsx';
 import { Steps } from './steps.tsx';
@@ -70,7 +70,9 @@ function Shown({ detail, signature, failure, chosen, onChoose }: ShownProps) {
       {failure && explanation.brief && <Facts failure={failure} />}
       <p>
         <Verdict verdict={run.verdict} expected={run.expected} />{' '}
-        <span class="quiet">{explanation.notes.join(' ')}</span>
+        <span class="quiet">
+          <WithCode text={explanation.notes.join(' ')} />
+        </span>
       </p>
       <div class="explained">
         <div class="spine">

@@ -44,17 +44,23 @@ function placeNear(operations: readonly ClientOperation[], atUs: number): number
   return distances.indexOf(Math.min(...distances));
 }
 
+/** The first step with an arrow is where things began to go wrong. In an outage, that is the last acknowledged write. */
+function openingUs({ explanation }: ReportDetail, { lastWriteUs }: ClientHistory): number {
+  const steps = explanation?.brief?.steps ?? [];
+  return (steps.find(({ mark, kind }) => mark !== undefined && kind !== 'fault') ?? steps.at(-1))?.atUs ?? lastWriteUs;
+}
+
 /** With the earlier operations that are still under way, whose clients would otherwise seem idle. */
 function pageFrom(all: readonly ClientOperation[], from: number): ClientOperation[] {
   return all.slice(0, from + PAGE).filter(({ endUs }, at) => at >= from || endUs > all[from]!.callUs);
 }
 
-/** What the clients saw. It opens on the operations that contradict each other, or else on the last acknowledged write. */
+/** What the clients saw. It opens on the operations that contradict each other, or else on the steps. */
 export function History({ detail, history, cursor: { atUs }, onStep }: HistoryProps) {
-  const { operations: all, lastWriteUs } = history;
+  const { operations: all } = history;
   const marked = all.filter(isContradicting);
   const { box, room } = useRoom();
-  const [centre, setCentre] = useState(marked.length > 0 ? undefined : placeNear(all, lastWriteUs));
+  const [centre, setCentre] = useState(marked.length > 0 ? undefined : placeNear(all, openingUs(detail, history)));
   const [said, onSay] = useState('');
   const from = Math.max(0, Math.min((centre ?? 0) - PAGE / 2, all.length - PAGE));
   const shown = centre === undefined ? aroundContradiction(all) : pageFrom(all, from);

@@ -47,6 +47,11 @@ async function copyText(text: string): Promise<boolean> {
   }
 }
 
+/** Notes have commands and settings between backticks. */
+export function WithCode({ text }: { text: string }) {
+  return <>{text.split(/`([^`]+)`/).map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>))}</>;
+}
+
 export function Search(props: { label: string; value: string; onValue: (value: string) => void }) {
   return (
     <input
