@@ -79,7 +79,6 @@ export interface Moment {
   readonly topic?: string;
   readonly details?: readonly string[];
   /** As in the links of a chain. */
-  readonly mark?: string;
   readonly blame?: Blame;
   /** Who acts, where that is no host. */
   readonly actor?: string;

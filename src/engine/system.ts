@@ -34,7 +34,7 @@ export interface Launch {
   readonly host: string;
   readonly words: readonly string[];
   readonly variables: readonly (readonly [name: string, value: string])[];
-  /** The text is null unless the file is short, holds settings and mentions no secret. */
+  /** The text has only harmless values. It is null unless the file is short, is a script or holds settings, and mentions no secret. */
   readonly files: readonly { readonly path: string; readonly text: string | null }[];
 }
 

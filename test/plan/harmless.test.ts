@@ -35,6 +35,7 @@ function commandLine(...command: string[]): string {
 it.each([
   './ledgerd --data-dir /var/lib/etcd --initial-cluster n1=http://n1:2380,n2=http://n2:2380 --quota=67108864',
   'java -Xmx512m -XX:+UseSerialGC -Dlog.level=debug -raft-addr 0.0.0.0:7000 ledger.cfg --compaction-mode revision',
+  'kv --join tcp:10.0.0.2:6643,tcp:10.0.0.3:6643',
   'kv --voters 1@n1:9093,2@n2:9093 --peer ledger-0.default.svc.cluster.local:7000 --timeout 1500ms --replSet rs0',
 ])('shows %s', (line) => {
   expect(commandLine(...line.split(' '))).toBe(line);
@@ -51,6 +52,23 @@ it.each([
   [['-c', "MOTTO=opensesame exec ./kv --motto 'my dog has fleas'"], '-c MOTTO=<left out> exec ./kv --motto <left out>'],
 ])('leaves the values of %j out', (words, expected) => {
   expect(commandLine('kv', ...words)).toBe(`kv ${expected}`);
+});
+
+it.each([
+  [
+    '# a note\n  MOTTO=opensesame exec kv --motto "my dog has fleas" --data-dir /data',
+    '  MOTTO=<left out> exec kv --motto <left out> --data-dir /data',
+  ],
+  ['exec kv --password abc', null],
+])('shows the script %j as %j', (script, text) => {
+  const command = ['sh', 'start.sh'];
+  const image = { project: { text: (path: string) => (path === '/app/start.sh' ? script : undefined) } };
+  const [launch] = launchesOf(
+    { services: { n1: { command } } },
+    [[{ command, image, given: [], defined: {} } as never]],
+    {} as RunPlan,
+  );
+  expect(launch!.files).toEqual([{ path: 'start.sh', text }]);
 });
 
 it('takes no random value for harmless, whatever surrounds it', () => {

@@ -98,9 +98,10 @@ describe('a Linux program that restarts twice', () => {
     const faults = [faultAt('host.power-loss', 600_000), faultAt(ending, 3_600_000)];
     const plan = { ...system.draw(1), faults, settings: { fileSystem: 'posix', unsynced: 'lost' } };
     const recorded = runSystem(system, plan, { recording: true }).outcome();
+    const explanation = explainRun(system, recorded)!;
     return {
-      text: explanationLines(explainRun(system, recorded)!).join('\n'),
-      files: listingsOf(system, recorded, undefined)!
+      text: explanationLines(explanation).join('\n'),
+      files: listingsOf(system, recorded, explanation)!
         .find(({ kind }) => kind === 'calls')!
         .lines.join('\n'),
     };
@@ -109,17 +110,15 @@ describe('a Linux program that restarts twice', () => {
   it('has an outage that is told from the last write, without the loss that it got over', async () => {
     const { text } = await explained('cut', 'process.crash');
     expect(text).toMatch(/^The last write was acknowledged at 3\.\d+ s\./);
-    expect(text).toMatch(
-      /<- the last write.*No write of this node to another file shows v\d+\..*process.crash.*truncates \/app\/set .* discards \d+ acknowledged/s,
-    );
+    expect(text).toMatch(/<- the last write.*process.crash.*truncates \/app\/set .* discards \d+ acknowledged/s);
     expect(text).not.toMatch(/hint|fault host.power-loss|life 2/);
   });
 
   it('loses a rename, which is told with the write to the old file and the right recovery', async () => {
     const { text, files } = await explained('rename', 'host.power-loss');
-    expect(text).toMatch(/renames \/app\/new.*used to be \/app\/set, and syncs it.*"recovered the set in life 3"/s);
+    expect(text).toMatch(/renames \/app\/new.*used to be \/app\/set.*"recovered the set in life 3"/s);
     expect(text).not.toContain('life 2');
-    expect(files).toMatch(/renames new to set.*sync the file that used to be set.*this undoes the rename/s);
+    expect(files).toMatch(/renames new to set.*sync the file that used to be set.*a power loss undoes the rename/s);
   });
 });
 

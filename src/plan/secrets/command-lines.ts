@@ -44,6 +44,10 @@ export function shownWords(words: readonly string[], files: readonly string[]): 
   });
 }
 
+/** A line of a shell script, with its indentation. */
+export const shownLine = (line: string, files: readonly string[]): string =>
+  line.replace(/\S.*/, (words) => shownWords(words.match(WORD) ?? [], files).join(' '));
+
 const unquoted = (word: string): string => word.replace(/'([^']*)'|\\(')/g, '$1$2');
 
 function shownCommand(command: string): string {

@@ -13,7 +13,7 @@ export const VALUE_LENGTH_MIN = 6;
 const WORDS = new Set(
   `ack acks addr address advertise after agent all always and any api app append apply async at auto backup batch before
   bin bind boot bootstrap broker buffer cache cert certs cfg check client clients cluster commit committed compact conf
-  config controller count crt data db debug default dev development dir direct disable disk early election enable entries error
+  config controller count create crt data db debug default dev development dir direct disable disk early election enable entries error
   etc etcd everysec exec existing expect fast fdatasync file flush follower format fsync full group grpc heartbeat home
   host http https id index infinity info ini init initial interval jar java join js json kafka key kv late latest leader
   learner lease level lib linearizable listen local lock log logged logs main master max member members memory meta
@@ -29,7 +29,7 @@ const SWITCH = /(^|_)(bugs?|env|format|kind|level|mode|policy|profile|role|state
 const PLAIN_WORDS = /^[a-z]{1,14}([-_,][a-z]{1,14}){0,4}$/;
 const IP_ADDRESS = /^\d{1,3}(\.\d{1,3}){3}$/;
 /** A host with its ports, and with what may stand before it in a list of peers. */
-const ADDRESS = /(?:\b\d@)?(?<![\w.-])([\w.-]*)((?::\d{1,5}\b){0,2})/g;
+const ADDRESS = /(?:\b\d@)?(?<![\w.-])([\w.-]*)((?::\d{1,5}\b(?!\.\d)){0,2})/g;
 
 const isNumber = (text: string): boolean =>
   /^\d{1,5}0*[a-z]{0,3}$/i.test(text) || (/^\d{1,12}$/.test(text) && Number(text) % 1_024 === 0);

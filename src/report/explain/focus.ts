@@ -21,8 +21,7 @@ export function withFewHits({ records }: FailedRun, moments: readonly Moment[]):
   const hits = moments.filter(isFault).filter(({ fault }) => isAtSite(fault));
   if (hits.length <= HITS_MAX) return moments;
   const fromPlace = Math.min(...moments.flatMap(({ place, weight }) => (weight > KEY_WEIGHT ? place : [])));
-  const writtenUs = records.flatMap(({ event }) => (event?.type === 'operation' && event.isWrite ? event.callUs : []));
-  const after = hits.filter(({ place }) => place >= fromPlace && records[place]!.atUs >= (writtenUs.at(-1) ?? 0));
+  const after = hits.filter(({ place }) => place >= fromPlace);
   const causes = hits.filter(({ weight }) => weight >= CAUSE_WEIGHT);
   const likely = after.length > 0 ? [...after.slice(0, HITS_MAX - 1), after.at(-1)!] : latestHits(records, hits);
   const kept = causes.length > 0 ? causes : likely;

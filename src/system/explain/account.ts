@@ -6,7 +6,6 @@ import type { Launch, System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
-import { outlineOf } from '../../plan/secrets/files.ts';
 import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Account } from '../../report/account.ts';
@@ -15,20 +14,17 @@ import { cut } from '../../report/explain/words.ts';
 import { type Explanation, secondsText, withOneList } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
 import { SECOND } from '../../sim/time.ts';
-import { RECORD } from '../../sim/trace.ts';
 import { fileListing } from './file-listing.ts';
 import { ABOUT_DATA, CRASH } from './printed-words.ts';
 import { faultListing, requestListing } from './repeat-listings.ts';
-import { type Restart, suspectRestart } from './restart.ts';
-import { programLines } from './story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
-const RECOVERY_US = 2 * SECOND;
+/** A log is quoted from so long before the first step. */
+const LEAD_US = 2 * SECOND;
 const VERSION = /version(=\w|\b\W{1,4}(v|go)?\d+\.\d+)/i;
 
 interface Printed {
-  readonly place: number;
   readonly atUs: number;
   readonly text: string;
 }
@@ -62,9 +58,7 @@ export function accountOf(
 function logsOf(system: System, { result: { plan }, records }: Recorded): { name: string; lines: Printed[] }[] {
   const printed = eventsOf({ records }, 'print');
   return system.hosts(plan).flatMap(({ name, role }, index) => {
-    const lines = printed
-      .filter(({ host }) => host === index)
-      .map(({ place, atUs, event }) => ({ place, atUs, text: event.line }));
+    const lines = printed.filter(({ host }) => host === index).map(({ atUs, event }) => ({ atUs, text: event.line }));
     return role === 'replica' ? [{ name, lines }] : [];
   });
 }
@@ -78,25 +72,26 @@ export function listingsOf(
   const launches = system.launches?.(recorded.result.plan);
   if (launches === undefined) return undefined;
   const logs = logsOf(system, recorded);
-  const firstFault = recorded.records.findIndex(({ kind }) => kind === RECORD.fault);
   const versions = firstOfEachKind(logs.flatMap(({ lines }) => lines.filter(({ text }) => VERSION.test(text))));
   const finding = mainFinding(system, recorded.result);
   const run = finding && failedRun(system, recorded, finding);
-  const restart = run && suspectRestart(run, programLines(run.records));
-  const symptomUs = (explanation && withOneList(explanation))?.steps.at(-1)?.atUs ?? recorded.result.virtualUs;
+  const steps = explanation ? withOneList(explanation).steps : [];
+  const [fromUs, toUs] = [(steps[0]?.atUs ?? 0) - LEAD_US, steps.at(-1)?.atUs ?? recorded.result.virtualUs];
   const listings: ReportListing[] = [
-    ...(run && explanation ? [faultListing(system, run, explanation, symptomUs)] : []),
-    ...(run ? [requestListing(system, run, symptomUs)] : []),
-    ...(restart ? fileListing(run, restart) : []),
-    { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
+    ...(run && explanation ? [faultListing(system, run, explanation)] : []),
+    ...(run ? [requestListing(run, toUs), ...fileListing(run, steps)] : []),
+    {
+      title: 'Versions, as the programs print them',
+      lines: versions.length > 0 ? versions.slice(0, VERSION_LINES_MAX).map(shortened) : ['They print none.'],
+    },
     {
       kind: 'binaries',
       title: 'Binaries and machine',
       lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')),
     },
     { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
-    ...fileListings(launches).map(({ title, lines }) => ({ title, lines: lines.map(outlineOf) })),
-    ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recoveryLines(lines, restart))),
+    ...fileListings(launches),
+    ...logs.map(({ name, lines }) => logListing(name, lines, fromUs, toUs)),
   ];
   return listings.filter(({ lines }) => lines.length > 0);
 }
@@ -105,14 +100,6 @@ const shortened = ({ text }: Printed): string => cut(masked(withoutTime(text)), 
 
 function firstOfEachKind(lines: readonly Printed[]): Printed[] {
   return [...Map.groupBy(lines, ({ text }) => kindOfLine(text)).values()].map(([first]) => first!);
-}
-
-/** What a node says about its data while it recovers. These lines count even if an earlier boot had them, with other numbers. */
-function recoveryLines(lines: readonly Printed[], restart: Restart | undefined): Printed[] {
-  const places = new Set(restart?.after.map(({ place }) => place));
-  const own = lines.filter(({ place, text }) => places.has(place) && /^\S/.test(text));
-  const early = own.filter(({ atUs, text }) => atUs <= own[0]!.atUs + RECOVERY_US && ABOUT_DATA.test(kindOfLine(text)));
-  return firstOfEachKind(early).slice(0, WARNINGS_MAX);
 }
 
 function commandLines({ host, words, variables, files }: Launch): string[] {
@@ -132,22 +119,17 @@ function fileListings(launches: readonly Launch[]): ReportListing[] {
   }));
 }
 
-/** Each kind of error and warning, the lines of `recovery`, the beginning of the first crash, and the end. */
-function logListing(
-  host: string,
-  lines: readonly Printed[],
-  firstFault: number,
-  recovery: readonly Printed[],
-): ReportListing {
-  // Many servers complain at every boot, so the lines since the first fault are preferred.
-  const kinds = firstOfEachKind([...lines.filter(({ place }) => place > firstFault), ...lines]);
+/** Each kind of error, the warnings and lines about the data in the time of the steps, the last lines, and the first crash. */
+function logListing(host: string, lines: readonly Printed[], fromUs: number, toUs: number): ReportListing {
+  const earlier = lines.filter(({ atUs }) => atUs <= toUs);
+  const errors = earlier.filter(({ text }) => levelOf(text) === 'error');
+  const kinds = firstOfEachKind([...earlier.filter(({ atUs }) => atUs >= fromUs), ...errors]);
   const warnings = ['error', 'warning'].flatMap((level) => kinds.filter(({ text }) => levelOf(text) === level));
   const crash = lines.findIndex(({ text }) => CRASH.test(text));
   const chosen = new Set([
-    ...warnings.slice(0, WARNINGS_MAX),
+    ...[...warnings, ...kinds.filter(({ text }) => ABOUT_DATA.test(text))].slice(0, WARNINGS_MAX),
     ...(crash < 0 ? [] : lines.slice(crash, crash + CRASH_LINES)),
-    ...recovery,
-    ...lines.slice(-LAST_LINES),
+    ...earlier.slice(-LAST_LINES),
   ]);
   return {
     host,

@@ -1,6 +1,7 @@
 /** Adds the user's functions, files and lines to the steps of an explanation. */
 
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { sentenceOf } from '../../programs/linux/steps.ts';
 import { stackLines, stackText } from '../../report/explain/words.ts';
@@ -12,13 +13,7 @@ const SLEEPERS_MAX = 3;
 const OTHER_FAULTS_MAX = 6;
 /** A lighter step gets only its file and line. */
 const DECISIVE_WEIGHT = 5;
-const OWN_EVENTS: ReadonlySet<TraceEvent['type'] | undefined> = new Set([
-  'hold',
-  'failpoint',
-  'waits',
-  'sleep',
-  'wake',
-] as const);
+const OWN_EVENTS = ['hold', 'failpoint', 'waits', 'sleep', 'wake'] as const;
 
 function withStack(moment: Moment, event: TraceEvent | undefined): Moment {
   const stack = (moment.kind === 'event' && event !== undefined && 'stack' in event && event.stack) || [];
@@ -36,20 +31,6 @@ function waitLines(waiters: readonly Waiter[]): string[] {
   return [...groups]
     .slice(0, WAITS_SHOWN)
     .map(([where, { length }]) => `${length} ${length > 1 ? 'wait' : 'waits'} ${where}`);
-}
-
-const ONLY_OWN = "the other nodes wait there too; the service's `packages` adds the functions of libraries";
-
-/** Whether each of these waits is also that of every other node, as in a main function that serves requests. */
-function areUsual({ records, plan }: FailedRun, host: number, waiters: readonly Waiter[]): boolean {
-  const others = records.flatMap(({ event, host: other }) =>
-    event?.type === 'waits' && other !== host && other < plan.cluster.replicaCount
-      ? [new Set(event.waiters.map(({ stack }) => stackText(stack)))]
-      : [],
-  );
-  const isUsual = ({ stack, isAtLock }: Waiter): boolean =>
-    !isAtLock && others.every((each) => each.has(stackText(stack)));
-  return others.length > 0 && waiters.every(isUsual);
 }
 
 function ownMoments(run: FailedRun): Moment[] {
@@ -77,10 +58,7 @@ function ownMoments(run: FailedRun): Moment[] {
     const isSuspect = isBlamed || event.waiters.some(({ isAtLock }) => isAtLock);
     // The waits of healthy nodes say nothing about the one that is stuck.
     if (!isSuspect && finding.args['on'] !== undefined && finding.args['on'] !== nameOf(host)) return [];
-    const details = [
-      ...waitLines(event.waiters),
-      ...(isBlamed && areUsual(run, host, event.waiters) ? [ONLY_OWN] : []),
-    ];
+    const details = waitLines(event.waiters);
     // Hosts with one topic share a step, which shows the stacks of only one of them.
     const [weight, topic] = isSuspect ? [12, `waits ${host}`] : [4, details.join()];
     return [{ ...moment, text: sentenceOf(event), details, weight, topic }];
@@ -89,6 +67,6 @@ function ownMoments(run: FailedRun): Moment[] {
 
 export function withCode(run: FailedRun, moments: readonly Moment[]): Moment[] {
   const eventOf = ({ place }: Moment): TraceEvent | undefined => run.records[place]?.event;
-  const others = moments.filter((moment) => moment.kind !== 'event' || !OWN_EVENTS.has(eventOf(moment)?.type));
+  const others = moments.filter((moment) => moment.kind !== 'event' || !isOfType(eventOf(moment), ...OWN_EVENTS));
   return [...others, ...ownMoments(run)].map((moment) => withStack(moment, eventOf(moment)));
 }

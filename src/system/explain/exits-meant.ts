@@ -4,7 +4,7 @@ import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-event
 import { messageOf } from '../../plan/messages.ts';
 import { SECOND } from '../../sim/time.ts';
 import { isErrorLine } from './excerpt.ts';
-import { firstDisturbance } from './restart.ts';
+import { firstDisturbance } from './suspect-times.ts';
 
 type LifeEvent = Placed<EventOf<'exit' | 'restart' | 'print'>>;
 

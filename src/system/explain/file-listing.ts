@@ -1,75 +1,46 @@
-/** For a bug report: the file calls of one node before and after the restart with which a failure most likely began. */
+/** For a bug report: the file calls of one node in the time of the steps. */
 import { posix } from 'node:path';
 import type { FailedRun } from '../../engine/narrator.ts';
+import { eventsOf, isOfType } from '../../engine/recorded-events.ts';
+import { bareName } from '../../plan/site-words.ts';
 import { cut } from '../../report/explain/words.ts';
-import { secondsText } from '../../report/explanation.ts';
+import { type Step, secondsText } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
-import { lossNotes } from './notes.ts';
-import type { Restart } from './restart.ts';
-import type { ProgramLine } from './story.ts';
+import { SECOND } from '../../sim/time.ts';
+import { lossWords } from './notes.ts';
 
-const BEFORE_MAX = 40;
-const AFTER_MAX = 25;
-const LOSSES_MAX = 8;
-const LENGTH_MAX = 260;
-const CHANGES: ReadonlySet<string> = new Set(['write', 'sync-begin', 'rename', 'remove', 'truncate', 'failure']);
+const [LINES_MAX, LENGTH_MAX] = [60, 260];
 
-interface Call extends ProgramLine {
-  readonly type: string;
-  readonly path: string;
-  readonly callers: string;
-}
-
-function callsIn(lines: readonly ProgramLine[]): Call[] {
-  return lines.flatMap((line) => {
-    const { event } = line;
-    if (event === undefined || !('path' in event)) return [];
+/** The node is the one of the first step that changes a file or fails to. */
+export function fileListing(run: FailedRun, steps: readonly Step[]): ReportListing[] {
+  const { records } = run;
+  const changes = eventsOf(run, 'write', 'sync-begin', 'rename', 'remove', 'truncate', 'failure', 'short-write');
+  const first = changes.find(({ host, atUs }) => steps.some((step) => step.host === host && step.atUs === atUs));
+  if (first === undefined) return [];
+  const [fromUs, toUs] = [first.atUs - SECOND, steps.at(-1)!.atUs];
+  const calls = [...changes, ...eventsOf(run, 'stop', 'loss')]
+    .filter(({ host, atUs }) => host === first.host && atUs >= fromUs && atUs <= toUs)
     // Many servers create and remove an empty file to test a folder.
-    if (event.type === 'remove' && event.fromBytes === 0) return [];
-    const names = (event.stack ?? []).map(({ name }) => name.replace(/^.*\)\.|^\w+\./, ''));
-    const callers = [...new Set(names)].join(' < ');
-    return { ...line, type: event.type, path: event.path, callers };
+    .filter(({ event }) => event.type !== 'remove' || event.fromBytes > 0)
+    .sort((one, other) => one.place - other.place);
+  const folder = posix.dirname(first.event.path);
+  // Equal calls share a line, whatever their sizes are, until the next stop or error.
+  let stretch = 0;
+  const texts = calls.map(({ place, atUs, event }) => {
+    const callers = isOfType(event, 'stop', 'loss') ? [] : (event.stack ?? []).map(({ name }) => bareName(name));
+    const own = event.type === 'loss' ? `a power loss undoes ${lossWords(event.undone)}` : records[place]!.text;
+    const text = [own.replace(/^\S+: /, '').replaceAll(` ${folder}/`, ' '), callers.join(' < ')]
+      .filter(Boolean)
+      .join('  in ');
+    const subject = event.type === 'write' ? [event.path, event.formerPath, ...callers].join() : text;
+    if (isOfType(event, 'stop', 'failure')) stretch++;
+    return { time: secondsText(atUs), text, kind: `${stretch} ${subject}` };
   });
-}
-
-function commonFolder(paths: readonly string[]): string {
-  let folder = posix.dirname(paths[0] ?? '/');
-  while (folder !== '/' && !paths.every((path) => `${path}/`.startsWith(`${folder}/`))) folder = posix.dirname(folder);
-  return folder;
-}
-
-/** Calls of one function on one file share a line, which stands at the first of them. */
-function folded({ records }: FailedRun, calls: readonly Call[]): string[] {
-  const timeOf = ({ place }: Call): string => secondsText(records[place]!.atUs);
-  return [...Map.groupBy(calls, ({ type, path, callers }) => `${type} ${path} ${callers}`).values()].map((same) => {
-    const first = same[0]!;
-    const repeats = same.length > 1 ? ` (${same.length} such calls until ${timeOf(same.at(-1)!)})` : '';
-    return `${timeOf(first)}  ${first.text}${repeats}${first.callers && `  in ${first.callers}`}`;
+  const lines = [...Map.groupBy(texts, ({ kind }) => kind).values()].map(([call, ...more]) => {
+    const repeats = more.length > 0 ? ` (${more.length + 1} such calls until ${more.at(-1)!.time})` : '';
+    return `${call!.time}  ${cut(call!.text, LENGTH_MAX)}${repeats}`;
   });
-}
-
-export function fileListing(run: FailedRun, { host, atUs, losesPower, before, after }: Restart): ReportListing[] {
-  const earlier = callsIn(before).filter(({ type }) => CHANGES.has(type));
-  if (earlier.length === 0) return [];
-  const written = new Set(
-    earlier.flatMap(({ event, type, path }) => (event?.type === 'rename' ? event.to : type === 'write' ? path : [])),
-  );
-  const later = callsIn(after).filter(
-    ({ type, path }) => CHANGES.has(type) || (type === 'lookup' && written.has(path)),
-  );
-  const losses = new Set(lossNotes(run).flatMap((loss) => (loss.host === host && loss.atUs === atUs ? loss.text : [])));
-  const lines = [
-    ...folded(run, earlier).slice(-BEFORE_MAX),
-    `${secondsText(atUs)}  --- ${losesPower ? 'the power fails' : 'the process ends, and its writes are kept'} ---`,
-    ...[...losses].slice(0, LOSSES_MAX).map((text) => `${secondsText(atUs)}  --- this undoes ${text} ---`),
-    ...folded(run, later).slice(0, AFTER_MAX),
-  ];
-  const folder = commonFolder([...written].filter((path) => path.startsWith('/')));
-  return [
-    {
-      kind: 'calls',
-      title: `The last calls of ${run.nameOf(host)} on its files in ${folder} before its restart, and the first after it`,
-      lines: lines.map((line) => cut(line.replaceAll(` ${folder}/`, ' '), LENGTH_MAX)),
-    },
-  ];
+  const rest = lines.length > LINES_MAX ? [`and ${lines.length - LINES_MAX} later lines`] : [];
+  const title = `The calls of ${run.nameOf(first.host)} on its files in ${folder}, from a second before its first such step`;
+  return [{ kind: 'calls', title, lines: [...lines.slice(0, LINES_MAX), ...rest] }];
 }

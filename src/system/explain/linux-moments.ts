@@ -1,29 +1,21 @@
 /** Picks from the many writes, syncs and messages of Linux programs (src/programs/linux/steps.ts) those that a crash made matter. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { eventsOf, isOfType } from '../../engine/recorded-events.ts';
 import { addressOf } from '../../programs/kernel/packet.ts';
 import { contentOf } from '../../programs/linux/steps.ts';
-import type { OperationEvent, TraceEvent } from '../../sim/events.ts';
+import type { TraceEvent } from '../../sim/events.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { contradictionOf } from './notes.ts';
-import type { ProgramLine } from './story.ts';
+import { hasValue, hostsOf, type ProgramLine } from './story.ts';
 
 const WRITE_CALLS: ReadonlySet<string> = new Set(['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2']);
 const REFUSAL = /^([345]\d\d [A-Z]|-[A-Z]+ |\W*(?:ERR|[Ee]rror))/;
-const ROUTINE: ReadonlySet<TraceEvent['type']> = new Set([
-  'write',
-  'sync-begin',
-  'sync-end',
-  'delay',
-  'lookup',
-  'create',
-  'remove',
-  'truncate',
-]);
 
 /** Whether a busy server has such events by the thousand. */
 export function isRoutine(event: TraceEvent | undefined): boolean {
-  return event !== undefined && (ROUTINE.has(event.type) || ('excerpt' in event && event.excerpt === ''));
+  if (event !== undefined && 'excerpt' in event) return event.excerpt === '';
+  return isOfType(event, 'write', 'sync-begin', 'sync-end', 'delay', 'lookup', 'create', 'remove', 'truncate');
 }
 
 /** A write, with the line of its delay if it had one. */
@@ -59,82 +51,40 @@ function unfinishedWrites(lines: readonly ProgramLine[], losesPower: boolean): W
   return [...unsynced, ...unmade].sort((one, other) => one.line.place - other.line.place);
 }
 
-/** The names of the hosts that are not services, by their addresses. */
-function clientsOf({ plan: { cluster }, nameOf }: FailedRun): Map<string, string> {
-  const count = cluster.clientCount + (cluster.operated ? 2 : 0);
-  const hosts = Array.from({ length: count }, (_, at) => cluster.replicaCount + at);
-  return new Map(hosts.map((host) => [addressOf(host), nameOf(host)]));
-}
-
-type Answer = Extract<TraceEvent, { type: 'answer' | 'send' }> & { readonly place: number };
-type Pair = readonly [Write | undefined, Answer | undefined];
-
-/** One lifetime of a host's programs. */
-interface Life {
-  readonly lines: readonly ProgramLine[];
-  readonly answers: readonly Answer[];
-  /** Its unfinished writes, without those to files that nothing ever syncs or reads again. */
-  readonly writes: readonly Write[];
-}
-
-/** The answer that acknowledged an operation, and the write that was to store it. */
-function pairFor({ records }: FailedRun, life: Life, { client, callUs, returnUs, value = '' }: OperationEvent): Pair {
-  const isWithin = ({ place }: { place: number }): boolean =>
-    records[place]!.atUs >= callUs && records[place]!.atUs <= returnUs!;
-  const answer = life.answers.findLast((each) => each.address === addressOf(client) && isWithin(each));
-  const before = life.writes.filter(({ line }) => isWithin(line) && line.place < (answer?.place ?? 0));
-  const holding = life.lines.filter(({ event }) => event?.type === 'write' && event.values.includes(value));
-  const holds = ({ values }: Write): boolean => values?.includes(value) === true;
-  // If any copy of the value became durable, an early answer is not why it was lost.
-  if (holding.length > 0)
-    return [life.writes.filter(holds).length === holding.length ? before.find(holds) : undefined, answer];
-  const syncs = life.lines.filter((line) => isWithin(line) && line.event?.type === 'sync-end');
-  return [before.findLast(({ values }) => values === undefined || (values.length === 0 && syncs.length === 0)), answer];
-}
-
-/** Where no operation is known, the last answer that closely follows an unfinished write. */
-function lastPair({ records }: FailedRun, { writes, answers }: Life): Pair {
-  const write = writes.findLast(({ line }) => line.place < (answers.at(-1)?.place ?? 0));
-  const answer = write && answers.find(({ place }) => place > write.line.place);
-  return [write, answer && records[answer.place]!.atUs - records[write.line.place]!.atUs < SECOND ? answer : undefined];
-}
-
-/** For a failed check of the data: an acknowledgement whose write had not become durable when its host stopped. */
+/** For a failed check of the data: the last answer to a client that closely follows a write which a stop then left unfinished. */
 export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
-  const { property } = run.finding;
-  if (property === 'INV-RECOVERS' || property === 'INV-NO-EXCEPTION') return [];
-  const [clients, operations] = [clientsOf(run), contradictionOf(run)];
-  const writing = operations.filter(({ isWrite }) => isWrite);
-  const lasting = new Set(
-    lines.map(({ event }) => (event?.type === 'sync-begin' || event?.type === 'lookup' ? event.path : '')),
-  );
-  const startedAt = new Map<number, number>();
-  return run.records.flatMap(({ kind, host, atUs, event: stop }, end): Moment[] => {
-    if (kind === RECORD.start) startedAt.set(host, end);
-    if (stop?.type !== 'stop' || atUs > (operations.at(-1)?.returnUs ?? Infinity)) return [];
-    const own = lines.filter((line) => line.host === host && line.place > startedAt.get(host)! && line.place < end);
-    const answers = own.flatMap(({ place, event }) =>
-      event?.type === 'answer' && clients.has(event.address) && !REFUSAL.test(event.excerpt)
-        ? [{ ...event, place }]
-        : [],
-    );
-    const writes = unfinishedWrites(own, stop.cause === 'power-loss').filter(({ path }) => lasting.has(path));
-    const life = { lines: own, answers, writes };
-    const pairs = operations.length === 0 ? [lastPair(run, life)] : writing.map((each) => pairFor(run, life, each));
-    const [write, answer] = pairs.findLast((pair) => pair.every(Boolean)) ?? [];
-    if (write === undefined || answer === undefined) return [];
-    const step = (place: number, text: string): Moment => ({
-      place,
-      host,
-      kind: 'event',
-      text,
-      weight: 14,
-      topic: `${place}`,
+  const { records, plan, finding } = run;
+  if (finding.property === 'INV-RECOVERS' || finding.property === 'INV-NO-EXCEPTION') return [];
+  const clients = hostsOf(plan).slice(plan.cluster.replicaCount);
+  const operations = contradictionOf(run);
+  // Where the check names operations, only the time of their last write counts.
+  const { callUs = 0, returnUs, value } = operations.findLast(({ isWrite }) => isWrite) ?? {};
+  const timeOf = ({ place }: ProgramLine): number => records[place]!.atUs;
+  const isWithin = (line: ProgramLine): boolean => timeOf(line) >= callUs && timeOf(line) <= (returnUs ?? Infinity);
+  const mayHold = ({ values = [] }: Write): boolean => !value || values.length === 0 || hasValue(values, value);
+  // Nothing depends on a file that is never synced or read.
+  const lasting = new Set(eventsOf(run, 'sync-begin', 'lookup').map(({ event }) => event.path));
+  return eventsOf(run, 'stop').flatMap(({ host, atUs, place: end, event: { cause } }): Moment[] => {
+    if (atUs > (operations.at(-1)?.returnUs ?? Infinity) || (operations.length > 0 && returnUs === undefined))
+      return [];
+    const start = records.findLastIndex((each, at) => at < end && each.host === host && each.kind === RECORD.start);
+    const life = lines.filter((line) => line.host === host && line.place > start && line.place < end);
+    const answers = life.filter(isWithin).flatMap((line) => {
+      const { event } = line;
+      if (event?.type !== 'answer' || REFUSAL.test(event.excerpt)) return [];
+      return clients.filter((each) => addressOf(each) === event.address).map((client) => ({ ...line, event, client }));
     });
-    const values = writing.flatMap(({ value }, at) => (pairs[at]![0] === write && value) || []);
+    const write = unfinishedWrites(life, cause === 'power-loss')
+      .filter((each) => lasting.has(each.path) && isWithin(each.line) && mayHold(each))
+      .findLast(({ line }) => line.place < (answers.at(-1)?.place ?? 0));
+    const answer = write && answers.find(({ place }) => place > write.line.place);
+    if (write === undefined || answer === undefined || timeOf(answer) - timeOf(write.line) >= SECOND) return [];
+    const step = (place: number) => ({ place, host, kind: 'event', weight: 14, topic: `${place}` }) as const;
+    const blame = { mark: 'no fsync yet', path: write.path, values: value ? [value] : [] };
+    const text = `answers ${run.nameOf(answer.client)} before that write is synced: ${contentOf(answer.event)}`;
     return [
-      { ...step(write.line.place, write.line.text), blame: { mark: 'no fsync yet', path: write.path, values } },
-      step(answer.place, `answers ${clients.get(answer.address)} before that write is synced: ${contentOf(answer)}`),
+      { ...step(write.line.place), text: write.line.text, blame },
+      { ...step(answer.place), text },
     ];
   });
 }

@@ -2,29 +2,31 @@
 
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { isOfType, type Placed } from '../../engine/recorded-events.ts';
+import { eventsOf, isOfType, type Placed } from '../../engine/recorded-events.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
-import { cut, listText } from '../../report/explain/words.ts';
+import { listText } from '../../report/explain/words.ts';
+import type { Undone } from '../../sim/disk/undone.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { kindOfFile } from '../faults/crash-points/sites.ts';
-import { type LossNote, lossNotes } from './notes.ts';
-import { outageBegin } from './outage.ts';
-import { suspectFromUs } from './restart.ts';
+import { exitsMeant } from './exits-meant.ts';
+import { electionBeforeUs, fromHome, lossWords } from './notes.ts';
 import type { ProgramLine } from './story.ts';
+import { namedHosts, outageBegin, suspectFromUs } from './suspect-times.ts';
 
 const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
-const DETAIL_MAX = 240;
 
-export interface Loss extends LossNote {
+export interface Loss extends Omit<Placed<unknown>, 'event'> {
+  readonly change: Undone['change'];
+  /** Of a rename, the new name. */
+  readonly file: string;
+  readonly text: string;
   /** Where a program on that host next tried to read the file. */
   readonly lookup: number | undefined;
   /** Whether a later error line of any node has the file's name in it. */
   readonly isMentioned: boolean;
-  /** Whether it is mentioned, and was written only before its host first answered or started again. */
-  readonly isOfFirstBoot: boolean;
 }
 
 const briefPath = (path: string): string => path.replace(/^(\/[^/]+){3,}\/(?=[^/]+\/[^/]+\/?$)/, '');
@@ -43,20 +45,6 @@ function rankOf({ change, lookup, isMentioned }: Loss): number {
   return (lookup === undefined ? 8 : isMentioned ? 0 : 4) + byKind;
 }
 
-/** A loss is not blamed for an outage if its node kept running afterwards, and the cluster went on to acknowledge writes. */
-function unsurvived(run: FailedRun, lines: readonly ProgramLine[]): ReturnType<typeof lossNotes> {
-  const begin = outageBegin(run) ?? -1;
-  const exits = lines.filter(({ event }) => isOfType(event, 'exit', 'error-exit', 'crash'));
-  const starts = run.records.flatMap(({ kind, host }, place) =>
-    kind === RECORD.start && place < begin ? { host, place } : [],
-  );
-  return lossNotes(run).filter((note) => {
-    const follows = ({ host, place }: { host: number; place: number }): boolean =>
-      host === note.host && place > note.place;
-    return !starts.some(follows) || exits.some(follows);
-  });
-}
-
 const nodeNames = ({ plan, nameOf }: FailedRun): string[] =>
   Array.from({ length: plan.cluster.replicaCount }, (_, host) => nameOf(host));
 
@@ -70,16 +58,6 @@ function mayBeNeeded(run: FailedRun, file: string, atUs: number): boolean {
   const kinds = kindsOf(run, file);
   if (run.harmless?.some(({ kind, fromUs }) => kinds.includes(kind) && atUs >= fromUs)) return false;
   return needed.length === 0 || kinds.some((kind) => needed.includes(kind));
-}
-
-function isOfFirstBoot(lines: readonly ProgramLine[], loss: Pick<Loss, 'host' | 'place'>, file: string): boolean {
-  const path = posix.resolve(HOME, file);
-  const earlier = lines.filter(({ host, place }) => host === loss.host && place < loss.place);
-  const written = earlier.findLastIndex(({ event }) => event?.type === 'write' && event.path === path);
-  return (
-    written >= 0 &&
-    !earlier.slice(0, written).some(({ event }) => event?.type === 'answer' || event?.type === 'restart')
-  );
 }
 
 /** A panic has its level only in its first line, so the lines without one that follow an error at once count too. */
@@ -96,7 +74,14 @@ function errorLines({ records }: FailedRun, lines: readonly ProgramLine[]): Prog
 
 /** The likeliest cause comes first. A folder says nothing that the files in it do not. */
 export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] {
-  const notes = unsurvived(run, lines).filter(({ file, atUs }) => mayBeNeeded(run, file, atUs));
+  const notes = eventsOf(run, 'loss')
+    .map(({ event: { undone }, ...at }) => ({
+      ...at,
+      change: undone.change,
+      file: fromHome(undone.to ?? undone.path),
+      text: lossWords(undone),
+    }))
+    .filter(({ file, atUs }) => mayBeNeeded(run, file, atUs));
   if (notes.length === 0) return [];
   const distinct = new Map(notes.map((note) => [`${note.host} ${note.atUs} ${note.text}`, note]));
   const reads = Map.groupBy(lines, pathRead);
@@ -112,7 +97,7 @@ export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] 
       lookup !== undefined &&
       name.length > 3 &&
       errors.some((line) => isLater(line) && lettersOf(line.text).includes(name));
-    return { ...note, lookup, isMentioned, isOfFirstBoot: isMentioned && isOfFirstBoot(lines, note, file) };
+    return { ...note, lookup, isMentioned };
   });
   const isTold = ({ file }: Loss): boolean =>
     file.endsWith('/') && losses.some((other) => other.file !== file && other.file.startsWith(file));
@@ -125,7 +110,7 @@ export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] 
 }
 
 /** The losses in the files that a program has opened before this exit, unless it has since replaced or truncated them. */
-export function lossesBehind(exit: Placed<unknown>, lines: readonly ProgramLine[], losses: readonly Loss[]): Loss[] {
+function lossesBehind(exit: Placed<unknown>, lines: readonly ProgramLine[], losses: readonly Loss[]): Loss[] {
   const own = lines.filter(({ host, place }) => host === exit.host && place <= exit.place);
   const opened = own.slice(own.findLastIndex(({ event }) => event?.type === 'restart') + 1).map(pathRead);
   const lasting = losses.filter(({ host, place, file }) => {
@@ -141,22 +126,23 @@ export function lossesBehind(exit: Placed<unknown>, lines: readonly ProgramLine[
   return lasting.filter(({ atUs }) => times.includes(atUs));
 }
 
+/** A node that fails or stays behind may have been harmed only by its own losses, and the cluster only by those of that time. */
+export function suspectLosses(run: FailedRun, lines: readonly ProgramLine[], all: readonly Loss[]): readonly Loss[] {
+  const [exit] = exitsMeant(run);
+  if (exit !== undefined) return lossesBehind(exit, lines, all);
+  const named = run.finding.property === 'INV-RECOVERS' && outageBegin(run) === undefined ? namedHosts(run) : [];
+  const stoppedUs = new Map(eventsOf(run, 'stop').map(({ host, atUs }) => [host, atUs]));
+  if (named.length > 0) return all.filter(({ host, atUs }) => named.includes(host) && atUs === stoppedUs.get(host));
+  // A lost vote shows only at the next election.
+  const fromUs = suspectFromUs(run) ?? 0;
+  const electedUs = electionBeforeUs(run, fromUs);
+  return all.filter(({ atUs, change }) => atUs >= (change === 'rename' ? electedUs : fromUs));
+}
+
 function lossText(losses: readonly Loss[], shownMax: number): string {
   const sought = losses.filter(({ lookup }) => lookup !== undefined);
   const shown = [...new Set((sought.length > 0 ? sought : losses).map(({ text }) => text))].slice(0, shownMax);
   return listText([...shown, ...(losses.some(({ text }) => !shown.includes(text)) ? ['more'] : [])]);
-}
-
-/** What the step of a power loss adds below its text. */
-function lossDetails(losses: readonly Loss[], text: string): string[] {
-  const hidden = losses.filter(({ lookup, file }) => lookup !== undefined && !text.includes(file));
-  const names = [...new Set(hidden.map(({ file }) => posix.basename(file)))];
-  const early = losses.find((loss) => loss.isOfFirstBoot);
-  const details =
-    names.length > 0 ? [cut(`the node later looks for these changed files too: ${names.join(', ')}`, DETAIL_MAX)] : [];
-  if (early === undefined) return details;
-  const remedy = 'to test past this loss, set `bootMs: 40_000` or more beside `services`';
-  return [...details, `${posix.basename(early.file)} was written only in the first boot; ${remedy}`];
 }
 
 /** The lost files that may have stopped a node. A failed check of the data has its own evidence. */
@@ -177,9 +163,8 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
     const fault = run.records.findLastIndex((record) => record.kind === RECORD.fault && record.atUs === atUs);
     const place = Math.max(group[0]!.place, fault);
     const text = `the power loss undoes what was never synced: ${lossText(group, LOSSES_MAX)}`;
-    const details = sought.length > 0 ? lossDetails(group, text) : [];
     const isSuspect = atUs >= fromUs || group.some((loss) => sought.includes(loss));
-    return { place, host, kind: 'event', text, details, weight: isSuspect ? 12 : 6, topic: text };
+    return { place, host, kind: 'event', text, weight: isSuspect ? 12 : 6, topic: text };
   });
   const hostNames = new Set(nodeNames(run).length > 1 ? nodeNames(run) : []);
   const lookups = sought.map(

@@ -6,13 +6,12 @@ import { RECORD } from '../../sim/trace.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { chainOf, isOfNodes } from './chain/chain.ts';
 import { withCode } from './code-moments.ts';
-import { discardedFiles, shortWrites } from './damage.ts';
 import { isOfScrape, lineWeight } from './line-weights.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
-import { type Loss, lastRestartCause, lossesOf, lossMoments } from './losses.ts';
+import { type Loss, lastRestartCause, lossesOf, lossMoments, suspectLosses } from './losses.ts';
 import { contradictionOf, notedMoments } from './notes.ts';
-import { type ProgramLine, programLines } from './story.ts';
-import { suspectCalls, suspectLosses } from './suspect-calls.ts';
+import { hostsOf, type ProgramLine, programLines } from './story.ts';
+import { discardedFiles, discardingCalls, shortWrites, undoneCalls } from './suspect-calls.ts';
 import { suspectStatements } from './suspect-statements.ts';
 import { isAboutWaiting, waitMoments } from './waits.ts';
 
@@ -66,11 +65,16 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
 
 /** A word of the finding that more lines than this contain leads nowhere. */
 const CLUE_LINES_MAX = 40;
+/** These arguments of a finding are firedrill's own words. */
+const NO_CLUES = ['on', 'at', 'pending', 'assumes', 'hint', 'waitedUs'];
 
 /** Nodes talk all the time, so a failure that is `ofNodes` gets only the moments on which its chain may build. */
 function moments(run: FailedRun, ofNodes: boolean, source: Narrator['source'], fixed: Addresses): Moment[] {
-  const nameOf = (address: string): string =>
-    fixed.includes(address) ? run.nameOf(fixed.indexOf(address)) : hostAt(run, address);
+  const addresses = hostsOf(run.plan).map(addressOf);
+  const nameOf = (address: string): string => {
+    const host = (fixed.includes(address) ? fixed : addresses).indexOf(address);
+    return host < 0 ? address : run.nameOf(host);
+  };
   // An address that pods give up and take over does not stand for one host.
   const areFixed = (run.plan.settings?.[POD_ADDRESSES] ?? 'kept') === 'kept';
   const named = (text: string): string => (!areFixed ? text : withHostNames(text, nameOf));
@@ -87,8 +91,11 @@ function moments(run: FailedRun, ofNodes: boolean, source: Narrator['source'], f
     ...phaseMoments(run, losses),
     ...lossMoments(run, suspects),
     ...discardedFiles(run, lines),
-    ...shortWrites(run, lines),
-    ...(ofNodes ? suspectCalls(run, lines, suspects, early) : serviceMoments(run, all, lines, early, source)),
+    ...shortWrites(lines),
+    ...(ofNodes ? [] : serviceMoments(run, all, lines, early, source)),
+    ...early,
+    // An answer before a sync is the whole story of the files.
+    ...(ofNodes && early.length === 0 ? [...undoneCalls(run, lines, suspects), ...discardingCalls(run, lines)] : []),
     ...notedMoments(run),
   ];
 }
@@ -137,7 +144,7 @@ function serviceMoments(
       count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
     ];
   });
-  return [...said, ...early, ...waits];
+  return [...said, ...waits];
 }
 
 function phaseMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
@@ -157,12 +164,6 @@ export function withHostNames(text: string, nameOf: (address: string) => string)
   });
 }
 
-function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {
-  for (let host = 0; host < cluster.replicaCount + cluster.clientCount + (cluster.operated ? 2 : 0); host++)
-    if (addressOf(host) === address) return nameOf(host);
-  return address;
-}
-
 function wordsOf(text: string): string[] {
   return text.replace(/\\[nrt]/g, ' ').match(/[\w-]{3,}/g) ?? [];
 }
@@ -176,16 +177,8 @@ function numberClues({ args }: Finding): RegExp[] {
 
 /** Words of the finding that few lines have, such as the id of an order. */
 function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[], hasNumber: boolean): Set<string> {
-  const {
-    on: _on,
-    at: _at,
-    pending: _pending,
-    assumes: _assumes,
-    hint: _hint,
-    waitedUs: _waitedUs,
-    ...own
-  } = Object.fromEntries(shownArgs(args));
-  const values = Object.values(own)
+  const values = shownArgs(args)
+    .flatMap(([name, value]) => (NO_CLUES.includes(name) ? [] : value))
     .join(' ')
     .replace(/"\w+":/g, ' ');
   const all = [...wordsOf(site).filter((word) => /\d/.test(word)), ...wordsOf(values)];

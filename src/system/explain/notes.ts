@@ -141,23 +141,7 @@ export function noteLosses(world: World, { disk, id }: Machine): void {
 export const lossWords = (undone: Undone): string =>
   undoneText({ ...undone, path: fromHome(undone.path), ...(undone.to && { to: fromHome(undone.to) }) });
 
-const fromHome = (path: string): string => path.replace(/^\/app\//, '');
-
-export interface LossNote extends Omit<Placed<unknown>, 'event'> {
-  readonly change: Undone['change'];
-  /** Of a rename, the new name. */
-  readonly file: string;
-  readonly text: string;
-}
-
-export function lossNotes(run: FailedRun): LossNote[] {
-  return eventsOf(run, 'loss').map(({ event: { undone }, ...note }) => ({
-    ...note,
-    change: undone.change,
-    file: fromHome(undone.to ?? undone.path),
-    text: lossWords(undone),
-  }));
-}
+export const fromHome = (path: string): string => path.replace(/^\/app\//, '');
 
 /** The notes of a type that are about the finding of this run, and not about a further one. */
 export function notesOfFinding<Type extends TraceEvent['type']>(run: FailedRun, type: Type): Placed<EventOf<Type>>[] {

@@ -32,7 +32,7 @@ const WHICH_CALL = 'N counts these calls on the file in each thread, from when s
 const UNKNOWN: Recipe = { commands: [], note: 'firedrill knows no standard tool for this fault.' };
 const POWER_LOSS: Recipe = {
   commands: [],
-  note: 'No standard tool does this to a process, because kill -9 keeps unsynced data. Cut the power of a virtual machine.',
+  note: 'No standard tool does this to a process, because kill -9 keeps unsynced data. Try kill -9 and a restart first, and then cut the power of a virtual machine.',
 };
 
 function injected(call: Params[string] | undefined, effect: string, note: string, ...after: string[]): Recipe {

@@ -28,6 +28,15 @@ export function programLines(records: readonly TraceRecord[]): ProgramLine[] {
   });
 }
 
+/** Whether a value of the workload is among those that a call has. The byte after a value may happen to be a digit. */
+export const hasValue = (found: readonly string[], value: string): boolean =>
+  found.some((each) => each.startsWith(value));
+
+/** The numbers of the services, and then those of the clients and of the operator's hosts. */
+export const hostsOf = ({ cluster }: RunPlan): number[] => [
+  ...Array(cluster.replicaCount + cluster.clientCount + (cluster.operated ? 2 : 0)).keys(),
+];
+
 /** Everything that the programs did and every fault, a line each. */
 export function storyLines(system: System, plan: RunPlan, records: readonly TraceRecord[]): string[] {
   const names = system.hosts(plan).map(({ name }) => name);

@@ -252,9 +252,7 @@ it('a crash after a power loss has the write that an earlier kill had left witho
       sends(360, N1, N2),
       [400, N1, { type: 'exit' }],
     ]);
-  expect(after()).toMatch(
-    /lost\?\nA write to wal had no finished fsync.*writes wal.*killed.*page cache.*power loss.*loses a write/s,
-  );
+  expect(after()).toMatch(/lost\?\nA change to wal had no finished fsync.*writes wal.*killed.*page cache.*power loss/s);
   expect(after([200, N1, { type: 'sync-end', path: '/data/wal' }])).not.toContain('page cache');
 });
 
@@ -302,4 +300,58 @@ it("the stack of a child that has crashed does not stand under its parent's asse
   expect(explained('INV-NO-EXCEPTION', 'crash', args, [[100, N1, { type: 'exit' }]])).toContain(
     'It failed in poll_snapshot.\nJust before, another of its processes had crashed in write_snapshot.',
   );
+});
+
+const crashAfter = (...rows: Row[]): string =>
+  explained('INV-NO-EXCEPTION', 'panic', { on: 'n2', error: 'conflict' }, [...rows, [9_000, N2, { type: 'exit' }]]);
+
+it('a leader with a log of an older term is shown with its voter, although later elections were sound', () => {
+  const text = crashAfter(
+    ...leads(100, N2, 1, { op: 9 }),
+    ...leads(900, N1, 2, { op: 6 }),
+    state(950, N1, 'leader', 2, 6, { op: 6 }),
+    state(960, N3, 'follower', 2, 6, { op: 6 }),
+    prints(1_990, N3, 'INFO voted for n2 in term 3'),
+    ...leads(2_000, N2, 3, { op: 10 }),
+    ...[4, 5, 6].flatMap((term) => leads(1_000 * term, N3, term, { op: 10 + term })),
+  );
+  expect(text).toMatch(
+    /n3: "voted for n2 in term 3" {2}<- its log: 6 since term 2\n.*n2: leads in term 3 .*<- a log of term 1/,
+  );
+});
+
+it('a crash has the tail that its node has put into a snapshot before any newer value came', () => {
+  const rows = [...leads(50, N2, 1), writes(100, N2, 'v100'), outcome(600, 'v100', false), ...leads(900, N1, 2)];
+  expect(crashAfter(...rows, snapshot(8_000, 'v100'))).toMatch(
+    /It put v100 into a snapshot.*writes v100 to wal {2}<- on this node alone.*writes v100 to snap {2}<- as if committed/s,
+  );
+  expect(crashAfter(...rows)).not.toContain('alone');
+});
+
+it('a received snapshot is a step with its function, and one that the node has taken itself is not', () => {
+  const stored = (value: string): Row => writes(8_000, N2, value, [at('put', 3), at('handle_snapshot', 9)]);
+  const rows = [writes(100, N2, 'v100'), writes(200, N1, 'v101')];
+  expect(crashAfter(...rows, stored('v101'))).toContain('n2: receives a snapshot, in handle_snapshot  store.c:9');
+  expect(crashAfter(...rows, stored('v100'))).not.toContain('receives');
+});
+
+it('the first new line is neither about a peer nor one that the cluster has got over before', () => {
+  const text = lagAfter(
+    fault(110, N3, 'process.pause'),
+    prints(120, N3, 'INFO the log was rotated'),
+    fault(150, N2, 'disk.no-space'),
+    ...['connection closed by peer', 'INFO the log was rotated', 'the flusher has ended'].map((line) =>
+      prints(400, N2, line),
+    ),
+  );
+  expect(text.match(/".*"/g)).toEqual(['"the flusher has ended"']);
+});
+
+it('a duplicate has the node that first wrote it twice', () => {
+  const text = explained('INV-WORKLOAD', 'duplicated', { problem: 'k1 holds a value twice' }, [
+    ...contradiction(N1, N3).filter(([, , { isWrite }]) => !isWrite),
+    writes(1_500, N3, 'v101', [at('append', 7)]),
+    [3_000, -1, { type: 'duplicate', value: 'v101' }],
+  ]);
+  expect(text).toMatch(/n1: writes v101 to wal\n.*n3: writes v101 to wal, in append {2}store.c:7 {2}<- a second time/s);
 });

@@ -91,7 +91,9 @@ function wrongValue({ key, writers }: List, { by, values }: ListRead): Anomaly |
     const found = unwritten(value, writer, by);
     if (found !== null) return found;
   }
-  return new Set(values).size < values.length ? anomaly('duplicated', `${key} holds a value twice`, by) : null;
+  if (new Set(values).size === values.length) return null;
+  const value = values.find((each, at) => values.indexOf(each) < at)!;
+  return { ...anomaly('duplicated', `${key} holds a value twice`, by), duplicate: { value, hasOnlyMoved: false } };
 }
 
 function wrongState({ key, writers, successors }: List, { by, values, own }: ListRead): Anomaly | null {

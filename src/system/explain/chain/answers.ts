@@ -2,14 +2,17 @@
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { durationText } from '../../../report/duration.ts';
+import { countText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import type { OperationEvent } from '../../../sim/events.ts';
 import { termText } from '../../definition/terms.ts';
 import { contradictionOf, courseMoments, notesOfFinding } from '../notes.ts';
-import { namedHosts } from '../restart.ts';
-import { callLink } from './calls.ts';
+import { hasValue } from '../story.ts';
+import { namedHosts } from '../suspect-times.ts';
+import { callLink, holds, writeLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
+import { isOfSnapshot } from './first-wrong/acts.ts';
 import { fateOf, lifeIn } from './lost-write.ts';
 import { recoveryLines, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
@@ -19,6 +22,34 @@ const OPERATIONS_SHOWN = 3;
 
 const isDuplicate = ({ run }: Scene): boolean => notesOfFinding(run, 'duplicate').length > 0;
 const endOf = ({ callUs, returnUs }: OperationEvent): number => returnUs ?? callUs;
+
+/** The workload sends each value once. An adapter, a client library or a node may repeat it. */
+function repeatsOf(scene: Scene): Part {
+  const { value, hasOnlyMoved } = notesOfFinding(scene.run, 'duplicate')[0]!.event;
+  if (hasOnlyMoved) return { facts: [], links: [] };
+  const sends = scene
+    .all('send', 'message')
+    .filter(
+      ({ host, place }) => !scene.nodes.includes(host) && scene.run.records[place]!.text.split(/\W+/).includes(value),
+    );
+  const writes = scene.all('write').filter((write) => holds(write, value) && !isOfSnapshot(write));
+  const copies = writes.flatMap((write) =>
+    write.event.values.filter((each) => hasValue([each], value)).map(() => write),
+  );
+  const second = copies.find((write, at) =>
+    copies.slice(0, at).some(({ host, event }) => host === write.host && event.path === write.event.path),
+  );
+  const sent = `sends ${value} in ${countText(sends.length, 'request')}`;
+  const links = [
+    ...sends.slice(0, 1).map((send) => ({ ...scene.linkOf(send, sent, RANK.evidence), mark: sends[1] && 'retried' })),
+    ...(second ? [writeLink(scene, second, value, 'a second time')] : []),
+    ...writes.slice(0, 1).map((first) => writeLink(scene, first, value)),
+  ];
+  return {
+    facts: second ? [`${scene.names(second.host)} was the first to write ${value} to one file twice.`] : [],
+    links,
+  };
+}
 
 /** What the node knew that has given a wrong answer. */
 function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredUs: number): string[] {
@@ -101,15 +132,14 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const marked = markedCalls(scene, hosts, fate ? RANK.detail : RANK.context).filter(
     ({ atUs }) => atUs >= (life?.write.callUs ?? (isDuplicate(scene) ? Math.min(...timesUs) : 0)),
   );
+  const tail = isDuplicate(scene) ? repeatsOf(scene) : staleTail(scene, [host], Infinity, endOf(wrong));
   const sinceUs = life?.write.callUs ?? Math.min(...timesUs, ...marked.map(({ atUs }) => atUs));
   const around = aroundAnswer(scene, host, wrong, sinceUs);
-  const tail = isDuplicate(scene) ? undefined : staleTail(scene, [host], Infinity, endOf(wrong));
-  // A storage engine may rewrite dead entries, so a tail must not hide what a leader knew when it answered.
-  const parts = scene.stateOf(host, endOf(wrong))?.role === 'leader' ? [around, tail, fate] : [tail, around, fate];
   return {
-    facts: parts.flatMap((part) => part?.facts ?? []),
-    links: [...(tail?.links ?? []), ...(fate?.links ?? []), ...others.map(linkOf), ...marked, ...around.links],
-    end: { ...linkOf(wrong), afterFaultOn: host },
+    facts: [...tail.facts, ...around.facts, ...(fate?.facts ?? [])],
+    links: [...tail.links, ...(fate?.links ?? []), ...others.map(linkOf), ...marked, ...around.links],
+    // A duplicate is in the log, so it says nothing about the node that has shown it.
+    end: { ...linkOf(wrong), afterFaultOn: isDuplicate(scene) ? undefined : host },
     sinceUs,
     hosts,
     // Where the disks cannot be read, only a single voter is known to have had no other copy.
@@ -133,12 +163,12 @@ export function ofDifference(scene: Scene): Chain | undefined {
   return {
     facts: [
       ...elections.facts,
-      ...(tail?.facts ?? []),
+      ...tail.facts,
       ...(commits.size === 1 && !commits.has(undefined) ? [`Both nodes reported commit ${[...commits][0]}.`] : []),
       `${scene.names(...restarted) || 'Neither'} had restarted between ${secondsText(sinceUs)} and the comparison.`,
     ],
     links: [
-      ...(tail?.links ?? []),
+      ...tail.links,
       ...earlier,
       ...markedCalls(scene, hosts, RANK.context),
       ...elections.links,

@@ -1,11 +1,12 @@
 /** The calls of programs as short steps, each with the line of code that says most about it. */
 import { posix } from 'node:path';
-import type { Link } from '../../../engine/chain.ts';
-import { isOfType, type Placed } from '../../../engine/recorded-events.ts';
+import { type Link, RANK } from '../../../engine/chain.ts';
+import { type EventOf, isOfType, type Placed } from '../../../engine/recorded-events.ts';
 import { addressOf } from '../../../programs/kernel/packet.ts';
 import { sentenceOf } from '../../../programs/linux/steps.ts';
 import { durationText } from '../../../report/duration.ts';
 import type { CodeStack, TraceEvent } from '../../../sim/events.ts';
+import { hasValue } from '../story.ts';
 import type { Scene } from './scene.ts';
 
 type Call = Placed<TraceEvent>;
@@ -22,9 +23,7 @@ export function fileName(path: string): string {
   return name.length <= NAME_MAX ? name : `${name.slice(0, 9)}...${name.slice(-10)}`;
 }
 
-/** The byte after a value may happen to be a digit. */
-export const holds = ({ event }: Call, value: string): boolean =>
-  'values' in event && event.values.some((each) => each.startsWith(value));
+export const holds = ({ event }: Call, value: string): boolean => 'values' in event && hasValue(event.values, value);
 
 const stackOf = ({ event }: Call): CodeStack => ('stack' in event && event.stack) || [];
 
@@ -63,15 +62,12 @@ export function callLink(scene: Scene, call: Call, rank: number, otherwise?: str
     (event.type === 'short-write' &&
       scene.on(host, 0, atUs, 'write').findLast((each) => each.place < place && each.event.path === event.path)) ||
     call;
-  return {
-    atUs,
-    place,
-    host,
-    rank,
-    text: wordsOf(scene, call) ?? otherwise ?? scene.run.records[place]!.text.replace(/^.*?: /, ''),
-    stack: stackOf(begun),
-    frame: tellingFrame(scene, begun),
-  };
+  const text = wordsOf(scene, call) ?? otherwise ?? scene.run.records[place]!.text.replace(/^.*?: /, '');
+  return { ...scene.linkOf(call, text, rank), stack: stackOf(begun), frame: tellingFrame(scene, begun) };
+}
+
+export function writeLink(scene: Scene, write: Placed<EventOf<'write'>>, what: string, mark?: string): Link {
+  return { ...callLink(scene, write, RANK.evidence), text: `writes ${what} to ${fileName(write.event.path)}`, mark };
 }
 
 /** Where the order of some calls matters, they are shown in the function that makes them all. */

@@ -9,9 +9,9 @@ import { memberLinks } from './elections.ts';
 import { withEvidence } from './evidence.ts';
 import { ofExit } from './exits.ts';
 import { markedCalls } from './files.ts';
+import { installs } from './first-wrong/acts.ts';
 import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
-import { withOwnWords } from './own-words.ts';
-import { messageIn, printLink } from './printed.ts';
+import { messageIn, printLink, withOwnWords } from './printed.ts';
 import { Scene } from './scene.ts';
 import { ofLag, ofOtherCheck, ofOutage } from './stalls.ts';
 import { ofWrongState } from './states.ts';
@@ -59,14 +59,17 @@ function asides(scene: Scene, { hosts, sinceUs, end, lostValue }: Chain): Link[]
 /** What firedrill itself has last noted about the nodes, such as that one still sends to an address that is gone. */
 function noteLinks(scene: Scene, { end }: Chain): Link[] {
   const notes = scene.all('node').filter(({ atUs }) => atUs <= end.atUs);
-  return notes.slice(-NOTES_SHOWN).map(({ atUs, place, host, event }) => ({
-    atUs,
-    place,
-    host,
-    text: event.words,
-    rank: RANK.detail,
-    isWhole: true,
-  }));
+  return notes
+    .slice(-NOTES_SHOWN)
+    .map((note) => ({ ...scene.linkOf(note, note.event.words, RANK.detail), isWhole: true }));
+}
+
+/** A snapshot replaces all that a node has, so the last one that the nodes concerned have received is always shown. */
+function installLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
+  const all = hosts.flatMap((host) => installs(scene, host)).filter(({ atUs }) => atUs <= end.atUs);
+  const last = all.sort((one, other) => one.place - other.place).slice(-1);
+  const shown = last.filter(({ atUs }) => atUs >= sinceUs || hosts.length < scene.nodes.length);
+  return shown.map((link) => ({ ...link, rank: link.atUs >= sinceUs ? RANK.context : RANK.detail }));
 }
 
 /** Whether a check of firedrill's own has found the nodes at fault, and no check that a user or a scenario has written. */
@@ -93,7 +96,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       ...fatal.map(({ atUs, host, event }) =>
         scene.linkAt(atUs, host, `fails: "${messageIn(event.line)}"`, RANK.evidence),
       ),
-      ...(chain.isLocal ? [] : memberLinks(scene, chain.end.atUs)),
+      ...(chain.isLocal ? [] : [...memberLinks(scene, chain.end.atUs), ...installLinks(scene, chain)]),
       ...chain.links,
       ...noteLinks(scene, chain),
       ...asides(scene, chain),

@@ -6,6 +6,7 @@ import { SECOND } from '../../../sim/time.ts';
 import { termText } from '../../definition/terms.ts';
 import { BECOMES_LEADER, COUNTS_VOTES, GRANTS_VOTE } from '../printed-words.ts';
 import { holds } from './calls.ts';
+import { installs } from './first-wrong/acts.ts';
 import { messageIn, printLink } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
@@ -51,33 +52,56 @@ export function voteLinks(scene: Scene, election: Election, rank: number, prefer
   return line === undefined ? [] : [printLink(line, rank)];
 }
 
-/** The newest value that was acknowledged before an election, if the writes of others show it and those of the winner do not. */
-function missedBy(scene: Scene, election: Election): string | undefined {
+/** What shows that the winner of an election lacks committed entries, with the words for the arrows of it and of a voter. */
+interface Flaw {
+  readonly fact: string;
+  readonly mark: string;
+  markOf(voter: number): string | undefined;
+}
+
+/** The newest value that was acknowledged before an election is in the writes of others, and not in those of the winner. */
+function missedValue(scene: Scene, election: Election): Flaw | undefined {
+  const { host } = election;
   const atUs = wonUs(scene, election);
   const value = scene.all('outcome').findLast((each) => each.atUs < atUs && each.event.isProgress && each.event.value)
     ?.event.value;
-  const writers = scene
-    .all('write')
-    .filter((write) => value !== undefined && write.atUs <= election.atUs && holds(write, value));
-  return writers.length > 0 && writers.every(({ host }) => host !== election.host) ? value : undefined;
+  const writes = scene.all('write').filter((write) => value && write.atUs <= election.atUs && holds(write, value));
+  if (writes.length === 0 || writes.some((write) => write.host === host)) return undefined;
+  // A snapshot may hold the value in a form that cannot be recognised.
+  if (installs(scene, host).some((each) => each.atUs > writes[0]!.atUs && each.atUs < atUs)) return undefined;
+  return {
+    fact: `${scene.names(host)} was elected although none of its writes shows ${value}, which had been acknowledged.`,
+    mark: `without ${value}`,
+    markOf: (voter) => (writes.some((write) => write.host === voter) ? `it had written ${value}` : undefined),
+  };
+}
+
+/** The first state with the end that a node's log had at that time. Its last entry cannot be of a later term than that state. */
+function lastGrowth(scene: Scene, host: number, atUs: number): EventOf<'state'> | undefined {
+  const states = scene.on(host, 0, atUs, 'state').map(({ event }) => event);
+  const op = states.at(-1)?.op;
+  return op === undefined ? undefined : states[states.findLastIndex((state) => state.op !== op) + 1];
 }
 
 /** A winner whose log has not grown since a term before that of the former leader cannot have what that leader has committed. */
-function olderLogFacts(scene: Scene, election: Election, former: Election | undefined): string[] {
-  const formerTerm = former?.event.term;
-  if (former === undefined || formerTerm === undefined) return [];
+function olderLog(scene: Scene, election: Election): Flaw | undefined {
   const atUs = wonUs(scene, election) - 1;
-  const states = scene.on(election.host, 0, atUs, 'state').map(({ event }) => event);
-  const { op, commit = Infinity } = states.at(-1) ?? {};
-  const since = states[states.findLastIndex((state) => state.op !== op) + 1];
-  const term = since?.term ?? Infinity;
-  const committed =
-    scene.on(former.host, 0, atUs, 'state').findLast(({ event }) => event.term === formerTerm)?.event.commit ?? 0;
-  if (op === undefined || term >= formerTerm || committed <= commit) return [];
+  const former = scene.all('election').findLast(({ place }) => place < election.place);
+  const since = lastGrowth(scene, election.host, atUs);
+  if (former === undefined || since === undefined || (since.term ?? Infinity) >= (former.event.term ?? 0))
+    return undefined;
+  const own = scene.stateOf(election.host, atUs);
+  const led = scene.on(former.host, 0, atUs, 'state').findLast(({ event }) => event.term === former.event.term)?.event;
+  if ((led?.commit ?? 0) <= (own?.commit ?? Infinity)) return undefined;
   const [winner, before] = [scene.names(election.host), scene.names(former.host)];
-  return [
-    `${winner} won with a log that had ended at ${op} since ${termText(since!)}, and ${before} had committed ${committed} in ${termText(former.event)}.`,
-  ];
+  return {
+    fact: `${winner} won with a log that had ended at ${since.op} since ${termText(since)}, and ${before} had committed ${led!.commit} in ${termText(former.event)}.`,
+    mark: `a log of ${termText(since)}`,
+    markOf(voter) {
+      const grown = lastGrowth(scene, voter, atUs);
+      return grown && `its log: ${grown.op} since ${termText(grown)}`;
+    },
+  };
 }
 
 /** A leader that came and went between two polls is known only by its own line. */
@@ -94,26 +118,26 @@ function unpolledLeaders(scene: Scene, fromUs: number, toUs: number): Link[] {
   return own.slice(-1).map((line) => printLink(line, RANK.context));
 }
 
-/** Of the elections between two times, one whose winner lacks an acknowledged value and the last, with the leader before them. */
+/** The last election between two times, and the leader before it. A flawed one is shown with its vote, however long ago it was. */
 export function electionsUntil(scene: Scene, fromUs: number, toUs: number, showsVote = false): Part {
   const all = scene.all('election').filter((each) => wonUs(scene, each) <= toUs);
+  const flawOf = (each: Election): Flaw | undefined => missedValue(scene, each) ?? olderLog(scene, each);
   const recent = all.filter(({ atUs }) => atUs >= fromUs);
-  const lacking = recent.find((each) => missedBy(scene, each));
-  const main = lacking ?? recent.at(-1);
+  const flawed = recent.find(flawOf) ?? all.findLast(flawOf);
+  const [main, flaw] = [flawed ?? recent.at(-1), flawed && flawOf(flawed)];
   const former = all[(main === undefined ? all.length : all.indexOf(main)) - 1];
   const links = unpolledLeaders(scene, Math.max(fromUs, former?.atUs ?? 0), toUs);
   if (former !== undefined) links.push({ ...electionLink(scene, former, RANK.context), afterFaultOn: undefined });
   if (main === undefined) return { facts: [], links };
-  if (lacking !== undefined || showsVote) links.unshift(...voteLinks(scene, main, RANK.context, 'vote'));
-  const elected = electionLink(scene, main, RANK.evidence);
-  if (lacking === undefined) return { facts: olderLogFacts(scene, main, former), links: [elected, ...links] };
-  const value = missedBy(scene, lacking);
-  if (lacking !== recent.at(-1)) links.push(electionLink(scene, recent.at(-1)!, RANK.detail));
+  const votes = flaw || showsVote ? voteLinks(scene, main, flaw ? RANK.evidence : RANK.context, 'vote') : [];
+  if (flaw && main !== all.at(-1)) links.push(electionLink(scene, all.at(-1)!, RANK.context));
   return {
-    facts: [
-      `${scene.names(main.host)} was elected although none of its writes shows ${value}, which had been acknowledged.`,
+    facts: flaw ? [flaw.fact] : [],
+    links: [
+      { ...electionLink(scene, main, RANK.evidence), mark: flaw?.mark },
+      ...votes.map((vote) => ({ ...vote, mark: vote.host === main.host ? undefined : flaw?.markOf(vote.host) })),
+      ...links,
     ],
-    links: [{ ...elected, mark: `without ${value}` }, ...links],
   };
 }
 
@@ -125,6 +149,5 @@ export function memberLinks(scene: Scene, toUs: number): Link[] {
   const words = lists.map(({ event }) => event.voters!.toSorted().join(' '));
   const at = words.findLastIndex((each) => each !== words.at(-1));
   if (at < 0) return [];
-  const { atUs, place, host } = lists[at + 1]!;
-  return [{ atUs, place, host, text: `has the voters ${words[at + 1]} (before: ${words[at]})`, rank: RANK.context }];
+  return [scene.linkOf(lists[at + 1]!, `has the voters ${words[at + 1]} (before: ${words[at]})`, RANK.context)];
 }

@@ -3,6 +3,7 @@ import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { partOf } from '../../../faults/kind.ts';
 import { neededFilesOf } from '../../../plan/losses.ts';
 import { kindsOf } from '../losses.ts';
+import { hasValue } from '../story.ts';
 import { kindOfName } from './calls.ts';
 import type { Scene } from './scene.ts';
 
@@ -29,8 +30,7 @@ function isNeeded(scene: Scene, { atUs, host, place, blame }: Link): boolean {
 /** What ties a suspect call to the failure: its value, its file, or a changed run. */
 function evidenceFor(scene: Scene, { lostValue, failedFiles = [], end, links }: Chain, link: Link): string | undefined {
   const { path, values = [], isError } = link.blame!;
-  // The byte after a value may happen to be a digit.
-  if (lostValue !== undefined && values.some((value) => value.startsWith(lostValue)))
+  if (lostValue !== undefined && hasValue(values, lostValue))
     return `it is about ${lostValue}, which too few disks had`;
   const isOfFile = (file: string | undefined): boolean => !!file && !!path && kindOfName(file) === kindOfName(path);
   // Any power loss takes the end of a log. Where an error has harmed that file too, the file speaks only for the error.

@@ -15,9 +15,10 @@ import { exitsMeant } from '../exits-meant.ts';
 import { electionBeforeUs } from '../notes.ts';
 import { callLink, fileName, kindOfName } from './calls.ts';
 import { electionsUntil } from './elections.ts';
-import { diskErrors, lossLinks, lostAfterRestart, markedCalls, withFormerPaths } from './files.ts';
+import { diskErrors, lossLinks, markedCalls, withFormerPaths } from './files.ts';
 import { messageIn, recoveryLines, unusualLines } from './printed.ts';
 import type { Scene } from './scene.ts';
+import { staleTail } from './stale-tail.ts';
 
 interface Exit {
   readonly host: number;
@@ -65,14 +66,13 @@ function errorsBehind(scene: Scene, { host, startedUs, toUs, isLocal }: Exit, pa
   const ignored = [...own, ...peers.flatMap((peer) => diskErrors(scene, peer, used, toUs))].find(
     ({ length }) => length > 1,
   );
-  const isEarly = !isLocal && toUs - startedUs < START_US_MAX;
   // The harm of a failed sync may show only in a later file, so the error before the last one counts too.
   const unhandled = [...new Map(own.flatMap(([error]) => (error?.blame ? [[error.place, error]] : []))).values()];
   const [latest, ...earlier] = unhandled.slice(0, ERRORS_SHOWN);
   const last = latest
     ? [latest, ...earlier.map((error) => ({ ...error, blame: { ...error.blame, facts: [] } }))]
     : own.find(({ length }) => length > 0);
-  return ignored ?? last ?? (isEarly ? lostAfterRestart(scene, host, startedUs) : []);
+  return ignored ?? last ?? [];
 }
 
 /** What a node had done to its files before a start that fails on them. */
@@ -98,14 +98,10 @@ function ofFiles(scene: Scene, { host, startedUs, toUs }: Exit, paths: readonly 
     .slice(-FILES_SHOWN)
     .map((each) => ({ ...callLink(scene, each, RANK.context), beforeStop: true }));
   // A file that was left behind long ago shows only when the node next reads its files.
-  const writes = paths.flatMap(
-    (path) => changes.findLast(({ event }) => event.type === 'write' && event.path === path) ?? [],
-  );
-  return [
-    ...losses,
-    ...last.toReversed(),
-    ...writes.slice(-FILES_SHOWN).map((each) => callLink(scene, each, RANK.aside)),
-  ];
+  const left = paths
+    .slice(-FILES_SHOWN)
+    .flatMap((path) => changes.findLast(({ event }) => event.type === 'write' && event.path === path) ?? []);
+  return [...losses, ...last.toReversed(), ...left.map((each) => callLink(scene, each, RANK.aside))];
 }
 
 /** A recovery that has thrown data away is the first suspect for a crash soon after it. */
@@ -157,6 +153,7 @@ export function ofExit(scene: Scene): Chain | undefined {
   const lead = isLocal
     ? { facts: [], links: ofFiles(scene, exit, paths) }
     : electionsUntil(scene, electedUs, toUs, true);
+  const tail = staleTail(scene, isLocal ? [] : [host], electionBeforeUs(scene.run, electedUs - 1), toUs);
   const said = unusualLines(scene, [host], Math.max(startedUs, toUs - SECOND), toUs, 3).filter(
     ({ text }) => !words.includes(text.slice(1, -1)) && !text.includes(words),
   );
@@ -177,10 +174,11 @@ export function ofExit(scene: Scene): Chain | undefined {
   return {
     symptom: `${scene.names(host)} failed${isLocal ? ' at its start' : ''}${words && `: ${words}`}`,
     opening: first && `${scene.names(host)} first failed at ${secondsText(toUs)}${words && ` (${cut(words, 160)})`}.`,
-    facts: [...lead.facts, ...where, ...removalFacts(scene, exit), ...start],
+    facts: [...lead.facts, ...tail.facts, ...where, ...removalFacts(scene, exit), ...start],
     links: [
       ...errorsBehind(scene, exit, paths),
       ...lead.links,
+      ...tail.links,
       ...said,
       ...(isLocal ? [] : markedCalls(scene, [host], RANK.detail)),
     ],

@@ -14,10 +14,11 @@ const ERRORS_MAX = 10;
 
 /** The calls that src/system/explain/suspect-calls.ts has found. */
 export function markedCalls(scene: Scene, hosts: readonly number[], rank: number): Link[] {
-  return scene.moments.flatMap(({ place, host, text, mark, blame }): Link[] => {
+  return scene.moments.flatMap(({ place, host, text, blame }): Link[] => {
     const { atUs, event } = scene.run.records[place] ?? {};
-    if (!(mark ?? blame) || event === undefined || (scene.nodes.includes(host) && !hosts.includes(host))) return [];
-    return [{ ...callLink(scene, { place, host, atUs: atUs!, event }, rank, text), mark, blame, beforeStop: true }];
+    if (blame === undefined || event === undefined || (scene.nodes.includes(host) && !hosts.includes(host))) return [];
+    const link = callLink(scene, { place, host, atUs: atUs!, event }, rank, text);
+    return [{ ...link, blame, beforeStop: true, ...(event.type === 'restart' && { afterFaultOn: host }) }];
   });
 }
 
@@ -76,28 +77,4 @@ export function lossLinks(scene: Scene, host: number, paths: readonly string[], 
   const { undone } = loss.event;
   const what = undoneText({ ...undone, path: fileName(undone.path), ...(undone.to && { to: fileName(undone.to) }) });
   return [{ ...scene.linkAt(loss.atUs, host, `loses ${what}`, RANK.evidence), afterFaultOn: host }];
-}
-
-/** A killed program leaves its writes in the page cache. The next one reads them, and may take them for durable. */
-export function lostAfterRestart(scene: Scene, host: number, startedUs: number): Link[] {
-  const stoppedUs = scene.on(host, 0, startedUs, 'stop').at(-1)?.atUs ?? startedUs;
-  const restart = scene.on(host, 0, stoppedUs - 1, 'restart').at(-1);
-  if (restart === undefined) return [];
-  const bootedUs =
-    scene.on(host, 0, restart.atUs, 'stop').findLast(({ event }) => event.cause === 'power-loss')?.atUs ?? 0;
-  for (const { path, change } of scene.on(host, stoppedUs, startedUs, 'loss').map(({ event }) => event.undone)) {
-    if (change !== 'write' && change !== 'growth') continue;
-    const calls = scene
-      .on(host, bootedUs + 1, stoppedUs, 'write', 'sync-end')
-      .filter(({ event }) => event.path === path);
-    const write = calls[calls.findLastIndex(({ event }) => event.type === 'sync-end') + 1];
-    if (write === undefined || write.place > restart.place) continue;
-    const facts = [`A write to ${fileName(path)} had no finished fsync, even after a restart, when the power failed.`];
-    return [
-      { ...callLink(scene, write, RANK.evidence), blame: { path, facts, mark: 'no fsync yet' } },
-      { ...callLink(scene, restart, RANK.evidence, 'starts with that write in the page cache'), afterFaultOn: host },
-      ...lossLinks(scene, host, [path], stoppedUs, startedUs),
-    ];
-  }
-  return [];
 }

@@ -2,7 +2,6 @@
 
 import { type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
-import { durationText } from '../../../report/duration.ts';
 import { countText, stackText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import type { DurableCopy, OperationEvent } from '../../../sim/events.ts';
@@ -10,11 +9,11 @@ import { SECOND } from '../../../sim/time.ts';
 import { RECORD } from '../../../sim/trace.ts';
 import { contradictionOf } from '../notes.ts';
 import { programLines } from '../story.ts';
-import { callLink, callLinks, fileName, holds } from './calls.ts';
+import { callLink, callLinks, fileName, holds, writeLink } from './calls.ts';
 import { wonUs } from './elections.ts';
 import type { Part, Scene } from './scene.ts';
+import { loneLink, tailsOf } from './stale-tail.ts';
 
-const LONE_US = SECOND / 2;
 const COPIES_SHOWN = 6;
 
 interface Fate extends Part {
@@ -126,40 +125,19 @@ function unwrittenOn(scene: Scene, hosts: readonly number[], { value, write }: L
   const blame = { mark: `${value} not written`, values: [value] };
   const links: Link[] = [{ ...callLink(scene, sent, RANK.evidence), blame, beforeStop: true }];
   if (late !== undefined) {
-    links.push({ ...callLink(scene, late, RANK.evidence), text: `writes ${value}` });
+    links.push(writeLink(scene, late, value));
     return { facts: [`${name} sent to a peer meanwhile, and wrote it only after the acknowledgement.`], links };
   }
   const facts = [
     `${name} sent to a peer meanwhile, but wrote ${value} to no file${stoppedUs < Infinity ? ' before it stopped' : ''}.`,
   ];
-  const tail = scene.on(host, 0, write.callUs, 'write').findLast((each) => loneValueIn(scene, each));
-  if (tail === undefined) return { facts, links };
-  const lone = loneValueIn(scene, tail);
+  // A later leader has to replace such a tail of the node's log.
+  const lone = tailsOf(scene, [host], write.callUs).at(-1)?.values.at(-1);
+  if (lone === undefined) return { facts, links };
   return {
-    facts: [
-      ...facts,
-      `Earlier ${name} had written ${lone}, which no other node had written ${durationText(LONE_US)} later.`,
-    ],
-    links: [
-      ...links,
-      {
-        ...callLink(scene, tail, RANK.evidence),
-        text: `writes ${lone}`,
-        mark: 'on this node alone',
-        afterFaultOn: host,
-      },
-    ],
+    facts: [...facts, `Earlier ${name} had written ${lone[0]}, which no other node had.`],
+    links: [...links, loneLink(scene, lone)],
   };
-}
-
-/** A value that one node writes alone is in a tail of its log, which a later leader has to replace. */
-function loneValueIn(scene: Scene, { host, atUs, event }: Placed<EventOf<'write'>>): string | undefined {
-  const last = event.values.at(-1);
-  const value =
-    last && scene.all('outcome').findLast((each) => each.event.value && last.startsWith(each.event.value))?.event.value;
-  const isShared = (other: Placed<EventOf<'write'>>): boolean =>
-    other.host !== host && other.atUs <= atUs + LONE_US && holds(other, value!);
-  return value && !scene.all('write').some(isShared) ? value : undefined;
 }
 
 /** The trace of a Node program has the beginning of what it writes, and its line of code. */
@@ -239,12 +217,8 @@ export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
       links: [acknowledged, ...(isLost ? endOfCopy(scene, life, failedUs) : [])],
     };
   }
-  const why = shortfall(
-    scene,
-    life,
-    voters.filter((node) => !holders.includes(node)),
-    answeredUs,
-  );
+  const lacking = voters.filter((node) => !holders.includes(node));
+  const why = shortfall(scene, life, lacking, answeredUs);
   return {
     isLost: true,
     facts: [`${durable}.`, ...why.facts],

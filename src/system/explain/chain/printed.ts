@@ -1,9 +1,9 @@
-import { type Link, RANK } from '../../../engine/chain.ts';
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../../plan/line-kinds.ts';
 import { withoutColours } from '../../../plan/log-line.ts';
 import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY, ABOUT_TRANSFER } from '../printed-words.ts';
-import { firstDisturbance } from '../restart.ts';
+import { firstDisturbance } from '../suspect-times.ts';
 import type { Scene } from './scene.ts';
 
 export type Print = Placed<EventOf<'print'>>;
@@ -12,6 +12,8 @@ const LEVEL = /^\W?([A-Z] \||(INFO?|WARN(ING)?|WRN|DEBUG|NOTICE|info|warn)\b\W?)
 const LOGGER = /^(?!panic|error|fatal)[a-z][\w./-]*: /;
 /** Zeros that pad an id, and the end of a long hexadecimal one, take the room of the message. */
 const PADDING = /(?<=\b[a-z])0{2,}(?=\d)|(?<=\b(?=\d*[a-f])[\da-f]{4})[\da-f]{12}\b/g;
+/** A line of a backtrace says nothing by itself, even if its function is called `replyError`. */
+const FRAME = /\+0x[\da-f]+\)/;
 const ID = /\[[\d:.-]+\] /g;
 
 /** Without what a logger puts before each message. */
@@ -25,15 +27,26 @@ export function printLink({ atUs, place, host, event }: Print, rank: number): Li
   return { atUs, place, host, rank, text: `"${messageIn(event.line)}"` };
 }
 
+const kindOf = ({ event }: Print): string => kindOfLine(event.line);
+
+/** The kinds of lines that passing runs have, or this one before its first fault, and those of the lines that `isRoutine`. */
+function usualKinds(scene: Scene, isRoutine: (line: Print) => boolean): Set<string> {
+  const calmUntil = firstDisturbance(scene.run);
+  const passed = (scene.run.passing ?? [])
+    .flat()
+    .flatMap(({ event }) => (event?.type === 'print' ? kindOfLine(event.line) : []));
+  const routine = scene
+    .all('print')
+    .filter((line) => line.place < calmUntil || FRAME.test(line.event.line) || isRoutine(line));
+  return new Set(['', ...passed, ...routine.map(kindOf)]);
+}
+
 function weightOf({ event: { line } }: Print): number {
   const weight = { error: 3, warning: 1, other: 0 }[levelOf(line)] + (ABOUT_DATA.test(line) ? 2 : 0);
   return ABOUT_PEERS.test(line) ? weight - 3 : weight;
 }
 
-/**
- * Warnings and lines about the data, the weightiest and latest first. A kind is left out if a node printed it before the
- * first fault, or if another node prints it in the same time.
- */
+/** Warnings and lines about the data, the weightiest and latest first, unless another node prints them in the same time. */
 export function unusualLines(
   scene: Scene,
   hosts: readonly number[],
@@ -41,14 +54,7 @@ export function unusualLines(
   toUs: number,
   count: number,
 ): Link[] {
-  const calmUntil = firstDisturbance(scene.run);
-  const kindOf = ({ event }: Print): string => kindOfLine(event.line);
-  const usual = new Set(
-    scene
-      .all('print')
-      .filter(({ place, host, atUs }) => place < calmUntil || (!hosts.includes(host) && atUs >= fromUs && atUs <= toUs))
-      .map(kindOf),
-  );
+  const usual = usualKinds(scene, ({ host, atUs }) => !hosts.includes(host) && atUs >= fromUs && atUs <= toUs);
   const lines = hosts
     .flatMap((host) => scene.on(host, fromUs, toUs, 'print'))
     .filter((line) => /^\S/.test(line.event.line) && weightOf(line) > 0 && !usual.has(kindOf(line)));
@@ -95,4 +101,49 @@ export function lastTransfer(
     .flatMap((each) => scene.on(each, fromUs, toUs, 'print'))
     .sort((one, other) => one.place - other.place)
     .findLast(({ event: { line } }) => ABOUT_TRANSFER.test(line) && !isOfOther(line));
+}
+
+/** A node often names the cause of a failure in its first unusual line, and prints only consequences after that. */
+function firstNewLines(scene: Scene, { hosts, sinceUs, end }: Chain): Print[] {
+  const hits = scene
+    .all('fault', 'failure', 'last-restart')
+    .filter(
+      ({ host, event }) =>
+        event.type === 'last-restart' || ('hosts' in event ? event.hosts : [host]).some((each) => hosts.includes(each)),
+    );
+  // Things went wrong after the last hit before their time, or else with the first one within it.
+  const before = hits.findLast(({ atUs }) => atUs <= sinceUs)?.place ?? firstDisturbance(scene.run);
+  const within = hits.find(({ atUs }) => atUs >= sinceUs && atUs < end.atUs)?.place ?? before;
+  if (before < 0) return [];
+  // Any fault makes nodes talk about their peers. A plain line is routine too, if the cluster has got over it before.
+  const usual = usualKinds(scene, (line) =>
+    ABOUT_PEERS.test(line.event.line)
+      ? weightOf(line) < 1
+      : line.place < before && levelOf(line.event.line) === 'other',
+  );
+  const lines = scene
+    .all('print')
+    .filter(
+      (line) => hosts.includes(line.host) && line.place > before && line.atUs <= end.atUs && !usual.has(kindOf(line)),
+    );
+  // The first new line may only announce a recovery that no passing run has needed, so the first complaint counts too.
+  const complaint = lines.find(({ event }) => levelOf(event.line) !== 'other');
+  const first = lines.find(({ place }) => place > within) ?? lines[0];
+  return [...new Set([first, complaint])].filter((each) => each !== undefined);
+}
+
+/** Adds the first new lines after the fault, and keeps them whole. */
+export function withOwnWords(scene: Scene, chain: Chain): Chain {
+  const lines = firstNewLines(scene, chain);
+  const isQuoted = (line: Print): boolean =>
+    chain.end.host === line.host && chain.end.text.includes(messageIn(line.event.line));
+  const own = lines
+    .filter((line) => !isQuoted(line))
+    .map((line) => ({
+      ...(chain.links.find(({ place }) => place === line.place) ?? printLink(line, RANK.evidence)),
+      rank: RANK.evidence,
+      isWhole: true,
+    }));
+  const others = chain.links.filter((link) => !own.some(({ place }) => place === link.place));
+  return { ...chain, links: [...own, ...others], end: { ...chain.end, isWhole: lines.some(isQuoted) } };
 }

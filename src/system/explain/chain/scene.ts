@@ -52,6 +52,11 @@ export class Scene {
     return last?.type === 'state' ? last : undefined;
   }
 
+  /** The winner of the last election that was noted by then. */
+  leaderAt(atUs: number): number | undefined {
+    return this.all('election').findLast((each) => each.atUs <= atUs)?.host;
+  }
+
   /** By the last list of a leader, or else by what firedrill knew at the last election. */
   votersAt(atUs: number): readonly number[] {
     const listed = this.all('state').findLast((each) => each.atUs <= atUs && each.event.role === 'leader')?.event
@@ -84,6 +89,10 @@ export class Scene {
     for (const { kind, host: to, a: from, b: tag, atUs } of this.run.records)
       if (kind === RECORD.deliver && to === host && atUs >= fromUs && atUs <= toUs && !isRebuff(tag)) senders.add(from);
     return this.nodes.filter((node) => node !== host && senders.has(node));
+  }
+
+  linkOf({ atUs, place, host }: Omit<Placed<unknown>, 'event'>, text: string, rank: number): Link {
+    return { atUs, place, host, text, rank };
   }
 
   /** A link that has no record of its own. It comes last in its instant. */

@@ -5,137 +5,114 @@ import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { termText } from '../../definition/terms.ts';
-import { callLink, fileName, kindOfName } from './calls.ts';
+import { fileName, kindOfName, writeLink } from './calls.ts';
+import { isOfSnapshot } from './first-wrong/acts.ts';
 import { lastTransfer, printLink } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
 type Write = Placed<EventOf<'write'>>;
 
-interface WrittenValue {
-  readonly value: string;
-  readonly isAcknowledged: boolean;
-  /** Those of all nodes, in order. */
-  readonly writes: readonly Write[];
-}
+/** A value with its writes on all nodes, in order. */
+type Written = readonly [value: string, writes: readonly Write[]];
 
 interface Tail {
-  readonly host: number;
-  readonly term: number;
-  readonly ballot: string | undefined;
-  readonly values: readonly WrittenValue[];
+  /** The one in whose term the node has written the values. */
+  readonly election: Placed<EventOf<'election'>>;
+  readonly values: readonly Written[];
+  /** The node's first write of a later value of its peers. */
+  readonly received: Write | undefined;
 }
 
-interface StaleTail extends Part {
-  /** The failure names one of its values, or the node has written one again after it had newer ones. */
-  readonly hasSurvived: boolean;
-}
-
-/** The values that clients have sent and some node has written, in the order of their first writes. */
-function writtenValues(scene: Scene, toUs: number): WrittenValue[] {
+/** For each term in which one of these nodes has led, the unacknowledged values that it alone has written. */
+export function tailsOf(scene: Scene, hosts: readonly number[], toUs: number): Tail[] {
   const outcomes = Map.groupBy(scene.all('outcome'), ({ event }) => event.value);
-  const writes = new Map<string, Write[]>();
+  const writesOf = new Map<string, Write[]>();
   for (const write of scene.all('write').filter(({ atUs }) => atUs <= toUs)) {
     // The byte after a value may happen to be a digit.
     for (const value of write.event.values.flatMap((each) => [each, each.slice(0, -1)])) {
-      if (outcomes.has(value) && !writes.has(value)) writes.set(value, []);
-      writes.get(value)?.push(write);
+      if (outcomes.has(value) && !writesOf.has(value)) writesOf.set(value, []);
+      writesOf.get(value)?.push(write);
     }
   }
-  return [...writes].map(([value, all]) => ({
-    value,
-    writes: all,
-    isAcknowledged: outcomes.get(value)!.some(({ event }) => event.isOk),
-  }));
+  const lone = [...writesOf].filter(
+    ([value, writes]) =>
+      !outcomes.get(value)!.some(({ event }) => event.isOk) && writes.every(({ host }) => host === writes[0]!.host),
+  );
+  const byTerm = Map.groupBy(lone, ([, [first]]) => scene.on(first!.host, 0, first!.atUs, 'election').at(-1));
+  return [...byTerm].flatMap(([election, values]) => {
+    if (election === undefined || !hosts.includes(election.host)) return [];
+    const [received] = [...writesOf.values()]
+      .filter(([first]) => first!.host !== election.host && first!.place > values[0]![1][0]!.place)
+      .flatMap((writes) => writes.find(({ host }) => host === election.host) ?? [])
+      .sort((one, other) => one.place - other.place);
+    return { election, values, received };
+  });
 }
 
-/** For each term in which a node has led, the unacknowledged values that it alone has written. */
-function tailsOf(scene: Scene, host: number, written: readonly WrittenValue[]): Tail[] {
-  const lone = written.filter((each) => !each.isAcknowledged && each.writes.every((write) => write.host === host));
-  const byTerm = Map.groupBy(lone, ({ writes }) => scene.on(host, 0, writes[0]!.atUs, 'election').at(-1)?.event.term);
-  const ballotIn = (term: number): string | undefined =>
-    scene.on(host, 0, Infinity, 'election').find(({ event }) => event.term === term)?.event.ballot;
-  return [...byTerm].flatMap(([term, values]) =>
-    term === undefined ? [] : { host, term, ballot: ballotIn(term), values },
-  );
+export function loneLink(scene: Scene, [value, [first]]: Written): Link {
+  return { ...writeLink(scene, first!, value, 'on this node alone'), afterFaultOn: first!.host };
 }
 
 /** The first report of a later term with a commit number that the node has never had. */
-function advanceOf(scene: Scene, { host, term }: Tail, toUs: number): Link | undefined {
+function advanceOf(scene: Scene, { election, received }: Tail, toUs: number): Link | undefined {
   let highest = 0;
-  for (const { atUs, place, event } of scene.on(host, 0, toUs, 'state')) {
-    const { commit = 0, term: now = 0 } = event;
-    if (now > term && commit > highest) {
-      const text = `reports commit ${commit} in ${termText(event)} (before: ${highest})`;
-      return { atUs, place, host, text, rank: RANK.evidence };
-    }
+  for (const state of scene.on(election.host, 0, received?.atUs ?? toUs, 'state')) {
+    const { commit = 0, term = 0 } = state.event;
+    const text = `reports commit ${commit} in ${termText(state.event)} (before: ${highest})`;
+    if (term > (election.event.term ?? Infinity) && commit > highest)
+      return { ...scene.linkOf(state, text, RANK.evidence), mark: 'before newer values' };
     highest = Math.max(highest, commit);
   }
   return undefined;
 }
 
-/** Whether the newer values came as entries, as a snapshot or too late says which code should have dropped the tail. */
-function arrivalFact(name: string, first: Write, received: Write | undefined, advance: Link | undefined): string {
-  if (received === undefined || (advance !== undefined && advance.atUs < received.atUs))
-    return `In a later term ${name} raised its commit number before any newer value was seen in its writes.`;
-  const [from, to] = [first.event.path, received.event.path];
-  const other = kindOfName(from) === kindOfName(to) ? '' : `, not to ${fileName(from)}`;
-  return `It first wrote its peers' newer values to ${fileName(to)}${other}.`;
-}
-
-function transferLines(scene: Scene, { host, atUs }: Write): Link[] {
-  const leader = scene.all('election').findLast((each) => each.atUs <= atUs)?.host ?? host;
-  const line = lastTransfer(scene, leader, host, atUs - SECOND, atUs);
-  return line === undefined ? [] : [printLink(line, RANK.evidence)];
-}
-
-/** Undefined while the node has not rejoined, because nothing has yet told it to drop the tail. */
-function storyOf(scene: Scene, tail: Tail, written: readonly WrittenValue[], toUs: number): StaleTail | undefined {
-  const { host, values } = tail;
-  const newer = written.slice(written.indexOf(values[0]!)).filter(({ writes }) => writes[0]!.host !== host);
-  const [received] = newer
-    .flatMap(({ writes }) => writes.find((write) => write.host === host) ?? [])
-    .sort((one, other) => one.place - other.place);
-  const advance = advanceOf(scene, tail, toUs);
-  if (received === undefined && advance === undefined) return undefined;
-
-  const isLate = ({ place }: Write): boolean => received !== undefined && place > received.place;
+/**
+ * A tail has counted as committed if the failure names one of its values, or if the node has put one into a snapshot. Any
+ * other is told only if it was written since `fromUs`, and the node has raised its commit number without replacing it.
+ */
+function storyOf(scene: Scene, tail: Tail, fromUs: number, toUs: number): Part | undefined {
+  const { election, values, received } = tail;
   const quoted: readonly string[] = String(scene.run.finding.args['problem']).match(/\w+/g) ?? [];
-  const survivor =
-    values.find(({ value }) => quoted.includes(value)) ?? values.find(({ writes }) => writes.slice(1).some(isLate));
-  const { value, writes } = survivor ?? values[0]!;
-  const [first, again] = [writes[0]!, writes.slice(1).find(isLate)];
-  const linkOf = (write: Write, what: string, mark?: string): Link => ({
-    ...callLink(scene, write, RANK.evidence),
-    text: `writes ${what} to ${fileName(write.event.path)}`,
-    mark,
-  });
-  const name = scene.names(host);
+  const kept = values.find(([value, writes]) => quoted.includes(value) || writes.slice(1).some(isOfSnapshot));
+  const [value, [first, ...later]] = kept ?? values[0]!;
+  const [again, advance] = [later.find(isOfSnapshot), advanceOf(scene, tail, toUs)];
+  if (kept ? !(received ?? advance ?? again) : first!.atUs < fromUs || advance === undefined) return undefined;
+
+  // Whether the newer values came as entries, as a snapshot or too late says which code should have dropped the tail.
+  const isEarly = advance !== undefined || received === undefined || (again?.place ?? Infinity) < received.place;
+  const name = scene.names(election.host);
   const more = values.length > 1 ? ` and ${countText(values.length - 1, 'more value')}` : '';
-  const links = [
-    { ...linkOf(first, value, 'on this node alone'), afterFaultOn: host },
-    ...(received ? [linkOf(received, 'newer values'), ...transferLines(scene, received)] : []),
-    ...(again ? [linkOf(again, value, 'again')] : []),
-    ...(advance ? [advance] : []),
+  const facts = [
+    `${name}, the leader of ${termText(election.event)}, alone had written ${value}${more}, never acknowledged.`,
   ];
+  const links = [loneLink(scene, kept ?? values[0]!), ...(advance ? [advance] : [])];
+  if (again) links.push(writeLink(scene, again, value, 'as if committed'));
+  if (isEarly) {
+    const deed = advance
+      ? 'In a later term it raised its commit number'
+      : `It put ${value} into a snapshot, as if committed,`;
+    return { facts: [...facts, `${deed} before any newer value was seen in its writes.`], links };
+  }
+  const [from, to] = [first!.event.path, received.event.path];
+  const other = kindOfName(from) === kindOfName(to) ? '' : `, not to ${fileName(from)}`;
+  const line = lastTransfer(
+    scene,
+    scene.leaderAt(received.atUs) ?? -1,
+    election.host,
+    received.atUs - SECOND,
+    received.atUs,
+  );
   return {
-    hasSurvived: survivor !== undefined,
     facts: [
-      `${name}, the leader of ${termText(tail)}, alone had written ${value}${more}, never acknowledged.`,
-      arrivalFact(name, first, received, advance),
-      ...(again ? [`After that ${name} still had ${value}, and wrote it to a file again.`] : []),
+      ...facts,
+      `It first wrote its peers' newer values to ${fileName(to)}${other}, and still had ${value} after that.`,
     ],
-    links,
+    links: [...links, writeLink(scene, received, 'newer values'), ...(line ? [printLink(line, RANK.evidence)] : [])],
   };
 }
 
-/** Of the tails of these nodes, the last one that has survived, or else the last one that was written since `fromUs`. */
-export function staleTail(scene: Scene, hosts: readonly number[], fromUs: number, toUs: number): StaleTail | undefined {
-  const written = writtenValues(scene, toUs);
-  const stories = hosts
-    .flatMap((host) => tailsOf(scene, host, written))
-    .sort((one, other) => one.term - other.term)
-    .flatMap((tail) => storyOf(scene, tail, written, toUs) ?? []);
-  return (
-    stories.findLast(({ hasSurvived }) => hasSurvived) ?? stories.findLast(({ links }) => links[0]!.atUs >= fromUs)
-  );
+/** The last tail of these nodes that is worth telling. */
+export function staleTail(scene: Scene, hosts: readonly number[], fromUs: number, toUs: number): Part {
+  const stories = tailsOf(scene, hosts, toUs).flatMap((tail) => storyOf(scene, tail, fromUs, toUs) ?? []);
+  return stories.at(-1) ?? { facts: [], links: [] };
 }

@@ -8,9 +8,8 @@ import { secondsText } from '../../../report/explanation.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { READY } from '../../definition/cluster.ts';
 import { termText } from '../../definition/terms.ts';
-import { firstRefusedWrite, outageBegin } from '../outage.ts';
 import { FAILS } from '../printed-words.ts';
-import { namedHosts, suspectFromUs } from '../restart.ts';
+import { firstRefusedWrite, namedHosts, outageBegin, suspectFromUs } from '../suspect-times.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
@@ -22,20 +21,11 @@ const RETRY_US = 5 * SECOND;
 
 /** Threads that wait for a lock at the end. Idle ones say nothing. */
 function lockLinks(scene: Scene, hosts: readonly number[]): Link[] {
-  const links = scene.all('waits').flatMap(({ atUs, place, host, event }) =>
-    event.waiters
-      .filter(({ isAtLock }) => isAtLock && hosts.includes(host))
-      .map(
-        ({ stack }): Link => ({
-          atUs,
-          place,
-          host,
-          stack,
-          frame: stack[0],
-          text: 'waits for a lock',
-          rank: RANK.evidence,
-        }),
-      ),
+  const waits = scene.all('waits').filter(({ host }) => hosts.includes(host));
+  const links = waits.flatMap((wait) =>
+    wait.event.waiters
+      .filter(({ isAtLock }) => isAtLock)
+      .map(({ stack }) => ({ ...scene.linkOf(wait, 'waits for a lock', RANK.evidence), stack, frame: stack[0] })),
   );
   return [...new Map(links.map((link) => [link.frame?.source, link])).values()].slice(0, 3);
 }
@@ -89,12 +79,6 @@ function lastDiskError(scene: Scene, hosts: readonly number[], fromUs: number): 
   return errors.slice(-1).map((error) => callLink(scene, error, RANK.evidence));
 }
 
-function lastMoveText(scene: Scene, host: number, commit: number): string {
-  const commits = scene.on(host, 0, Infinity, 'state').flatMap(({ event }) => event.commit ?? []);
-  const before = commits.findLast((each) => each !== commit) ?? 0;
-  return before > commit ? `falls from commit ${before} to ${commit}` : `reaches commit ${commit}`;
-}
-
 function stateText(scene: Scene, host: number): string {
   const { role, term, ballot, commit, op } = scene.stateOf(host, Infinity) ?? {};
   const numbers = Object.entries({ 'log up to': op, commit }).filter(([, value]) => value !== undefined);
@@ -119,8 +103,8 @@ export function ofLag(scene: Scene): Chain | undefined {
   const isBehind = site !== READY.voters && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
   const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
   // A node that was down reports its last commit number only afterwards, so the story then begins at its stop.
-  const reportedUs = states.findLast(({ atUs }) => atUs < stuckUs)?.atUs ?? stuckUs;
-  const sinceUs = isBehind ? (scene.on(host, reportedUs, stuckUs, 'stop')[0]?.atUs ?? stuckUs) : hitUs;
+  const reported = states.findLast(({ atUs }) => atUs < stuckUs);
+  const sinceUs = isBehind ? (scene.on(host, reported?.atUs ?? stuckUs, stuckUs, 'stop')[0]?.atUs ?? stuckUs) : hitUs;
   // Faults that last for the whole run end only with it.
   const hits = scene
     .all('fault', 'fault-end')
@@ -128,8 +112,10 @@ export function ofLag(scene: Scene): Chain | undefined {
   const settledUs = Math.max(stuckUs, hits.at(-1)?.atUs ?? 0, scene.all('election', 'restart').at(-1)?.atUs ?? 0);
   const calmUs = Math.min(settledUs + SECOND, (settledUs + toUs) / 2);
   const elections = electionsUntil(scene, sinceUs, toUs);
+  const before = reported?.event.commit ?? 0;
+  const move = before > commitOf(host) ? `falls from commit ${before} to` : 'reaches commit';
   const stops = {
-    ...scene.linkAt(stuckUs, host, lastMoveText(scene, host, commitOf(host)), RANK.evidence),
+    ...scene.linkAt(stuckUs, host, `${move} ${commitOf(host)}`, RANK.evidence),
     mark: 'and gets no further',
     afterFaultOn: host,
   };
@@ -191,13 +177,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
     ...scene.linkAt(last.atUs, last.host, last.event.label.join(': '), RANK.evidence),
     mark: 'the last write',
   };
-  const said = unusualLines(
-    scene,
-    leader === undefined ? voters : [leader, ...voters.filter((each) => each !== leader)],
-    scene.all('fault', 'fault-end').at(-1)?.atUs ?? last.atUs,
-    toUs,
-    2,
-  );
+  const said = unusualLines(scene, voters, scene.all('fault', 'fault-end').at(-1)?.atUs ?? last.atUs, toUs, 2);
   return {
     // The sentence of a failed health check would only quote the last error of a client.
     symptom:

@@ -26,21 +26,20 @@ function snapshotLink(scene: Scene, call: FileCall): Link {
 }
 
 /** A snapshot has come from a peer if the node says so, or if it holds values that the node has never written. */
-function installs(scene: Scene, host: number): Act[] {
+export function installs(scene: Scene, host: number): Act[] {
   const written = new Set<string>();
+  const areLogsPlain = scene.all('write').some((write) => write.event.values.length > 0 && !isOfSnapshot(write));
   const calls = scene.on(host, 0, Infinity, 'write', 'rename').filter((call) => {
     const values = call.event.type === 'write' ? call.event.values : [];
     // The byte after a value may happen to be a digit.
     const hasNew = values.some((value) => !written.has(value) && !written.has(value.slice(0, -1)));
     for (const value of values) written.add(value);
-    return (
-      (hasNew && SNAPSHOT.test(call.event.path)) || (call.event.stack ?? []).some(({ name }) => INSTALLS.test(name))
-    );
+    return (hasNew && areLogsPlain && isOfSnapshot(call)) || call.event.stack?.some(({ name }) => INSTALLS.test(name));
   });
   const lines = scene.on(host, 0, Infinity, 'print').filter(({ event }) => INSTALLS.test(event.line));
   const links =
     calls.length > 0
-      ? calls.map((call) => snapshotLink(scene, call))
+      ? calls.map((call) => ({ ...snapshotLink(scene, call), text: 'receives a snapshot' }))
       : lines.map((line) => printLink(line, RANK.evidence));
   return links
     .filter(({ atUs }, at) => at === 0 || atUs > links[at - 1]!.atUs + SECOND / 2)
@@ -61,7 +60,7 @@ export function restartsOf(scene: Scene, host: number): Act[] {
   const text = type === 'restart' ? 'starts again' : 'stops';
   return scene
     .on(host, 0, Infinity, type)
-    .map(({ atUs, place }) => ({ atUs, place, host, text, rank: RANK.evidence, kind: 'restart' }));
+    .map((each) => ({ ...scene.linkOf(each, text, RANK.evidence), kind: 'restart' }));
 }
 
 /** In the order of time. */

@@ -1,7 +1,11 @@
-/** The beginning of an outage, as the clients of a workload saw it. */
+/** When a failure may have begun, and which nodes it is about. */
+
 import type { FailedRun } from '../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import { SECOND } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { contradictionOf, courseMoments } from './notes.ts';
 
 const OF_AVAILABILITY = /^INV-(RECOVERS|QUORUM-SERVES)$/;
 /** The clients stop writing for these checks, which is no outage. */
@@ -27,4 +31,29 @@ export function firstRefusedWrite(run: FailedRun): Placed<EventOf<'outcome'>> | 
   const hasServed = outcomes.some(({ event }) => event.isProgress || (event.isOk && WRITES.test(event.op)));
   if (hasServed || !OF_AVAILABILITY.test(run.finding.property)) return undefined;
   return outcomes.find(({ event }) => WRITES.test(event.op));
+}
+
+/** The place of the first fault, or of the restart at the end. */
+export function firstDisturbance({ records }: FailedRun): number {
+  return records.findIndex(({ kind, event }) => kind === RECORD.fault || event?.type === 'last-restart');
+}
+
+/** The nodes that the finding names, or that gave the contradicting answer. */
+export function namedHosts(run: FailedRun): number[] {
+  const { on, problem } = run.finding.args;
+  const words = [contradictionOf(run).at(-1)?.node, on, ...pendingWords(run.finding), problem]
+    .join(' ')
+    .split(/[^\w.-]+/);
+  return [...Array(run.plan.cluster.replicaCount).keys()].filter((host) => words.includes(run.nameOf(host)));
+}
+
+/** The time from which the evidence allows a cause. Undefined where it says nothing about that. */
+export function suspectFromUs(run: FailedRun): number | undefined {
+  const begin = outageBegin(run);
+  if (begin !== undefined) return run.records[begin]!.atUs;
+  const course = courseMoments(run);
+  // The first fact alone says only by when the replicas differed.
+  if (course.length > 0) return course.length > 1 ? course[1]!.atUs : 0;
+  const operations = contradictionOf(run);
+  return operations.length === 0 ? undefined : Math.min(...operations.map(({ callUs }) => callUs));
 }
