@@ -316,7 +316,7 @@ it('a leader with a log of an older term is shown with its voter, although later
     ...[4, 5, 6].flatMap((term) => leads(1_000 * term, N3, term, { op: 10 + term })),
   );
   expect(text).toMatch(
-    /n3: "voted for n2 in term 3" {2}<- its log: 6 since term 2\n.*n2: leads in term 3 .*<- a log of term 1/,
+    /n3: "voted for n2 in term 3" {2}<- last seen at 6 in term 2\n.*n2: leads in term 3 .*<- a log of term 1/,
   );
 });
 

@@ -43,12 +43,12 @@ function ignoredErrors(scene: Scene, { links }: Chain): WrongThing[] {
   });
 }
 
-/** The calls at which an arrow points. */
+/** The calls at which an arrow points. One that merely follows from a fault, as a lone write does, is nothing wrong. */
 function markedCalls(scene: Scene, { links }: Chain): WrongThing[] {
-  return links.flatMap(({ host, atUs, place, rank, mark, frame }) => {
+  return links.flatMap(({ host, atUs, place, rank, mark, frame, afterFaultOn }) => {
     const event = scene.run.records[place]?.event;
     const isCall = event !== undefined && ('path' in event || 'address' in event);
-    if (!isCall || rank !== RANK.evidence || mark === undefined) return [];
+    if (!isCall || rank !== RANK.evidence || mark === undefined || afterFaultOn !== undefined) return [];
     const words = `${event.type} ${reduced(scene, mark)}${frame ? ` in ${frame.name}` : ''}`;
     return [{ host, atUs, words, hasPlace: frame !== undefined }];
   });

@@ -56,7 +56,7 @@ export function voteLinks(scene: Scene, election: Election, rank: number, prefer
 interface Flaw {
   readonly fact: string;
   readonly mark: string;
-  markOf(voter: number): string | undefined;
+  markOf(vote: Link): string | undefined;
 }
 
 /** The newest value that was acknowledged before an election is in the writes of others, and not in those of the winner. */
@@ -72,7 +72,7 @@ function missedValue(scene: Scene, election: Election): Flaw | undefined {
   return {
     fact: `${scene.names(host)} was elected although none of its writes shows ${value}, which had been acknowledged.`,
     mark: `without ${value}`,
-    markOf: (voter) => (writes.some((write) => write.host === voter) ? `it had written ${value}` : undefined),
+    markOf: (vote) => (writes.some((write) => write.host === vote.host) ? `it had written ${value}` : undefined),
   };
 }
 
@@ -92,14 +92,16 @@ function olderLog(scene: Scene, election: Election): Flaw | undefined {
     return undefined;
   const own = scene.stateOf(election.host, atUs);
   const led = scene.on(former.host, 0, atUs, 'state').findLast(({ event }) => event.term === former.event.term)?.event;
-  if ((led?.commit ?? 0) <= (own?.commit ?? Infinity)) return undefined;
+  // The winner may have all older entries, so the former leader must have committed the log that it first reported.
+  const firstOp = scene.stateOf(former.host, former.atUs)?.op ?? 0;
+  if ((led?.commit ?? 0) <= (own?.commit ?? Infinity) || led!.commit! < firstOp) return undefined;
   const [winner, before] = [scene.names(election.host), scene.names(former.host)];
   return {
     fact: `${winner} won with a log that had ended at ${since.op} since ${termText(since)}, and ${before} had committed ${led!.commit} in ${termText(former.event)}.`,
     mark: `a log of ${termText(since)}`,
-    markOf(voter) {
-      const grown = lastGrowth(scene, voter, atUs);
-      return grown && `its log: ${grown.op} since ${termText(grown)}`;
+    markOf(vote) {
+      const grown = lastGrowth(scene, vote.host, vote.atUs);
+      return grown && `last seen at ${grown.op} in ${termText(grown)}`;
     },
   };
 }
@@ -135,7 +137,7 @@ export function electionsUntil(scene: Scene, fromUs: number, toUs: number, shows
     facts: flaw ? [flaw.fact] : [],
     links: [
       { ...electionLink(scene, main, RANK.evidence), mark: flaw?.mark },
-      ...votes.map((vote) => ({ ...vote, mark: vote.host === main.host ? undefined : flaw?.markOf(vote.host) })),
+      ...votes.map((vote) => ({ ...vote, mark: vote.host === main.host ? undefined : flaw?.markOf(vote) })),
       ...links,
     ],
   };
