@@ -23,8 +23,8 @@ const sentence = (text) => `${plain(text).replace(/^[a-z]+(?= )/, (word) => word
 
 const definitions = (rows) => rows.map(([term, meaning]) => `- ${term}: ${meaning}`).join('\n');
 
-const optionRow = ({ name, flag, text, choices, former }) => [
-  code(`--${name}${flag ? '' : ` ${choices?.join('|') ?? 'VALUE'}`}`),
+const optionRow = ({ name, flag, text, choices, shown = choices, former }) => [
+  code(`--${name}${flag ? '' : ` ${shown?.join('|') ?? 'VALUE'}`}`),
   plain(text) + (former === undefined ? '' : `. Its former name ${code(`--${former}`)} still works.`),
 ];
 

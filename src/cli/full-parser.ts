@@ -97,7 +97,10 @@ function addCommand(parser: Argv, row: CommandRow, showsAll: boolean, onRead: (l
       for (const [name, text] of row.positionals) builder.positional(name, { type: 'string', describe: text });
       for (const option of row.options) {
         builder.option(option.name, {
-          describe: option.choices === undefined ? option.text : `${option.text} [${option.choices.join(', ')}]`,
+          describe:
+            option.choices === undefined
+              ? option.text
+              : `${option.text} [${(option.shown ?? option.choices).join(', ')}]`,
           hidden: !shown.options.includes(option),
           type: option.flag ? 'boolean' : 'string',
           requiresArg: !option.flag,

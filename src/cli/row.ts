@@ -7,6 +7,8 @@ export interface OptionRow {
   /** One letter that stands for it. */
   readonly short?: string;
   readonly choices?: readonly string[];
+  /** The help lists only these of the choices. */
+  readonly shown?: readonly string[];
   /** Of an option with a value: its name in earlier releases, which still works. */
   readonly former?: string;
 }

@@ -77,7 +77,10 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
       `prune older campaigns to their new failures above so many MB (default: ${MERGED_MB_MAX} with --merge, else never)`,
     ),
     flag('resume', 'continue the newest unfinished campaign in the database'),
-    value('strategy', 'how random faults are chosen (default: portfolio, a mixture of the others)', STRATEGY_NAMES),
+    {
+      ...value('strategy', 'how random faults are chosen (default: portfolio, a mixture of all ways)', STRATEGY_NAMES),
+      shown: ['portfolio', 'rounds', 'members', 'crash-points'],
+    },
     flag('unrestricted', 'also generate plans beyond the fault budget, whose failures count as inconclusive'),
     ...ENGINE_OPTIONS,
     value('reports', 'folder of the reports (default: reports)'),
