@@ -79,7 +79,8 @@ export function runSystem(
     const again = runSystem(system, plan, hearFurther ? { ...options, onSystemCall: hearFurther } : options, drive);
     return { ...again, outcome: () => ({ ...again.outcome(), wasRepeated: true }) };
   }
-  if (engine.failed && engine.findings.length > 0) for (const check of engine.lastChecks) check();
+  const isCutShort = engine.failed ? engine.findings.length > 0 : !engine.running && engine.putOff.length > 0;
+  if (isCutShort) for (const check of engine.lastChecks) check();
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
     result: result(plan, engine, { ...ending, vacuous: engine.doubt || ending.vacuous }, options.coverage ?? false),
@@ -206,6 +207,8 @@ function pendingText(
 
 function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean): RunResult {
   const { world, subject, nemesis } = engine;
+  // An async `atEnd` reports until now, and later harm names the run.
+  engine.findings.push(...engine.putOff.splice(0));
   const found = engine.findings.length > 0;
   // What fails after an assumption was broken says nothing about the system (R1).
   const outOfModel = found && engine.budget.outOfModel.length > 0;

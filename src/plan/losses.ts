@@ -32,6 +32,10 @@ export const SPARES_FROM_US = 'sparesFromUs';
 /** With this setting, a run goes on after a service has crashed, and reports the crash at its end. */
 export const SPARES_CRASH = 'goesOnAfterCrash';
 
+/** This setting names invariants, one on each line. A run goes on after it has broken one, and reports that at its end. */
+export const SPARES_INVARIANTS = 'goesOnAfterInvariants';
+export const INVARIANT = 'INV-ALWAYS';
+
 export const listIn = (lines: string | number | undefined): string[] => (lines ? `${lines}`.split('\n') : []);
 
 export function sparing(plan: RunPlan, files: readonly string[], setting: string): RunPlan {

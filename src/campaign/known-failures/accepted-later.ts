@@ -26,7 +26,8 @@ export function owedRuns(store: CampaignStore, id: number, accepted: Accepted | 
     // A run that has spared the files of older entries has not spared those of the new one.
     const { [SPARES_DATA]: _, ...settings } = stored.settings ?? {};
     const unspared = row.property === 'INV-WORKLOAD' ? { ...stored, settings } : stored;
-    const plan = sparedPlan(accepted.inForce, { ...row, isAccepted: true }, () => unspared);
+    const findings = failuresOfRow(row).map(({ finding }) => finding);
+    const plan = sparedPlan(accepted.inForce, { ...row, findings, isAccepted: true }, () => unspared);
     return plan === undefined ? [] : [{ index, name, plan: { ...plan, derived: name } }];
   });
 }

@@ -2,12 +2,13 @@
  * An entry for a lost write covers a run in which that file has lost data, even if another bug has lost data there too.
  * So such a run is made again with the files of the entries spared. A run that an accepted crash has ended before its data was
  * read back is made again too, and goes on after the crash. So is a run that an accepted anomaly has ended before its
- * last faults. What else fails then is another bug.
+ * last faults, and one that has broken an accepted invariant. What else fails then is another bug.
  */
 import type { RunFeedback } from '../../engine/deriver.ts';
 import { findSystem } from '../../engine/systems/known.ts';
-import { SPARES_CRASH, SPARES_DATA, sparing } from '../../plan/losses.ts';
+import { INVARIANT, listIn, SPARES_CRASH, SPARES_DATA, SPARES_INVARIANTS, sparing } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding } from '../../plan/result.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import type { Waiver } from '../known-failures/waivers.ts';
 
@@ -20,13 +21,29 @@ function goingOn(plan: RunPlan): RunPlan | undefined {
   return { ...plan, settings: { ...plan.settings, [SPARES_CRASH]: 1 } };
 }
 
+function behindInvariants(plan: RunPlan, findings: readonly Finding[]): RunPlan | undefined {
+  const passed = listIn(plan.settings?.[SPARES_INVARIANTS]);
+  const all = new Set([...passed, ...findings.flatMap(({ property, site }) => (property === INVARIANT ? site : []))]);
+  // A name of several lines cannot be listed, and would be asked for again and again.
+  const names = [...all].filter((name) => !name.includes('\n'));
+  if (names.length === passed.length || !findSystem(plan.system)?.hasWorkload) return undefined;
+  return sparing(plan, names, SPARES_INVARIANTS);
+}
+
 /** The run that checks what an accepted failure may have hidden, if there is one. */
 export function sparedPlan(
   waivers: readonly Waiver[],
-  { isAccepted, property, facts }: Pick<RunFeedback, 'isAccepted' | 'property' | 'facts'>,
+  {
+    isAccepted,
+    property,
+    facts,
+    findings,
+  }: Pick<RunFeedback, 'isAccepted' | 'property' | 'facts'> & { readonly findings: readonly Finding[] },
   planOf: () => RunPlan,
 ): RunPlan | undefined {
   if (isAccepted && property === CRASH && !countsAsTried({ facts, isAccepted })) return goingOn(planOf());
+  if (isAccepted && property === INVARIANT && !countsAsTried({ facts, isAccepted }))
+    return behindInvariants(planOf(), findings);
   if (!isAccepted || property !== 'INV-WORKLOAD') return undefined;
   const { endsEarly: _, ...plan } = planOf();
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));

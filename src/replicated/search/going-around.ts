@@ -4,6 +4,7 @@ import { FaultScript, LASTING_LABEL } from '../../faults/script.ts';
 import { KNOWN_SHARE, OF_CLUSTERS } from '../../faults/search/weights.ts';
 import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { WATCHES_KEY } from '../../plan/avoided.ts';
+import { INVARIANT, SPARES_INVARIANTS, sparing } from '../../plan/losses.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Dimension, levelKey, ROUND } from '../../plan/rounds.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
@@ -16,6 +17,8 @@ import { FIREWALL } from '../between/firewall.ts';
 import { POWER_CUT } from '../copies/risks.ts';
 import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
+
+const OF_INVARIANT = `${INVARIANT} @ `;
 
 /** The plain level takes the place of each one that is left out. A round itself leaves out the kinds of faults. */
 function withoutLevels(plan: RunPlan, all: readonly Avoided[]): RunPlan {
@@ -41,6 +44,8 @@ export class GoingAround implements Deriver {
   private readonly sure: readonly string[];
   /** What the runs have cost, by the signatures of their failures. */
   private readonly costs = new Map<string, number>();
+  /** By the name of each invariant that has been broken: whether that failure is known. */
+  private readonly invariants = new Map<string, boolean>();
 
   constructor(repertoire: Repertoire, planOfSeed: (seed: number) => RunPlan) {
     const { faults, strikes } = repertoire.ground.definition;
@@ -58,18 +63,29 @@ export class GoingAround implements Deriver {
   learn(lesson: Lesson): void {
     const signature = lesson.verdict === 'failed' ? (lesson.signature ?? '') : '';
     this.costs.set(signature, (this.costs.get(signature) ?? 0) + lesson.cost);
-    this.known.learn(lesson);
+    const name = signature.startsWith(OF_INVARIANT) ? signature.slice(OF_INVARIANT.length) : undefined;
+    if (name !== undefined) this.invariants.set(name, lesson.isAccepted === true || this.invariants.has(name));
+    // A run can go on behind a broken invariant. To leave out its cause would also hide its harm.
+    this.known.learn(name === undefined ? lesson : { ...lesson, signature: '' });
   }
 
   isRepeat({ verdict, signature }: Lesson): boolean {
-    return verdict === 'failed' && this.known.avoided().some(({ failure }) => failure === signature);
+    const known = [
+      ...this.known.avoided().map(({ failure }) => failure),
+      ...this.knownInvariants.map((name) => OF_INVARIANT + name),
+    ];
+    return verdict === 'failed' && known.includes(signature ?? '');
   }
 
   derive(_name: string, drawOf: (label: string) => Stream): RunPlan | null {
-    return this.known.avoided().length === 0 ? null : this.planOfSeed(drawOf('around').int(1, 0x7fff_ffff));
+    return this.known.avoided().length + this.knownInvariants.length === 0
+      ? null
+      : this.planOfSeed(drawOf('around').int(1, 0x7fff_ffff));
   }
 
-  amend({ avoids: _ofEarlierRun, ...plan }: RunPlan, draw: Stream): RunPlan {
+  amend({ avoids: _ofEarlierRun, ...given }: RunPlan, draw: Stream): RunPlan {
+    const { knownInvariants } = this;
+    const plan = knownInvariants.length > 0 ? sparing(given, knownInvariants, SPARES_INVARIANTS) : given;
     const causes = this.known.avoided();
     const failures = new Set(causes.map(({ failure }) => failure));
     const costOf = (keys: Iterable<string>): number => [...keys].reduce((sum, key) => sum + this.costs.get(key)!, 0);
@@ -82,6 +98,10 @@ export class GoingAround implements Deriver {
       ...inWatches.map((failure) => ({ key: WATCHES_KEY, words: 'the watches', failure })),
     ];
     return this.withoutValues(this.withoutKinds(withoutLevels(plan, all), all, draw), draw);
+  }
+
+  private get knownInvariants(): string[] {
+    return [...this.invariants].flatMap(([name, isKnown]) => (isKnown ? name : []));
   }
 
   /** Another value takes the place of each one that is left out. A setting that has no other keeps its value. */

@@ -1,5 +1,6 @@
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
+import { SPARES_INVARIANTS } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Resolved } from '../definition/defaults.ts';
 import type { Traffic } from './aimed.ts';
@@ -66,6 +67,7 @@ export const RETRY = 'retryMs';
 export const READS_BACK = 'readsBack';
 
 export const PLANNER_SETTINGS = {
+  [SPARES_INVARIANTS]: '',
   [RETRY]: 0,
   [READS_BACK]: 0,
   [WATCH_SKIPS]: 0,
