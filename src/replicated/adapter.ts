@@ -21,8 +21,8 @@ export interface Adapter {
   wrong?(error: any): boolean;
   /** With `state: 'adapter'`, returns what this very node says about itself, or null while it cannot say. */
   state?(request: Request): Promise<NodeState | null>;
-  /** Operations such as a snapshot or a membership change. The fault `action.NAME` runs one. */
-  readonly actions?: Readonly<Record<string, (request: Request) => Promise<unknown>>>;
+  /** Operations such as a snapshot or a membership change. The fault `action.NAME` runs one. With `via`, send it to that node only. */
+  readonly actions?: Readonly<Record<string, (request: Request<{ via?: string }>) => Promise<unknown>>>;
   /** With `dump`: the node's own copy of the data, read without asking other nodes. All nodes must come to return the same. */
   dump?(request: Request): Promise<Readonly<Record<string, string>>>;
   /** With `fill`: makes `count` writes as cheaply as possible, to data that the workload does not read. */

@@ -17,22 +17,24 @@ export interface Client {
   node: Machine;
   open?: Attempt | undefined;
   isIdle: boolean;
+  /** The plan has asked for it, and it does nothing but its tasks. */
+  readonly isFurther?: true;
   wasRefused?: boolean;
   /** It gives its next operation up after this time, instead of the workload's `timeoutMs`. */
   nextTimeoutMs?: number | undefined;
+}
+
+export function laneOf(seed: number, machine: Machine, lane: number, node: Machine): Client {
+  const draw = stream(seed, lane === 0 ? machine.name : `${machine.name}/${lane}`);
+  return { machine, lane, draw, tasks: [], node, isIdle: true };
 }
 
 export function clientsOf({ plan, world }: Engine, workload: Workload<unknown>, nodes: readonly Machine[]): Client[] {
   return [...clientNames(workload), WATCHER, ADMIN]
     .flatMap((name) => world.machine(name) ?? [])
     .flatMap((machine, at) =>
-      Array.from({ length: lanesOf(workload, machine.name) }, (_, lane) => ({
-        machine,
-        lane,
-        draw: stream(plan.seed, lane === 0 ? machine.name : `${machine.name}/${lane}`),
-        tasks: [],
-        node: nodes[(at + lane) % nodes.length]!,
-        isIdle: true,
-      })),
+      Array.from({ length: lanesOf(workload, machine.name) }, (_, lane) =>
+        laneOf(plan.seed, machine, lane, nodes[(at + lane) % nodes.length]!),
+      ),
     );
 }

@@ -5,8 +5,10 @@ import { fired, refused } from '../faults/strike.ts';
 import { NEXT_EPISODE, QUIET } from '../plan/cluster-episodes.ts';
 import { FIREWALL } from './between/firewall.ts';
 import { READER, stayAndRead } from './between/stale-reader.ts';
+import { sustainLoad } from './between/sustained-load.ts';
 import { clusterOf } from './cluster.ts';
 import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';
+import { SUSTAINED } from './further-lanes.ts';
 import { LOAD_KINDS } from './load.ts';
 import { MESSAGE_KINDS } from './message-points/kinds.ts';
 import { ROUND_KIND } from './rounds/kind.ts';
@@ -60,4 +62,16 @@ export const WORKLOAD_KINDS: readonly FaultKind[] = [
   }),
   ROUND_KIND,
   ...MESSAGE_KINDS,
+  ownKind({
+    kind: SUSTAINED,
+    words: 'all clients keep writing to these nodes',
+    ordinary: 'load',
+    lasts: 'lasting',
+    params: [number('everyMs', 1, 3_600_000, 25), number('inFlight', 1, 256, 1)],
+    strike(strike) {
+      const cluster = clusterOf(strike.world);
+      const { run, clients } = cluster;
+      return clients === undefined ? refused('there are no clients') : sustainLoad(strike, run, cluster, clients);
+    },
+  }),
 ];

@@ -23,6 +23,8 @@ export class MemberChanges {
   private readonly expected = new Map<string, Expectation>();
   /** What the actions with an unknown outcome may make of a node. They may take effect even after a later action. */
   private readonly possible = new Map<string, readonly Listing[]>();
+  /** The latest acknowledged change of a node, if that has overlapped another action. */
+  private readonly contested = new Map<string, string>();
   private isFirstAction = true;
 
   /** `members` are the nodes that the leader lists now. */
@@ -37,11 +39,28 @@ export class MemberChanges {
     const effect = EFFECTS.get(action);
     // An action with another name may change any member.
     if (effect === undefined) this.expected.clear();
+    else this.contested.delete(node);
     if (outcome !== 'ok') this.possible.set(node, [...(this.possible.get(node) ?? []), ...(effect?.allowed ?? ANY)]);
     else if (effect === undefined) return;
     // The promotion of a node that may be outside can add it, or do nothing.
     else if (action === PROMOTE && this.objection(node, 'outside') === undefined) this.expected.delete(node);
     else this.expected.set(node, effect);
+  }
+
+  /** The change was acknowledged, but may have been undone by another action that ran at the same time. */
+  onContested(action: string, node: string): void {
+    this.expected.delete(node);
+    this.contested.set(node, action);
+  }
+
+  /** The lists cannot show whether the adapter or the system has lost such a change. */
+  undoneChange(listingOf: (node: string) => Listing): string | undefined {
+    for (const [node, action] of this.contested) {
+      const { allowed, reason } = EFFECTS.get(action)!;
+      if ([...allowed, ...(this.possible.get(node) ?? [])].includes(listingOf(node))) continue;
+      return `the leader's lists do not show the change of ${node}, although ${reason} while another action was under way`;
+    }
+    return undefined;
   }
 
   /** The faults and actions are over, and these are the voters. The last restart must not lose any. */

@@ -5,7 +5,7 @@ import type { Kernel } from '../programs/supervisor/kernel.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
-import { ACTION, ADD, actionFaultsOf, PROMOTE, REMOVE } from '../system/definition/hosts.ts';
+import { ACTION, ADD, actionFaultsOf, changesMembers, PROMOTE, REMOVE } from '../system/definition/hosts.ts';
 import type { Change } from './absences.ts';
 import { type Listing, MemberChanges } from './member-changes.ts';
 
@@ -29,6 +29,8 @@ interface Entry {
   mayBePromoted?: boolean;
   /** An action whose effect is not known has been directed at it since it was last added or removed. */
   wasActedOn: boolean;
+  /** Its removal was acknowledged, and nothing can have added it since. */
+  isSurelyRemoved?: boolean;
   /** An action has begun to remove or add it, which may give it a new identity and an empty disk. */
   mayBeRenewed?: boolean;
   /** It is known to be a member, so a report that says otherwise excuses nothing. */
@@ -37,6 +39,13 @@ interface Entry {
   awaitsStart: boolean;
   /** The latest action that may have added or removed it. */
   change?: Change | undefined;
+}
+
+interface Action {
+  readonly name: string;
+  readonly node: Machine;
+  /** Another action has been under way at the same time. */
+  hasMet: boolean;
 }
 
 const isInside = (standing: Standing | undefined): boolean => standing === 'voter' || standing === 'learner';
@@ -60,7 +69,7 @@ export class Membership {
   private readonly entries = new Map<Machine, Entry>();
   /** By group: the most voters that it has had before a removal. */
   private readonly peaks = new Map<readonly Machine[], number>();
-  private action: { readonly name: string; readonly node: Machine } | undefined;
+  private readonly actions: Action[] = [];
   private hasActed = false;
   private hasLists = false;
   private listedVoters: readonly string[] = [];
@@ -121,6 +130,26 @@ export class Membership {
       const { isInDoubt, isHeldOut, wasActedOn, wasReportedOut, reported = 'voter' } = this.entries.get(node)!;
       return isInside(reported) && (isInDoubt || (isHeldOut && (wasActedOn || wasReportedOut || this.hasOperator)));
     });
+  }
+
+  /** Says how the leader's list contradicts a change that has overlapped another, or is ''. */
+  get undoneChange(): string {
+    const listingOf = (name: string): Listing => {
+      const reported = [...this.entries].find(([node]) => node.name === name)?.[1].reported;
+      return reported === 'voter' || reported === 'learner' ? reported : 'outside';
+    };
+    return (this.hasLists && this.actions.length === 0 && this.changes?.undoneChange(listingOf)) || '';
+  }
+
+  /** It is outside or may be, and may have data of the cluster. */
+  isFormer(node: Machine): boolean {
+    const absence = this.absenceOf(node);
+    return absence === 'spare' ? this.mayBeRenewed(node) : absence !== undefined;
+  }
+
+  isSurelyRemoved(node: Machine): boolean {
+    const { isSurelyRemoved = false, standing, reported } = this.entries.get(node)!;
+    return isSurelyRemoved && !isInside(standing) && !(this.hasLists && isInside(reported));
   }
 
   isLearner(node: Machine): boolean {
@@ -188,26 +217,35 @@ export class Membership {
 
   /** The reason why the lists cannot give a node this place. An action that is under way may already have changed them. */
   objection({ name }: Machine, listing: Listing): string | undefined {
-    return this.action === undefined ? this.changes?.objection(name, listing) : undefined;
+    return this.actions.length === 0 ? this.changes?.objection(name, listing) : undefined;
   }
 
   onActionBegin(name: string, node: Machine): void {
     const entry = this.entries.get(node);
-    this.action = { name, node };
+    this.actions.push({ name, node, hasMet: false });
+    for (const each of this.actions) each.hasMet ||= this.actions.length > 1;
     this.hasActed = true;
     this.changes?.onBegin(name, this.listedVoters);
     if (entry !== undefined && name !== ADD) entry.mustStay = false;
+    if (entry !== undefined && name !== REMOVE) entry.isSurelyRemoved = false;
     if (entry === undefined || (name !== ADD && name !== REMOVE)) return;
     if (isInside(entry.standing) && !entry.isInDoubt) entry.failedAdd = undefined;
     entry.mayBeRenewed = true;
     entry.change = { name, before: entry.change };
   }
 
-  onActionEnd(outcome: Attempt['outcome']): void {
-    const { name, node } = this.action!;
+  /**
+   * An adapter or a system may write a whole list of members, and so undo a change that is under way beside its own.
+   * An action with another name may change any member too. So a change that has met another action has an unknown outcome.
+   */
+  onActionEnd(name: string, node: Machine, answer: Attempt['outcome']): void {
+    const at = this.actions.findIndex((each) => each.name === name && each.node === node);
+    const { hasMet } = this.actions.splice(at, 1)[0]!;
+    const isContested = answer === 'ok' && changesMembers(name) && hasMet;
+    const outcome = isContested ? 'unknown' : answer;
     const entry = this.entries.get(node);
-    this.action = undefined;
-    this.changes?.onEnd(name, node.name, outcome);
+    if (isContested) this.changes?.onContested(name, node.name);
+    else this.changes?.onEnd(name, node.name, outcome);
     if (entry?.change?.name === name && outcome !== 'unknown') this.learnEffect(entry, name, outcome === 'ok');
     if (entry === undefined) return;
     if (name === ADD && outcome !== 'ok' && entry.failedAdd !== 'unknown' && this.absenceOf(node) !== undefined)
@@ -289,14 +327,14 @@ export class Membership {
   }
 
   private isUnderWay(name: string, node: Machine): boolean {
-    return this.action?.name === name && this.action.node === node;
+    return this.actions.some((each) => each.name === name && each.node === node);
   }
 
   private mayVoteUnseen(node: Machine): boolean {
     const { standing, isHeldOut, wasActedOn, mayBePromoted } = this.entries.get(node)!;
     if (standing === 'voter') return this.absenceOf(node) !== undefined;
     if (standing === 'learner' && mayBePromoted && !this.hasLists && !this.namesLearners) return true;
-    return this.action?.node === node || (isHeldOut && wasActedOn);
+    return this.actions.some((each) => each.node === node) || (isHeldOut && wasActedOn);
   }
 
   private learnEffect(entry: Entry, name: string, hadEffect: boolean): void {
@@ -308,6 +346,7 @@ export class Membership {
 
   private remove(entry: Entry): void {
     if (entry.standing !== 'spare') entry.standing = 'removed';
+    entry.isSurelyRemoved = true;
     entry.isHeldOut = true;
     entry.wasReportedOut = false;
     entry.isInDoubt = false;
@@ -327,7 +366,7 @@ export class Membership {
   private reportInside(entry: Entry, standing: Standing, isSameLife: boolean, hasJoined: boolean): void {
     // A removed node that starts again passes through its earlier roles while it replays its log.
     const mayBeAdded =
-      entry.standing === 'spare' || entry.wasActedOn || this.action !== undefined || this.hasOperator || this.hasLists;
+      entry.standing === 'spare' || entry.wasActedOn || this.actions.length > 0 || this.hasOperator || this.hasLists;
     const hasReturned = mayBeAdded && isSameLife && entry.reported !== undefined && !isInside(entry.reported);
     if (hasReturned || (entry.standing === 'spare' && hasJoined)) entry.isHeldOut = false;
     entry.hasVoted ||= standing === 'voter' && hasJoined;

@@ -12,6 +12,7 @@ import { ADMIN } from '../system/definition/hosts.ts';
 import type { ProgramFaults } from '../system/faults/program-faults.ts';
 import type { Answering } from '../system/run/replication.ts';
 import { rejectHungAdapter } from './adapters/hangs.ts';
+import { setLanes } from './adapters/placement.ts';
 import { watchDenials } from './adapters/runtime.ts';
 import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
@@ -49,6 +50,10 @@ export class ClusterPrograms {
     this.sleeping = new SleepingNodes(engine);
     this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.given.workload!);
     const { clients, demands } = cluster;
+    for (const machine of engine.world.machines) {
+      const lanes = clients?.on(machine.id) && clients.addLanes(machine);
+      if (lanes !== undefined) setLanes(faults.installations[machine.id]!.units[0]!, lanes);
+    }
     if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
     if (state === undefined) return;
     if (typeof state === 'object' && 'memory' in state) {

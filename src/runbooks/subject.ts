@@ -16,7 +16,6 @@ import { workloadHostsOf } from '../system/definition/hosts.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { markOf } from '../system/faults/of-servers.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
-import { besideEntry } from '../system/programs/files.ts';
 import { IN_RUNBOOK } from '../system/run/crashes.ts';
 import { DeployedSubject } from '../system/run/deployed-subject.ts';
 import { OutsideHosts } from '../system/run/outside.ts';
@@ -283,15 +282,8 @@ export class ScenarioSubject extends DeployedSubject {
     });
   }
 
-  private resetFiles({ id, disk }: Machine): void {
-    const programs = this.prepared.programs.get(this.serviceOn(id)!.host) ?? [];
-    for (const file of disk.files()) disk.removeFile(file);
-    const inodes = this.fill(
-      id,
-      programs.flatMap(({ given, image }) => [...besideEntry(given, image), ...given]),
-    );
-    Object.assign(this.installations[id]!, { inodes });
-    disk.syncAll();
+  private resetFiles(machine: Machine): void {
+    this.resetDisk(machine, this.prepared.programs.get(this.serviceOn(machine.id)!.host) ?? []);
   }
 
   private terminate(machine: Machine): void {

@@ -100,7 +100,8 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
       if (fault.kind === 'cluster.round') expect([...faults, undefined]).toContain(fault.params['awayFault']);
       else if (!fault.kind.startsWith('load.'))
         expect([...faults, 'host.crash-points']).toContain(ALLOWED_BY[fault.kind] ?? fault.kind);
-      expect(fault.durationUs).toBeLessThanOrEqual(700_000);
+      // A heavy load breaks nothing, and must outlast a fault and the recovery from it.
+      expect(fault.durationUs).toBeLessThanOrEqual((fault.kind === 'load.sustained' ? 2 : 1) * 700_000);
     }
   }
 });

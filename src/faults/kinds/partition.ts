@@ -27,6 +27,7 @@ export const NET_PARTITION = defineKind({
         'ring',
         'clients',
         'region',
+        'star',
       ],
       'symmetric',
     ),
@@ -86,6 +87,8 @@ function partitionLinks(strike: Strike): DirectedLink[] {
         return replicas.length < 2 ? [] : majorityMinority(replicas, strike.world.seed, strike.key).links;
       case 'bridge':
         return bridgeLinks(strike, hosts[0] as number);
+      case 'star':
+        return symmetric((surface.roleHosts ?? replicas).flatMap((host) => (hosts.includes(host) ? [] : [[host]])));
       case 'ring':
         return ring(keyedOrder(strike, replicas));
       default:

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
+import type { Unit } from '../../programs/supervisor/unit.ts';
 import { resolvedWorkload } from '../../system/definition/defaults.ts';
 import { ADMIN, lanesOf } from '../../system/definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../../system/definition/programs.ts';
@@ -59,4 +60,10 @@ export function withDriver(program: Compiled, host: string, definition: SystemDe
   const given = [...program.given, ...(isRealNode ? filesOfRealNode() : [])];
   const imported = ['functions', 'bridge'].map(beside);
   return hosted({ ...program, image, given }, beside('driver'), [JSON.stringify(settings)], imported);
+}
+
+/** Changes how many orders a driver follows at once, in one run and before its host starts. */
+export function setLanes(driver: Unit, lanes: number): void {
+  const [file, settings] = driver.args;
+  Object.assign(driver, { args: [file, JSON.stringify({ ...JSON.parse(settings!), lanes })] });
 }

@@ -38,6 +38,8 @@ interface Due {
 
 export class QuietStretches {
   readonly steadiness: Steadiness;
+  /** When the cluster last passed its checks. */
+  healthyUs: Us = -1;
   private readonly run: ClusterRun;
   private readonly cluster: Checked;
   private due: Due | undefined;
@@ -111,6 +113,7 @@ export class QuietStretches {
     // A node that a write does not help either has failed by now, in the usual way.
     if (lag !== undefined) this.reportLag(lag);
     factsIn(world).totals.quietChecks++;
+    this.healthyUs = world.nowUs;
     this.steadiness.onHealthy();
     this.cluster.outages?.onHealthy();
   }

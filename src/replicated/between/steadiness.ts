@@ -16,7 +16,7 @@ import { FIREWALL } from './firewall.ts';
 import { READER } from './stale-reader.ts';
 
 export const LOOK_US: Us = 100 * MS;
-const LISTED_OUTAGE_MS = 4_000;
+export const LISTED_OUTAGE_MS = 4_000;
 /** These writes always change something. */
 const WRITES = ['append', 'add', 'put'];
 

@@ -4,7 +4,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 /** So many successes in a row, with two changes of the node among them, do not come from changes of the leader. */
 const SUCCESSES_MIN = 4;
 
-function takeTurns(successes: readonly Attempt[]): boolean {
+export function takeTurns(successes: readonly Attempt[]): boolean {
   const changes = successes.filter(({ node }, at) => at > 0 && node !== successes[at - 1]!.node);
   return successes.length >= SUCCESSES_MIN && changes.length >= 2;
 }

@@ -22,7 +22,7 @@ const WORDS_MAX = 56;
 const AFTERMATH_US = 3_000_000;
 
 /** These shapes of a partition also cut links between hosts that are not its targets. */
-const SPLITS_ALL: readonly unknown[] = ['majority-minority', 'bridge', 'ring'];
+const SPLITS_ALL: readonly unknown[] = ['majority-minority', 'bridge', 'ring', 'star'];
 
 export function withAllHosts({ plan }: FailedRun, moment: FaultMoment): FaultMoment {
   const hosts = [...Array(plan.cluster.replicaCount).keys()];
@@ -34,7 +34,8 @@ export const isHarmful = ({ fault, traits }: FaultMoment): boolean =>
   traits.ordinary !== 'load' && fault.kind !== ROUND;
 
 function wordsOf({ fault: { kind, params }, traits, words, during }: FaultMoment): string {
-  if (traits.ordinary === 'action') return `the action ${kind.slice('action.'.length)} is requested`;
+  const asked = params['via'] === 'cut-off' ? ' of a node that is cut off' : '';
+  if (traits.ordinary === 'action') return `the action ${kind.slice('action.'.length)} is requested${asked}`;
   const { shape, direction = 'both' } = params;
   if (shape === 'one-way' || (shape === 'isolate-one' && direction !== 'both'))
     return `cannot ${direction === 'in' ? 'hear' : 'reach'} the other servers`;

@@ -5,7 +5,7 @@ import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.
 import { READY } from './cluster.ts';
 import { resolved } from './defaults.ts';
 import type { Definition } from './definition.ts';
-import { actionFaultsOf, nodeHostsOf, workloadHostsOf } from './hosts.ts';
+import { ACTION, ADD, actionFaultsOf, nodeHostsOf, REMOVE, workloadHostsOf } from './hosts.ts';
 import { formBy, STATE_IN_MEMORY } from './memory-form.ts';
 
 const callable = z.custom((value) => typeof value === 'function', 'expected a function');
@@ -17,6 +17,7 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
     adapter,
     clients: z.int().min(1).max(32).optional(),
     inFlight: z.int().min(1).max(256).optional(),
+    inFlightMax: z.int().min(1).max(256).optional(),
     everyMs: span,
     timeoutMs: span,
     dump: flag,
@@ -84,6 +85,7 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
     learners: z.array(z.string()),
     spares: z.array(z.string()),
     groups: z.record(z.string(), z.strictObject({ nodes: z.array(z.string()).min(1), quorum: flag, clients: flag })),
+    wipeBeforeAdd: z.boolean(),
     writesNeedQuorum: z.boolean(),
     damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp), repairs: z.boolean() }).partial(),
     healQuorum: z.boolean(),
@@ -92,6 +94,8 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
         stableLeader: z.boolean(),
         idleCatchUp: z.boolean(),
         outageMs: z.int().min(1),
+        partialOutageMs: z.int().min(1),
+        nodeOutageMs: z.int().min(1),
         slowdownMax: z.number().min(2),
       })
       .partial(),
@@ -128,17 +132,23 @@ function* mistakesOfMembers(definition: Definition<unknown>): Generator<string> 
 
 /** A promise that no run could break would look as if it had been checked. */
 function* mistakesOfPromises(definition: Definition<unknown>): Generator<string> {
-  const { promises, workload, state, properties, faultMsMax } = resolved(definition);
+  const { promises, workload, state, properties, faultMsMax, faults, groups } = resolved(definition);
   if (promises === undefined) return;
   if (workload === undefined || nodeHostsOf(definition).length < 3)
     yield 'promises needs a `workload` and at least three nodes';
   if (promises.stableLeader && state === undefined) yield 'promises: stableLeader needs `state`';
   if (promises.idleCatchUp && (state === undefined || properties?.[READY.converge] === false))
     yield `promises: idleCatchUp needs \`state\` and the property "${READY.converge}"`;
-  if (promises.slowdownMax !== undefined && workload?.kind === 'lock')
-    yield 'promises: slowdownMax cannot be checked with the workload lock';
+  for (const key of ['slowdownMax', 'partialOutageMs', 'nodeOutageMs'] as const)
+    if (promises[key] !== undefined && workload?.kind === 'lock')
+      yield `promises: ${key} cannot be checked with the workload lock`;
+  for (const key of ['outageMs', 'partialOutageMs', 'nodeOutageMs'] as const)
+    if ((promises[key] ?? 0) >= faultMsMax) yield `promises: ${key} must be below faultMsMax, which is ${faultMsMax}`;
+  if (promises.partialOutageMs !== undefined && (groups !== undefined || !faults.includes('net.partition')))
+    yield 'promises: partialOutageMs needs the fault net.partition, and cannot be checked with `groups`';
+  if (promises.nodeOutageMs !== undefined && (workload?.burstMax === 0 || !faults.includes('net.partition')))
+    yield 'promises: nodeOutageMs needs the fault net.partition, and a burstMax above 0';
   if (promises.outageMs === undefined) return;
-  if (promises.outageMs >= faultMsMax) yield `promises: outageMs must be below faultMsMax, which is ${faultMsMax}`;
   if (workload?.kind === 'lock' || workload?.kind === 'transactions')
     yield `promises: outageMs cannot be checked with the workload ${workload.kind}`;
 }
@@ -159,6 +169,8 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
     if (workload === undefined && after === 'acknowledgement') yield `strikes: ${after} needs a \`workload\``;
   }
   if (healQuorum && nodeHostsOf(definition).length < 3) yield 'healQuorum needs at least three nodes';
+  if (definition.wipeBeforeAdd && ![ADD, REMOVE].every((name) => actionFaultsOf(definition).includes(ACTION + name)))
+    yield 'wipeBeforeAdd needs the faults action.remove and action.add';
   if (workload === undefined) {
     if (state === 'adapter') yield "state: 'adapter' needs a `workload`";
     for (const name of [...actionFaultsOf(definition), ...(healQuorum ? ['healQuorum'] : [])])
@@ -167,7 +179,11 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
   }
   const { watch, revisions, renew, leaseMs } = Object(workload);
   if (watch && workload.kind !== 'log' && !revisions) yield 'workload: watch needs `revisions: true`';
-  if (workload.inFlight !== undefined && !isOfPrograms) yield 'workload: a protocol has no inFlight; use `clients`';
+  const { inFlight, inFlightMax } = workload;
+  if ((inFlight ?? inFlightMax) !== undefined && !isOfPrograms)
+    yield 'workload: a protocol has no inFlight; use `clients`';
+  if (inFlightMax !== undefined && inFlightMax < (inFlight ?? 1))
+    yield 'workload: inFlightMax must be at least inFlight';
   if (renew && leaseMs === undefined) yield 'workload: renew needs `leaseMs`';
   for (const name of workloadHostsOf(definition))
     if (Object.hasOwn({ ...services, ...clients, ...definition.auditors }, name))

@@ -8,6 +8,8 @@ export type Workload<Adapter> = WorkloadKind & {
   readonly clients?: number;
   /** How many operations each client has under way at once, all through its one adapter. The default is 1. */
   readonly inFlight?: number;
+  /** Under a heavy load, each client has so many operations under way at once. The default is `inFlight`. */
+  readonly inFlightMax?: number;
   /** The clients send a few operations together, once in so many milliseconds. The default is 250. */
   readonly everyMs?: number;
   /** After this time the outcome of an operation counts as unknown. The default is 2,000. */

@@ -152,6 +152,8 @@ export interface Definition<Part> {
   readonly learners?: readonly string[];
   /** Nodes that run, but have not joined. A node that reports the role `spare` need not be listed. */
   readonly spares?: readonly string[];
+  /** Before the action `add`, a removed node is stopped, gets the disk of its first boot, and starts again. */
+  readonly wipeBeforeAdd?: boolean;
   /** Takes the place of `nodes` in a cluster with several roles. */
   readonly groups?: Readonly<Record<string, NodeGroup>>;
   /** With false, writes may be acknowledged while no majority of the voters is in contact. */
@@ -167,6 +169,10 @@ export interface Definition<Part> {
     readonly idleCatchUp?: boolean;
     /** A healthy quorum accepts writes within this time after the loss of the other nodes, also during actions. */
     readonly outageMs?: number;
+    /** In a partial partition, writes are accepted within this time if one node still reaches a majority. */
+    readonly partialOutageMs?: number;
+    /** Under a heavy load, no healthy node fails all its writes for this long. */
+    readonly nodeOutageMs?: number;
     /** After the faults, writes take at most so many times as long as before the first one. */
     readonly slowdownMax?: number;
   };

@@ -39,6 +39,10 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
     '{on} had committed {has} of {committed} after {waitedUs} without a fault, and caught up only after a new write',
   'INV-RECOVERS needless-election': '{on} won an election, although no fault had hit the leader {leader} or its quorum',
   'INV-RECOVERS quorum-makes-no-progress': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
+  'INV-RECOVERS connected-node-makes-no-progress':
+    'no write was acknowledged for {waitedUs}, although {on} still reached a majority',
+  'INV-RECOVERS healthy-node-does-not-serve':
+    '{on} served no write for {waitedUs} under load, although no fault was in force',
   'INV-RECOVERS not-healthy': 'the cluster was not healthy after {waitedUs} without a fault: {pending}',
   'INV-WRITE-NEEDS-QUORUM': '{on} acknowledged {write}, although there was no quorum from its call to its answer',
   'INV-QUORUM-SERVES': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',

@@ -11,6 +11,7 @@ import { PodAddresses } from '../pods/addresses.ts';
 import { ContainerNames } from '../pods/names.ts';
 import { API_CALL, obstaclesIn, WITHOUT_API } from '../pods/obstacles.ts';
 import { Pods } from '../pods/pods.ts';
+import { besideEntry } from '../programs/files.ts';
 import { OldDisks } from './old-disks.ts';
 import type { RunParts } from './parts.ts';
 import { ProgramsSubject } from './programs-subject.ts';
@@ -105,6 +106,13 @@ export class DeployedSubject extends ProgramsSubject {
   protected pendingPods(hosts: readonly number[]): string {
     const isSpare = (host: number): boolean => this.definition.spares?.includes(this.machine(host).name) === true;
     return this.pods.pending(hosts, (host) => this.servers.includes(host) && !this.mayBeDown(host) && !isSpare(host));
+  }
+
+  protected override resetDisk(machine: Machine, programs = this.programsByHost[machine.id] ?? []): void {
+    const { id, disk } = machine;
+    for (const file of disk.files()) disk.removeFile(file);
+    const given = programs.flatMap(({ given, image }) => [...besideEntry(given, image), ...given]);
+    Object.assign(this.installations[id]!, { inodes: this.fill(id, given) });
   }
 
   protected override boot(machine: Machine): Kernel {

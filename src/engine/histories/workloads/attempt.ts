@@ -47,7 +47,7 @@ export type WorkloadInput =
   | { readonly op: 'acquire'; readonly owner: string }
   | { readonly op: 'release'; readonly owner: string }
   | { readonly op: 'transact'; readonly steps: readonly ListStep[] }
-  | { readonly op: 'action'; readonly name: string };
+  | { readonly op: 'action'; readonly name: string; readonly via?: string };
 
 export type InputOf<Op> = Extract<WorkloadInput, { readonly op: Op }>;
 

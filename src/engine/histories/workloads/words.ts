@@ -110,7 +110,7 @@ function requestText(input: WorkloadInput, output: unknown, conflict: Conflict):
     case 'transact':
       return transactionText(input.steps, output, conflict);
     case 'action':
-      return `the action ${input.name}`;
+      return `the action ${input.name}${input.via === undefined ? '' : ` (sent to ${input.via})`}`;
   }
 }
 

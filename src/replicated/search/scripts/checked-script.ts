@@ -1,11 +1,12 @@
 /** A checked script is a fixed sequence of faults that begins in a healthy cluster. A quiet stretch follows it, in which the cluster must recover. */
 import { endOf, inLine } from '../../../faults/script.ts';
 import { QUIET } from '../../../plan/cluster-episodes.ts';
-import type { RunPlan, Target, Trigger } from '../../../plan/plan.ts';
+import type { FaultPlan, RunPlan, Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { firstSettings } from '../../../system/definition/settings.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../../system/planner/strategy.ts';
+import { SUSTAINED } from '../../further-lanes.ts';
 import type { Repertoire } from '../repertoire.ts';
 
 /** No script waits longer than this between two of its faults. */
@@ -37,6 +38,18 @@ export const within = ({ moves }: Repertoire, lastsUs: Us): Us => Math.min(lasts
 export function restart(script: Script, repertoire: Repertoire, kind: string, trigger: Trigger, node: Target): string {
   if (kind !== KILL) return repertoire.hit(script, [kind], trigger, node);
   return script.add(KILL, trigger, node, { cause: 'oom-kill' }, within(repertoire, 50 * MS));
+}
+
+/** Keeps the clients writing to these nodes, by default at their usual pace. */
+export function sustain(
+  script: Script,
+  { ground }: Repertoire,
+  trigger: Trigger,
+  nodes: Target,
+  lastsUs: Us,
+  params: FaultPlan['params'] = { everyMs: ground.definition.workload!.everyMs },
+): string {
+  return script.setting(SUSTAINED, trigger, nodes, params, lastsUs);
 }
 
 /** The strategy whose plans have each possible script once, in a random order. The list is empty if none is possible. */

@@ -11,7 +11,7 @@ import { type Check, type CheckedScript, LEADER, PAUSE_US_MAX, within } from './
 const STEP_US: Us = 1_500 * MS;
 /** The trouble begins so long before the change, because clients notice a burst only when their pause ends. */
 const LEAD_US: Us = 300 * MS;
-const HALF: Target = { kind: 'role', role: 'half', index: 1 };
+export const HALF: Target = { kind: 'role', role: 'half', index: 1 };
 
 /** Adds what meets a change. `action` is its label, and `start` comes `LEAD_US` before it. */
 type Trouble = (script: Script, repertoire: Repertoire, start: Trigger, action: string, name: string) => void;
