@@ -22,7 +22,7 @@ import { faultListing, requestListing } from './repeat-listings.ts';
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
 /** A log is quoted from so long before the first step. */
 const LEAD_US = 2 * SECOND;
-const VERSION = /version(=\w|\b\W{1,4}(v|go)?\d+\.\d+)/i;
+const VERSION = /version(=\w|\b\W{1,4}(v|go)?\d+\.\d+)| v?\d{1,2}\.\d+\.\d+( |$)/i;
 
 interface Printed {
   readonly atUs: number;
@@ -80,10 +80,7 @@ export function listingsOf(
   const listings: ReportListing[] = [
     ...(run && explanation ? [faultListing(system, run, explanation)] : []),
     ...(run ? [requestListing(run, toUs), ...fileListing(run, steps)] : []),
-    {
-      title: 'Versions, as the programs print them',
-      lines: versions.length > 0 ? versions.slice(0, VERSION_LINES_MAX).map(shortened) : ['They print none.'],
-    },
+    { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
     {
       kind: 'binaries',
       title: 'Binaries and machine',
