@@ -49,7 +49,7 @@ it('a reset at one message of a snapshot stalls the follower, in a replay and in
   const replay = await runHere(system, JSON.parse(JSON.stringify(plan)), true);
   expect(replay.result.traceHash).toBe(result.traceHash);
   const text = explanationLines(explainRun(system, replay)!).join('\n');
-  expect(text).toMatch(/a message to n\d from flush < flush_peers is (lost in|the last before) a reset/);
+  expect(text).toMatch(/a message to n\d from flush < flush_peers < \w+ is (lost in|the last before) a reset/);
   const without = { ...plan, faults: plan.faults.filter((fault) => !isAtSend(fault)) };
   expect((await runHere(system, without, false)).result.verdict).toBe('passed');
 

@@ -30,12 +30,12 @@ function outcomeOf({ faults, crashTable }: RunPlan, index: number) {
   return { verdict: 'passed', reason: '', property: '', events: 2_000 + 100 * faults.length, ...observed };
 }
 
-const smallCluster = () =>
+const smallCluster = (...faults: 'net.clog'[]) =>
   systemOf(
     defineSystem({
       services: { a: entry, b: entry, c: entry },
       workload: { kind: 'set', adapter: program(ADAPTER), clients: 1, burstMax: 8 },
-      faults: ['process.crash', 'host.power-loss', 'net.partition', 'process.pause', 'action.compact'],
+      faults: ['process.crash', 'host.power-loss', 'net.partition', 'process.pause', 'action.compact', ...faults],
       http: 'portable',
       durationMs: 2_000,
     }),
@@ -78,4 +78,20 @@ it('the first 40 runs of a small cluster are those of first-runs.txt', async () 
     return `${(plan.derived ?? `${SEED} ${slot.seed}`).padEnd(16)}${(strategy || '-').padEnd(13)}${faultsOf(plan)}\n`;
   });
   await expect(lines.join('')).toMatchFileSnapshot('first-runs.txt');
+});
+
+it('the runs for message points leave the first 20 runs as they are', async () => {
+  const system = await smallCluster('net.clog');
+  const plansOf = (isWanted: (kind: string) => boolean): RunPlan[] => {
+    const derivers = deriversOf(system).filter(({ kind }) => isWanted(kind));
+    const search = searchOf(system, 1, 1_000, derivers);
+    return Array.from({ length: 21 }, () => {
+      const slot = search.next()!;
+      search.report(slot, outcomeOf(search.planOf(slot), slot.index));
+      return search.planOf(slot);
+    });
+  };
+  const [all, others] = [plansOf(() => true), plansOf((kind) => kind !== 'message')];
+  expect(all.slice(0, 20)).toEqual(others.slice(0, 20));
+  expect(all[20]!.derived).toBe('message-20');
 });

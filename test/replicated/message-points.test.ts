@@ -112,7 +112,10 @@ it('tells the messages of one loop apart by their position', () => {
 
 it('prefers rare sites, rare functions and untried faults', () => {
   const tries: Record<string, number> = { 'tried hold': 9, 'tried loss': 9, 'half hold': 1 };
-  const choose = rareFirst({ of: (point) => tries[point] ?? 0, usual: 0 }, stream(1, 'test'));
+  const choose = rareFirst({ of: (point) => tries[point] ?? 0, usual: 0 }, stream(1, 'test'), {
+    common: 999,
+    rare: 999,
+  });
   const chosen = (site: string, passes: number, passesOfCode: number) =>
     Array.from(
       { length: 400 },
@@ -123,4 +126,13 @@ it('prefers rare sites, rare functions and untried faults', () => {
   expect(4 * chosen('new', 1_000, 1_000).length).toBeLessThan(rare);
   expect(4 * chosen('tried', 1, 1_000).length).toBeLessThan(rare);
   expect(new Set(chosen('half', 1, 1))).toEqual(new Set(['loss']));
+});
+
+it('keeps hits for rare functions when a common loop has used up its own', () => {
+  const choose = rareFirst({ of: () => 0, usual: 0 }, stream(1, 'test'), { common: 1, rare: 2 });
+  const hitsAt = (passesOfCode: number): number =>
+    Array.from({ length: 99 }, () => choose({ site: 's', faults: ['hold'], passes: 1, passesOfCode, nowUs: 0 })).filter(
+      Boolean,
+    ).length;
+  expect([hitsAt(1_000), hitsAt(1)]).toEqual([1, 2]);
 });

@@ -4,7 +4,7 @@ import type { Packet } from '../../programs/kernel/packet.ts';
 import type { SendInProgress } from '../../programs/kernel/send-watcher.ts';
 import { MS, type Us } from '../../sim/time.ts';
 
-/** The message of the next leader has arrived by then, and its exchange is still under way. */
+/** The message of the next leader has been read by then, and its exchange is still under way. */
 const BEHIND_LEADER_US: Us = 5 * MS;
 
 interface Hold {
@@ -53,12 +53,14 @@ export class Holds {
     return false;
   }
 
-  /** Ends the holds from before this leader's election, once it speaks to their receiver or is that itself. */
-  onLeaderSends(leader: number, to: number, elections: number, isNode: (host: number) => boolean): void {
+  /** Data of the leader has arrived at `to`. That ends the holds from before its election which wait for either of the two. */
+  onLeaderHeard(leader: number, to: number, elections: number): void {
     const { engine } = this;
     for (const [label, hold] of this.holds) {
-      const { peer } = hold.send;
-      if (hold.isEnding || hold.elections === elections || (peer !== to && peer !== leader && isNode(peer))) continue;
+      const { host, peer } = hold.send;
+      // A client hears of no leader, so its node stands for it.
+      const node = peer < engine.plan.cluster.replicaCount ? peer : host;
+      if (hold.isEnding || hold.elections === elections || (node !== to && node !== leader)) continue;
       hold.isEnding = true;
       engine.appoint(engine.world.nowUs + BEHIND_LEADER_US, () => this.holds.has(label) && engine.mend(label));
     }

@@ -27,6 +27,7 @@ import type { SendFate, SendInProgress, SendWatcher } from '../../programs/kerne
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
+import { hasData } from '../ending/wire.ts';
 import { Holds } from './holds.ts';
 import { Roles } from './roles.ts';
 import { type SendSite, SendSites } from './sites.ts';
@@ -40,7 +41,7 @@ const FATES: Readonly<Record<MessageFault, SendFate>> = {
   hold: 'sent',
   loss: 'lost',
 };
-const SHOWN_FUNCTIONS = 2;
+const SHOWN_FUNCTIONS = 3;
 
 export interface Sweep {
   /** The label of its round, before which the plan lists its hits. */
@@ -48,9 +49,8 @@ export interface Sweep {
   /** Comes at the moment at which it begins. */
   readonly trigger: Trigger;
   readonly hits: number;
-  /** It hits only the messages between this host and other services. Without it, it hits any. */
-  readonly host: number | undefined;
   readonly choose: Choice;
+  isAimedAt(send: SendInProgress): boolean;
   allows(site: string, fault: MessageFault): boolean;
   nextLabel(): string;
   holdUs(): Us;
@@ -89,6 +89,13 @@ export class MessagePoints implements SendWatcher {
       of: (point) => (messageTries[point] ?? 0) + factsIn(engine.world).countOf('hitSends', { point }),
       usual: ascending[ascending.length >> 1] ?? 0,
     };
+    engine.world.network.taps.push({
+      onSend() {},
+      onDeliver: (from, to, message) => {
+        const { leader, elections } = this.roles;
+        if (from === leader && hasData(message) && this.roles.isNode(to)) this.held.onLeaderHeard(from, to, elections);
+      },
+    });
   }
 
   arm(strike: Strike): InjectionResult {
@@ -116,7 +123,6 @@ export class MessagePoints implements SendWatcher {
     const { host, peer } = send;
     const now = host === peer || nemesis.hasStopped ? undefined : roles.at(host, peer);
     if (now === undefined) return 'sent';
-    if (host === roles.leader) this.held.onLeaderSends(host, peer, now.elections, (each) => roles.isNode(each));
     const site = this.sites.of(send, now, this.threadOf(send));
     // A hit would change nothing for a message that cannot arrive anyway.
     const isInVain = world.network.isCut(host, peer) || !world.machines[peer]!.isUp || this.held.has(send.connection);
@@ -149,15 +155,12 @@ export class MessagePoints implements SendWatcher {
     const { sweeping } = this;
     if (sweeping === undefined || sweeping.hits >= sweeping.sweep.hits) return undefined;
     const { sweep } = sweeping;
-    const { plan, world, nemesis } = this.engine;
+    const { world, nemesis } = this.engine;
     const key = `${send.host} ${site.id}`;
     const nth = (sweeping.passes.get(key) ?? 0) + 1;
     sweeping.passes.set(key, nth);
     const faults = faultsAt(send).filter((fault) => sweep.allows(site.id, fault));
-    const ends = [send.host, send.peer];
-    const isAimedAt =
-      sweep.host === undefined || (ends.includes(sweep.host) && Math.max(...ends) < plan.cluster.replicaCount);
-    if (faults.length === 0 || !isAimedAt) return undefined;
+    if (faults.length === 0 || !sweep.isAimedAt(send)) return undefined;
     const fault = sweep.choose({ site: site.id, faults, passes, passesOfCode: site.passesOfCode, nowUs: world.nowUs });
     if (fault === undefined) return undefined;
     const { kind, params } = MESSAGE_FAULTS[fault];

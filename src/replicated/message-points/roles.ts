@@ -5,9 +5,10 @@ import type { Circumstances, End } from './sites.ts';
 export class Roles {
   /** At the latest send. It is -1 while no node is known to lead. */
   leader = -1;
+  /** The number of the leaders that the run has seen. */
+  elections = 0;
   private readonly cluster: Cluster;
   private leadership = '';
-  private elections = 0;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;

@@ -64,7 +64,7 @@ export class SendSites {
   of(send: SendInProgress, now: Circumstances, thread: Thread | undefined): SendSite | undefined {
     const position = this.positionOf(send, now);
     const message = `${sizeOf(send.bytes)} from ${now.from.role} to ${now.to.role}${position && `, ${position}`}`;
-    const site = this.sites.ofCall(`${SEND} ${message}`, thread);
+    const site = this.sites.ofSend(`${SEND} ${message}`, thread);
     if (site === undefined) return undefined;
     const code = site.functions.join(' ');
     const passesOfCode = (this.passesOfCode.get(code) ?? 0) + 1;

@@ -6,6 +6,8 @@ import { LeastTried } from '../../system/code/sleeps/least-tried.ts';
 
 /** A site counts as rare until a run has passed it so often. */
 const RARE_PASSES = 8;
+/** The same for its functions, which may need several calls for each message of a transfer. */
+const RARE_CODE_PASSES = 32;
 /** A sweep takes one in so many of the rare sites of a common sending loop. */
 const ONE_IN = [2, 4, 8];
 const LOTS = 1 << 20;
@@ -30,20 +32,23 @@ export interface Tries {
   readonly usual: number;
 }
 
-const rarityOf = (passes: number): number => Math.min(1, RARE_PASSES / passes);
-
 /**
  * Takes any site by chance, and prefers the rare and the untried ones. Even those get at most every other pass, because a hit
- * ends the exchange that it interrupts, and the later messages of that exchange need hits too.
+ * ends the exchange that it interrupts, and the later messages of that exchange need hits too. Rare code has hits of its
+ * own, or the first messages of a common loop would use them all up before a transfer begins.
  */
-export function rareFirst(tries: Tries, draw: Stream): Choice {
+export function rareFirst(tries: Tries, draw: Stream, hits: { common: number; rare: number }): Choice {
+  const left = { ...hits };
   const oneIn = draw.pick(ONE_IN);
   return ({ site, faults, passes, passesOfCode }) => {
+    const code = passesOfCode <= RARE_CODE_PASSES ? 'rare' : 'common';
+    if (left[code] === 0) return undefined;
     const triesOf = (fault: MessageFault): number => tries.of(messageKey(site, fault));
     const ofSite = faults.reduce((sum, fault) => sum + triesOf(fault), 0);
     const novelty = Math.min(1, (1 + faults.length * tries.usual) / (1 + ofSite));
-    const chance = novelty * Math.max(rarityOf(passes) / oneIn, rarityOf(passesOfCode) / 2);
+    const chance = (novelty * Math.min(1, RARE_PASSES / passes)) / (code === 'rare' ? 2 : oneIn);
     if (draw.int(0, LOTS - 1) >= chance * LOTS) return undefined;
+    left[code]--;
     return draw.shuffle(faults).toSorted((one, other) => triesOf(one) - triesOf(other))[0];
   };
 }

@@ -5,6 +5,7 @@
 import { avoidsPoint } from '../../plan/avoided.ts';
 import { type MessageFault, messageFaultsOf, messageKey } from '../../plan/message-points.ts';
 import { innerLabel } from '../../plan/rounds.ts';
+import type { SendInProgress } from '../../programs/kernel/send-watcher.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -13,8 +14,9 @@ import type { Sweep } from '../message-points/message-points.ts';
 import { leastTriedHold, rareFirst, type Tries } from '../message-points/sweep.ts';
 import type { Round, Waiting } from './round.ts';
 
-/** A further hit may cure the stall that one has caused, so some catch-ups get a single one. */
+/** A further hit may cure the stall that one has caused, so some catch-ups get a single one in their common code. */
 const HITS = [1, 2, 4, 8];
+const HITS_IN_RARE_CODE = 2;
 const HITS_WHILE_AWAY = [0, 2, 4];
 /** A short hold only lets other connections overtake, and a long one outlasts the timeout of its exchange. */
 const PARTS_OF_FAULT = [64, 16, 4, 2];
@@ -23,7 +25,7 @@ const LOOK_US: Us = 300 * MS;
 /** The labels of hits follow those of the round's other faults. */
 const FIRST_LABEL = 1_000;
 
-type Aim = Pick<Sweep, 'hits' | 'host' | 'choose' | 'holdUs'>;
+type Aim = Pick<Sweep, 'hits' | 'isAimedAt' | 'choose' | 'holdUs'>;
 
 /** Hits that are written into the plan need labels of their own. */
 const prefixOf = ({ label }: Round): string => `${label}-message-`;
@@ -32,6 +34,13 @@ const isHitOf = (round: Round, label: string): boolean =>
   label.startsWith(prefixOf(round)) || round.messageLabels.includes(label);
 
 const hitsOf = (round: Round): string[] => round.engine.nemesis.fired.filter((label) => isHitOf(round, label));
+
+const isWithClient = ({ engine }: Round, { host, peer }: SendInProgress): boolean =>
+  Math.max(host, peer) >= engine.plan.cluster.replicaCount;
+
+function isOfCatchUp(round: Round, { id }: Machine): Aim['isAimedAt'] {
+  return (send) => (send.host === id || send.peer === id) && !isWithClient(round, send);
+}
 
 /** Arms the recorded hits of this step, or lets a sweep choose some. */
 function begin(round: Round, step: string, aimOf: (tries: Tries, draw: Stream) => Aim): void {
@@ -69,9 +78,9 @@ export function endMessageFaults(round: Round): void {
 
 function beginAny(round: Round, step: string, counts: readonly number[], node?: Machine): void {
   begin(round, step, (tries, draw) => ({
-    hits: draw.pick(counts),
-    host: node?.id,
-    choose: rareFirst(tries, draw),
+    hits: Infinity,
+    isAimedAt: node === undefined ? () => true : isOfCatchUp(round, node),
+    choose: rareFirst(tries, draw, { common: draw.pick(counts), rare: HITS_IN_RARE_CODE }),
     holdUs: () => Math.ceil(round.timings.faultUs / draw.pick(PARTS_OF_FAULT)),
   }));
 }
@@ -85,10 +94,12 @@ export function* holdMessage(round: Round): Waiting<boolean> {
     if (isPatient) for (const client of clients.active) client.nextTimeoutMs = ms;
   };
   const patienceMs = Math.ceil(Math.min(timings.faultUs, engine.subject.restUsMax / 2) / MS);
+  // The nodes have many more sites than the clients, whose turn would hardly ever come.
+  const isForClients = round.draw.chance(1, 2);
   clients.isWorking = true;
   begin(round, 'holds', (tries, draw) => ({
     hits: 1,
-    host: undefined,
+    isAimedAt: (send) => isWithClient(round, send) === isForClients,
     choose: leastTriedHold(tries, draw, round.nowUs, LOOK_US),
     holdUs: () => timings.faultUs,
   }));
@@ -109,10 +120,10 @@ export function aimAtCatchUp(round: Round, node: Machine): number {
   else if (back !== 'late-message') stop(round);
   else
     begin(round, 'returns', (tries, draw) => {
-      const choose = rareFirst(tries, draw);
+      const choose = rareFirst(tries, draw, { common: 1, rare: 1 });
       return {
         hits: 1,
-        host: node.id,
+        isAimedAt: isOfCatchUp(round, node),
         choose: (offer) => (offer.faults.includes('hold') ? choose({ ...offer, faults: ['hold'] }) : undefined),
         holdUs: () => round.timings.faultUs,
       };

@@ -29,7 +29,8 @@ const PATTERNS: readonly Partial<Choices>[] = [
   { ...UNDER_ONE_LEADER, writes: ['few'] },
   { back: ['messages'] },
   { back: ['late-message'], away: AT_ONCE, action: ['none'] },
-  { who: ['leader'], request: ['held'], away: AT_ONCE, action: ['none'], writes: ['few'], back: ['messages'] },
+  // The connections of the old leader must outlast its absence, or the held message would go nowhere.
+  { who: ['leader'], request: ['held'], away: ['cut', 'pause'], action: ['none'], writes: ['few'], back: ['messages'] },
   { request: ['held'] },
 ];
 

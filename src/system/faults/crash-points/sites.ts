@@ -13,6 +13,9 @@ const SHOWN_CALLERS = 10;
 /** A program that names its files after its data has no end of sites. */
 const SITES_MAX = 1_000;
 
+/** Every send of a Go program passes these packages. */
+const GO_NETWORK = /^(net|tls)\./;
+
 export interface Site {
   readonly id: string;
   readonly words: string;
@@ -74,6 +77,7 @@ export class Sites {
   private readonly known = new Map<string, Site>();
   private readonly kinds = new Map<string, string>();
   private readonly stackKeys = new WeakMap<Callers, string>();
+  private readonly senders = new WeakMap<Callers, Callers>();
   /** The latest call of each thread, or of each Node program. */
   private readonly latest = new WeakMap<object, string>();
 
@@ -92,9 +96,12 @@ export class Sites {
     return this.named(call, before, callers);
   }
 
-  /** For a call whose own words tell it from the others where no functions are known. */
-  ofCall(call: string, thread: Thread | undefined): Site | undefined {
-    return this.named(call, undefined, thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread));
+  /** The words of a send tell it from the others, also where no functions are known. */
+  ofSend(call: string, thread: Thread | undefined): Site | undefined {
+    const all = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
+    const own = this.senders.get(all) ?? { ...all, names: all.names.filter((name) => !GO_NETWORK.test(name)) };
+    this.senders.set(all, own);
+    return this.named(call, undefined, own);
   }
 
   private named(call: string, before: string | undefined, callers: Callers): Site | undefined {
