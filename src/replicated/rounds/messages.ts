@@ -88,26 +88,26 @@ function beginAny(round: Round, step: string, counts: readonly number[], node?: 
 /** The level `request: held`. Under the usual load one message is held, so that it arrives when the node has gone. */
 export function* holdMessage(round: Round): Waiting<boolean> {
   const { clients, timings, engine, definition } = round;
-  // A client that gave up at its usual timeout would never send the rest of its operation to the next leader.
-  const isPatient = round.draw.chance(2, 3) && definition.workload!.kind !== 'lock';
-  const setPatience = (ms: number | undefined): void => {
-    if (isPatient) for (const client of clients.active) client.nextTimeoutMs = ms;
-  };
-  const patienceMs = Math.ceil(Math.min(timings.faultUs, engine.subject.restUsMax / 2) / MS);
   // The nodes have many more sites than the clients, whose turn would hardly ever come.
-  const isForClients = round.draw.chance(1, 2);
+  const client = round.draw.chance(1, 2) ? clients.active.at(-1) : undefined;
+  // A client that gave up at its usual timeout would never send the rest of its operation in the next term.
+  const isPatient = round.draw.chance(2, 3) && definition.workload!.kind !== 'lock' && clients.active.length > 1;
+  const patient = isPatient ? client : undefined;
+  const patienceMs = Math.ceil(Math.min(timings.faultUs, engine.subject.restUsMax / 2) / MS);
   clients.isWorking = true;
   begin(round, 'holds', (tries, draw) => ({
     hits: 1,
-    isAimedAt: (send) => isWithClient(round, send) === isForClients,
+    isAimedAt: (send) => (client ? [send.host, send.peer].includes(client.machine.id) : !isWithClient(round, send)),
     choose: leastTriedHold(tries, draw, round.nowUs, LOOK_US),
     holdUs: () => timings.faultUs,
   }));
   const isHeld = yield* round.until(() => {
-    setPatience(patienceMs);
+    if (patient) patient.nextTimeoutMs = patienceMs;
     return hitsOf(round).length > 0;
   }, 4 * LOOK_US);
-  setPatience(undefined);
+  if (patient) patient.nextTimeoutMs = undefined;
+  // The round's writes must not wait for that client.
+  if (patient && isHeld) round.absent.add(patient.machine);
   clients.isWorking = false;
   beginAny(round, 'leaves', HITS_WHILE_AWAY);
   return isHeld;
