@@ -13,7 +13,7 @@ const ONE_IN = [2, 4, 8];
 const LOTS = 1 << 20;
 
 /** A site that a host is passing. */
-export interface Offer {
+interface Offer {
   readonly site: string;
   /** Those that are possible here, and allowed. */
   readonly faults: readonly MessageFault[];
