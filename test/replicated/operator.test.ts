@@ -126,10 +126,10 @@ describe('with wipeBeforeAdd', () => {
   });
 });
 
-it('the second plan of the strategy members overlaps actions behind a partition', async () => {
+it('the first plan of the strategy members for five voters overlaps actions behind a partition', async () => {
   const faults = ['net.partition', 'net.degrade', 'action.remove', 'action.add'];
   const system = await systemOf(sketched({ size: 5, more: { faults } }));
-  const [usual, hasty] = [1, 2].map(strategyOf('members', { system }));
+  const [hasty, usual] = [1, 2].map(strategyOf('members', { system }));
   expect(JSON.stringify(usual)).not.toContain('overlap');
   expect(readPlan(hasty).kind).toBe('plan');
   const { result } = await runOn(system, hasty!, { recording: false });
