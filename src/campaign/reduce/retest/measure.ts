@@ -184,7 +184,8 @@ export async function measure(
   const trialsEndAtMs = Date.now() + TRIALS_SHARE * (endsAtMs - Date.now());
   const trials = { sought, runner, endsAtMs: trialsEndAtMs };
   const short = await shortRun(failed, named, trials);
-  const isCut = short.plan.faults.length < failed.plan.faults.length;
+  // A cut that leaves out only what would have come after the failure needs no luck, so the whole plan is no rival.
+  const isCut = short.plan.faults.length < failed.plan.faults.length && short.events !== failed.events;
   const begun = await improve(withoutIdleFaults(short), isCut ? withoutIdleFaults(failed) : undefined, trials);
   const runsMax = runner.runs ?? MEASURED_RUNS;
   const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
