@@ -64,6 +64,14 @@ it('a search with a limit of time pays for second runs from the share, and leave
   expect(searchMs('earlier', 10_000)).toBe(600 - (25 - 3));
 });
 
+it('that time grows with a long failure, also if it has only come again', () => {
+  const { failed } = requestsOfUser();
+  const beganMs = performance.now();
+  const news = new FuzzNews({ jobs: 1, beganMs, endsMs: beganMs + 600_000 }, 1);
+  news.heard(failed(20_000));
+  expect(beganMs + 600_000 - news.searchEndsMs).toBeGreaterThan(40_000);
+});
+
 it('shrinking, and not the search, pays for the start and for the runs that check that runs repeat', () => {
   const { failed } = requestsOfUser();
   const ignored = { save: () => null, stderr() {}, coversAll: () => false };

@@ -107,6 +107,9 @@ export class FuzzNews implements FailureNews {
 
   heard(run: PoolRun): void {
     this.requests.heard(run);
+    // The next new failure may be as long as one that has only come again.
+    if (run.result.verdict === 'failed' && !isBuiltIn(run.result.plan.system))
+      this.longestFailureMs = Math.max(this.longestFailureMs, run.wallMs);
   }
 
   sampled({ wallMs }: PoolRun): void {
