@@ -68,6 +68,8 @@ function errorsBehind(scene: Scene, { host, startedUs, toUs, isLocal }: Exit, pa
   );
   // The harm of a failed sync may show only in a later file, so the error before the last one counts too.
   const unhandled = [...new Map(own.flatMap(([error]) => (error?.blame ? [[error.place, error]] : []))).values()];
+  // The files that a node has opened last say which error matters only if it has failed at its start.
+  if (!isLocal) unhandled.sort((one, other) => other.atUs - one.atUs);
   const [latest, ...earlier] = unhandled.slice(0, ERRORS_SHOWN);
   const last = latest
     ? [latest, ...earlier.map((error) => ({ ...error, blame: { ...error.blame, facts: [] } }))]
