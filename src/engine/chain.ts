@@ -92,6 +92,9 @@ export interface Chain {
 export interface Cause {
   /** The first wrong thing, and the fault at a call that has led to it. */
   readonly beginning?: string;
+  /** That fault is an error of the disk. Otherwise failures that look alike count as one, by the hash in `symptom`. */
+  readonly isDiskError?: true;
+  readonly symptom?: string;
   /** The last words and the stack of a node that has crashed or stopped. */
   readonly exit?: string;
   readonly stack?: string;

@@ -4,6 +4,7 @@ import type { Cause } from '../engine/chain.ts';
 function haveOneCause(one: Cause | undefined, other: Cause | undefined): boolean {
   if (one === undefined || other === undefined || haveOtherStacks(one, other)) return false;
   if (one.beginning !== undefined && one.beginning === other.beginning) return true;
+  if (one.symptom !== undefined && one.symptom === other.symptom) return true;
   return one.exit !== undefined && one.exit === other.exit && one.stack === other.stack;
 }
 

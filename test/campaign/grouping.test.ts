@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { groupedByFailure } from '../../src/campaign/known-failures/symptoms.ts';
 import { runEnding } from '../../src/cli/run/ending.ts';
+import { register, systemOf } from '../../src/cluster/registry/registry.ts';
 import type { JudgedRun } from '../../src/report/run-report.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 
@@ -20,6 +21,20 @@ it('different stacks are never one entry, however many there are', () => {
 
 it('random words in the message of one stack give only a few entries', () => {
   expect(sizes([crash('save'), ...WORDS.map((word) => crash('load', `panic: ${word}`))])).toEqual([1, 3, 1, 1, 1, 1]);
+});
+
+it('a stall is explained with and without disk errors, and a crash only once', () => {
+  register({ ...systemOf('kimberlite'), id: 'app', hasWorkload: true });
+  onTestFinished(() => register());
+  const withMark = (mark: string, { result }: JudgedRun) => ({ result: { ...result, reached: [[mark, 1]] } });
+  const stall = crash('');
+  Object.assign(stall.result, {
+    property: 'INV-RECOVERS',
+    findings: [{ property: 'INV-RECOVERS', site: 'no-progress', atUs: 0, args: {} }],
+  });
+  const marks = ['fault:net.partition', 'fault:disk.fsync-error', 'fault:disk.slow', 'fault:disk.error-in-call'];
+  const sizesOf = (run: JudgedRun) => sizes(marks.map((mark) => withMark(mark, run)) as never);
+  expect([sizesOf(stall), sizesOf(crash('load'))]).toEqual([[2, 2], [4]]);
 });
 
 it('run has a block for each stack', () => {

@@ -7,10 +7,13 @@ import { failuresOf, narrowSignatureOf } from './waivers.ts';
 /** Messages with random words would otherwise give a failure for every run. The limit holds for each stack. */
 const SYMPTOMS_MAX = 5;
 
+const DISK_ERROR_MARK = /^fault:disk\.(.*error|short-write)/;
+const NO_PLACE = JSON.stringify([undefined, undefined]);
+
 type Failed = Pick<RunResult, 'plan' | 'property' | 'findings'>;
 
 /** Of the finding that names a run. It leaves out the faults and the lines around a message, which vary for one bug. */
-export function symptomOf({ plan, property, findings }: Failed): string {
+export function bareSymptomOf({ plan, property, findings }: Failed): string {
   const finding = findings.find((each) => each.property === property);
   if (finding === undefined || isBuiltIn(plan.system)) return '';
   const system = findSystem(plan.system) ?? { id: plan.system, hosts: () => [] };
@@ -24,9 +27,19 @@ export function symptomOf({ plan, property, findings }: Failed): string {
 
 const placeOf = (symptom: string): string => symptom.split('\n', 1)[0]!;
 
-export function symptomOfRow({ verdict, planJson, property, detail }: RunRow): string {
+/**
+ * A stall or a wrong answer names no code, so a mishandled disk error and a bug of the protocol can look alike. A run
+ * with disk errors and one without are therefore both explained. Their causes decide whether they are one entry.
+ */
+export function symptomOf(run: Failed & Partial<Pick<RunResult, 'reached'>>): string {
+  const symptom = bareSymptomOf(run);
+  const mayBeOfDisk = placeOf(symptom) === NO_PLACE && findSystem(run.plan.system)?.hasWorkload === true;
+  return mayBeOfDisk && run.reached?.some(([mark]) => DISK_ERROR_MARK.test(mark)) ? `${symptom} disk` : symptom;
+}
+
+export function symptomOfRow({ verdict, planJson, property, detail, reached }: RunRow): string {
   if (verdict !== 'failed' || planJson === '') return '';
-  return symptomOf({ plan: JSON.parse(planJson), property, findings: JSON.parse(detail).findings ?? [] });
+  return symptomOf({ plan: JSON.parse(planJson), property, findings: JSON.parse(detail).findings ?? [], reached });
 }
 
 /** Numbers the symptoms of each signature in the order in which they come. Those beyond the limit count as the first with their stack. */

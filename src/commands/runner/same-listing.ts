@@ -1,7 +1,7 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
-import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
+import { bareSymptomOf } from '../../campaign/known-failures/symptoms.ts';
 import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -17,7 +17,7 @@ export async function listingOf(original: RunResult): Promise<Listing> {
   const accepted = await Accepted.read(activeConfig()?.file);
   const opened = (result: RunResult): RunResult =>
     withOpenFirst(result, (each) => accepted.waiverOf(each) !== undefined);
-  const nameOf = (result: RunResult): string => narrowSignatureOf(result) + symptomOf(result);
+  const nameOf = (result: RunResult): string => narrowSignatureOf(result) + bareSymptomOf(result);
   const named = opened(original);
   const isSame = (result: RunResult): boolean =>
     result.verdict === 'failed' &&

@@ -18,6 +18,7 @@ import {
   type Tested,
 } from '../explanation.ts';
 import { toldChain } from './brief.ts';
+import { withSymptom } from './cause-symptom.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
 import { allFaultMoments, type FaultMoment, faultList } from './fault-moments.ts';
@@ -150,7 +151,7 @@ export function explain(
     headline: [chain?.opening ?? [], headline, hasCause ? [] : (told?.brief.facts ?? [])].flat().join(' '),
     ...(told && { brief: told.brief }),
     ...(chain?.firstWrong && { firstWrong: chain.firstWrong }),
-    ...(chain?.cause && { cause: chain.cause }),
+    ...(chain && { cause: withSymptom(chain.cause, run) }),
     ...(check?.faults && {
       tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
     }),

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runEnding } from '../../../src/cli/run/ending.ts';
 import { type Cause, RANK } from '../../../src/engine/chain.ts';
 import { groupedByCause } from '../../../src/report/causes.ts';
+import { withSymptom } from '../../../src/report/explain/cause-symptom.ts';
 import { causeOf } from '../../../src/system/explain/chain/cause.ts';
 import { Scene } from '../../../src/system/explain/chain/scene.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
@@ -41,13 +42,14 @@ describe('the cause of a failure', () => {
     const rows = [says(5, 'INFO compacted'), fails(7_000, 'append', 'ENOSPC'), goesOn(7_100)];
     const down = cause('INV-RECOVERS', rows, { host: 2, args: { lastWords: 'record 7 skips 6' } });
     expect(lost?.beginning).toBe('a failed write of wal-# in append, and then write after the error in append');
-    expect(down).toEqual({ beginning: lost?.beginning, exit: 'record # skips #' });
+    expect(down).toEqual({ beginning: lost?.beginning, isDiskError: true, exit: 'record # skips #' });
   });
 
   it('is a blamed error, whether or not the node writes to that file again', () => {
     const blamed = (mark?: string): Row => [100, fails(100, 'append')[1], { blame: {}, mark }];
     const both = [cause('INV-WORKLOAD', [blamed('disk error')]), cause('INV-RECOVERS', [blamed(), goesOn(200)])];
-    expect(both).toEqual(Array(2).fill({ beginning: 'a failed write of wal-# in append, and then the node went on' }));
+    const beginning = 'a failed write of wal-# in append, and then the node went on';
+    expect(both).toEqual(Array(2).fill({ beginning, isDiskError: true }));
   });
 
   it('differs with the place of the fault, and with the first wrong thing', () => {
@@ -55,8 +57,9 @@ describe('the cause of a failure', () => {
       [fails(100, 'append'), goesOn(200)],
       [fails(100, 'save_vote'), goesOn(200)],
       [fails(100, 'append'), says(101, 'WARN entering failure mode')],
+      [fails(100, 'append'), says(101, 'apply: Assertion failed')],
     ].map((rows) => cause('INV-RECOVERS', rows)?.beginning);
-    expect(new Set(beginnings.filter(Boolean)).size).toBe(3);
+    expect(new Set(beginnings.filter(Boolean)).size).toBe(4);
   });
 
   it.each<[string, Row[]]>([
@@ -83,6 +86,16 @@ describe('entries', () => {
     expect(sizes({ beginning: 'a' }, undefined, { beginning: 'a', exit: 'x' }, { exit: 'x' }, undefined)).toEqual([
       3, 1, 1,
     ]);
+  });
+
+  it('join failures that look alike, unless a disk error is the cause of one', () => {
+    const stall = (site: string, cause?: Cause): Cause =>
+      withSymptom(cause, {
+        plan: { ...samplePlan(), system: 'app' },
+        finding: { property: 'INV-RECOVERS', site, atUs: 0, args: {} },
+      });
+    const alike = [undefined, { beginning: 'a crash' }, { beginning: 'an error', isDiskError: true } as const];
+    expect(sizes(...alike.map((cause) => stall('no-progress', cause)), stall('not-healthy'))).toEqual([2, 1, 1]);
   });
 
   it('never have two stacks, even if a third failure has the cause of both', () => {

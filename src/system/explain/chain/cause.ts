@@ -3,10 +3,11 @@
  * in that entry, so a run that shows no place and no words of a node gets none.
  */
 import { type Cause, type Chain, RANK } from '../../../engine/chain.ts';
-import { levelOf } from '../../../plan/line-kinds.ts';
+import { hasLevel, levelOf } from '../../../plan/line-kinds.ts';
 import { listIn } from '../../../plan/losses.ts';
 import { messageOf, saysWhy } from '../../../plan/messages.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { isErrorLine } from '../excerpt.ts';
 import { ABOUT_PEERS } from '../printed-words.ts';
 import { callLink, kindOfName } from './calls.ts';
 import type { Scene } from './scene.ts';
@@ -59,14 +60,14 @@ function complaints(scene: Scene, { links }: Chain): WrongThing[] {
   if (scene.run.finding.property !== 'INV-RECOVERS') return [];
   return links.flatMap(({ host, atUs, place, isWhole }) => {
     const event = scene.run.records[place]?.event;
-    if (!isWhole || event?.type !== 'print' || levelOf(event.line) === 'other' || ABOUT_PEERS.test(event.line))
-      return [];
+    if (!isWhole || event?.type !== 'print' || ABOUT_PEERS.test(event.line)) return [];
+    if (hasLevel(event.line) ? levelOf(event.line) === 'other' : !isErrorLine(event.line)) return [];
     return [{ host, atUs, words: `"${reduced(scene, event.line)}"`, hasPlace: false }];
   });
 }
 
 /** The last fault before that which has hit a call of the node. All errors of one call count as one fault. */
-function faultBefore(scene: Scene, { links }: Chain, { host, atUs }: WrongThing): string | undefined {
+function faultBefore(scene: Scene, { links }: Chain, { host, atUs }: WrongThing): Cause | undefined {
   const isShown = (place: number): boolean => links.some((link) => link.place === place && link.rank === RANK.evidence);
   const hit = scene
     .on(host, 0, atUs, 'failure', 'short-write', 'killed-in-call')
@@ -75,19 +76,20 @@ function faultBefore(scene: Scene, { links }: Chain, { host, atUs }: WrongThing)
   const { event } = hit;
   if (!('path' in event)) {
     const fault = scene.all('fault').findLast((each) => each.atUs === hit.atUs && each.event.fault.params['site']);
-    return fault && `a crash at the site ${fault.event.fault.params['site']}`;
+    return fault && { beginning: `a crash at the site ${fault.event.fault.params['site']}` };
   }
   const place = callLink(scene, hit, RANK.detail).frame?.name;
-  return `a failed ${'call' in event ? event.call : 'write'} of ${kindOfName(event.path)}${place ? ` in ${place}` : ''}`;
+  const call = `${'call' in event ? event.call : 'write'} of ${kindOfName(event.path)}`;
+  return { beginning: `a failed ${call}${place ? ` in ${place}` : ''}`, isDiskError: true };
 }
 
-function beginningOf(scene: Scene, chain: Chain): string | undefined {
+function beginningOf(scene: Scene, chain: Chain): Cause | undefined {
   const inOrder = (some: WrongThing[]): WrongThing[] => some.sort((one, other) => one.atUs - other.atUs);
   const shown = inOrder([ignoredErrors, firstDifference, markedCalls].flatMap((rule) => rule(scene, chain)));
   for (const wrong of [...shown, ...inOrder(complaints(scene, chain))]) {
     const fault = faultBefore(scene, chain, wrong);
-    if (fault !== undefined) return `${fault}, and then ${wrong.words}`;
-    if (wrong.hasPlace) return wrong.words;
+    if (fault !== undefined) return { ...fault, beginning: `${fault.beginning}, and then ${wrong.words}` };
+    if (wrong.hasPlace) return { beginning: wrong.words };
   }
   return undefined;
 }
@@ -99,5 +101,5 @@ export function causeOf(scene: Scene, chain: Chain): Cause | undefined {
   const beginning = beginningOf(scene, chain);
   const hasEnd = stack !== '' || saysWhy(said);
   if (beginning === undefined && !hasEnd) return undefined;
-  return { ...(beginning && { beginning }), ...(hasEnd && { exit: said }), ...(stack && { stack }) };
+  return { ...beginning, ...(hasEnd && { exit: said }), ...(stack && { stack }) };
 }

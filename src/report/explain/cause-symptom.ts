@@ -1,0 +1,12 @@
+import { bareSymptomOf } from '../../campaign/known-failures/symptoms.ts';
+import { narrowSignatureAt } from '../../campaign/known-failures/waivers.ts';
+import type { Cause } from '../../engine/chain.ts';
+import type { FailedRun } from '../../engine/narrator.ts';
+import { mixString } from '../../sim/mix.ts';
+
+/** A failure that only happened to meet a disk error must not be listed apart from the same one without it. */
+export function withSymptom(cause: Cause | undefined, { plan, finding }: Pick<FailedRun, 'plan' | 'finding'>): Cause {
+  if (cause?.isDiskError) return cause;
+  const symptom = bareSymptomOf({ plan, property: finding.property, findings: [finding] });
+  return { ...cause, symptom: mixString(0, `${plan.scenario} ${narrowSignatureAt(finding)} ${symptom}`).toString(16) };
+}
