@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
+import { AddedHits } from '../../src/campaign/reduce/retest/added-hits.ts';
 import { measure } from '../../src/campaign/reduce/retest/measure.ts';
 import { movedSites } from '../../src/campaign/reduce/retest/moved-sites.ts';
 import { repeated } from '../../src/campaign/reduce/retest/repetition.ts';
@@ -17,6 +18,7 @@ import type { RunResult } from '../../src/plan/result.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
 import { Variations } from '../../src/plan/variations.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { samplePlan } from '../support/sample-plan.ts';
 import { adapter, keyValue, REFUSED, serverOf, storeSystem } from './stores.ts';
 
 /** Whether the store forgets its data after these restarts. */
@@ -264,4 +266,18 @@ it('an accepted crash point without functions is known by the call before it', (
   expect(isUnderFunctionsOf(accepted, accepted)).toBe(true);
   expect(isUnderFunctionsOf(crash, accepted)).toBe(true);
   expect(isUnderFunctionsOf(accepted, `${crash}, after the fsync of log`)).toBe(false);
+});
+
+it('a retest adds crashes at the new sites of its variations, and not at those that only other faults reach', () => {
+  const plan = { ...samplePlan(), variant: 'swarm', faults: [] };
+  const passing = (id: string) => ({
+    facts: {
+      sites: [{ id, words: `fsync of log in ${id}`, count: 1 }],
+      passedPoints: [{ point: `${id} power-before`, count: 1 }],
+    },
+  });
+  const added = new AddedHits(plan, sought, { known: 'fsync of log in known' }, 1);
+  for (const id of ['known', 'fix']) added.observe(passing(id) as never, false);
+  added.observe(passing('recovery') as never, true);
+  expect(added.candidates.map(({ words }) => words)).toEqual(['fsync of log in fix']);
 });

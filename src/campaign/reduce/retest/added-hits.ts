@@ -65,8 +65,9 @@ export class AddedHits implements CandidateSource {
     this.runsEach = runsEach;
   }
 
-  observe(result: RunResult): void {
-    this.sites = { ...this.sites, ...sitesIn([result]) };
+  observe(result: RunResult, hasOtherFaults: boolean): void {
+    // Other faults reach other calls in any build. Each added crash would otherwise bring further ones with its recovery.
+    if (!hasOtherFaults) this.sites = { ...this.sites, ...sitesIn([result]) };
     for (const [point, count] of pointsOf(result).passed)
       this.passes.set(point, Math.max(count, this.passes.get(point) ?? 0));
   }

@@ -28,8 +28,8 @@ export interface CandidateSource {
   readonly movedTo: readonly string[];
   /** Why its candidates do not cover all places that the failure may have now. */
   readonly doubt?: string | undefined;
-  /** Learns about the present build from any run. */
-  observe(result: RunResult): void;
+  /** Learns about the present build from any run, which may have other faults than the variations. */
+  observe(result: RunResult, hasOtherFaults: boolean): void;
   atMovedPlaces(plan: RunPlan): RunPlan;
 }
 

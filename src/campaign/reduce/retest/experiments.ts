@@ -145,7 +145,8 @@ export class Experiments {
   add({ number, neighbour }: Experiment, result: RunResult, isSought: boolean): void {
     const hasPassed = result.verdict === 'passed';
     if (!isSought && (result.verdict === 'failed' || isLost(result))) this.others.push(result);
-    this.neighbours.observe(result);
+    const isUncut = number === 0 && this.stored.measured !== undefined;
+    this.neighbours.observe(result, isUncut || number >= FIRST_NEARBY);
     if (number < FIRST_NEARBY) {
       this.runs.usual++;
       this.numbers.shift();

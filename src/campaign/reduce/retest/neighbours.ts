@@ -45,8 +45,8 @@ export class Neighbours {
     ];
   }
 
-  observe(result: RunResult): void {
-    for (const source of this.sources) source.observe(result);
+  observe(result: RunResult, hasOtherFaults: boolean): void {
+    for (const source of this.sources) source.observe(result, hasOtherFaults);
   }
 
   add({ id, place, labels }: Neighbour, { verdict, faultsFired }: RunResult): void {
