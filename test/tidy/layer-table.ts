@@ -129,7 +129,7 @@ export const LAYERS: readonly Row[] = [
 
   row('report/clients'),
   row('report', ['plan', 'engine', 'engine/systems', 'cluster/registry', 'report/clients']),
-  row('report/explain', ['sim', 'plan', 'faults', 'engine', 'report', 'campaign/known-failures']),
+  row('report/explain', ['sim', 'plan', 'faults', 'engine', 'report', 'campaign']),
   row('report/histories', ['plan', 'engine/histories', 'report']),
   row('report/tui', ['plan', 'report', 'report/clients'], ['engine']),
   row('report/recording', [
