@@ -101,6 +101,21 @@ describe('the crash points of a small log', { timeout }, () => {
 });
 
 describe('the crash points of a Node program', { timeout }, () => {
+  it('give the same run from the plan, also if the sweep has waited for a node with its role', async () => {
+    const server = `import http from 'node:http';
+      let role = 'follower';
+      setTimeout(() => (role = 'leader'), 900);
+      http.createServer((_, response) => response.end(role)).listen(80);`;
+    const state = { port: 80, path: '/', read: ({ text }: { text: string }) => ({ role: text }) };
+    const services = { s: program(server + SAVER) };
+    const system = await saver({ faults: ['process.crash'], services, state, durationMs: 2_000 });
+    const plan = planWith(system, { hits: 1, within: 1 });
+    const target = { kind: 'role', role: 'primary', index: 0 } as const;
+    const first = await resultOf(system, { ...plan, faults: [{ ...plan.faults[0]!, target }] });
+    expect(first.plan.faults.filter(isAtSite)).toMatchObject([{ params: { armedAt: expect.any(String) } }]);
+    expect((await resultOf(system, serialisedPlan(first.plan))).traceHash).toBe(first.traceHash);
+  });
+
   it('are told apart by the call before, and keep to the faults of the definition', async () => {
     const system = await saver({ faults: ['process.crash'] });
     const result = await resultOf(system, planWith(system, { hits: 8, within: 4 }));

@@ -32,6 +32,7 @@ const placeParams = (...moments: string[]): ParamSpec[] => [
   number('nth', 1, 1e9, 1),
   { kind: 'text', name: 'site', default: '' },
   { kind: 'text', name: 'time', default: '' },
+  { kind: 'text', name: 'armedAt', default: '' },
 ];
 
 /** The `only` of a sweep that keeps syncs from finishing, and lets a power loss follow each. */
