@@ -74,7 +74,8 @@ it('a failure has one list of steps, and what has no room in it is among their d
   );
   expect(steps.map(({ text }) => text)).toContain(`"${OWN_WORDS}"`);
   expect(steps).toHaveLength(10);
-  expect(steps.flatMap(({ details }) => details).join('\n')).toMatch(/^at 0\.700 s, n1: leads in term 1/m);
+  expect(steps[0]!.text).toMatch(/^leads in term 1/);
+  expect(steps.flatMap(({ details }) => details).join('\n')).toMatch(/^at 1\.290 s, n3: "voted for n2 in term 2"/m);
 });
 
 describe.each([
