@@ -158,8 +158,8 @@ function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultM
         : `an idle stretch of ${durationText(Number(params['forUs']))}`;
     return { ...moment, host: -1, hosts: [], actor: 'workload', text: `the clients begin ${cause}`, cause };
   }
-  const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
-  if (event?.type !== 'interruption') return moment;
+  const event = eventsOf({ records }, 'interruption').find(({ event }) => event.label === label)?.event;
+  if (event === undefined) return moment;
   // A fault that lasts into later actions may have done its harm in any of them.
   const next = eventsOf({ records }, 'fault', 'fault-end').find(
     (each) => each.place > moment.place && partOf(each.event.fault.kind) === 'action',
@@ -207,7 +207,9 @@ function paramsText({ params }: FaultPlan, kind: FaultKind | null): string {
 }
 
 function restartUs({ records }: FailedRun, place: number, host: number): number {
-  return records.find((each, at) => at > place && each.kind === RECORD.start && each.host === host)?.atUs ?? Infinity;
+  for (let at = place + 1; at < records.length; at++)
+    if (records[at]!.kind === RECORD.start && records[at]!.host === host) return records[at]!.atUs;
+  return Infinity;
 }
 
 function downText(atUs: number, backUs: readonly number[]): string {
