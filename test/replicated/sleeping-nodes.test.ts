@@ -4,7 +4,7 @@ import { SECOND } from '../../src/sim/time.ts';
 
 it('a state counts only if no thread of its node has slept since it was asked for', () => {
   const nodes = ['n1', 'n2'].map((name, id) => ({ name, id, incarnation: 1, isUp: true }));
-  const world = { nowUs: 0, network: {}, machine: (name) => nodes.find((each) => each.name === name) };
+  const world = { nowUs: 0, network: {}, machines: nodes, machine: (name) => nodes.find((each) => each.name === name) };
   const nemesis = { fireListeners: [], endListeners: [] };
   const taken = [];
   const states = { take: (_node, _life, read) => taken.push(read()) };
