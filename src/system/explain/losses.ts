@@ -6,7 +6,7 @@ import { eventsOf, isOfType, type Placed } from '../../engine/recorded-events.ts
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
-import { listText } from '../../report/explain/words.ts';
+import { cut, listText } from '../../report/explain/words.ts';
 import type { Undone } from '../../sim/disk/undone.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -16,7 +16,7 @@ import { electionBeforeUs, fromHome, lossWords } from './notes.ts';
 import type { ProgramLine } from './story.ts';
 import { namedHosts, outageBegin, suspectFromUs } from './suspect-times.ts';
 
-const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
+const [LOSSES_MAX, SOUGHT_MAX, NAMES_LENGTH_MAX] = [3, 2, 190];
 
 export interface Loss extends Omit<Placed<unknown>, 'event'> {
   readonly change: Undone['change'];
@@ -27,6 +27,8 @@ export interface Loss extends Omit<Placed<unknown>, 'event'> {
   readonly lookup: number | undefined;
   /** Whether a later error line of any node has the file's name in it. */
   readonly isMentioned: boolean;
+  /** Whether it is mentioned, and was written only before its host first answered or started again. */
+  readonly isOfFirstBoot: boolean;
 }
 
 const briefPath = (path: string): string => path.replace(/^(\/[^/]+){3,}\/(?=[^/]+\/[^/]+\/?$)/, '');
@@ -58,6 +60,13 @@ function mayBeNeeded(run: FailedRun, file: string, atUs: number): boolean {
   const kinds = kindsOf(run, file);
   if (run.harmless?.some(({ kind, fromUs }) => kinds.includes(kind) && atUs >= fromUs)) return false;
   return needed.length === 0 || kinds.some((kind) => needed.includes(kind));
+}
+
+function isOfFirstBoot(lines: readonly ProgramLine[], loss: Pick<Loss, 'host' | 'place' | 'file'>): boolean {
+  const path = posix.resolve(HOME, loss.file);
+  const earlier = lines.filter(({ host, place }) => host === loss.host && place < loss.place);
+  const written = earlier.findLastIndex(({ event }) => event?.type === 'write' && event.path === path);
+  return written >= 0 && !earlier.slice(0, written).some(({ event }) => isOfType(event, 'answer', 'restart'));
 }
 
 /** A panic has its level only in its first line, so the lines without one that follow an error at once count too. */
@@ -97,7 +106,7 @@ export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] 
       lookup !== undefined &&
       name.length > 3 &&
       errors.some((line) => isLater(line) && lettersOf(line.text).includes(name));
-    return { ...note, lookup, isMentioned };
+    return { ...note, lookup, isMentioned, isOfFirstBoot: isMentioned && isOfFirstBoot(lines, note) };
   });
   const isTold = ({ file }: Loss): boolean =>
     file.endsWith('/') && losses.some((other) => other.file !== file && other.file.startsWith(file));
@@ -145,6 +154,17 @@ function lossText(losses: readonly Loss[], shownMax: number): string {
   return listText([...shown, ...(losses.some(({ text }) => !shown.includes(text)) ? ['more'] : [])]);
 }
 
+/** What the step of a power loss adds below its text. */
+function lossDetails(losses: readonly Loss[], text: string): string[] {
+  const hidden = losses.filter(({ lookup, file }) => lookup !== undefined && !text.includes(file));
+  const names = cut([...new Set(hidden.map(({ file }) => posix.basename(file)))].join(', '), NAMES_LENGTH_MAX);
+  const details = names === '' ? [] : [`the node later looks for these changed files too: ${names}`];
+  const early = losses.find((loss) => loss.isOfFirstBoot);
+  if (early === undefined) return details;
+  const remedy = 'to test past this loss, set `bootMs: 40_000` or more beside `services`';
+  return [...details, `${posix.basename(early.file)} was written only in the first boot; ${remedy}`];
+}
+
 /** The lost files that may have stopped a node. A failed check of the data has its own evidence. */
 function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
   if (finding.property !== 'INV-RECOVERS' && finding.property !== 'INV-NO-EXCEPTION') return [];
@@ -164,7 +184,8 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
     const place = Math.max(group[0]!.place, fault);
     const text = `the power loss undoes what was never synced: ${lossText(group, LOSSES_MAX)}`;
     const isSuspect = atUs >= fromUs || group.some((loss) => sought.includes(loss));
-    return { place, host, kind: 'event', text, weight: isSuspect ? 12 : 6, topic: text };
+    const details = sought.length > 0 ? lossDetails(group, text) : [];
+    return { place, host, kind: 'event', text, details, weight: isSuspect ? 12 : 6, topic: text };
   });
   const hostNames = new Set(nodeNames(run).length > 1 ? nodeNames(run) : []);
   const lookups = sought.map(
