@@ -26,7 +26,7 @@ export const accountForm = z.object({
     steps: z.array(step),
     notes: lines,
     brief: brief.optional(),
-    cause: z.record(z.string(), z.string()).optional(),
+    cause: z.record(z.string(), z.string().or(z.boolean())).optional(),
     firstWrong: z.looseObject({ kind: z.string(), node: z.string(), atUs: z.number() }).optional(),
     tested: tested.optional(),
   }),
