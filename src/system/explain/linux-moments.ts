@@ -57,14 +57,14 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
   if (finding.property === 'INV-RECOVERS' || finding.property === 'INV-NO-EXCEPTION') return [];
   const clients = hostsOf(plan).slice(plan.cluster.replicaCount);
   const operations = contradictionOf(run);
-  // Where the check names operations, only the time of their last write counts.
-  const { callUs = 0, returnUs, value } = operations.findLast(({ isWrite }) => isWrite) ?? {};
   const timeOf = ({ place }: ProgramLine): number => records[place]!.atUs;
-  const isWithin = (line: ProgramLine): boolean => timeOf(line) >= callUs && timeOf(line) <= (returnUs ?? Infinity);
-  const mayHold = ({ values = [] }: Write): boolean => !value || values.length === 0 || hasValue(values, value);
   // Nothing depends on a file that is never synced or read.
   const lasting = new Set(eventsOf(run, 'sync-begin', 'lookup').map(({ event }) => event.path));
   return eventsOf(run, 'stop').flatMap(({ host, atUs, place: end, event: { cause } }): Moment[] => {
+    // Where the check names operations, only the time of their last write before the stop counts.
+    const { callUs = 0, returnUs, value } = operations.findLast((each) => each.isWrite && each.callUs <= atUs) ?? {};
+    const isWithin = (line: ProgramLine): boolean => timeOf(line) >= callUs && timeOf(line) <= (returnUs ?? Infinity);
+    const mayHold = ({ values = [] }: Write): boolean => !value || values.length === 0 || hasValue(values, value);
     if (atUs > (operations.at(-1)?.returnUs ?? Infinity) || (operations.length > 0 && returnUs === undefined))
       return [];
     const start = records.findLastIndex((each, at) => at < end && each.host === host && each.kind === RECORD.start);
