@@ -21,30 +21,14 @@ export function isOfType<Type extends TraceEvent['type']>(
   return event !== undefined && types.includes(event.type as Type);
 }
 
-/** An explanation asks thousands of times, and a long run has a million records. */
-const indexes = new WeakMap<object, { readonly places: Map<string, number[]>; length: number }>();
-
-/** The positions of the records of each type. A trace only grows. */
-function placesIn(records: readonly TraceRecord[]): ReadonlyMap<string, readonly number[]> {
-  const index = indexes.get(records) ?? { places: new Map<string, number[]>(), length: 0 };
-  indexes.set(records, index);
-  for (; index.length < records.length; index.length++) {
-    const type = records[index.length]!.event?.type;
-    if (type === undefined) continue;
-    if (!index.places.has(type)) index.places.set(type, []);
-    index.places.get(type)!.push(index.length);
-  }
-  return index.places;
-}
-
 export function eventsOf<Type extends TraceEvent['type']>(
   { records }: { readonly records: readonly TraceRecord[] },
   ...types: Type[]
 ): Placed<EventOf<Type>>[] {
-  const byType = placesIn(records);
-  const places = [...new Set(types)].flatMap((type) => byType.get(type) ?? []).sort((one, other) => one - other);
-  return places.map((place) => {
+  const found: Placed<EventOf<Type>>[] = [];
+  for (let place = 0; place < records.length; place++) {
     const { host, atUs, event } = records[place]!;
-    return { place, host, atUs, event: event as EventOf<Type> };
-  });
+    if (event !== undefined && isOfType(event, ...types)) found.push({ place, host, atUs, event });
+  }
+  return found;
 }
