@@ -154,6 +154,25 @@ it.each([
   expect(lagAfter(failed, prints(8_000, N1, line))).not.toContain('no new attempt');
 });
 
+it('a leader that is ahead of all other voters is the one that differs', () => {
+  const traffic = [sends(5_000, N1, N2), sends(5_000, N1, N3)];
+  const alone = lagAfter(state(300, N3, 'follower', 1, 5), ...traffic);
+  expect(alone).toContain('n3 last reported commit 5 too, so only n1 differs.');
+  expect(alone).not.toContain('sent back');
+  expect(lagAfter(state(300, N3, 'follower', 1, 30), ...traffic)).toContain('sent back');
+});
+
+it('a wrong answer of a follower in the newest term has the age of that election only if the follower lags', () => {
+  const answeredAt = (commit: number): string =>
+    explained('INV-WORKLOAD', 'not linearizable', { problem: 'v100 is stale' }, [
+      ...leads(900, N1, 2),
+      state(1_500, N2, 'follower', 2, commit),
+      ...contradiction(N1, N3),
+    ]);
+  expect(answeredAt(4)).toContain('n2 answered as follower of term 2, 2.1 s after n1 was seen to lead in term 2.');
+  expect(answeredAt(5)).not.toContain('answered as');
+});
+
 it('a node that stays behind and logs nothing has its last write', () => {
   const part: Row = [900, N2, { type: 'write', path: '/data/snap.part', values: [], stack: [at('on_chunk', 7)] }];
   expect(lagAfter(part)).toContain('n2: writes snap.part, in on_chunk  store.c:7  <- its last write');

@@ -57,8 +57,14 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
   const elections = scene.all('election').filter((each) => wonUs(scene, each) <= answeredUs);
   const newest = elections.toSorted((one, other) => (one.event.term ?? 0) - (other.event.term ?? 0)).at(-1);
   const { role, term, ballot, commit } = scene.stateOf(host, answeredUs) ?? {};
+  const highest = scene
+    .all('state')
+    .reduce((most, { atUs, event }) => (atUs <= wrong.callUs ? Math.max(most, event.commit ?? 0) : most), 0);
+  const isBehind = commit !== undefined && commit < highest;
+  // The age of the election would point to the reads, although this node had the newest term and was not seen to lag.
+  const isCurrent = role === 'follower' && term !== undefined && term === newest?.event.term && !isBehind;
   const facts: string[] = [];
-  if (newest !== undefined) {
+  if (newest !== undefined && !isCurrent) {
     const age = durationText(answeredUs - wonUs(scene, newest));
     const as = `${role ?? 'a node'}${termText({ term, ballot }, ' of ')}`;
     if (newest.host === host) facts.push(`${name} answered ${age} after it had reported its own election.`);
@@ -69,11 +75,7 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
   }
   if (scene.nodes.length > 1 && scene.heardBy(host, wrong.callUs, answeredUs).length === 0)
     facts.push(`No packet of another node reached ${name} between the request and its answer.`);
-  const highest = scene
-    .all('state')
-    .reduce((most, { atUs, event }) => (atUs <= wrong.callUs ? Math.max(most, event.commit ?? 0) : most), 0);
-  if (commit !== undefined && commit < highest)
-    facts.push(`${name} had last reported commit ${commit}, and the cluster had reached ${highest}.`);
+  if (isBehind) facts.push(`${name} had last reported commit ${commit}, and the cluster had reached ${highest}.`);
   return facts;
 }
 

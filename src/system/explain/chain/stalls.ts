@@ -39,9 +39,13 @@ function trafficText(scene: Scene, from: number, to: number, fromUs: number): st
 
 /** What passes between the leader and the node behind it once nothing disturbs them, beside a node that keeps up. */
 function trafficFacts(scene: Scene, leader: number, host: number, calmUs: number): string[] {
-  if (!scene.seesMessages) return [];
   const [from, to] = [scene.names(leader), scene.names(host)];
-  const peer = scene.votersAt(Infinity).find((each) => each !== leader && each !== host);
+  const peers = scene.votersAt(Infinity).filter((each) => each !== leader && each !== host);
+  const [peer] = peers;
+  const [own, ...others] = [host, ...peers].map((each) => scene.stateOf(each, Infinity)?.commit);
+  if (peer !== undefined && others.every((commit) => commit === own))
+    return [`${scene.names(...peers)} last reported commit ${own} too, so only ${from} differs.`];
+  if (!scene.seesMessages) return [];
   const writes = scene.on(host, calmUs, Infinity, 'write').length;
   return [
     `From ${secondsText(calmUs)} on, ${from} sent to ${to} ${trafficText(scene, leader, host, calmUs)}.`,
