@@ -47,7 +47,7 @@ const WORDS = {
     clean: '',
     cut: 'is cut off as it catches up',
     kill: 'is killed as it catches up',
-    'crash-points': 'fails at file calls as it catches up',
+    'crash-points': 'fails at file calls after its return',
     election: 'finds the leader gone',
     'brief-leaders': 'meets two short-lived leaders',
     messages: 'has lost or late messages as it catches up',

@@ -56,7 +56,7 @@ export function textReport(model: ReportModel): string {
     [
       'Steps',
       ...stepLines(steps, painter(false)),
-      ...faults.map((fault) => paragraph(`Fault: ${fault}`)),
+      ...faults.map((fault) => paragraph(`Planned: ${fault}`)),
       ...(otherFaults > 0 ? [`These steps leave out ${countText(otherFaults, 'fault')}.`] : []),
     ].join('\n'),
     ...listings.filter(({ kind }) => kind !== 'calls').map((each) => section(each.title, shortLines(each, document))),

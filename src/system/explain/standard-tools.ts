@@ -28,7 +28,7 @@ const SYSTEM_CALLS: Readonly<Record<string, string>> = {
 };
 
 const KILL = 'kill -9 $PID';
-const WHICH_CALL = 'N counts these calls on the file in each thread, from when strace attaches.';
+const WHICH_CALL = 'N counts these calls on the file in each thread, from when strace attaches. Try 1, 2, 3 and so on.';
 const UNKNOWN: Recipe = { commands: [], note: 'firedrill knows no standard tool for this fault.' };
 const POWER_LOSS: Recipe = {
   commands: [],
