@@ -173,6 +173,17 @@ it('a wrong answer of a follower in the newest term has the age of that election
   expect(answeredAt(5)).not.toContain('answered as');
 });
 
+it('a wrong answer in a term without a known leader has the peer that the follower may have asked', () => {
+  const text = explained('INV-WORKLOAD', 'not linearizable', { problem: 'v100 is stale' }, [
+    ...leads(900, N1, 2),
+    state(1_500, N2, 'follower', 4, 5),
+    [2_999, N2, { type: 'packet', from: N3 }],
+    ...contradiction(N1, N3),
+  ]);
+  expect(text).toContain('n2 answered as follower of term 4, whose leader no state had shown.');
+  expect(text).toContain('Between request and answer, n2 got packets from n3.');
+});
+
 it('a node that stays behind and logs nothing has its last write', () => {
   const part: Row = [900, N2, { type: 'write', path: '/data/snap.part', values: [], stack: [at('on_chunk', 7)] }];
   expect(lagAfter(part)).toContain('n2: writes snap.part, in on_chunk  store.c:7  <- its last write');

@@ -67,15 +67,17 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
   if (newest !== undefined && !isCurrent) {
     const age = durationText(answeredUs - wonUs(scene, newest));
     const as = `${role ?? 'a node'}${termText({ term, ballot }, ' of ')}`;
-    if (newest.host === host) facts.push(`${name} answered ${age} after it had reported its own election.`);
-    else if (role !== undefined)
-      facts.push(
-        `${name} answered as ${as}, ${age} after ${scene.names(newest.host)} was seen to lead${termText(newest.event, ' in ')}.`,
-      );
+    const isNewer = (term ?? 0) > (newest.event.term ?? Infinity);
+    const led = `${scene.names(newest.host)} was seen to lead${termText(newest.event, ' in ')}`;
+    if (isNewer) facts.push(`${name} answered as ${as}, whose leader no state had shown.`);
+    else if (newest.host === host) facts.push(`${name} answered ${age} after it had reported its own election.`);
+    else if (role !== undefined) facts.push(`${name} answered as ${as}, ${age} after ${led}.`);
   }
-  if (scene.nodes.length > 1 && scene.heardBy(host, wrong.callUs, answeredUs).length === 0)
+  const heard = scene.names(...scene.heardBy(host, wrong.callUs, answeredUs));
+  if (scene.nodes.length > 1 && !heard)
     facts.push(`No packet of another node reached ${name} between the request and its answer.`);
   if (isBehind) facts.push(`${name} had last reported commit ${commit}, and the cluster had reached ${highest}.`);
+  if (heard && role === 'follower') facts.push(`Between request and answer, ${name} got packets from ${heard}.`);
   return facts;
 }
 

@@ -86,10 +86,8 @@ function lastDiskError(scene: Scene, hosts: readonly number[], fromUs: number): 
 function stateText(scene: Scene, host: number): string {
   const { role, term, ballot, commit, op } = scene.stateOf(host, Infinity) ?? {};
   const numbers = Object.entries({ 'log up to': op, commit }).filter(([, value]) => value !== undefined);
-  return (
-    [role, termText({ term, ballot }), ...numbers.map((pair) => pair.join(' '))].filter(Boolean).join(', ') ||
-    'no state'
-  );
+  const parts = [role, termText({ term, ballot }), ...numbers.map((pair) => pair.join(' '))];
+  return parts.filter(Boolean).join(', ') || 'no state';
 }
 
 const leaderAtEnd = (scene: Scene): number | undefined =>
