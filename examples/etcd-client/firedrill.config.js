@@ -31,7 +31,8 @@ export default defineSystem({
   spares: ['n4'],
   learners: ['n4'],
   // A joining node exits if the peer that it asks has another list of members. Its next start gets a new list.
-  logLines: { harmless: [/error validating peerURLs/] },
+  // A removed node that starts again may learn of its removal before it listens, and then ends with an error.
+  logLines: { harmless: [/error validating peerURLs/, /listener failed.*server is stopping/] },
   // With etcd's defaults, a short run never takes or sends a snapshot.
   settings: { entries: [20, 5, 200], batch: [10, 2, 1_000] },
   workload: {
