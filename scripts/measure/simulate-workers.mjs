@@ -43,8 +43,8 @@ function planOf(seed, scenario = 'fake') {
 
 const sources = (...without) =>
   Object.entries(OF_CLUSTERS)
-    // The others have a plan only after certain results.
-    .filter(([kind, { weight }]) => weight < Infinity && !['around', ...without].includes(kind))
+    // The others have a plan only after certain results, or only where rounds are not possible.
+    .filter(([kind, { weight }]) => weight < Infinity && !['around', 'storm', ...without].includes(kind))
     .map(([kind, share]) => ({ kind, share, derive: (name) => planOf(0, name) }));
 
 function fuzz(engine, window) {

@@ -21,18 +21,15 @@ export const OF_CLUSTERS = {
   round: { weight: 152, from: 4, every: 1, opens: true },
   sleep: { weight: 56, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
-  storm: { weight: 24, from: 4, every: 1 },
+  // It runs only where rounds are not possible, as on one node.
+  storm: { weight: 40, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
-  maintenance: { weight: 16, from: 6, every: 1 },
   message: { weight: 32, from: 4, every: 1, afterRuns: 20 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
-
-/** Where rounds are not possible, as on one node, the source `storm` stands in for them. */
-export const STORM_WITHOUT_ROUNDS: Share = { ...OF_CLUSTERS.storm, weight: 40 };
 
 /** The sources of the other systems. */
 export const OF_OTHERS = {

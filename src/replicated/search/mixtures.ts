@@ -13,7 +13,7 @@ import type { Repertoire } from './repertoire.ts';
 const NONE = [''];
 
 /** The rows of `series` get their faults from the search's table of crash points. */
-export type RowsName = 'maintenance' | 'activities' | 'ordeal' | 'storm' | 'syncs' | 'series';
+export type RowsName = 'maintenance' | 'activities' | 'ordeal' | 'storm' | 'series';
 
 /** A strategy keeps the random stream of its former name, so that its seeds keep their plans. */
 const STREAMS: Partial<Record<RowsName, string>> = { activities: 'rounds' };
@@ -53,10 +53,9 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
   const upkeep = actions.length > 0 ? actions : [BURSTING];
   const anything = [...actions, action(REMOVE), BURSTING, CATCHING_UP, CATCHING_UP, ELECTING, RESTARTING];
   const far = row(catchUps(4), [CATCHING_UP], [NONE, crashPoint], { loads: ['heavy'], mayKeepMemory: true });
-  const syncs = row(1, [SYNCING], [NONE]);
   const situations = [
     ...far,
-    ...syncs,
+    ...row(1, [SYNCING], [NONE]),
     ...row(4, [CATCHING_UP], [NONE], { loads: ['quiet'], nodes: [inLine(0)] }),
     ...far,
   ];
@@ -77,7 +76,6 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
     }),
     // Where no situation is possible, as on one node without files, the strategy still needs plans.
     storm: situations.length > 0 ? situations : ofAnySort,
-    syncs,
     series: [
       ...row(catchUps(10), [CATCHING_UP], [NONE], { loads: ['heavy'] }),
       ...row(24, actions, [NONE], { loads: ['quiet', 'quiet', 'usual'] }),
