@@ -80,6 +80,7 @@ function gate(workers, size) {
     work,
     records,
     builds: new Builds([]),
+    own: { versions: {} },
     workers,
     out: { stderr() {} },
     onProgress() {},
