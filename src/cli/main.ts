@@ -13,7 +13,7 @@ const [major = 0, minor = 0] = version.split('.').map(Number);
 if (major < NODE_MIN[0] || (major === NODE_MIN[0] && minor < NODE_MIN[1])) {
   process.stderr.write(
     `firedrill: Node ${version} is too old, at least ${NODE_MIN.join('.')} is needed\n` +
-      '  remedy: npm ci installs the pinned one as node_modules/.bin/node; npx and npm scripts then use it\n',
+      '  remedy: npm ci installs the pinned one in a clone of firedrill, and `npm install --save-dev node` a current one in your project; npx and npm scripts then use it\n',
   );
   process.exitCode = 64;
 } else {

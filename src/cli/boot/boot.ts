@@ -117,7 +117,7 @@ function failedEndingText({ restart, problem, passesWithBootMs }: BootEnding): s
   const remedy =
     passesWithBootMs === undefined
       ? 'fix the system; if it need not survive that, add `finalRestart: false` beside `services`'
-      : `the system probably does not sync a file of its first boot; to test past that, set \`bootMs: ${passesWithBootMs}\` beside \`services\`, with which a further boot has passed`;
+      : `the system probably does not sync some file; check first that it syncs its log; to test past a file of its first boot, set \`bootMs: ${passesWithBootMs}\` beside \`services\`, with which a further boot has passed`;
   return `but fails${afterLastRestart(restart)}: ${problem}\n  remedy: ${remedy}`;
 }
 

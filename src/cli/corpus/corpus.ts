@@ -128,6 +128,7 @@ async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): 
     `${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (${expect === 'passes' ? 'a regression test for' : 'must fail by'} ${entrySignature(entry)})\n`,
   );
   for (const line of stateLines(entry, result)) out.stdout(`${line}\n`);
+  if (!isNew) out.stdout('To keep a new measurement, delete that file and add the bundle again.\n');
   return EXIT.expected;
 }
 
