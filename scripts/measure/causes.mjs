@@ -47,8 +47,8 @@ function symptomUs(records, { site, args, atUs }) {
   return Math.min(fatal?.atUs ?? atUs, stall?.atUs ?? atUs, answers.length > 0 ? Math.max(...answers) : atUs);
 }
 
-/** For each thing that the headline blames, the plan without it. */
-function controlsOf({ headline, tested }, plan) {
+/** For each thing that the headline blames, the plan without it. The time of a loss holds only in the run that is `shown`. */
+function controlsOf({ headline, tested }, plan, shown) {
   const blame = /After (.*)/.exec(headline)?.[1] ?? '';
   const kinds = blame.match(/\w+\.[\w-]+(?= fault)/g) ?? [];
   if (blame.includes('a burst')) kinds.push('load.burst');
@@ -60,7 +60,7 @@ function controlsOf({ headline, tested }, plan) {
   });
   for (const file of blame.match(/data\/[\w.]*\w/g) ?? []) {
     const spared = { spares: file.replace(/\d+/, '*'), sparesFromUs: tested.loss?.fromUs ?? 0 };
-    controls.push([file, { ...plan, settings: { ...plan.settings, ...spared } }]);
+    controls.push([file, { ...shown, settings: { ...shown.settings, ...spared } }]);
   }
   if (blame.includes('a split read')) controls.push(['a split read', { ...plan, rarities: false }]);
   return controls;
@@ -84,7 +84,7 @@ async function check(bug, file) {
     if (firstFault.atUs > firstUs) problems.push(`the steps or their faults begin after the symptom at ${firstUs} µs`);
   }
   const plan = { ...recorded.result.plan, faults: tested.faults };
-  const controls = controlsOf(explanation, plan);
+  const controls = controlsOf(explanation, plan, recorded.result.plan);
   // The restart at the end of a run could stand in for a crash that is left out, so it comes only if the failed run had it.
   if (!recorded.records.some(({ event }) => event?.type === 'last-restart')) await use(bug, { finalRestart: false });
   if (controls.length > 0 && !(await fails(plan)))
