@@ -157,7 +157,7 @@ it.each([
 it('a leader that is ahead of all other voters is the one that differs', () => {
   const traffic = [sends(5_000, N1, N2), sends(5_000, N1, N3)];
   const alone = lagAfter(state(300, N3, 'follower', 1, 5), ...traffic);
-  expect(alone).toContain('n3 last reported commit 5 too, so only n1 differs.');
+  expect(alone).toContain('n3 last reported commit 5 too, so of the voters only n1 differs.');
   expect(alone).not.toContain('sent back');
   expect(lagAfter(state(300, N3, 'follower', 1, 30), ...traffic)).toContain('sent back');
 });

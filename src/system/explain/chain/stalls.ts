@@ -44,7 +44,7 @@ function trafficFacts(scene: Scene, leader: number, host: number, calmUs: number
   const [peer] = peers;
   const [own, ...others] = [host, ...peers].map((each) => scene.stateOf(each, Infinity)?.commit);
   if (peer !== undefined && others.every((commit) => commit === own))
-    return [`${scene.names(...peers)} last reported commit ${own} too, so only ${from} differs.`];
+    return [`${scene.names(...peers)} last reported commit ${own} too, so of the voters only ${from} differs.`];
   if (!scene.seesMessages) return [];
   const writes = scene.on(host, calmUs, Infinity, 'write').length;
   return [
