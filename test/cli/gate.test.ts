@@ -252,9 +252,13 @@ it('estimates its runs, its retests and its explanations', () => {
   estimate.endRetest();
   expect(estimate.leftText(0)).toBe('about 50 s left');
   estimate.addFailure('INV-X @ y');
-  expect(estimate.leftText(0)).toBe('about 1 min 07 s left');
+  expect(estimate.leftText(0)).toBe('about 50 s and 1 explanation left');
   estimate.addRun('explanation', 9_000);
   expect(estimate.leftText(0)).toBe('about 50 s left');
+  estimate.addFailure('INV-X @ z');
+  estimate.endRetest();
+  for (let run = 1; run < 11; run++) estimate.addPlannedRun();
+  expect(estimate.leftText(0)).toBe('1 explanation left');
 });
 
 it("finds the project's policy, and says when there is none", async () => {

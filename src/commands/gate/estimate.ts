@@ -60,8 +60,14 @@ export class Estimate {
   /** For a line of progress. Empty while too little has run. */
   leftText(searchedMs: number): string {
     const left = this.left(searchedMs);
-    const leftMs = left && left.searchMs + left.retestsMs + (this.unexplained > 0 ? left.explainingMs : 0);
-    return leftMs ? `about ${roughText(leftMs)} left` : '';
+    if (left === undefined) return '';
+    const runsMs = left.searchMs + left.retestsMs;
+    // The pace of the other runs says little about an explanation, which repeats a failed run several times.
+    const parts = [
+      ...(runsMs > 0 ? [`about ${roughText(runsMs)}`] : []),
+      ...(this.unexplained > 0 ? [countText(this.unexplained, 'explanation')] : []),
+    ];
+    return parts.length > 0 ? `${parts.join(' and ')} left` : '';
   }
 
   /** The parts of the estimate, which are said once. */
