@@ -52,6 +52,7 @@ it.each([
   [4, '975853b', 'POST /audits races on audits'],
   [6, '5c53849', 'not linearizable'],
   [7, '0a392b5', 'not linearizable'],
+  [10, 'e9df38d', 'not linearizable'],
 ])('a database of version %i is reported, and its migration keeps every row', async (version, commit, failure) => {
   const cwd = projectOf(commit);
   const path = join(cwd, 'campaigns.db');
@@ -94,7 +95,7 @@ describe('with Linux programs', () => {
   const unsynced = compiled({ kv: ['-DSKIPS=8', 'kv.c'], adapter: ['kv-adapter.c'] });
   const sound = compiled({ kv: ['-DSKIPS=0', 'kv.c'], adapter: ['kv-adapter.c'] });
 
-  it.each(['fad6499', '5c53849', '0a392b5'])('a bundle of %s has its failure', (commit) =>
+  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d'])('a bundle of %s has its failure', (commit) =>
     expectSameFailure(projectOf(commit, unsynced), commit),
   );
 
@@ -113,6 +114,11 @@ describe('with Linux programs', () => {
     rmSync(join(cwd, 'firedrill.accepted.yaml'));
     await printed(cwd, 'corpus run --jobs 1', 1);
     expect(await printed(projectOf('0a392b5', sound), 'corpus run --jobs 1', 0)).toContain('2 of 4 failed before');
+  });
+
+  it('an entry of 0.4.0 tells the bug from its fix', REPETITION, async () => {
+    await printed(projectOf('e9df38d', unsynced), 'corpus run --jobs 1', 1);
+    await printed(projectOf('e9df38d', sound), 'corpus run --jobs 1', 0);
   });
 
   it('an accepted failure with needs covers its bug', async () => {

@@ -7,7 +7,18 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../..');
-const RELEASES = ['da30141', 'b6d08ba', 'c391ae5', '975853b', 'fad6499', '5c53849', '0a392b5', '0cfae57', 'df9205b'];
+const RELEASES = [
+  'da30141',
+  'b6d08ba',
+  'c391ae5',
+  '975853b',
+  'fad6499',
+  '5c53849',
+  '0a392b5',
+  '0cfae57',
+  'df9205b',
+  'e9df38d',
+];
 
 const INCIDENTS = 'firedrill run quorum-loss clock-skew torn-writes disk-full --seed 1';
 const OWN_TESTS = 'node --test *.test.ts';
@@ -54,6 +65,7 @@ const LEFT_OUT = {
   'adapters 0a392b5': 'it holds the templates of `init`, which do not run by themselves',
   'adapters 0cfae57': 'it holds the templates of `init`, which do not run by themselves',
   'adapters df9205b': 'it holds the templates of `init`, which do not run by themselves',
+  'adapters e9df38d': 'it holds the templates of `init`, which do not run by themselves',
   'counter b6d08ba': "it is a patch to firedrill's own source, and imports two private files that 975853b has moved",
   'go-store 5c53849': 'it needs hashicorp/raft 1.8.0, which is not approved for use in this project',
 };
