@@ -9,6 +9,7 @@ import { type GateContext, type GateOptions, gate } from '../../src/cli/gate/gat
 import { type Attestation, attestationText, readAttestation } from '../../src/commands/gate/attestation.ts';
 import { readGateConfig } from '../../src/commands/gate/config.ts';
 import { Estimate } from '../../src/commands/gate/estimate.ts';
+import { withNews } from '../../src/commands/gate/news.ts';
 import { gateSeed } from '../../src/commands/gate/runs.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
@@ -259,6 +260,14 @@ it('estimates its runs, its retests and its explanations', () => {
   estimate.endRetest();
   for (let run = 1; run < 11; run++) estimate.addPlannedRun();
   expect(estimate.leftText(0)).toBe('1 explanation left');
+});
+
+it('calls the signature of a corpus entry the same only if its line is', () => {
+  const corpus = [{ name: 'kept.json', entry: { expect: 'passes', property: 'INV-X', site: 'crash at a.rs:469' } }];
+  const noteOf = (place) => withNews({ signature: `INV-X @ crash at ${place}` }, corpus, null).note;
+  expect(noteOf('a.rs:469')).toContain('kept.json has the same signature');
+  expect(noteOf('a.rs:702')).toContain('kept.json has this signature with another line');
+  expect(noteOf('b.rs:469')).toMatch(/^new/);
 });
 
 it("finds the project's policy, and says when there is none", async () => {

@@ -116,7 +116,7 @@ function failedEndingText({ restart, problem, passesWithBootMs }: BootEnding): s
   if (restart === null) return `but fails the checks that end every run: ${problem}`;
   const remedy =
     passesWithBootMs === undefined
-      ? 'fix the system; if it need not survive that, add `finalRestart: false` beside `services`'
+      ? 'run `firedrill fuzz --seeds 1` for a bundle, and fix the system; if it need not survive that, add `finalRestart: false` beside `services`'
       : `the system probably does not sync some file; check first that it syncs its log; to test past a file of its first boot, set \`bootMs: ${passesWithBootMs}\` beside \`services\`, with which a further boot has passed`;
   return `but fails${afterLastRestart(restart)}: ${problem}\n  remedy: ${remedy}`;
 }

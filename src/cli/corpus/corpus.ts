@@ -8,8 +8,10 @@ import {
   keptAs,
   needsOf,
   readCorpus,
+  storedFailure,
 } from '../../campaign/known-failures/corpus.ts';
 import { siteOf } from '../../campaign/known-failures/signature.ts';
+import { plannedRuns } from '../../campaign/reduce/retest/experiments.ts';
 import { measure } from '../../campaign/reduce/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
 import { endOf, type Limits, type Runner } from '../../campaign/reduce/retest/runner.ts';
@@ -81,7 +83,13 @@ async function measuredEntry(bundle: BundleContent, result: RunResult, options: 
   return { ...entry, measured: measurement };
 }
 
-function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunResult): string[] {
+export function costLines(entry: CorpusEntry): string[] {
+  const runs = plannedRuns(storedFailure(entry));
+  return runs < LONG_RETEST_RUNS ? [] : [`so a retest needs about ${runs} runs to prove a fix, also in each gate`];
+}
+
+function stateLines(entry: CorpusEntry, { verdict, reason }: RunResult): string[] {
+  const { expect, measured } = entry;
   if (expect === 'fails') return [];
   const stillFails = 'it still fails: firedrill corpus run exits with 1 until the bug is fixed';
   if (measured !== undefined) {
@@ -89,7 +97,7 @@ function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunR
     return [
       verdict === 'failed' ? stillFails : 'the plan itself does not fail in this build, but a variation of it does',
       `${failing.length} of ${countText(runs, 'variation')} fail in this build`,
-      ...(failing.length === 0 ? [TOO_RARE] : []),
+      ...(failing.length === 0 ? [TOO_RARE] : costLines(entry)),
     ];
   }
   if (verdict === 'failed') return [stillFails];
@@ -97,6 +105,9 @@ function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunR
     return ['the plan does not fail in this build, so nothing shows that this entry can find the bug'];
   return [`it proves nothing (${reason}), so firedrill corpus run may reject it: keep a plan that passes`];
 }
+
+/** Such a retest of a cluster comes near its limit of time. */
+const LONG_RETEST_RUNS = 60;
 
 const TOO_RARE =
   'so a pass in another build will be inconclusive: delete the entry, and add a shrunk bundle or raise --runs';

@@ -22,7 +22,10 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   options: [
     value('note', 'for add: one line on what went wrong'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
-    flag('quick', 'for run: only one or two short runs of each entry whose fix is proved, which is no full retest'),
+    flag(
+      'quick',
+      'for run: only one or two short runs of each entry whose fix is proved; the others get a full retest',
+    ),
     value('junit', 'for run: also write the verdicts to this file, as JUnit XML'),
     value('corpus', 'folder of the entries (default: corpus)'),
     value('runs', 'for add: the variations to measure (default: up to 20); for run: the most runs of an entry'),

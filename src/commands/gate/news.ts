@@ -30,12 +30,10 @@ export function withNews(
   const isSame = (signature: string): boolean => withoutLines(signature) === withoutLines(row.signature);
   if (last !== null && failsFor(last.reasons, row))
     return { ...row, known: true, note: 'known: the last gate failed with this signature too' };
-  const kept = [...explained(corpus)].find(([signature]) => isSame(signature))?.[1];
+  const entries = explained(corpus);
+  const kept = entries.get(row.signature) ?? [...entries].find(([signature]) => isSame(signature))?.[1];
+  const likeness = entries.has(row.signature) ? 'the same signature' : 'this signature with another line or folder';
   if (kept !== undefined)
-    return {
-      ...row,
-      known: true,
-      note: `corpus entry ${kept.name} has the same signature, but this may be another bug`,
-    };
+    return { ...row, known: true, note: `corpus entry ${kept.name} has ${likeness}, but this may be another bug` };
   return { ...row, known: false, note: last === null ? 'new (there is no earlier gate to compare with)' : 'new' };
 }

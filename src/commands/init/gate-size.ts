@@ -37,5 +37,5 @@ export function gateSize(runMs: number | undefined, jobs: number): { readonly ru
 function timeText(runs: number, runMs: number, workers: number): string {
   const minutes = Math.ceil((Math.ceil((runs + OTHER_RUNS) / workers) * runMs) / 60_000);
   const time = `${minutes} ${minutes === 1 ? 'minute' : 'minutes'} with ${workers} ${workers === 1 ? 'worker' : 'workers'}`;
-  return `One run took ${(runMs / 1_000).toFixed(1)} s here, and at that pace the gate takes about ${time}.`;
+  return `One run took ${(runMs / 1_000).toFixed(1)} s here, and at that pace the gate takes about ${time}. The later runs of a search are often longer.`;
 }

@@ -145,7 +145,7 @@ export function retestText(tested: Retest): string {
   if (failure !== undefined)
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
   if (isOutOfTime)
-    return `inconclusive: its time limit ended the retest after ${countText(runs, 'run')} without the failure`;
+    return `inconclusive: its time limit ended the retest after ${countText(runs, 'run')} without the failure; raise --for, or corpus_time in a gate's policy`;
   if (isQuick) return quickText(tested);
   if (answer === 'not-reached')
     return `inconclusive: none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
