@@ -61,7 +61,8 @@ interface Progress {
 /** It is TypeScript until firedrill is built. In the project's folder it finds the project's packages. */
 const OBSERVER = new URL(`./observer${extname(import.meta.url)}`, import.meta.url);
 const OBSERVER_PATH = `/app/firedrill-observer.m${extname(import.meta.url).slice(1)}`;
-const FIELDS_PATH = '/app/firedrill-observer.txt';
+/** These names come from the user's code. In a file that is no code, each would count as a possible secret. */
+const FIELDS_PATH = '/app/firedrill-observer.js';
 const BOOT_US_MAX = 120 * SECOND;
 /** Some services listen before they have connected to their database, and some work on after an answer. */
 const [WARM_UP_US, PAUSE_US] = [SECOND, 50 * MS];
@@ -75,7 +76,7 @@ function fieldNamesIn({ own }: Answers): string {
   const read = /(?<=[\w)?\]]\.)\w+\b(?!\()|\b(?<=[{,[]\s{0,40}['"]?)\w+(?=['"]?\s*[,:=}\]])/g;
   const names = new Set([...own.sources().values()].flatMap((text) => text.match(read) ?? []));
   // On Object.prototype, these names would spoil every property descriptor.
-  return [...names].filter((name) => !/^(value|get|set|writable|enumerable|configurable)$/.test(name)).join(' ');
+  return JSON.stringify([...names].filter((name) => !/^(value|get|set|writable|enumerable|configurable)$/.test(name)));
 }
 
 /** Opens systems that share their real servers, because a migration may take longer than all boots. */

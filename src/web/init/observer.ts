@@ -286,7 +286,7 @@ watch(JSON, 'stringify', (_, [value], text) => watched.has(value) && latest.text
  */
 function watchCopies(): string[] {
   const isFree = (name: string): boolean => !(name in {}) && !NOT_FIELDS.test(name);
-  const names = fs.readFileSync('/app/firedrill-observer.txt', 'utf8').split(' ').filter(isFree);
+  const names: string[] = parse(fs.readFileSync('/app/firedrill-observer.js', 'utf8')).filter(isFree);
   for (const name of names)
     Object.defineProperty(Object.prototype, name, {
       configurable: true,
