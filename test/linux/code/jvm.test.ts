@@ -63,7 +63,7 @@ const CHOICES: [Partial<Jvm>, string[]][] = [
 
 it.each(CHOICES.slice(0, sweep(1, CHOICES.length)))('%j chooses classes in a JAR file', (choice, expected) => {
   const { functions } = classesWith(choice).code();
-  expect([...new Set(functions.map(({ name }) => name.replace(/\.[^.]+$/, '')))]).toEqual(expected);
+  expect([...new Set(functions.map(({ name }) => name.replace(/\.[^.]+$/, '')))].sort()).toEqual(expected);
 });
 
 it('says what a JVM lacks', () => {
