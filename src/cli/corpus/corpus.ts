@@ -85,7 +85,9 @@ async function measuredEntry(bundle: BundleContent, result: RunResult, options: 
 
 export function costLines(entry: CorpusEntry): string[] {
   const runs = plannedRuns(storedFailure(entry));
-  return runs < LONG_RETEST_RUNS ? [] : [`so a retest needs about ${runs} runs to prove a fix, also in each gate`];
+  return runs < LONG_RETEST_RUNS
+    ? []
+    : [`so a retest needs about ${countText(runs, 'run')} to prove a fix, also in each gate`];
 }
 
 function stateLines(entry: CorpusEntry, { verdict, reason }: RunResult): string[] {
