@@ -163,6 +163,17 @@ export function submittedWrite(
   return writeWithFlags(caller, fd, ranges, offset, flags & ~(RWF_HIPRI | RWF_NOWAIT));
 }
 
+/** A copy to a later place in the same file makes that file longer, and Linux then goes on with the new bytes. */
+function readForCopy(source: SeekableFile, sink: OpenFile, offset: number, length: number): Uint8Array {
+  const first = source.readAt(offset, length);
+  const distance = sink.identity === source.identity && sink instanceof DiskFile ? sink.position - offset : 0;
+  if (distance <= 0 || first.length === 0) return first;
+  const bytes = new Uint8Array(length);
+  bytes.set(first);
+  for (let at = Math.max(first.length, distance); at < length; at++) bytes[at] = bytes[at - distance]!;
+  return bytes;
+}
+
 /** Copies from a file. Each pointer is to an offset that takes the place of the file's position, or null. */
 function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: number, length: number): SyscallResult {
   const { memory } = caller;
@@ -173,7 +184,8 @@ function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: nu
   if (!(source instanceof SeekableFile) || source.status().kind === 'folder' || length < 0) fail('EINVAL');
   const offset = fromAt === 0 ? source.position : checkedOffset(memory.long(fromAt));
   const target = toAt === 0 ? -1 : checkedOffset(memory.long(toAt));
-  return then(write(caller, to, source.readAt(offset, Math.min(length, COPY_BYTES)), target), (count) => {
+  const bytes = readForCopy(source, sink, offset, Math.min(length, COPY_BYTES));
+  return then(write(caller, to, bytes, target), (count) => {
     if (count <= 0) return count;
     if (fromAt === 0) source.position += count;
     memory.writeIfAsked(fromAt, longBytes(offset + count));
@@ -199,7 +211,7 @@ function copy_file_range(
   const count = Math.min(length, source.status().size - offsetOf(source, fromAt));
   const overlaps = Math.abs(offsetOf(source, fromAt) - offsetOf(sink, toAt)) < count;
   if (source.identity === sink.identity && overlaps) fail('EINVAL');
-  return copy(caller, from, fromAt, to, toAt, length);
+  return copy(caller, from, fromAt, to, toAt, count > 0 ? count : length);
 }
 
 function lseek({ descriptors }: Caller, fd: number, offset: number, whence: number): number {
