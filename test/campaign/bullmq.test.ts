@@ -85,7 +85,7 @@ describe('what lies in the queue', () => {
     const folder = fileURLToPath(new URL('../../src/', import.meta.url));
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
     // `record` starts this file as a program of its own, so it counts as the queue's code does: nobody may import it.
-    const ownProgram = join('setup', 'record', 'hook', 'redis-dump.ts');
+    const ownProgram = join('web', 'record', 'hook', 'redis-dump.ts');
     const others = files.filter(
       (path) => !path.startsWith(join('campaign', 'workers', 'bullmq')) && path !== ownProgram,
     );
