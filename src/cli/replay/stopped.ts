@@ -111,7 +111,8 @@ function endingOf({ outcome, bundle, isChanged }: StoppedReplay) {
       text: `NOT REPRODUCED: the first difference lies ${windowText(window)}`,
     };
   const compared = traceCheckpoints.length * CHECKPOINT_EVENTS;
-  const agreement = compared === 0 ? 'That is too few to compare with' : `The first ${compared} agree with`;
+  const agreement =
+    compared === 0 ? 'That is too few to compare with' : `Up to position ${compared}, its trace agrees with`;
   const text = `${stop}. ${agreement} the saved run, which ended as ${expected.verdict}.`;
   if (expected.verdict === 'inconclusive') return { window, code: EXIT.inconclusive, text };
   const isExpected = isAccount(account)
