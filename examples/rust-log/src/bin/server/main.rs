@@ -64,7 +64,16 @@ impl Node {
                 let now = self.raft.metrics().borrow_watched().clone();
                 now.running_state.expect("openraft has stopped");
                 let role = format!("{:?}", now.state).to_lowercase();
-                json!({ "role": role, "term": now.current_term, "commit_number": now.last_applied.next_index() })
+                // Without these lists, nobody could tell whether an addition that got no answer has taken effect.
+                let membership = now.membership_config.membership();
+                let host = |id| &self.members[&id].addr;
+                json!({
+                    "role": role,
+                    "term": now.current_term,
+                    "commit_number": now.last_applied.next_index(),
+                    "voters": membership.voter_ids().map(host).collect::<Vec<_>>(),
+                    "learners": membership.non_write_voter_ids().map(host).collect::<Vec<_>>(),
+                })
             }
             Request::Action { name, host } => json!(self.act(&name, id_of(&self.members, &host)?).await?),
         })
