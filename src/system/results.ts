@@ -98,7 +98,7 @@ export interface RaceSearch {
 /** The result of `explore` when nothing failed, except what is accepted. */
 export interface Explored {
   readonly passed: number;
-  /** Runs in which no fault took effect. They were checked like the others, but prove less. */
+  /** Inconclusive runs, mostly because no fault took effect. They were checked like the others, but prove less. */
   readonly vacuous: number;
   /** Runs that the search has derived from others, and made in addition to the seeds. */
   readonly derived: number;

@@ -100,7 +100,7 @@ function variablesOf({ seeds, forMs }: ExploreCommandOptions): Variables {
 async function ended(system: string, exploring: Promise<Explored>): Promise<Ended> {
   try {
     const explored = await exploring;
-    const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more, no fault took effect`;
+    const idle = explored.vacuous === 0 ? '' : `; ${explored.vacuous} more proved nothing`;
     const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
     const derived =
       explored.derived === 0 ? [] : [`the search also made ${countText(explored.derived, 'derived run')}`];

@@ -16,6 +16,8 @@ export class Tally {
   readonly totals = new RunTotals();
   /** Why the first run that ended without a verdict did so; '' if all had one. */
   undecided = '';
+  /** Why the first vacuous run in which a fault took effect proves nothing; '' if there was none. */
+  private vacuousDespiteFaults = '';
   private readonly mustReach: readonly string[];
   private readonly hash = createHash('sha256');
   /** The verdict of a retry replaces that of its vacuous seed. */
@@ -35,8 +37,10 @@ export class Tally {
     this.totals.add({ ...record, derived: kind, isAccepted });
     this.hash.update(record.traceHash);
     if (kind === RETRY) this.retries.add(record);
-    if ((kind === undefined || kind === RETRY) && record.verdict === 'inconclusive' && record.reason !== 'vacuous')
-      this.undecided ||= `${runName(result.plan)} proves nothing: ${explanation(result)}`;
+    if ((kind !== undefined && kind !== RETRY) || record.verdict !== 'inconclusive') return;
+    const why = `${runName(result.plan)} proves nothing: ${explanation(result)}`;
+    if (record.reason !== 'vacuous') this.undecided ||= why;
+    else if (result.faultsFired.length > 0) this.vacuousDespiteFaults ||= why;
   }
 
   /** For each condition that a program or `mustReach` has named, the number of runs in which it held. */
@@ -60,7 +64,8 @@ export class Tally {
       throw new NothingProved(`none of ${countText(runs, 'run')} reached ${missed.join(', ')}`);
     if (runs > 0 && vacuous === runs)
       throw new NothingProved(
-        `no fault took effect in any of ${countText(runs, 'run')}: give the clients more to do, or set durationMs`,
+        this.vacuousDespiteFaults ||
+          `no fault took effect in any of ${countText(runs, 'run')}: give the clients more to do, or set durationMs`,
       );
     return {
       passed: totals.seeds.passed + retries.passed,
