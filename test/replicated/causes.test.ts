@@ -1,10 +1,12 @@
 /** Explanations blame only what a changed run has shown to be needed. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
+import { explainWithin } from '../../src/commands/runner/explained.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkLog } from '../../src/engine/histories/workloads/log.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
+import { Variations } from '../../src/plan/variations.ts';
 import { type Run, shortestPrefix } from '../../src/report/explain/changed-runs.ts';
 import { explainChecked } from '../../src/report/explain/needless.ts';
 import { notesOnExt4 } from '../../src/report/explain/on-ext4.ts';
@@ -96,6 +98,26 @@ describe('a node that hangs after any restart, and loses a file that it does not
     const { headline, recorded } = await failed();
     expect(recorded.records.some(({ text }) => /^never synced: .* hint/.test(text))).toBe(true);
     expect(headline).toContain('After the host.power-loss fault on n1, no write');
+  });
+
+  it('keeps the result of a check that ended in time, and says that the checks were not finished', async () => {
+    const { recorded, run } = await failed();
+    const now = vi.spyOn(performance, 'now');
+    onTestFinished(() => now.mockRestore());
+    const withTimeFor = async (runs: number) => {
+      let begun = 0;
+      now.mockImplementation(() => begun);
+      const counting: Run = (plan, how) => {
+        begun++;
+        return run(plan, how);
+      };
+      const { tested, notes } = (await explainWithin(recorded, new Variations(counting), runs + 1))!;
+      return [tested?.needed.length ?? 0, notes.filter((note) => note.includes('too short'))];
+    };
+    const unfinished = [expect.stringContaining('too short to finish the checks of what this failure depends on')];
+    expect(await withTimeFor(0)).toEqual([0, unfinished]);
+    expect(await withTimeFor(1)).toEqual([1, unfinished]);
+    expect(await withTimeFor(Infinity)).toEqual([1, []]);
   });
 
   it('is not said to be safe on ext4 after runs that lacked its fault', async () => {

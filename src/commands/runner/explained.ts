@@ -39,10 +39,10 @@ export interface ExplainedNow extends Explained {
 /** When the further runs of explanations end, after a command has searched for so long. */
 export const checksEndMs = (searchedMs: number): number => performance.now() + explainingMs(searchedMs);
 
+/** Some checks may have ended in time, so this must also be true beside a fault that is marked as needed. */
 function uncheckedNote(plan: RunPlan): string {
   const command = isRecorded(plan) ? 'report --rerun' : 'replay';
-  const what = plan.faults.length === 0 ? 'what this failure depends on' : 'which faults this failure needs';
-  return `The time for this explanation was too short to check ${what}. \`firedrill ${command}\` checks that with further runs.`;
+  return `The time for this explanation was too short to finish the checks of what this failure depends on. \`firedrill ${command}\` makes them with further runs.`;
 }
 
 /** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */
