@@ -1,4 +1,5 @@
-// Runs the examples of every released commit, unchanged, on today's build. Build first. Exits with 1 when one fails.
+// Runs the examples of every released commit, unchanged, on today's build. Build first.
+// Exits with 1 when one fails, and with 77 when none could run.
 // An example that several releases share runs once. `npm run test:all` installs what the examples need, and runs this script.
 //   node scripts/check/released-examples.mjs [--list | EXAMPLE...]
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -136,9 +137,16 @@ function check({ name, releases }) {
 const forms = releasedForms();
 const chosen = process.argv.slice(2);
 if (chosen[0] === '--list') {
-  console.log([...new Set(forms.map(({ name }) => name))].join('\n'));
+  const checked = forms.filter(({ name, releases }) => !(`${name} ${releases[0]}` in LEFT_OUT));
+  console.log([...new Set(checked.map(({ name }) => name))].join('\n'));
   process.exit();
 }
 const unknown = chosen.filter((name) => !forms.some((form) => form.name === name));
 if (unknown.length > 0) throw new Error(`No release has an example with the name ${unknown.join(' or ')}.`);
-for (const form of forms) if (chosen.length === 0 || chosen.includes(form.name)) console.log(check(form));
+let hasRun = false;
+for (const form of forms.filter(({ name }) => chosen.length === 0 || chosen.includes(name))) {
+  const result = check(form);
+  console.log(result);
+  hasRun ||= !result.startsWith('skipped');
+}
+if (!hasRun) process.exitCode = 77;

@@ -5,6 +5,7 @@
 // It writes a bundle of each store here, and replays it as on a processor that cannot trap cpuid. --emulated also replays it from
 // its pack in two emulated machines, which have none of the programs. That needs root on Debian 12, qemu-system-x86 and
 // mmdebstrap, and takes minutes for each machine. FOLDER keeps the downloads between calls.
+// It exits with 1 when a hash differs, and with 77 when it has nothing to compare.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { release, tmpdir } from 'node:os';
@@ -89,6 +90,7 @@ const cpuinfo = readFileSync('/proc/cpuinfo', 'utf8');
 const canTrap = cpuinfo.includes(' cpuid_fault');
 if (!canTrap) console.log('This processor cannot trap cpuid, so there is no second way to run on it.');
 if (canTrap || values.emulated) writeBundles(cpuinfo);
+else process.exitCode = 77;
 if (canTrap) replayWithoutCpuidFault();
 if (values.emulated) for (const number of values.guests.split(',')) replayInGuest(GUESTS[number - 1]);
 if (!values.folder) rmSync(folder, { recursive: true, force: true });
