@@ -93,7 +93,8 @@ describe.skipIf(!needs())('after a night', () => {
     const { cwd, bundle } = await project();
     await inProcess(cwd, 'replay', bundle);
     const until = (...words: string[]) => counted(cwd, 'replay', bundle, '--until', '1.5s', '--node', 'n1', ...words);
-    const once = { code: 1, endsUs: [1_500_000], out: expect.stringContaining('STOPPED at 1.500000 s') };
+    const ending = /STOPPED at 1\.500000 s, after \d+ events\. That is too few to compare with the saved run/;
+    const once = { code: 1, endsUs: [1_500_000], out: expect.stringMatching(ending) };
     expect(await until('--core', 'core', '--export', 'files')).toMatchObject(once);
     expect([existsSync(join(cwd, 'core')), readFileSync(join(cwd, 'files/n1/app/count'), 'utf8')]).toEqual([
       true,

@@ -15,6 +15,8 @@ import {
   type SystemDefinition,
 } from '../../src/library/node.ts';
 import { program, runAlone } from '../node/programs.ts';
+import { inProcess } from '../support/in-process.ts';
+import { userProject } from '../support/user-project.ts';
 
 const PROBES = `import { always, sometimes } from 'firedrill/node';`;
 
@@ -109,6 +111,20 @@ it('nor are runs in which no fault strikes', async () => {
   await expect(
     explore(defineSystem({ services: { s: program('') }, faults: ['disk.read-error'] }), { seeds: 2 }),
   ).rejects.toThrow('no fault took effect');
+});
+
+it('the command counts the seeds without a fault apart from those that passed', async () => {
+  const cwd = userProject({
+    'server.js': `import fs from 'node:fs';
+      fs.writeFileSync('data', 'x', { flush: true });
+      if (Math.random() < 0.5) setInterval(() => fs.readFile('data', () => {}), 10);`,
+    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+      const services = { s: new URL('./server.js', import.meta.url) };
+      export default defineSystem({ services, faults: ['disk.read-error'], finalRestart: false, durationMs: 1000 });`,
+  });
+  const { code, out } = await inProcess(cwd, 'explore', '--seeds', '12', '--jobs', '1');
+  const [, passed, idle] = /(\d+) seeds? passed; (\d+) more proved nothing/.exec(out) ?? [];
+  expect([code, Number(passed) + Number(idle)], out).toEqual([0, 12]);
 });
 
 it.each<[object, RegExp]>([
