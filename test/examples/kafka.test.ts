@@ -1,8 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
+
+needs();
 
 it('Kafka passes the loss of its quorum', { timeout: 1_800_000 }, ({ skip }) => {
   skip(!process.env['KAFKA_JARS'], 'KAFKA_JARS does not name the folder with the jars of Kafka');

@@ -2,10 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
+
+needs();
 
 const SLOW = { ...REPETITION, timeout: 1_800_000 };
 const { RAFTKV, NATS_SERVER, ZOOKEEPER_JARS, ETCD_CLIENT_BIN } = process.env;
