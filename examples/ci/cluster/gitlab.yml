@@ -1,4 +1,5 @@
-# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, the gate on tags, and the corpus in merge requests.
+# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, the gate on tags, and the corpus in branch pipelines.
+# If your own tests run in merge request pipelines, set the variable FIREDRILL_PIPELINE to "merge-request" in .gitlab-ci.yml.
 # A job that deploys extends .firedrill, needs firedrill-build and firedrill-gate, and begins with gate --verify.
 
 .firedrill:
@@ -21,8 +22,9 @@ firedrill-build:
   image: node:24
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
-    - &firedrill-merge-request
-      if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    # GitLab judges a merge request by its own pipeline if it has one. So a pipeline of only these jobs would hide your failed tests.
+    - &firedrill-change
+      if: ($CI_COMMIT_BRANCH && $CI_PIPELINE_SOURCE != "schedule" && $FIREDRILL_PIPELINE != "merge-request") || ($CI_MERGE_REQUEST_IID && $FIREDRILL_PIPELINE == "merge-request")
       exists: ['**/corpus/*.json']
   script:
     # A tag can move between two jobs, and the merge refuses shards that had another Node or libc. So the other jobs get a digest.
@@ -156,7 +158,7 @@ firedrill-corpus:
   extends: .firedrill
   needs: [firedrill-build]
   rules:
-    - *firedrill-merge-request
+    - *firedrill-change
   script:
     - test ! -d corpus || npx firedrill corpus run --quick --config firedrill.config.ts --junit reports/corpus/junit.xml
   after_script:

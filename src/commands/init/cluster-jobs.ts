@@ -90,6 +90,9 @@ export function clusterJobs(
     missing.push(
       "The build reaches the other jobs as an artifact. If it exceeds GitLab's limit, by default 100 MB, raise that limit.",
     );
+    missing.push(
+      'The corpus runs in branch pipelines. If your own tests run in merge request pipelines, set the variable FIREDRILL_PIPELINE to "merge-request" in .gitlab-ci.yml.',
+    );
     missing.push('A runner in Docker needs security_opt = ["seccomp=unconfined"].');
     for (const tool of new Set(script.match(/\b(docker|gradle)(?= )/g)))
       missing.push(`${BUILD_SCRIPT} runs ${tool}, which the image of the GitLab jobs lacks. Add it to the jobs.`);

@@ -1,6 +1,7 @@
 import { execSync, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
 import { usualBuild } from '../../../src/commands/init/build-files.ts';
@@ -89,10 +90,7 @@ it('a pull request runs the quick forms, and fails with them once there is a cor
   const { 'firedrill-corpus': gitlab, 'firedrill-build': build } = parse(jobs('gitlab')[0]!);
   expect(github.on).toHaveProperty('pull_request');
   expect(build.rules).toContainEqual(gitlab.rules[0]);
-  expect([gitlab.rules[0].if, gitlab.artifacts.reports.junit]).toEqual([
-    expect.stringContaining('merge_request_event'),
-    'log/reports/corpus/junit.xml',
-  ]);
+  expect(gitlab.artifacts.reports.junit).toBe('log/reports/corpus/junit.xml');
   const ends = () =>
     [github.jobs.corpus.steps.at(-2).run, ...gitlab.script].map((line) => {
       const { status, stdout } = spawnSync('sh', ['-e', '-c', `npx() { echo "$2 $3 $4"; return 2; }; ${line}`]);
@@ -101,6 +99,27 @@ it('a pull request runs the quick forms, and fails with them once there is a cor
   expect(ends()).toEqual(['0', '0']);
   mkdirSync('corpus');
   expect(ends()).toEqual(['2 corpus run --quick', '2 corpus run --quick']);
+});
+
+it("on GitLab, no job starts a merge request pipeline that would hide the project's own tests", () => {
+  enter({ 'go.mod': '' });
+  /** The conditions of these rules mean the same in JavaScript. */
+  const jobsWith = (text: string, variables: Record<string, string>): string[] => {
+    const holds = (rule: { if: string }): boolean =>
+      runInNewContext(rule.if.replace(/\$(\w+)/g, (_, name) => JSON.stringify(variables[name] ?? null)));
+    const all = parse(text);
+    // A key such as `workflow` would also change the project's own jobs.
+    expect(Object.keys(all).filter((name) => !/^\.?firedrill/.test(name))).toEqual([]);
+    return Object.keys(all).filter((name) => !name.startsWith('.') && all[name].rules.some(holds));
+  };
+  const [cluster, service] = [jobs('gitlab')[0]!, ciFiles({ ci: 'gitlab', tooling: toolingOf('npm') })[0]![1]];
+  const request = { CI_PIPELINE_SOURCE: 'merge_request_event', CI_MERGE_REQUEST_IID: '7' };
+  const push = { CI_PIPELINE_SOURCE: 'push', CI_COMMIT_BRANCH: 'fix' };
+  const asked = { FIREDRILL_PIPELINE: 'merge-request' };
+  const corpus = ['firedrill-build', 'firedrill-corpus'];
+  expect([request, push].map((event) => jobsWith(cluster, event))).toEqual([[], corpus]);
+  expect([request, push].map((event) => jobsWith(cluster, { ...event, ...asked }))).toEqual([corpus, []]);
+  expect([request, push].map((event) => jobsWith(service, event))).toEqual([[], []]);
 });
 
 it('every job installs the packages of the programs, and init names a program without one', () => {
