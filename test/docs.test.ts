@@ -6,6 +6,8 @@ import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
 import { readCommandLine } from '../src/cli/command-line.ts';
 import type { CommandLine } from '../src/cli/command-values.ts';
 import { diagnosticText } from '../src/plan/input/diagnostics.ts';
+import { EXCUSES } from '../src/plan/read-back.ts';
+import { STATE } from '../src/replicated/state-shape.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
@@ -168,6 +170,13 @@ describe('the pages', () => {
 
   it.each([...new Set(typed)])('%s can be typed', async (line) => {
     expect(await lineMistake(line)).toBe('');
+  });
+
+  it('the page on allowances says when the lag of each field, check and exemption ends', () => {
+    const items = /readonly item: (.*);/.exec(pageText('src/replicated/ending/check.ts'))![1]!.match(/\w+/g)!;
+    const names = [...STATE.unwrap().keyof().options, ...items, ...Object.keys(EXCUSES)];
+    const page = pageText('docs/internals/allowances.md');
+    expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });
 
   it('the README shows the two commands', () => {

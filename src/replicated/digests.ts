@@ -11,7 +11,7 @@ const SHOWN_MAX = 64;
 export const LAG_HINT =
   'if a node may apply an entry later than it commits it, report applied_number beside the digest';
 
-const shown = (digest: string): string => cut(masked(digest), SHOWN_MAX);
+export const shownDigest = (digest: string): string => cut(masked(digest), SHOWN_MAX);
 
 /** Whether a process may only have gone on applying entries that it had already committed. */
 export const mayBeApplying = (state: NodeState, before: NodeState): boolean =>
@@ -34,6 +34,16 @@ export class Digests {
     for (const map of [this.first, this.positions, this.latest]) map.clear();
   }
 
+  /** The position at which a digest was first reported. */
+  positionOf(digest: string | number): number | undefined {
+    return this.positions.get(String(digest));
+  }
+
+  /** The last position up to `limit` at which a new digest was reported, or 0. */
+  newestUpTo(limit: number): number {
+    return [...this.positions.values()].reduce((newest, each) => (each <= limit ? Math.max(newest, each) : newest), 0);
+  }
+
   /** Returns the arguments of a finding if this state contradicts an earlier one. */
   take(node: Machine, state: NodeState): Finding['args'] | undefined {
     const position = state.applied_number ?? state.commit_number;
@@ -44,6 +54,7 @@ export class Digests {
     const isExact = state.applied_number !== undefined;
     if (!this.positions.has(digest)) this.positions.set(digest, position);
     // The digest of another position may only mean that the node has not yet applied all that it has committed.
+    // ending/last-states.ts gives that a deadline.
     if (!isExact && this.positions.get(digest) !== position) return undefined;
     const report = `the digest ${digest} up to ${position}`;
     if (this.latest.get(node) === report) return undefined;
@@ -56,9 +67,9 @@ export class Digests {
     if (first === undefined || first.digest === digest) return undefined;
     return {
       position,
-      is: shown(digest),
+      is: shownDigest(digest),
       other: first.name,
-      was: shown(first.digest),
+      was: shownDigest(first.digest),
       ...(!isExact && { hint: LAG_HINT }),
     };
   }

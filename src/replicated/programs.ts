@@ -124,7 +124,9 @@ export class ClusterPrograms {
   }
 
   private take(node: Machine, read: () => unknown): void {
-    if (this.sleeping.hasSleptSince(node.id, this.askedUs.get(node.name) ?? this.engine.world.nowUs)) return;
+    const askedUs = this.askedUs.get(node.name);
+    if (this.sleeping.hasSleptSince(node.id, askedUs ?? this.engine.world.nowUs)) return;
+    if (askedUs !== undefined) this.cluster.states!.askedUs.set(node.name, askedUs);
     this.cluster.states!.take(node, this.lifeOf(node), read);
     this.cluster.claims.check(node.id);
   }

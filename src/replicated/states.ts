@@ -4,6 +4,7 @@ import { factsIn } from '../plan/facts/fact-log.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
+import type { Us } from '../sim/time.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
@@ -23,6 +24,8 @@ export class NodeStates {
   readonly current: Map<string, NodeState>;
   /** By name: why the last attempt to read a node has failed. */
   readonly errors = new Map<string, string>();
+  /** By name: when the latest state was asked for. A state that is read without a request is never old. */
+  readonly askedUs = new Map<string, Us>();
   /** The states are read so many times as often as usual. */
   haste = 1;
   readonly invariants: StateInvariants;
@@ -34,6 +37,8 @@ export class NodeStates {
   private readonly latest = new Map<Machine, { readonly state: NodeState; readonly life: number }>();
   /** The wrong values that nodes have reported since their latest good state, in the same life. */
   private readonly wrongValues = new Map<Machine, string>();
+  /** The fields that each node, and that any node in each role, has reported so far. */
+  private readonly fields = new Map<Machine | NodeState['role'], Set<string>>();
   /** Those that have led, the most recently elected first. */
   private elected: readonly Machine[] = [];
 
@@ -69,6 +74,12 @@ export class NodeStates {
   /** Whether any node reports this field. */
   has(field: keyof NodeState): boolean {
     return [...this.latest.values()].some(({ state }) => state[field] !== undefined);
+  }
+
+  /** Whether a node now leaves out a field that it has reported before, and that nodes in its role do report. */
+  hasDropped(node: Machine, field: keyof NodeState): boolean {
+    const state = this.current.get(node.name)!;
+    return state[field] === undefined && [node, state.role].every((key) => this.fields.get(key)?.has(field));
   }
 
   /** The fields that any node reports. */
@@ -116,12 +127,19 @@ export class NodeStates {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
+    this.noteFields(node, state);
+    this.noteFields(state.role, state);
     noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {});
     this.members.onState(node, state, before?.life === life);
     this.takeElection(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);
     if (before?.life !== life || before.state.role !== state.role || !isSameTerm(before.state, state))
       sightingsOf(this.engine)?.states(node.id, this.standings());
+  }
+
+  private noteFields(key: Machine | NodeState['role'], state: NodeState): void {
+    const fields = this.fields.get(key) ?? this.fields.set(key, new Set()).get(key)!;
+    for (const field in state) if (state[field as keyof NodeState] !== undefined) fields.add(field);
   }
 
   /** A leader that has been replaced may not know the latest change. */

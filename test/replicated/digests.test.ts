@@ -47,13 +47,21 @@ it.each<[string, (counter: Counter) => NodeState]>([
     'says how far it has applied',
     ({ id, count }) => ({ commit_number: 5, applied_number: count + id, digest: count + id }),
   ],
-  ['still has an earlier digest', ({ id, count }) => ({ commit_number: count, digest: Math.max(1, count - id) })],
+  [
+    'has an earlier digest for a while',
+    ({ id, count }) => ({ commit_number: count, digest: id && count === 3 ? 2 : count }),
+  ],
   [
     'has loaded its data, and knows no commit yet',
     ({ life, count }) => ({ commit_number: count, digest: count || -life }),
   ],
 ])('a node that %s does not differ', async (_, state) => {
   expect(await endings(counting(state), 3)).toEqual(['passed']);
+});
+
+it('a digest that stays behind fails the last checks, also without a workload', async () => {
+  const system = counting(({ id, count }) => ({ commit_number: count, digest: Math.max(1, count - id) }));
+  expect(await endings(system, 1)).toEqual(['committed entries are applied']);
 });
 
 it('the finding names both reports, and the remedy for a digest that lags', async () => {

@@ -130,7 +130,7 @@ export function loggedOf({ facts = {} }: WithFacts): Counted<'logged'>[] {
   );
   if (isUnsettled)
     observations.push(
-      "no node's state in memory has settled, so the invariants that compare variables were not all checked",
+      "a node's state in memory has never settled, so the invariants that compare variables were not all checked",
     );
   return [...logged, ...observations.map((line) => ({ kind: 'observation' as const, line, count: 1 }))];
 }

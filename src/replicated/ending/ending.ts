@@ -21,7 +21,8 @@
  *   - The checks are made in their order, so the first that fails names the finding.
  *
  * Read check.ts for what a check is, and final-checks.ts for the loop that repeats it. The checks themselves are in
- * data-check.ts, member-checks.ts and voters-check.ts. reader.ts sends their requests.
+ * data-check.ts, member-checks.ts and voters-check.ts. reader.ts sends their requests. last-states.ts follows them, and
+ * ends the lags that the invariants of the states allow during a run.
  */
 
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
@@ -29,7 +30,7 @@ import { factsIn } from '../../plan/facts/fact-log.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { EXCUSES } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { SECOND, type Us } from '../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Claims } from '../claims.ts';
@@ -39,6 +40,7 @@ import { type Check, markFinal, type Open } from './check.ts';
 import type { CheckContext, Nodes } from './context.ts';
 import { DataCheck } from './data-check.ts';
 import { FinalChecks } from './final-checks.ts';
+import { LastStates } from './last-states.ts';
 import { dumpCheck, leaseCheck, processCheck, stateCheck, watchCheck } from './member-checks.ts';
 import { Reader } from './reader.ts';
 import { ServingPattern } from './serving-pattern.ts';
@@ -49,6 +51,8 @@ import { votersCheck } from './voters-check.ts';
 const CHANGE_US = 2 * SECOND;
 /** The time that a node which may have been removed gets to show that it still follows the leader. */
 const FOLLOW_US = 5 * SECOND;
+/** An addition may begin with a removal, and with a wait for the wiped node. */
+const ACTION_TIMEOUTS = 3;
 
 interface Ended extends Nodes {
   readonly clients: WorkloadClients | undefined;
@@ -116,6 +120,7 @@ export class Ending {
     if (!this.votersAgree) this.write();
     if (context === undefined) {
       this.runChecks(this.voterChecks());
+      this.checkLastStates();
       return;
     }
     if (!this.cluster.hasDamage) this.cluster.slowdown?.check();
@@ -128,7 +133,10 @@ export class Ending {
 
   afterRestart(): void {
     const context = this.newContext();
-    if (context === undefined) return;
+    if (context === undefined) {
+      this.lastStates()?.check();
+      return;
+    }
     const { kind } = this.run.definition.workload!;
     // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
     const onlyGrows = kind === 'log' || kind === 'set';
@@ -169,6 +177,7 @@ export class Ending {
       ...this.voterChecks(),
     ]);
     clients.check(isLast);
+    this.checkLastStates();
     if (!isLast || !engine.running) return;
     const readBack = results.readBack(data.nodes);
     const facts = factsIn(engine.world);
@@ -179,6 +188,19 @@ export class Ending {
       const cover = { ...scope, evidence: `${node} ${EXCUSES[excuse]}` };
       excuses.coverOf({ ...scope, finding: `${node} has not proved its ${item}` }, [cover]);
     }
+  }
+
+  /** This comes last, so that a node which also serves wrong data fails by that graver finding. */
+  private checkLastStates(): void {
+    const last = this.lastStates();
+    last?.awaitReadings();
+    this.converge();
+    last?.check();
+  }
+
+  private lastStates(): LastStates | undefined {
+    const { run, cluster } = this;
+    return cluster.states && new LastStates(run, cluster, cluster.states);
   }
 
   private runChecks(checks: readonly Check[]): FinalChecks {
@@ -212,6 +234,7 @@ export class Ending {
     const { demands, members, states } = this.cluster;
     demands.write('no-progress');
     demands.rest();
+    this.awaitActions();
     if (states === undefined || members.unsettled.length === 0) return;
     this.converge();
     engine.advance(engine.world.nowUs + CHANGE_US);
@@ -222,6 +245,16 @@ export class Ending {
       for (const node of members.unsettled) members.settle(node, states.followsBeyond(node, committed));
       return members.unsettled.length === 0;
     }, FOLLOW_US);
+  }
+
+  /** An action has a longer timeout than most systems, and the members are not checked against it while it is under way. */
+  private awaitActions(): void {
+    const { clients, demands, members } = this.cluster;
+    const { excuses } = this.run.evidence;
+    if (clients === undefined || demands.wait(() => !clients.isActing, ACTION_TIMEOUTS * clients.actionMs * MS)) return;
+    const scope = excuses.waited(members.quorumGroup.map(({ id }) => id));
+    const cover = { ...scope, evidence: 'it may change the members', doubt: 'who the members are' };
+    excuses.coverOf({ ...scope, finding: 'an action was still under way in the last checks' }, [cover]);
   }
 
   private newContext(): CheckContext | undefined {

@@ -51,7 +51,7 @@ export class Slowdown {
     const limitUs = Math.max(beforeUs * (promised ?? LISTED_FACTOR), beforeUs + NOISE_US);
     if (!this.isSuspect(limitUs, promised !== undefined)) return;
     const waitedUs = promised === undefined ? Math.min(LISTED_AFTER_US, restUsMax) : restUsMax;
-    const afterUs = this.latencyAbove(limitUs, waitedUs);
+    const afterUs = this.latencyAbove(limitUs, waitedUs, promised !== undefined);
     if (afterUs === undefined) return;
     const hint = switchHint('raise or remove promises.slowdownMax');
     if (promised !== undefined) this.demands.stall('writes-stay-slow', { beforeUs, afterUs, waitedUs, ...hint });
@@ -79,7 +79,7 @@ export class Slowdown {
   }
 
   /** Lets the clients work until their writes are fast again. Returns the latency if that does not happen in time. */
-  private latencyAbove(limitUs: Us, forUs: Us): Us | undefined {
+  private latencyAbove(limitUs: Us, forUs: Us, isPromised: boolean): Us | undefined {
     const { clients, demands } = this;
     const earlier = clients.writes.length;
     const recent = (): Attempt[] => clients.writes.slice(Math.max(earlier, clients.writes.length - RECENT_WRITES));
@@ -87,6 +87,9 @@ export class Slowdown {
     const isFast = demands.wait(() => recent().length > 0 && medianOf(recent()) <= limitUs, forUs);
     const last = recent();
     demands.rest();
-    return isFast || last.length < SAMPLES_MIN ? undefined : medianOf(last);
+    // Writes that have become too rare to measure have not kept a promise either.
+    if (isPromised && !isFast && last.length === 0)
+      demands.stall('no-progress', { waitedUs: forUs, last: clients.lastError }, true);
+    return isFast || last.length < (isPromised ? 1 : SAMPLES_MIN) ? undefined : medianOf(last);
   }
 }

@@ -16,7 +16,7 @@
  *   - A node may forget a term or a vote that nobody has heard of. Its loss in a restart fails the run only if the
  *     state of another node shows that it was sent.
  *   - A state that cannot be read is not passed over in silence. Wrong variables are the user's error, and a run in
- *     which no state has settled says so.
+ *     which the state of a node has never settled says so.
  *
  * Read locator.ts for the process and the object, node-reader.ts for the checks of one node, rest.ts for settling, and
  * ballots.ts for terms and votes across restarts. variable-reader.ts and formulas.ts turn bytes into a state, and
@@ -57,6 +57,8 @@ export class MemoryWatch {
   private readonly damaged = new Set<number>();
   /** Their processes may have failed to store a ballot. */
   private readonly afterDiskError = new WeakSet<NodeReader>();
+  /** By host that has had a state: whether it has ever settled. */
+  private readonly hasSettled = new Map<number, boolean>();
   private lives = 0;
   private areClaimsDue = false;
 
@@ -150,8 +152,15 @@ export class MemoryWatch {
   private settle(host: number, reader: NodeReader): void {
     if (!reader.settle(this.engine.world.nowUs)) return;
     if (reader.mistake !== undefined) this.reject(host, reader.mistake);
-    factsIn(this.engine.world).flags.delete('isUnsettled');
+    if (!this.hasSettled.get(host)) this.noteSettling(host, true);
     this.areClaimsDue = true;
+  }
+
+  private noteSettling(host: number, hasSettled: boolean): void {
+    const { flags } = factsIn(this.engine.world);
+    this.hasSettled.set(host, hasSettled);
+    if ([...this.hasSettled.values()].every(Boolean)) flags.delete('isUnsettled');
+    else flags.add('isUnsettled');
   }
 
   private rests(host: number, { location }: NodeReader): boolean {
@@ -183,6 +192,7 @@ export class MemoryWatch {
     const reader = new NodeReader(this.shared, node, location, ++this.lives);
     if (this.hasFailingDisk(host)) this.afterDiskError.add(reader);
     this.readers.set(host, reader);
+    if (!this.hasSettled.has(host)) this.noteSettling(host, false);
     return reader;
   }
 

@@ -134,5 +134,6 @@ export const READY = {
   keepsVote: 'a restart keeps the vote',
   oneVote: 'one vote in a term',
   converge: 'nodes converge',
+  applied: 'committed entries are applied',
   voters: 'voters agree',
 } as const;

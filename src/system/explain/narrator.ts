@@ -51,6 +51,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
     'the system did not come up from the disks that were saved after its setup (`saveDisks`): {pending}',
   'INV-RECOVERS no-final-read': 'no node answered the final reads',
   'INV-RECOVERS nodes converge': 'the nodes did not converge after all faults had ended: {pending}',
+  'INV-RECOVERS committed entries are applied':
+    'the applied entries did not come to match the committed ones after all faults had ended: {pending}',
   'INV-RECOVERS voters agree': 'the lists of voters were wrong after all faults had ended: {pending}',
   'INV-RECOVERS writes-stay-slow':
     'a typical write took {beforeUs} before the first fault, and still {afterUs} after {waitedUs} without a fault',

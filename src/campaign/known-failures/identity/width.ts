@@ -8,7 +8,7 @@ import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 
 /** Checks of ours that bugs of every kind fail. */
 const GENERAL_STALL =
-  /^(service-stays-down|client-does-not-end|no-progress|(quorum|connected-node)-makes-no-progress|healthy-node-does-not-serve|no-final-read|node-does-not-answer|nodes converge|voters agree|writes-stay-slow|not-healthy|\S+ exits with \d+)$/;
+  /^(service-stays-down|client-does-not-end|no-progress|(quorum|connected-node)-makes-no-progress|healthy-node-does-not-serve|no-final-read|node-does-not-answer|nodes converge|committed entries are applied|voters agree|writes-stay-slow|not-healthy|\S+ exits with \d+)$/;
 const GENERAL_ANOMALY = /^(not linearizable|lost|replicas differ)$/;
 
 export interface Width {
