@@ -4,6 +4,7 @@ import type { Engine } from '../../../engine/engine.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { shellWord } from '../../../plan/shell-word.ts';
 import { isUserError, UserError } from '../../../plan/user-error.ts';
+import { goSupportFor } from '../../../programs/linux/debugging/gdb/go-support.ts';
 import { type Request, Stub } from '../../../programs/linux/debugging/gdb/stub.ts';
 import { type Search, stepBack, toLastHit } from '../../../programs/linux/debugging/live/backward.ts';
 import { type Cause, type Goal, type Halt, Onward, ToMoment } from '../../../programs/linux/debugging/live/goals.ts';
@@ -173,13 +174,14 @@ export class GdbSession implements Director {
     try {
       if (port !== undefined) {
         const address = `${LOOPBACK}:${client.listenOn(port)}`;
-        out.stderr(`Waiting on ${address}, as for: ${GDB} ${shellWord(executable)} -ex 'target remote ${address}'\n`);
+        const words = [executable, ...goSupportFor(executable)].map(shellWord).join(' ');
+        out.stderr(`Waiting on ${address}, as for: ${GDB} ${words} -ex 'target remote ${address}'\n`);
         return client.accept();
       }
       out.stderr('`monitor help` lists the commands for the simulation.\n');
       // gdb prints a line for each file that it reads through the connection, and does so again at each restart.
       const sysroot = this.candidates.get(this.file)!.hasLocalLibraries ? ['-iex', 'set sysroot /'] : [];
-      const gdb = [GDB, '-q', executable, ...sysroot];
+      const gdb = [GDB, '-q', executable, ...sysroot, ...goSupportFor(executable)];
       if (client.startConnected((socket) => [...gdb, '-ex', `target remote ${socket}`, ...gdbArguments])) return true;
       throw new UserError(`gdb has ended with ${client.ending} before it connected`, 'check the words after --');
     } catch (error) {
