@@ -11,6 +11,12 @@
     FIREDRILL_FOR: 40m
     # GitLab refuses an artifact above its limit, by default 100 MB. Above this size, a job leaves out its pack and keeps the bundles.
     ARTIFACT_MB: 90
+  # init lets the package managers and firedrill keep their caches in this folder.
+  cache:
+    - &firedrill-downloads
+      key: firedrill-$CI_JOB_NAME_SLUG
+      paths:
+        - reports/.cache/
   before_script:
     - npm ci
     - test ! -e firedrill.install.sh || sh firedrill.install.sh
@@ -54,8 +60,8 @@ firedrill-build:
   timeout: 3h
   after_script:
     - &firedrill-fit |
-      bytes=$(tar -cz --exclude binaries.tar.gz --exclude images.tar reports | wc -c)
-      test "$bytes" -lt "${ARTIFACT_MB}000000" || find reports -type d -name pack -prune -exec rm -rv {} +
+      bytes=$(tar -cz --exclude binaries.tar.gz --exclude images.tar --exclude .cache reports | wc -c)
+      test "$bytes" -lt "${ARTIFACT_MB}000000" || find reports/* -type d -name pack -prune -exec rm -rv {} +
   artifacts:
     when: always
     paths:
@@ -66,10 +72,11 @@ firedrill-nightly-shard:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   cache:
-    key: firedrill-campaigns
-    paths:
-      - reports/campaigns.db*
-    policy: pull
+    - *firedrill-downloads
+    - key: firedrill-campaigns
+      paths:
+        - reports/campaigns.db*
+      policy: pull
   script:
     - seed=$(echo "$CI_PIPELINE_ID" | cksum | cut -d ' ' -f 1)
     # Only the merge can say whether too many runs were inconclusive, which is exit code 2.
@@ -100,10 +107,11 @@ firedrill-nightly:
       # The verdict and the reports matter most when a shard has failed.
       when: always
   cache:
-    key: firedrill-campaigns
-    paths:
-      - reports/campaigns.db*
-    when: always
+    - *firedrill-downloads
+    - key: firedrill-campaigns
+      paths:
+        - reports/campaigns.db*
+      when: always
   script:
     - touch reports/began
     - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --merge reports/shards

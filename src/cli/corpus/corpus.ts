@@ -42,14 +42,12 @@ export interface CorpusOptions extends Limits, CorpusRunOptions {
   readonly jobs: number | null;
 }
 
-type Workers = Pick<Engine, 'worker' | 'watchdogMs' | 'versions'>;
-
 /**
  * Keeps, lists or replays plans. `run` returns 1 when an entry ended otherwise than it says, 2 when a retest is
  * inconclusive and 70 when a run was lost;
  * `add` and `list` return 0. An empty corpus proves nothing and is bad input for `run`.
  */
-export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Workers): Promise<number> {
+export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Engine): Promise<number> {
   if (options.action === 'list') return list(options, out);
   const width = options.jobs ?? defaultJobs();
   const pool = new Pool({ jobs: width, worker: engine.worker, watchdogMs: engine.watchdogMs });
@@ -61,9 +59,7 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
     say: (text) => out.stderr(`corpus: ${text}\n`),
   };
   try {
-    return await (options.action === 'add'
-      ? add(options, out, runner)
-      : runEntries(options, out, runner, engine.versions));
+    return await (options.action === 'add' ? add(options, out, runner) : runEntries(options, out, runner, engine));
   } finally {
     pool.close();
   }

@@ -26,6 +26,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
       'quick',
       'for run: only one or two short runs of each entry whose fix is proved; the others get a full retest',
     ),
+    flag('screens', 'for run: also show the steps of each failure, which costs one more run'),
     value('junit', 'for run: also write the verdicts to this file, as JUnit XML'),
     value('corpus', 'folder of the entries (default: corpus)'),
     value('runs', 'for add: the variations to measure (default: up to 20); for run: the most runs of an entry'),
@@ -66,16 +67,15 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
     const what = bundle ?? (note === undefined ? '--db' : '--note');
     throw new UserError(`corpus ${action} takes no ${what}`, 'leave it out, or use corpus add');
   }
-  const [quick, junit] = [isSet(values, 'quick'), text(values, 'junit')];
-  if (action !== 'run' && (quick || junit !== undefined))
-    throw new UserError(
-      `corpus ${action} takes no ${quick ? '--quick' : '--junit'}`,
-      'leave it out, or use corpus run',
-    );
+  const [quick, screens, junit] = [isSet(values, 'quick'), isSet(values, 'screens'), text(values, 'junit')];
+  const ofRun = (quick && 'quick') || (screens && 'screens') || (junit !== undefined && 'junit');
+  if (action !== 'run' && ofRun)
+    throw new UserError(`corpus ${action} takes no --${ofRun}`, 'leave it out, or use corpus run');
   if (junit === '') throw new UserError('--junit names no file', 'give one, as in --junit junit.xml');
   return {
     ...(action === 'run' && named.length > 0 && { entries: named }),
     ...(quick && { quick }),
+    ...(screens && { screens }),
     ...(junit !== undefined && { junit }),
     action,
     bundle: bundle ?? null,

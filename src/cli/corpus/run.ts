@@ -4,23 +4,27 @@ import { type KeptEntry, keepQuickForm, readCorpus } from '../../campaign/known-
 import { type CorpusVerdict, runCorpus } from '../../campaign/known-failures/corpus-replay.ts';
 import type { Runner } from '../../campaign/reduce/retest/runner.ts';
 import { saveBundle } from '../../campaign/storage/bundles/bundle.ts';
-import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { commandFor } from '../../campaign/target-words.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { makeFolder, orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { junitOfCases } from '../../report/export/junit.ts';
+import { plainText } from '../../report/plain-text.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { screenOf } from './screens.ts';
 
 export interface CorpusRunOptions {
   readonly folder: string;
   /** The entries to run, by their names, paths or last digits. The default is all. */
   readonly entries?: readonly string[];
   readonly quick?: boolean;
+  /** Adds the screen of its failure to each entry that has not passed. */
+  readonly screens?: boolean;
   /** The file to write the verdicts to. */
   readonly junit?: string;
   readonly json: boolean;
@@ -60,7 +64,7 @@ export async function runEntries(
   options: CorpusRunOptions,
   out: CommandOutput,
   runner: Runner,
-  versions: Versions,
+  engine: Engine,
 ): Promise<number> {
   const kept = chosenEntries(options);
   const heard: CorpusVerdict[] = [];
@@ -69,7 +73,8 @@ export async function runEntries(
     isUnexpected: heard.some(({ outcome }) => outcome === 'broken'),
   });
   // A file that cannot be written must not cost the verdict.
-  const save = (result: RunResult) => unlessUserError(() => saveBundle('reports/corpus', result, versions), undefined);
+  const save = (result: RunResult) =>
+    unlessUserError(() => saveBundle('reports/corpus', result, engine.versions), undefined);
   const onProof = (name: string, variations: readonly number[]): void => {
     const path = join(options.folder, name);
     if (unlessUserError(() => keepQuickForm(path, variations), false))
@@ -78,8 +83,9 @@ export async function runEntries(
   const hooks = { save, onProof, hear: (verdict: CorpusVerdict) => heard.push(verdict) };
   const verdicts = await reportingOnInterrupt(out, soFar, () => runCorpus(kept, runner, hooks, options.quick));
   if (verdicts.some(({ retest }) => retest?.quick)) runner.say?.(NO_FULL_RETEST);
-  if (options.json) out.stdout(`${JSON.stringify({ entries: verdicts }, null, 2)}\n`);
-  else out.stdout(`${verdictLines(verdicts, kept).join('\n')}\n`);
+  const shown = options.screens ? await withScreens(verdicts, kept, out, engine) : verdicts;
+  if (options.json) out.stdout(`${JSON.stringify({ entries: shown }, null, 2)}\n`);
+  else out.stdout(`${verdictLines(shown, kept).join('\n')}\n`);
   if (options.junit !== undefined) writeJunit(options.junit, verdicts, kept);
   return worstExit(verdicts.map(({ outcome }) => ENDINGS[outcome].code));
 }
@@ -90,14 +96,37 @@ const noteOf = (name: string, kept: readonly KeptEntry[]): string =>
 const replayLines = (bundle: string | undefined): string[] =>
   bundle === undefined ? [] : [`  ${commandFor('replay', bundle)}`];
 
-function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): string[] {
-  const off = verdicts.filter(({ outcome }) => outcome !== 'kept');
-  const lines = off.flatMap(({ name, expect, signature, outcome, instead, retest: tested, bundle }) => [
+type Shown = CorpusVerdict & { readonly screen?: string };
+
+function problemLines(verdict: CorpusVerdict, kept: readonly KeptEntry[]): string[] {
+  const { name, expect, signature, outcome, instead, retest: tested, bundle } = verdict;
+  return [
     `${name}: ${outcome === 'lost' ? 'lost' : `must ${expect === 'passes' ? 'pass' : 'fail'}`} (${signature}), ${instead}`,
     `  ${noteOf(name, kept)}`,
     ...replayLines(bundle),
     ...(instead.endsWith('vacuous') || tested?.answer === 'not-reached' ? [`  ${NO_LONGER_APPLIES}`] : []),
-  ]);
+  ];
+}
+
+async function withScreens(
+  verdicts: readonly CorpusVerdict[],
+  kept: readonly KeptEntry[],
+  out: CommandOutput,
+  engine: Engine,
+): Promise<Shown[]> {
+  const shown: Shown[] = [];
+  for (const verdict of verdicts) {
+    const { outcome, bundle } = verdict;
+    const steps = outcome === 'broken' && bundle !== undefined ? await screenOf(bundle, out, engine) : [];
+    const screen = [...problemLines(verdict, kept), ...steps].map(plainText).join('\n');
+    shown.push(outcome === 'kept' ? verdict : { ...verdict, screen });
+  }
+  return shown;
+}
+
+function verdictLines(verdicts: readonly Shown[], kept: readonly KeptEntry[]): string[] {
+  const off = verdicts.filter(({ outcome }) => outcome !== 'kept');
+  const lines = off.flatMap((verdict) => verdict.screen ?? problemLines(verdict, kept));
   const passes = verdicts.flatMap(({ name, outcome, retest: tested, bundle }) =>
     outcome === 'kept' && tested ? [`${name}: ${tested.text}`, ...replayLines(bundle)] : [],
   );

@@ -12,6 +12,8 @@ export const example = (name: string): string =>
 
 /** What the jobs of a cluster do before they run firedrill, and which further files they keep. */
 interface ClusterBuild {
+  /** What every job does before it installs anything. */
+  readonly first: readonly CiStep[];
   /** What every job installs, and what only the job that builds does. */
   readonly steps: readonly CiStep[];
   readonly compilers: readonly CiStep[];
@@ -58,6 +60,7 @@ export function ciFiles(
   const [here, isBelow] = [fromRoot('.'), fromRoot('.') !== ''];
   const steps = [
     ...(ci === 'gitlab' && isBelow ? [`cd ${shellWord(here)}`] : []),
+    ...(cluster?.first ?? []),
     tooling.installIn === '.' ? plain : `(cd ${shellWord(tooling.installIn)} && ${plain})`,
     ...(servers.length === 0 ? [] : [aptStep(ci === 'github', ['gcc', ...servers])]),
     ...(mongodb

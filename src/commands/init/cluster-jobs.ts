@@ -4,6 +4,7 @@ import { isChart, isKustomization } from '../../programs/containers/kubernetes/t
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Answers } from '../../web/init/answers.ts';
 import { buildFolders } from './build-files.ts';
+import { downloadCaches, ownCache } from './ci-caches.ts';
 import { ciFiles } from './ci-files.ts';
 import { packagesOf } from './packages.ts';
 import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
@@ -99,7 +100,12 @@ export function clusterJobs(
   }
   return {
     packages,
-    texts: ciFiles(answers, { steps, compilers, hasImages }),
+    texts: ciFiles(answers, {
+      first: ownCache(isGithub, hasImages),
+      steps,
+      compilers: [...compilers, ...downloadCaches(isGithub, script)],
+      hasImages,
+    }),
     missing,
     notes: lacksToolchain ? [noToolchainNote()] : [],
   };

@@ -1,6 +1,7 @@
 /** `init` for a cluster that has no config yet. It copies the templates in examples/adapters. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { shellWord } from '../../plan/shell-word.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type InitOptions, nameOf } from '../../web/init/answers.ts';
 import { Files } from '../../web/init/files.ts';
@@ -9,6 +10,7 @@ import { mainFileOf, serviceOf } from '../../web/init/scripts.ts';
 import { commandOf, quoted } from '../../web/init/templates.ts';
 import { usualBuild } from './build-files.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
+import { type JvmBuild, jvmBuild } from './jvm-build.ts';
 import { buildScript } from './linux-project.ts';
 import { OWN_PYTHON, rootToolchain, SYSTEM_PYTHON, textOf } from './toolchains.ts';
 
@@ -24,6 +26,8 @@ interface Template {
   readonly adapter: readonly string[] | string;
   /** How the command of a node usually begins. */
   readonly server: readonly string[];
+  /** An example for `packages`. Without one, firedrill cannot stop the threads of such a server in its own code. */
+  readonly library?: string;
 }
 
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
@@ -48,12 +52,14 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
     built: 'adapter',
     adapter: [`${FOLDER}/adapter`],
     server: ['bin/YOUR-SERVER'],
+    library: 'github.com/hashicorp/raft',
   },
   rust: {
     files: ['src/main.rs', 'src/lines.rs', 'Cargo.toml'],
     build: [`cargo build --manifest-path ${FOLDER}/Cargo.toml --target-dir target/firedrill`],
     adapter: ['target/firedrill/debug/adapter'],
     server: ['target/release/YOUR-SERVER'],
+    library: 'openraft',
   },
   java: {
     files: ['Adapter.java', 'Lines.java'],
@@ -74,8 +80,15 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
     built: 'adapter',
     adapter: [`${FOLDER}/adapter`],
     server: ['build/YOUR-SERVER'],
+    library: 'third_party/raft',
   },
-  javascript: { files: ['adapter.mjs'], build: [], adapter: `${FOLDER}/adapter.mjs`, server: ['YOUR-SERVER'] },
+  javascript: {
+    files: ['adapter.mjs'],
+    build: [],
+    adapter: `${FOLDER}/adapter.mjs`,
+    server: ['YOUR-SERVER'],
+    library: 'github.com/hashicorp/raft',
+  },
   python: {
     files: ['adapter.py'],
     build: [],
@@ -137,8 +150,23 @@ interface AdapterTemplate {
   readonly build: readonly string[];
 }
 
+/** An adapter in Java gets its class path from the project's build, if that is one of Maven or Gradle. */
+function templateOf(language: Language, jvm: JvmBuild | undefined): Template {
+  if (language !== 'java' || jvm === undefined) return TEMPLATES[language];
+  const jars = `${jvm.folder}/*`;
+  return {
+    ...TEMPLATES.java,
+    build: [...jvm.lines, `javac -cp ${shellWord(jars)} -d ${FOLDER}/classes ${FOLDER}/*.java`],
+    adapter: ['java', '-cp', `${FOLDER}/classes:${jars}`, 'Adapter'],
+  };
+}
+
+const filesOf = (jvm: JvmBuild | undefined): [string, string][] =>
+  (jvm?.files ?? []).map((name) => [`${FOLDER}/${name}`, readTemplate(`java/${name}`)]);
+
 export function adapterTemplate(language: Language, kind: Kind = 'key-value'): AdapterTemplate {
-  const { files, adapter, build, built } = TEMPLATES[language];
+  const jvm = language === 'java' ? jvmBuild(FOLDER) : undefined;
+  const { files, adapter, build, built } = templateOf(language, jvm);
   const texts = files.map((name): [string, string] => [
     `${FOLDER}/${name}`,
     linesFor(kind, readTemplate(`${language}/${name}`)),
@@ -147,7 +175,7 @@ export function adapterTemplate(language: Language, kind: Kind = 'key-value'): A
   return {
     expression:
       typeof adapter === 'string' ? `new URL('./${adapter}', import.meta.url)` : `{ command: [${listed(adapter)}] }`,
-    texts,
+    texts: [...texts, ...filesOf(jvm)],
     build,
   };
 }
@@ -168,17 +196,30 @@ export function unwrittenAdapter({ workload }: SystemDefinition, folder: string)
   return undefined;
 }
 
+/** The server is in the language of the project, which need not be that of the adapter. */
+function configText(language: Language, server: readonly string[], adapter: string, options: InitOptions): string {
+  const { library } = TEMPLATES[rootToolchain() ?? language];
+  const template = readTemplate('config.template');
+  const text =
+    library === undefined
+      ? template.replace(/^ *\/\/.*(thread\.sleep|\$LIBRARY).*\n/gm, '').replace(", 'thread.sleep'", '')
+      : template.replace('$LIBRARY', quoted(library));
+  return text
+    .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))
+    .replace('$SERVER', listed(server))
+    .replace('$KIND', kindText(options))
+    .replace('$ADAPTER', adapter);
+}
+
 /** `present` is a config that the project has already. It is kept. */
 export function writeTemplates(language: Language, present: string | undefined, options: InitOptions) {
-  const template = TEMPLATES[language];
+  const jvm = (rootToolchain() ?? 'java') === 'java' ? jvmBuild(FOLDER) : undefined;
+  const server = jvm ? ['java', '-cp', `${jvm.folder}/*`, 'YOUR-SERVER-CLASS'] : TEMPLATES[language].server;
   const adapter = adapterTemplate(language, options.workload);
-  const build = [...usualBuild(template.server), ...adapter.build];
-  const config = readTemplate('config.template')
-    .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))
-    .replace('$SERVER', listed(template.server))
-    .replace('$KIND', kindText(options))
-    .replace('$ADAPTER', adapter.expression);
-  const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapter.texts]);
+  const ofServer = (jvm?.lines ?? usualBuild(server)).filter((line) => !adapter.build.includes(line));
+  const build = [...ofServer, ...adapter.build];
+  const config = configText(language, server, adapter.expression, options);
+  const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapter.texts, ...filesOf(jvm)]);
   if (build.length > 0) texts.set(BUILD_SCRIPT, buildScript(build));
   const files = new Files();
   for (const [path, text] of texts) files.write(path, text);
@@ -186,10 +227,11 @@ export function writeTemplates(language: Language, present: string | undefined, 
   const marked = [...texts.keys()].filter((path) => isFile(path) && readFileSync(path, 'utf8').includes('FILL IN'));
   const firedrill = commandOf({ tooling: toolingOf(options.manager) });
   const hasAdapter = present === undefined || readFileSync(present, 'utf8').includes(adapter.expression);
+  const lacking = adapter.build.filter((line) => !line.startsWith('#') && !textOf(BUILD_SCRIPT).includes(line));
   const missing = [
     ...(marked.length === 0 ? [] : [`Complete the places marked FILL IN in ${marked.join(', ')}.`]),
     ...(hasAdapter ? [] : [`The workload in ${present} must have adapter: ${adapter.expression}`]),
-    ...(kept.includes(BUILD_SCRIPT) ? template.build.slice(-1).map((line) => `${BUILD_SCRIPT} must run: ${line}`) : []),
+    ...(lacking.length === 0 ? [] : [`${BUILD_SCRIPT} must run: ${lacking.join('\n')}`]),
     ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
     ...(build.length > 0 ? [`Build with sh ${BUILD_SCRIPT}.`] : []),
     `Watch the cluster start with ${firedrill} boot.`,

@@ -14,6 +14,7 @@ import { example } from './ci-files.ts';
 import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
 import { firstRun } from './first-run.ts';
 import { gateSize, measuredRunMs } from './gate-size.ts';
+import { ownTest } from './own-tests.ts';
 
 const INCIDENTS = `scenarios:
   names: [quorum-loss, clock-skew, torn-writes, disk-full]
@@ -71,7 +72,10 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const isTimed = isDear && verdict === 'passed' && mayWrite(POLICY);
   const size = gateSize(isTimed ? await measuredRunMs(config).catch(ignoreUserError) : undefined, defaultJobs());
   files.write(POLICY, isDear ? sized(policy, size.runs) : policy);
-  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
+  const test = ownTest(config, tooling);
+  for (const [path, text] of test.texts) files.write(path, text);
+  if (ci !== 'none' || test.texts.length > 0)
+    files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
   const jobs = clusterJobs(definition, { ci, tooling }, config);
   for (const [path, text] of jobs.texts) files.write(path, text.replaceAll(CONFIG, config));
   const { written, kept } = files;
@@ -96,7 +100,12 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     firstRun: verdict,
     writes: [],
     missing,
-    notes: [...run.notes, ...jobs.notes, ...(isDear && written.includes(POLICY) ? [size.note] : [])],
+    notes: [
+      ...run.notes,
+      ...jobs.notes,
+      ...(test.texts.some(([path]) => kept.includes(path)) ? [] : test.notes),
+      ...(isDear && written.includes(POLICY) ? [size.note] : []),
+    ],
     next,
   };
 }

@@ -70,7 +70,7 @@ export class CiRunner {
         const folder = this.checkout();
         const env = { ...job.variables, CI_NODE_INDEX: shard, CI_NODE_TOTAL: SHARDS.length };
         for (const needed of job.needs ?? []) copy(join(this.artifacts, needed), ['*'], folder);
-        if (job.cache) copy(this.cache, job.cache.paths, folder);
+        for (const { paths } of job.cache) copy(this.cache, paths, folder);
         const isGreen = this.shell(folder, [...job.before_script, ...job.script], env);
         this.shell(folder, job.after_script ?? [], env);
         copy(folder, job.artifacts.paths, join(this.artifacts, name));
