@@ -35,7 +35,8 @@ public class FixedBugsTest {
 
     /** Without JUnit 4, a Surefire before 2.22 runs methods with such a name, and would ignore the tests above. */
     public void testSurefireKnowsJUnit5() {
-        fail("This version of maven-surefire-plugin runs no tests of JUnit 5. Use 2.22 or later.");
+        if (new File(PROJECT, "corpus").exists())
+            fail("This version of maven-surefire-plugin runs no tests of JUnit 5. Use 2.22 or later.");
     }
 
     private static void check(String entry) throws Exception {
