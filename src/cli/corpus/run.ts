@@ -15,8 +15,8 @@ import { junitOfCases } from '../../report/export/junit.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
+import { screenOf } from '../replayed-screen.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { screenOf } from './screens.ts';
 
 export interface CorpusRunOptions {
   readonly folder: string;

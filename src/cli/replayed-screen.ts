@@ -1,11 +1,11 @@
 /** The screen of an entry's failure, for a test runner that shows it as the message of a test. */
-import type { Engine } from '../../commands/runner/engine.ts';
-import { isUserError } from '../../plan/user-error.ts';
-import type { CommandOutput } from '../terminal/output.ts';
+import type { Engine } from '../commands/runner/engine.ts';
+import { isUserError } from '../plan/user-error.ts';
+import type { CommandOutput } from './terminal/output.ts';
 
 /** It costs one run, as `replay --runs 1` does. A screen that cannot be made must not cost the verdict. */
 export async function screenOf(bundle: string, out: CommandOutput, engine: Engine): Promise<string[]> {
-  const { replay } = await import('../replay/replay.ts');
+  const { replay } = await import('./replay/replay.ts');
   let text = '';
   const heard = { ...out, colour: false, stdout: (part: string): void => void (text += part) };
   try {
