@@ -4,11 +4,13 @@ import type { Engine } from '../engine/engine.ts';
 import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtFileCall, pointsOf } from '../plan/crash-points.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
+import { formerArgs } from '../plan/former-finding.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
 import type { Undone } from '../sim/disk/undone.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
+import { formerWordsOfHits } from '../system/faults/crash-points/crash-points.ts';
 import { kindOfFile } from '../system/faults/crash-points/sites.ts';
 import { type UnsyncedWrite, UnsyncedWrites } from '../system/faults/crash-points/unsynced-writes.ts';
 
@@ -20,6 +22,13 @@ interface Loss {
   readonly host: number;
   readonly undone: Undone;
   readonly writes: readonly UnsyncedWrite[];
+}
+
+interface Hit {
+  readonly atUs: Us;
+  readonly site: string;
+  readonly formerWords: string | undefined;
+  readonly isCrash: boolean;
 }
 
 /** The earlier one of two operations that contradict each other. */
@@ -38,6 +47,7 @@ interface Condition {
 
 const plain = (text: string, file = ''): Condition => ({ file, text, need: text });
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
+const linesOf = (conditions: readonly Condition[]): string => distinct(conditions.map(({ text }) => text)).join('\n');
 const needsOf = (conditions: readonly Condition[]): string[] => distinct(conditions.map(({ need }) => need));
 
 export class Conditions {
@@ -45,7 +55,7 @@ export class Conditions {
   private readonly hostNames: ReadonlySet<string>;
   private readonly unsynced: UnsyncedWrites;
   private readonly losses: Loss[] = [];
-  private readonly hits: { readonly atUs: Us; readonly site: string; readonly isCrash: boolean }[] = [];
+  private readonly hits: Hit[] = [];
 
   constructor(engine: Engine, nodes: readonly Machine[]) {
     const { world, nemesis } = engine;
@@ -56,7 +66,12 @@ export class Conditions {
     nemesis.fireListeners.push((fault) => {
       if (!isAtFileCall(fault)) return;
       const isCrash = nemesis.kindOf(fault).stops !== undefined;
-      this.hits.push({ atUs: world.nowUs, site: String(fault.params['site']), isCrash });
+      this.hits.push({
+        atUs: world.nowUs,
+        site: String(fault.params['site']),
+        formerWords: formerWordsOfHits.get(fault),
+        isCrash,
+      });
     });
   }
 
@@ -80,17 +95,22 @@ export class Conditions {
       return [file, needsOf(ownWriters.length > 0 ? ownWriters : own)];
     });
     const causes: Causes = { files: Object.fromEntries(byFile), hits: needsOf(hits) };
+    const conditions = linesOf(groups.flat());
+    // Earlier releases saw no methods in a JVM, so its accepted failures may name the hits without them.
+    const former = linesOf([...groups.flat(), ...this.hitsAmong(this.hits.filter(isWithin), true)]);
     return {
-      conditions: distinct(groups.flat().map(({ text }) => text)).join('\n'),
+      conditions,
+      ...formerArgs({ conditions }, { conditions: former }),
       needs: needsOf(needs).join('\n'),
       ...(changes.length > 0 && { causes: JSON.stringify(causes) }),
     };
   }
 
-  private hitsAmong(hits: Conditions['hits']): Condition[] {
+  private hitsAmong(hits: readonly Hit[], asFormerly = false): Condition[] {
     const { sites } = pointsOf({ facts: { sites: factsIn(this.engine.world).list('sites') } });
-    return hits.map(({ site, isCrash }) => {
-      const text = `${isCrash ? 'a crash' : 'an error'} at the ${sites.get(site) ?? site}`;
+    return hits.map(({ site, formerWords, isCrash }) => {
+      const words = (asFormerly && formerWords) || (sites.get(site) ?? site);
+      const text = `${isCrash ? 'a crash' : 'an error'} at the ${words}`;
       return { file: '', text, need: withInnermost(text, CALLERS_KEPT) };
     });
   }

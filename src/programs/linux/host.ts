@@ -67,7 +67,7 @@ export class LinuxHost implements TcpTable, UnixTable {
   /** Told of each executable and library before its code runs, so that they can set breakpoints in it. */
   readonly onCode: ((thread: Thread, code: CodeMapping) => void)[] = [];
   /** Told of each new thread before it runs. */
-  onThread: ((thread: Thread) => void) | undefined;
+  readonly onThread: ((thread: Thread) => void)[] = [];
   /** Puts a thread into the scheduler's queue. */
   readonly enqueue: (thread: Thread) => void;
   /** The thread that runs, or that ran last. */

@@ -26,6 +26,7 @@ import type { Packet } from '../../programs/kernel/packet.ts';
 import type { SendFate, SendInProgress, SendWatcher } from '../../programs/kernel/send-watcher.ts';
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import type { Us } from '../../sim/time.ts';
+import { hasJavaSites } from '../../system/code/stacks.ts';
 import type { Cluster } from '../cluster.ts';
 import { hasData } from '../ending/wire.ts';
 import { Holds } from './holds.ts';
@@ -68,7 +69,7 @@ export class MessagePoints implements SendWatcher {
   private readonly engine: Engine;
   private readonly roles: Roles;
   private readonly threadOf: (send: SendInProgress) => Thread | undefined;
-  private readonly sites = new SendSites();
+  private readonly sites: SendSites;
   private readonly held: Holds;
   /** By label. */
   private readonly armed = new Map<string, Armed>();
@@ -84,6 +85,7 @@ export class MessagePoints implements SendWatcher {
     this.engine = engine;
     this.roles = new Roles(cluster);
     this.threadOf = threadOf;
+    this.sites = new SendSites(hasJavaSites(engine.plan));
     this.held = new Holds(engine);
     this.tries = {
       of: (point) => (messageTries[point] ?? 0) + factsIn(engine.world).countOf('hitSends', { point }),

@@ -55,11 +55,15 @@ function sizeOf(bytes: number): string {
 }
 
 export class SendSites {
-  private readonly sites = new Sites([], true);
+  private readonly sites: Sites;
   private readonly channels = new WeakMap<object, Channel>();
   private readonly passesOfCode = new Map<string, number>();
   /** By sender and receiver. */
   private readonly pairs = new Map<string, { sentUs: Us; followsLarge: boolean }>();
+
+  constructor(namesJava: boolean) {
+    this.sites = new Sites([], { inlined: true, java: namesJava });
+  }
 
   of(send: SendInProgress, now: Circumstances, thread: Thread | undefined): SendSite | undefined {
     const position = this.positionOf(send, now);

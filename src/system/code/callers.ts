@@ -5,6 +5,7 @@ import { type StackFrame, stackOf } from '../../programs/linux/debugging/stacks.
 import { ignoreUnreadable } from '../../programs/linux/symbols/elf.ts';
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import { ownBinaryIn } from './own-binary.ts';
+import { type Callers, UNKNOWN_CALLERS } from './stack-reader.ts';
 
 const C_LIBRARY = /^(libc|libpthread|libstdc\+\+|libc\+\+|ld-musl)[.-]/;
 const GO_PLUMBING = /^(runtime|syscall|os|io|bufio|internal|encoding|sync|golang\.org\/x\/sys)[./]/;
@@ -12,17 +13,6 @@ const NATIVE_PLUMBING = /^(_start$|__|<?&?(std|core|alloc)::)/;
 /** Compilers number closures and the copies of functions anew in each build. */
 const NUMBERED = /(\.(func|gowrap|deferwrap|constprop|isra|part|cold|llvm|lto_priv)[.\d]*)+$/;
 const RUST_ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', RF: '&', u20: ' ', u7b: '{', u7d: '}' };
-
-export interface Callers {
-  /** The innermost comes first. Standard libraries are left out. */
-  readonly names: readonly string[];
-  /** By name: the functions that the compiler has inlined into it at this call, the innermost first. */
-  readonly inlined: ReadonlyMap<string, readonly string[]>;
-  /** False if the call was made by code without names, such as a stripped library or the code that a JVM generates. */
-  readonly areKnown: boolean;
-}
-
-export const UNKNOWN_CALLERS: Callers = { names: [], inlined: new Map(), areKnown: false };
 
 /** The path of a C++ or Rust function, without the types of its arguments and the hashes of its build. */
 export function plainName(symbol: string): string {

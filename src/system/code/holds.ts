@@ -6,7 +6,7 @@ import { placeOf } from '../../programs/linux/tracing/place.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { scale } from '../../sim/mix.ts';
 import type { OwnBinary } from './own-binary.ts';
-import type { OwnStacks } from './own-stacks.ts';
+import type { StackReader } from './stack-reader.ts';
 
 /** A pass costs tens of microseconds of real time, so a place in a hot loop is given up after so many. */
 const PASSES_MAX = 200;
@@ -21,10 +21,10 @@ export class Holds {
   hasEnded = false;
   private readonly engine: Engine;
   private readonly strike: Strike;
-  private readonly stacks: OwnStacks;
+  private readonly stacks: StackReader;
   private held = 0;
 
-  constructor(engine: Engine, strike: Strike, stacks: OwnStacks) {
+  constructor(engine: Engine, strike: Strike, stacks: StackReader) {
     this.engine = engine;
     this.strike = strike;
     this.stacks = stacks;
@@ -73,7 +73,7 @@ export class Holds {
     const passes = new Int32Array(own.lockPlaces().length);
     own.watch(thread, code, own.lockPlaces(), (caller, index) => {
       if (this.hasEnded || ++passes[index]! > RECORDED_PASSES_MAX) return 'remove';
-      latest.set(keyOf(caller), [this.stacks.of(caller), latest.get(keyOf(caller))?.[0] ?? []]);
+      latest.set(keyOf(caller), [this.stacks.stackOf(caller), latest.get(keyOf(caller))?.[0] ?? []]);
       return 'pass';
     });
     return (caller) => latest.get(keyOf(caller))?.[1] ?? [];

@@ -2,28 +2,30 @@ import type { Engine } from '../../engine/engine.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
 import type { LinuxHost } from '../../programs/linux/host.ts';
+import { jvmOf } from '../../programs/linux/jvm/jvm.ts';
 import type { CodeMapping, Process, Thread } from '../../programs/linux/tasks/tasks.ts';
 import { watchCoverage } from './coverage.ts';
 import { Failpoints } from './failpoints.ts';
 import { Holds } from './holds.ts';
 import { watchJacoco } from './jacoco.ts';
 import { type OwnBinary, ownBinaryIn } from './own-binary.ts';
-import { OwnStacks } from './own-stacks.ts';
 import { Sleeps } from './sleeps/sleeps.ts';
+import { Stacks } from './stacks.ts';
 
 /** Looks into the Linux programs of one run, for coverage, failpoints, held and sleeping threads, and stacks. */
 export class CodeWatcher {
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
   readonly sleeps: Sleeps;
+  /** Whether a service has started a JVM whose stacks can be read. */
+  hasJvm = false;
   onOwnCode: ((host: number, thread: Thread, code: CodeMapping, own: OwnBinary) => void) | undefined;
   onHost: ((host: number, linux: LinuxHost) => void) | undefined;
   onEnd: (() => void) | undefined;
   onTrouble: ((host: number, thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly engine: Engine;
   private readonly failpoints: Failpoints;
-  private readonly stacks = new OwnStacks('trace');
-  private readonly crashStacks = new OwnStacks('crash');
+  private readonly stacks = new Stacks();
   private readonly hosts = new Map<number, LinuxHost>();
   private readonly holds: Holds[] = [];
 
@@ -40,9 +42,11 @@ export class CodeWatcher {
     this.hosts.set(id, host);
     this.onHost?.(id, host);
     host.onTrouble = (...trouble) => this.onTrouble?.(id, ...trouble);
-    host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.of(host.running) : []);
-    host.crashStack = () => (host.running?.hasEnded === false ? this.crashStacks.of(host.running) : []);
-    if (id < this.engine.plan.cluster.replicaCount) host.onCode.push((thread, code) => this.onCode(id, thread, code));
+    host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.stackOf(host.running) : []);
+    host.crashStack = () => (host.running?.hasEnded === false ? this.stacks.crashStackOf(host.running) : []);
+    if (id >= this.engine.plan.cluster.replicaCount) return;
+    host.onCode.push((thread, code) => this.onCode(id, thread, code));
+    host.onThread.push((thread) => this.onThread(thread));
   }
 
   /** The thread that is making this call. Undefined for a Node program, and for a request of io_uring. */
@@ -80,6 +84,11 @@ export class CodeWatcher {
     if (!this.engine.findings.some(({ property }) => /^INV-(RECOVERS|QUORUM-SERVES)$/.test(property))) return;
     for (const host of this.hosts.keys())
       for (const process of this.processesOn(host)) process.job.steps?.waits(this.stacks.waitersIn(process));
+  }
+
+  /** A JVM starts several threads between the moment at which it can be read and the user's first code. */
+  private onThread({ process }: Thread): void {
+    if (jvmOf(process) !== undefined) this.hasJvm = true;
   }
 
   private onCode(host: number, thread: Thread, code: CodeMapping): void {

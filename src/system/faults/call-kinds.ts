@@ -5,6 +5,7 @@ import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { CHANGING_CALLS } from '../../programs/kernel/file-requests.ts';
+import { JAVA_SITES } from '../code/stacks.ts';
 import { RETIRED_KINDS } from './retired-endings.ts';
 
 export const CRASH = 'process.crash-in-call';
@@ -18,7 +19,7 @@ export const ERRORS_IN_CALLS = 'diskErrorsInCalls';
 export const POINTS_FROM = 'crashPointsFromUs';
 /** With this setting, sites tell inlined callers apart. Stored plans without it name their sites as they always did. */
 export const INLINED_SITES = 'inlinedSites';
-export const CALL_SETTINGS = { [INLINED_SITES]: 0, [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
+export const CALL_SETTINGS = { [INLINED_SITES]: 0, [JAVA_SITES]: 0, [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
 
 interface Arming {
   readonly calls: { arm(strike: Strike): InjectionResult };

@@ -78,13 +78,13 @@ export class DebuggedRun implements Debugger {
 
   private attach(host: LinuxHost): void {
     this.host = host;
-    host.onThread = (thread) => {
+    host.onThread.push((thread) => {
       const { tracee } = thread;
       const runner = new DebuggedThread(thread, this);
       this.runners.set(tracee.control, runner);
       tracee.runner = runner;
       tracee.space.onWrite = (control, address, bytes) => this.runners.get(control)?.beforeWrite(address, bytes);
-    };
+    });
     host.onCode.push(({ process }, { path }) => {
       if (path === process.executable) this.director.starts?.(process, this);
     });

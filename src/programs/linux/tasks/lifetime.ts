@@ -24,7 +24,7 @@ export function addThread(host: LinuxHost, process: Process, tracee: Tracee): Th
   process.threads.add(thread);
   host.threads.set(thread.tid, thread);
   if (host.threads.size > THREADS_MAX) throw new LimitReached(`has more than ${THREADS_MAX} threads and processes`);
-  host.onThread?.(thread);
+  for (const listener of host.onThread) listener(thread);
   thread.wake();
   return thread;
 }

@@ -7,7 +7,8 @@ import { HOME } from '../../../programs/kernel/calls.ts';
 import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { mixString } from '../../../sim/mix.ts';
-import { CallerNames, type Callers, UNKNOWN_CALLERS } from '../../code/callers.ts';
+import { type Callers, type StackReader, UNKNOWN_CALLERS } from '../../code/stack-reader.ts';
+import { type Naming, Stacks } from '../../code/stacks.ts';
 
 const SHOWN_CALLERS = 10;
 /** A program that names its files after its data has no end of sites. */
@@ -73,7 +74,7 @@ function siteOf(call: string, before: string | undefined, callers: Callers): Sit
 
 export class Sites {
   private readonly hostNames: ReadonlySet<string>;
-  private readonly callers: CallerNames;
+  private readonly stacks: StackReader;
   private readonly known = new Map<string, Site>();
   private readonly kinds = new Map<string, string>();
   private readonly stackKeys = new WeakMap<Callers, string>();
@@ -81,13 +82,13 @@ export class Sites {
   /** The latest call of each thread, or of each Node program. */
   private readonly latest = new WeakMap<object, string>();
 
-  constructor(hostNames: readonly string[], namesInlined = false) {
-    this.callers = new CallerNames(namesInlined);
+  constructor(hostNames: readonly string[], naming?: Naming) {
+    this.stacks = new Stacks(naming);
     this.hostNames = new Set(hostNames.length > 1 ? hostNames : []);
   }
 
   of({ name, path, owner }: CallInProgress, thread: Thread | undefined): Site | undefined {
-    const callers = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
+    const callers = thread === undefined ? UNKNOWN_CALLERS : this.stacks.callersOf(thread);
     const shown = masked(path);
     if (!this.kinds.has(shown)) this.kinds.set(shown, kindOfFile(shown, this.hostNames));
     const call = `${name} of ${this.kinds.get(shown)}`;
@@ -98,7 +99,7 @@ export class Sites {
 
   /** The words of a send tell it from the others, also where no functions are known. */
   ofSend(call: string, thread: Thread | undefined): Site | undefined {
-    const all = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
+    const all = thread === undefined ? UNKNOWN_CALLERS : this.stacks.callersOf(thread);
     const own = this.senders.get(all) ?? { ...all, names: all.names.filter((name) => !GO_NETWORK.test(name)) };
     this.senders.set(all, own);
     return this.named(call, undefined, own);

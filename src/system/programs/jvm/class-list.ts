@@ -35,7 +35,7 @@ type Read = () => Buffer;
 
 const slashed = (name: string): string => name.replaceAll('.', '/');
 
-function attributeOf(manifest: Read | undefined, name: string): string {
+export function attributeOf(manifest: Read | undefined, name: string): string {
   const text = attempt(() => manifest!().toString(), '').replace(/\r?\n /g, '');
   return new RegExp(`^${name}: *(.*)`, 'im').exec(text)?.[1]?.trim() ?? '';
 }

@@ -6,10 +6,12 @@ import { UserError } from '../../../plan/user-error.ts';
 import type { Viewer } from '../../../programs/linux/files/made-up.ts';
 import type { LinuxHost } from '../../../programs/linux/host.ts';
 import { argumentsFor } from '../../../programs/linux/tasks/exec.ts';
+import { noteMainClass } from '../../code/java/own-classes.ts';
 import { digestOf } from '../digests.ts';
 import { type Archive, archiveFor } from './archive.ts';
 import { readJavaCommand } from './command-line.ts';
 import { lookUp, textAt } from './look-up.ts';
+import { mainClassOf } from './main-class.ts';
 import { knownOptions, optionsToAdd } from './options.ts';
 
 const VARIABLE = 'FIREDRILL_JVM';
@@ -29,10 +31,11 @@ function sentenceOf(main: string, options: readonly string[], archive: Archive |
 function withAdditions(viewer: Viewer, java: string, argv: readonly Buffer[], variables: readonly Buffer[]) {
   const { job } = viewer.process;
   const env = Object.fromEntries(variables.map((each) => each.toString().split(/=(.*)/s)));
+  const command = readJavaCommand(argv.slice(1).map(String), env, (path) => textAt(viewer, path));
+  noteMainClass(viewer.process, command && mainClassOf(viewer, command));
   const wish = env[VARIABLE] ?? job.launch.env[VARIABLE];
   if (wish === OFF) return argv;
   const library = LIBRARIES.map((each) => lookUp(viewer, posix.join(java, '..', each, 'libjvm.so'))).find(Boolean);
-  const command = readJavaCommand(argv.slice(1).map(String), env, (path) => textAt(viewer, path));
   const real = library?.entry.real;
   if (real === undefined || command === undefined) return argv;
   const known = knownOptions(real, digestOf(real));

@@ -1,4 +1,4 @@
-/** The user's own functions on the stacks of a Linux program. Only recorded runs and crashes ask for them. */
+/** The user's own functions on the stacks of machine code. */
 
 import { shortFile, shortName } from '../../plan/own-code.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
@@ -7,9 +7,10 @@ import { ignoreUnreadable } from '../../programs/linux/symbols/elf.ts';
 import type { Process, Thread } from '../../programs/linux/tasks/tasks.ts';
 import { lastAtMost } from '../../programs/linux/tracing/breakpoints.ts';
 import type { CodeStack, Waiter } from '../../sim/events.ts';
+import { CallerNames } from './callers.ts';
 import { ownBinaryIn } from './own-binary.ts';
+import { type Callers, FRAMES_MAX, type StackReader } from './stack-reader.ts';
 
-const FRAMES_MAX = 6;
 /** The functions in which Go and Rust wait for a lock. */
 const WAITS_FOR_LOCK = /Semacquire(RW)?Mutex|Mutex\)\.(R?Lock|lockSlow)|(lock|read|write)_contended|lock_\w*slow/;
 const CALL_BYTES_MAX = 6;
@@ -28,24 +29,34 @@ function waitsForLock(thread: Thread, { code, binary, address }: StackFrame): bo
   return address - (places[lastAtMost(places, address)] ?? -Infinity) < CALL_BYTES_MAX;
 }
 
-export class OwnStacks {
-  private isBroken = false;
-  private readonly ignore: (error: unknown) => void;
+/** A trace can do without stacks if a tool is missing. The stack of a crash is a part of its name, so it cannot. */
+const IGNORE = { trace: ignoreUserError, crash: ignoreUnreadable };
+type Use = keyof typeof IGNORE;
 
-  /** A trace can do without stacks if a tool is missing. The stack of a crash is a part of its name, so it cannot. */
-  constructor(use: 'trace' | 'crash') {
-    this.ignore = use === 'trace' ? ignoreUserError : ignoreUnreadable;
+export class NativeStacks implements StackReader {
+  private readonly callers: CallerNames;
+  private readonly broken = new Set<Use>();
+
+  constructor(namesInlined: boolean) {
+    this.callers = new CallerNames(namesInlined);
   }
 
-  of(thread: Thread): CodeStack {
-    return this.read(thread, () => ownFrames(thread, stackOf(thread)));
+  callersOf(thread: Thread): Callers {
+    return this.callers.of(thread);
   }
 
-  /** The threads, or in Go the goroutines, that are in the user's code. */
+  stackOf(thread: Thread): CodeStack {
+    return this.read('trace', thread, () => ownFrames(thread, stackOf(thread)));
+  }
+
+  crashStackOf(thread: Thread): CodeStack {
+    return this.read('crash', thread, () => ownFrames(thread, stackOf(thread)));
+  }
+
   waitersIn({ threads, code }: Process): readonly Waiter[] {
     const [thread] = threads;
     if (thread === undefined) return [];
-    return this.read(thread, () => {
+    return this.read('trace', thread, () => {
       const isGo = code.some((each) => ownBinaryIn(thread, each)?.binary.isGo);
       return (isGo ? goroutineStacks(thread) : [...threads].map(stackOf))
         .map((frames) => ({
@@ -57,13 +68,13 @@ export class OwnStacks {
   }
 
   /** A failure must still be explained where symbols cannot be read. */
-  private read<Item>(thread: Thread, items: () => readonly Item[]): readonly Item[] {
-    if (this.isBroken || !thread.process.code.some((code) => ownBinaryIn(thread, code))) return [];
+  private read<Item>(use: Use, thread: Thread, items: () => readonly Item[]): readonly Item[] {
+    if (this.broken.has(use) || !thread.process.code.some((code) => ownBinaryIn(thread, code))) return [];
     try {
       return items();
     } catch (error) {
-      this.ignore(error);
-      this.isBroken = true;
+      IGNORE[use](error);
+      this.broken.add(use);
       thread.process.job.launch.note(`has no stacks in this trace, because ${(error as Error).message}`);
       return [];
     }
