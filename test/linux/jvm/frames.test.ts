@@ -124,7 +124,9 @@ describe('the methods of a store', () => {
   it('name its exit', TIME, async () => {
     const system = await systemOf(defined({ command: [...command, 'exit'] }, { durationMs: 1_000, timeoutMs: 1_000 }));
     const { result } = await runHere(system, system.draw(1), false);
-    expect(result.findings[0]!.args, JSON.stringify(result.findings)).toMatchObject({ crashStack: 'Snapshots.giveUp\nSnapshots.main' });
+    expect(result.findings[0]!.args, JSON.stringify(result.findings)).toMatchObject({
+      crashStack: 'Snapshots.giveUp\nSnapshots.main',
+    });
   });
 
   it('are missing after one notice if the JVM is of another release', { ...TIME, ...REPETITION }, async () => {
