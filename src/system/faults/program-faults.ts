@@ -61,6 +61,10 @@ export class ProgramFaults implements Conditions, ProgramHosts {
     return exposed;
   }
 
+  get hasJvm(): boolean {
+    return this.code.hasJvm;
+  }
+
   /** The plan with the crash points, sleeps and message points that its run has chosen. */
   writtenInto(plan: RunPlan): RunPlan {
     const written = this.code.sleeps.writtenInto(this.points.record.writtenInto(plan));
