@@ -11,7 +11,7 @@ const run = (name: string) => {
   return replay(defineSystem({ root, services: { idle: IDLE }, clients, faults: [], finalRestart: false }), 1);
 };
 
-it.each(['file_size', 'aio_fields', 'removed_pages', 'busy_executable'])(
+it.each(['file_size', 'copies_across_file_size', 'flags_of_copies', 'aio_fields', 'removed_pages', 'busy_executable'])(
   '%s prints the same on real Linux and in the simulation',
   async (name) => {
     const real = execFileSync(join(root, 'limits'), [name], { cwd: scratch(), encoding: 'utf8' });

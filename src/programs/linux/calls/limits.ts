@@ -44,12 +44,28 @@ function prlimit64(caller: Caller, pid: number, resource: number, at: number, ol
   return caller.memory.writeIfAsked(oldAt, RLIMIT.encode(before));
 }
 
+const fileSizeMax = ({ process }: Caller): number => Number(process.limits.get(RLIMIT_FSIZE)?.rlim_cur ?? Infinity);
+
+const signalFileSize = ({ process, thread }: Caller): void =>
+  void send(process, signalOf(SIGNAL.SIGXFSZ, SI.USER, process.pid), thread);
+
 /** Fails a call that would make a file longer than RLIMIT_FSIZE allows. Returns that limit. */
-export function checkFileSize({ process, thread }: Caller, size: number): number {
-  const sizeMax = Number(process.limits.get(RLIMIT_FSIZE)?.rlim_cur ?? Infinity);
-  if (size <= sizeMax) return sizeMax;
-  send(process, signalOf(SIGNAL.SIGXFSZ, SI.USER, process.pid), thread);
+export function checkFileSize(caller: Caller, size: number): number {
+  if (size <= fileSizeMax(caller)) return fileSizeMax(caller);
+  signalFileSize(caller);
   return fail('EFBIG');
+}
+
+/** Unlike a write, `sendfile` and `splice` try their rest after they were cut short at the limit, which raises the signal. */
+export function tryRestOfCopy(
+  caller: Caller,
+  file: OpenFile,
+  offset: number | undefined,
+  count: number,
+  length: number,
+): void {
+  if (!(file instanceof DiskFile) || count <= 0 || count >= length) return;
+  if ((offset === undefined ? file.position : offset + count) >= fileSizeMax(caller)) signalFileSize(caller);
 }
 
 /** The part of a write that lies below RLIMIT_FSIZE. An offset of -1 is the file's own position. */

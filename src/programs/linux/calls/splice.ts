@@ -1,12 +1,14 @@
 /** Moving bytes between a pipe and another descriptor. */
+
 import { fail, longBytes } from '../abi.ts';
 import { FLAG, type OpenFile, POLL, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { PipeEnd } from '../files/pipe.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
+import { tryRestOfCopy } from './limits.ts';
 import { seekable, whenReady, writeAll, writeToFile } from './transfer.ts';
 
-const SPLICE_F_NONBLOCK = 2;
+const [SPLICE_F_NONBLOCK, SPLICE_F_ALL] = [2, 15];
 
 /** The offset that a pointer gives in the place of the file's own position. */
 function offsetOf({ memory }: Caller, file: OpenFile, at: number): number | undefined {
@@ -25,8 +27,9 @@ function splice(
   flags: number,
 ): SyscallResult {
   const { descriptors, memory } = caller;
-  const [source, target] = [descriptors.get(fd_in), descriptors.get(fd_out)];
   if (len === 0) return 0;
+  if (flags & ~SPLICE_F_ALL) fail('EINVAL');
+  const [source, target] = [descriptors.get(fd_in), descriptors.get(fd_out)];
   if (!source.isReadable || !target.isWritable) fail('EBADF');
   if (!(source instanceof PipeEnd || target instanceof PipeEnd)) fail('EINVAL');
   if (len < 0 || source.name === target.name || target.flags & FLAG.O_APPEND) fail('EINVAL');
@@ -35,7 +38,11 @@ function splice(
     file.isBlocking && !(file instanceof PipeEnd && flags & SPLICE_F_NONBLOCK);
 
   const put = (bytes: Uint8Array): SyscallResult => {
-    if (target instanceof SeekableFile) return writeToFile(caller, target, bytes, off_out);
+    if (target instanceof SeekableFile)
+      return then(writeToFile(caller, target, bytes, off_out), (count) => {
+        tryRestOfCopy(caller, target, off_out, count, bytes.length);
+        return count;
+      });
     return writeAll(caller, target, bytes, (rest) => target.write(rest) as number, { waits: false });
   };
   // Only what the target takes may leave the source. So a pipe is read afterwards, and anything else up to the room there is.

@@ -10,7 +10,7 @@ import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type SyscallResult, then, type Wait } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
-import { withinFileSize } from './limits.ts';
+import { tryRestOfCopy, withinFileSize } from './limits.ts';
 
 const COPY_BYTES = 1 << 20;
 const REUSED_BYTES_MIN = 64 << 10;
@@ -175,7 +175,15 @@ function readForCopy(source: SeekableFile, sink: OpenFile, offset: number, lengt
 }
 
 /** Copies from a file. Each pointer is to an offset that takes the place of the file's position, or null. */
-function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: number, length: number): SyscallResult {
+function copy(
+  caller: Caller,
+  from: number,
+  fromAt: number,
+  to: number,
+  toAt: number,
+  length: number,
+  triesRest = false,
+): SyscallResult {
   const { memory } = caller;
   const source = readable(caller, from);
   const sink = caller.descriptors.get(to);
@@ -187,6 +195,7 @@ function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: nu
   const bytes = readForCopy(source, sink, offset, Math.min(length, COPY_BYTES));
   return then(write(caller, to, bytes, target), (count) => {
     if (count <= 0) return count;
+    if (triesRest) tryRestOfCopy(caller, sink, undefined, count, bytes.length);
     if (fromAt === 0) source.position += count;
     memory.writeIfAsked(fromAt, longBytes(offset + count));
     memory.writeIfAsked(toAt, longBytes(target + count));
@@ -201,8 +210,10 @@ function copy_file_range(
   to: number,
   toAt: number,
   length: number,
+  flags: number,
 ): SyscallResult {
   const [source, sink] = [caller.descriptors.get(from), caller.descriptors.get(to)];
+  if (flags !== 0) fail('EINVAL');
   const kinds = [source.status().kind, sink.status().kind];
   if (kinds.some((kind) => kind !== 'file')) fail(kinds.includes('folder') ? 'EISDIR' : 'EINVAL');
   if (!source.isReadable || !sink.isWritable || sink.flags & FLAG.O_APPEND) fail('EBADF');
@@ -252,7 +263,7 @@ export const TRANSFER_CALLS: Calls = {
   writev: ['fpi', (caller, fd, at, count) => pwritev2(caller, fd, at, count, -1)],
   pwritev: ['fpin', (caller, fd, at, count, offset) => pwritev2(caller, fd, at, count, checkedOffset(offset))],
   pwritev2: ['fpinnx', (caller, fd, at, count, offset, _high, flags) => pwritev2(caller, fd, at, count, offset, flags)],
-  sendfile: ['ffpn', (caller, to, from, fromAt, length) => copy(caller, from, fromAt, to, 0, length)],
-  copy_file_range: ['fpfpn', copy_file_range],
+  sendfile: ['ffpn', (caller, to, from, fromAt, length) => copy(caller, from, fromAt, to, 0, length, true)],
+  copy_file_range: ['fpfpnx', copy_file_range],
   lseek: ['fni', lseek],
 };
