@@ -6,9 +6,14 @@ export const isKey = (name: string): boolean => name.startsWith(KEY_PART);
 export const POD_PART = 'the limits, policies and groups of the pod ';
 export const NOT_SIMULATED = 'not simulated: ';
 
+/** Likewise for a Node service's code, and for what its requests for modules lead to in the run without faults. */
+export const [CODE_PART, MODULES_PART] = ['the code of ', 'the resolved modules of '];
+
 /** Among the files of a build, these follow a path that a program has only asked about, and a folder that it has listed. */
 export const [LOOKED_FOR, LISTED] = [' (looked for)', ' (listed)'];
-export const isLookup = (name: string): boolean => name.endsWith(LOOKED_FOR) || name.endsWith(LISTED);
+/** This follows the request of a Node program for a module. */
+export const RESOLVED = ' (resolved)';
+export const isLookup = (name: string): boolean => [LOOKED_FOR, LISTED, RESOLVED].some((use) => name.endsWith(use));
 
 /** Joins the parts of the answer to a lookup. Attestations without `hasModes` have only one of them. */
 export const ANSWER_PARTS = '; ';

@@ -1,11 +1,13 @@
 /** The real files that the programs of each host have read or looked for, for a gate's attestation. */
+
 import { hash } from 'node:crypto';
 import type { FilesRead } from '../engine/system.ts';
-import { CHANGED, isLookup, MISSING } from '../plan/attested-keys.ts';
+import { CHANGED, isLookup, MISSING, RESOLVED } from '../plan/attested-keys.ts';
 import type { Image } from '../programs/node/realm/image.ts';
 import { digestOf } from '../system/programs/digests.ts';
 import type { Prepared } from './layout.ts';
 import { answerTo, lookupsOf } from './lookups.ts';
+import { foundByPackages, moduleAnswers, moduleQuestionsOf } from './modules.ts';
 
 /** A project remembers the contents of its files, so each is hashed once. */
 const digests = new WeakMap<Uint8Array, string>();
@@ -43,6 +45,8 @@ export function fileReaderOf(prepared: Prepared): (release: string, also?: Files
   // The digest of a Node service's code covers the thousands of files of packages that it loads at every start.
   const atStart = imagesOf(prepared, '').flatMap(([, { code }]) => code.loadedFiles);
   const covered = new Set(atStart.filter((path) => path.includes('/node_modules/')));
+  const services = imagesOf(prepared, '', Object.keys(prepared.definition.services));
+  const digested = new Map(services.map(([, image]) => [image, new Set(foundByPackages(image))]));
   const pathsOf = ({ commands, code, project }: Image): string[] => [
     ...Object.keys(commands?.files() ?? {}),
     ...(commands?.container?.lookups() ?? []),
@@ -51,11 +55,20 @@ export function fileReaderOf(prepared: Prepared): (release: string, also?: Files
   return (release, also = {}) => {
     const files: FilesRead = {};
     for (const [name, image] of imagesOf(prepared, release)) {
-      const read = new Set(pathsOf(image));
-      const paths = [...read, ...lookupsOf(image, read), ...Object.keys(also[name] ?? {})];
-      files[name] = Object.fromEntries(
-        paths.map((path) => [path, isLookup(path) ? answerTo(image, path) : digestIn(image, path)]),
+      const { modules = [], others = [] } = Object.groupBy(Object.keys(also[name] ?? {}), (path) =>
+        path.endsWith(RESOLVED) ? 'modules' : 'others',
       );
+      const requested = moduleQuestionsOf(image).filter((question) => !digested.get(image)?.has(question));
+      // The files of linked packages can be seen only after this.
+      const resolved = moduleAnswers(image, [...requested, ...modules]);
+      const read = new Set(pathsOf(image));
+      const paths = [...read, ...lookupsOf(image, read), ...others];
+      files[name] = {
+        ...Object.fromEntries(
+          paths.map((path) => [path, isLookup(path) ? answerTo(image, path) : digestIn(image, path)]),
+        ),
+        ...resolved,
+      };
     }
     return files;
   };

@@ -8,7 +8,7 @@ import { answerOf, kindWords, listingWords, pathIn, questionsTo } from '../syste
 /** A store asks for ever new names in the folder of its data. Beyond so many, the folder's listing stands for them. */
 const ABSENT_NAMES_MAX = 200;
 /** Whether a linked package exists depends on what has been resolved so far. The code that is loaded has its digest. */
-const OF_PACKAGES = /\/node_modules(\/|$)|^\/linked(\/|$)/;
+const OF_LINKED = /^\/linked(\/|$)/;
 /** These have no real files, and their paths have pids. */
 const OF_KERNEL = /^\/(proc|sys|dev)\//;
 /** The job that runs a gate leaves such files in the project's folder. */
@@ -36,7 +36,7 @@ export function lookupsOf(image: Image, read: ReadonlySet<string>): string[] {
   const pathsOf = (use: string): string[] =>
     questions
       .flatMap((question) => (question.endsWith(use) ? pathIn(question) : []))
-      .filter((path) => (commands && read.has(path)) || !(OF_PACKAGES.test(path) || OF_KERNEL.test(path)));
+      .filter((path) => (commands && read.has(path)) || !(OF_LINKED.test(path) || OF_KERNEL.test(path)));
   const listed = new Set(pathsOf(LISTED));
   const asked = new Set(pathsOf(LOOKED_FOR).map((path) => firstAbsent(image, path)));
   // A listing asks about each name in its folder.

@@ -2,6 +2,7 @@
 
 import { hash } from 'node:crypto';
 import type { Subject } from '../engine/subject.ts';
+import { CODE_PART, MODULES_PART } from '../plan/attested-keys.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Image } from '../programs/node/realm/image.ts';
@@ -15,6 +16,7 @@ import type { Compiled } from '../system/programs/compiled.ts';
 import { pathOf } from '../system/programs/images.ts';
 import type { ProgramsSubject } from '../system/run/programs-subject.ts';
 import { firstReleaseOf, type Layout, type Prepared } from './layout.ts';
+import { modulesDigestOf } from './modules.ts';
 
 /** A single file in the place of a command or an image keeps the arguments. */
 function programOf({ defined: first }: Compiled, release: Release): AnyProgram {
@@ -90,7 +92,10 @@ function settingsOf(name: string, { command, args, env, given, image }: Compiled
 function partsOf(name: string, program: Compiled): [string, string][] {
   const { image, command } = program;
   const parts = {
-    ...(command === undefined && { [`the code of ${name}`]: `sha256:${image.code.digest()}` }),
+    ...(command === undefined && {
+      [CODE_PART + name]: `sha256:${image.code.digest()}`,
+      [MODULES_PART + name]: `sha256:${modulesDigestOf(image)}`,
+    }),
     ...image.commands?.files(),
   };
   return [settingsOf(name, program), ...Object.entries(parts)];

@@ -30,6 +30,8 @@ export interface Build {
   readonly hasLookups?: true;
   /** Its lookups have all that programs can see of a file, such as its mode, also for the files that were read. */
   readonly hasModes?: true;
+  /** It has what the requests of Node programs for modules have led to, and their lookups in packages. */
+  readonly hasModules?: true;
 }
 
 /** What a gate tried and found, for a deploy to cite. Its `sha256` covers everything else: a hash, not a signature. */

@@ -30,6 +30,7 @@ export function buildOf({ id, own }: System, role: Build['role'], release: strin
     files: own!.filesRead(release),
     hasLookups: true,
     hasModes: true,
+    hasModules: true,
   });
 }
 

@@ -6,12 +6,15 @@ import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import {
   ANSWER_PARTS,
+  CODE_PART,
   isKey,
   isLookup,
   LOOKED_FOR,
   MISSING,
+  MODULES_PART,
   NOT_SIMULATED,
   POD_PART,
+  RESOLVED,
 } from '../../plan/attested-keys.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isLoader } from '../../plan/real-files.ts';
@@ -38,7 +41,7 @@ function isRelinked({ hasModes }: Build, was: object, now: object, digest: strin
 function changeOf(was: string | undefined, now: string, path: string): string {
   if (was === undefined || was === MISSING) return 'new';
   if (now === MISSING) return now;
-  return path.endsWith(LOOKED_FOR) ? `changed from ${was} to ${now}` : 'changed';
+  return path.endsWith(LOOKED_FOR) || path.endsWith(RESOLVED) ? `changed from ${was} to ${now}` : 'changed';
 }
 
 function differencesFrom(build: Build, system: System): string[] {
@@ -65,8 +68,13 @@ function differencesFrom(build: Build, system: System): string[] {
     name.startsWith('/') &&
     name in parts !== name in now.parts &&
     isRelinked(build, parts, now.parts, parts[name] ?? now.parts[name]!);
+  // Other code mostly asks for other modules, which needs no line of its own.
+  const isAboutModules = (name: string): boolean => {
+    const code = name.replace(MODULES_PART, CODE_PART);
+    return code !== name && (!build.hasModules || parts[code] !== now.parts[code]);
+  };
   const ofParts = Object.keys({ ...parts, ...now.parts })
-    .filter((name) => !(isOfPods(name) && lacksPods(Object.keys(parts))) && !isMoved(name))
+    .filter((name) => !(isOfPods(name) && lacksPods(Object.keys(parts))) && !isMoved(name) && !isAboutModules(name))
     .filter(
       (name) => parts[name] !== now.parts[name] && !isUnrecorded(name) && !ofFiles.some(({ path }) => path === name),
     )
@@ -146,6 +154,11 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
     ...(builds.every(({ hasLookups, hasModes }) => hasModes || !hasLookups)
       ? []
       : ['it is of an earlier release, which did not record the modes of files']),
+    ...(builds.every(
+      ({ hasModules, parts }) => hasModules || !Object.keys(parts).some((name) => name.startsWith(CODE_PART)),
+    )
+      ? []
+      : ['it is of an earlier release, which did not record how Node programs found their modules']),
     ...notCovered.map((id) => `it says nothing about ${id}, ${why(id)}`),
   ].map((line) => plainText(line));
   out.stdout(

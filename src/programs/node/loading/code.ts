@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Failure } from '../sources.ts';
+import type { Failure, How } from '../sources.ts';
 import { memo } from './memo.ts';
 import { withPoints } from './points.ts';
 import type { Project } from './project.ts';
@@ -29,6 +29,14 @@ export function isInPackage(path: string, name: string): boolean {
   return within.startsWith(`/node_modules/${name.endsWith('*') ? name.slice(0, -1) : `${name}/`}`);
 }
 
+export interface ModuleRequest {
+  readonly request: string;
+  readonly parent: string;
+  readonly how: How;
+  /** By the rules of a bundler, after those of Node have failed. */
+  readonly isLoose: boolean;
+}
+
 /** The modules that one program has loaded. */
 export class Code {
   readonly resolver: Resolver;
@@ -37,6 +45,7 @@ export class Code {
   readonly project: Project;
   private readonly entry: string;
   private readonly loaded = new Map<string, Translated>();
+  private readonly asked = new Map<string, ModuleRequest>();
   private readonly byDebugUrl = new Map<string, string>();
 
   constructor(project: Project, resolver: Resolver, entry: string, isStrict: boolean) {
@@ -44,6 +53,27 @@ export class Code {
     this.project = project;
     this.resolver = resolver;
     this.entry = entry;
+  }
+
+  resolve(request: string, parent: string, how: How): string | Failure {
+    const found = this.resolver.resolve(request, parent, how);
+    // No file can take the place of a built-in module.
+    if (found !== request || request.startsWith('/')) this.note({ request, parent, how, isLoose: false });
+    return found;
+  }
+
+  resolveLoosely(request: string, parent: string, how: How): string | undefined {
+    this.note({ request, parent, how, isLoose: true });
+    return this.resolver.resolveLoosely(request, parent, how);
+  }
+
+  /** What its runs have asked for, whether they have found it or not. */
+  get requests(): ModuleRequest[] {
+    return [...this.asked.values()];
+  }
+
+  private note(asked: ModuleRequest): void {
+    this.asked.set(`${asked.how}${asked.isLoose}${asked.parent}\0${asked.request}`, asked);
   }
 
   translated(path: string, text: string): Translated | Failure {

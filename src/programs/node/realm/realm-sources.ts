@@ -21,8 +21,8 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     isAbsent: project.isAbsent,
     builtinHas: (id, name) => name in Object(process.getBuiltinModule(id)),
     withImports,
-    resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),
-    resolveLoosely: (request, parent, how) => code.resolver.resolveLoosely(request, parent, how),
+    resolve: (request, parent, how) => code.resolve(request, parent, how),
+    resolveLoosely: (request, parent, how) => code.resolveLoosely(request, parent, how),
     text: project.text,
     compile(path, text) {
       const made = code.translated(path, withPrismaStandIn(text));
