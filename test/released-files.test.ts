@@ -1,4 +1,5 @@
 /** Each folder of fixtures/released has a small project, and files that the commit of that name wrote for it. They are never written again. */
+
 import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -7,11 +8,13 @@ import { describe, expect, it } from 'vitest';
 import { readBundle } from '../src/campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../src/campaign/storage/database/campaign-store.ts';
 import { SCHEMA_VERSION } from '../src/campaign/storage/database/schema.ts';
+import { withoutFileText } from '../src/campaign/storage/older-files.ts';
 import { POSTGRES } from '../src/programs/servers/postgres/install.ts';
 import { compiled } from './linux/kit.ts';
 import { inProcess } from './support/in-process.ts';
 import { skipWithout } from './support/servers.ts';
 import { REPETITION } from './support/sweep.ts';
+import { unpacked } from './support/unpacked.ts';
 import { userProject } from './support/user-project.ts';
 
 const RELEASED = join(import.meta.dirname, 'fixtures/released');
@@ -48,6 +51,8 @@ function contentsOf(path: string) {
   return { version, tables };
 }
 
+const unpackedRow = ({ packed }: { packed: Buffer }): unknown => JSON.parse(String(gunzipSync(packed)));
+
 it.each([
   [4, '975853b', 'POST /audits races on audits'],
   [6, '5c53849', 'not linearizable'],
@@ -61,7 +66,11 @@ it.each([
   expect([totals.runs, signatures[0].signature]).toEqual([tables.run.length, expect.stringContaining(failure)]);
   expect(contentsOf(path)).toEqual({ version, tables });
   CampaignStore.open(path).close();
-  expect(contentsOf(path)).toMatchObject({ version: SCHEMA_VERSION, tables });
+  const { explained = [], ...others } = tables;
+  const migrated = contentsOf(path);
+  expect(migrated).toMatchObject({ version: SCHEMA_VERSION, tables: others });
+  expect(migrated.tables.explained.map(unpackedRow)).toEqual(explained.map(unpackedRow).map(withoutFileText));
+  expect(unpacked(readFileSync(path))).not.toContain('Command lines');
 });
 
 describe('the files of b6d08ba', () => {

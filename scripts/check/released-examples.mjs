@@ -19,6 +19,7 @@ const RELEASES = [
   '0cfae57',
   'df9205b',
   'e9df38d',
+  'ee4f22b',
 ];
 
 const INCIDENTS = 'firedrill run quorum-loss clock-skew torn-writes disk-full --seed 1';
@@ -67,6 +68,8 @@ const LEFT_OUT = {
   'adapters 0cfae57': 'it holds the templates of `init`, which do not run by themselves',
   'adapters df9205b': 'it holds the templates of `init`, which do not run by themselves',
   'adapters e9df38d': 'it holds the templates of `init`, which do not run by themselves',
+  'adapters ee4f22b': 'it holds the templates of `init`, which do not run by themselves',
+  'dev-container ee4f22b': 'it describes a container, and has no system to run',
   'counter b6d08ba': "it is a patch to firedrill's own source, and imports two private files that 975853b has moved",
   'go-store 5c53849': 'it needs hashicorp/raft 1.8.0, which is not approved for use in this project',
 };

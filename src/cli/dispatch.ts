@@ -11,10 +11,11 @@ import { EXIT } from '../plan/exit-codes.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { planOfError } from '../plan/run-error.ts';
 import { onSlowdown } from '../plan/slowdown.ts';
-import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
+import { ignoreUserError, isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
+import { mayBeBugReport } from './report/options.ts';
 import type { CommandOutput } from './terminal/output.ts';
 import { displayOf } from './terminal/progress.ts';
 
@@ -128,7 +129,8 @@ async function start(
   if (command.name !== 'replay' && command.name !== 'tui' && command.name !== 'report') return run();
   const { orWhatWasKept, readsRecordings } = await import('./without-run.ts');
   if (!readsRecordings(command)) return orWhatWasKept(command, places, out, engine, run);
-  await loadConfig(command.name, { noConfig: true }, tell);
+  const needsSettings = command.name === 'report' && mayBeBugReport(command.options);
+  await loadConfig(command.name, needsSettings ? places : { noConfig: true }, tell).catch(ignoreUserError);
   // Printed commands still name it.
   if (places.config !== undefined) setActiveConfig({ file: places.config, isFound: false });
   return runCommand(command, out, engine);

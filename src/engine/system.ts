@@ -32,6 +32,8 @@ export interface HostEntry {
 /** How a program of a user's service is started, with only the harmless values. */
 export interface Launch {
   readonly host: string;
+  /** Of all its arguments, variables and files, with their real values. */
+  readonly digest: string;
   readonly words: readonly string[];
   readonly variables: readonly (readonly [name: string, value: string])[];
   /** The text has only harmless values. It is null unless the file is short, is a script or holds settings, and mentions no secret. */

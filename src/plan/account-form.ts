@@ -34,4 +34,5 @@ export const accountForm = z.object({
   isExpected: z.boolean(),
   virtualUs: z.number(),
   listings: z.array(z.object({ title: z.string(), lines })).optional(),
+  launchDigests: z.record(z.string(), z.string()).optional(),
 });

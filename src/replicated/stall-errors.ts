@@ -3,7 +3,7 @@
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import type { Finding } from '../plan/result.ts';
-import { masked } from '../plan/secrets/masking.ts';
+import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { cut } from '../report/explain/words.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { lastErrorIn } from '../system/explain/last-error.ts';
@@ -19,7 +19,7 @@ const argsOf = (printed: string | undefined): Finding['args'] => (printed ? { pr
 
 function mostFrequent(lines: readonly string[]): string {
   const kinds = [...Map.groupBy(lines, kindOfLine).values()].sort((one, other) => one.length - other.length);
-  return cut(masked(kinds.at(-1)?.at(-1) ?? ''), LENGTH_MAX);
+  return cut(maskedOutput(kinds.at(-1)?.at(-1) ?? ''), LENGTH_MAX);
 }
 
 /** `logs` are those of all nodes. `own` is the one among them whose node has stalled, if the others have not. */

@@ -1,5 +1,4 @@
 import { accountForm } from '../plan/account-form.ts';
-import { shownStoredLines } from '../plan/secrets/command-lines.ts';
 import { type Explanation, faultsInSteps } from './explanation.ts';
 import type { ReportListing } from './model.ts';
 
@@ -12,12 +11,10 @@ export interface Account {
   /** Only of a user's programs: the parts of a bug report, and the last lines that each node has printed. */
   readonly listings?: readonly ReportListing[];
   readonly output?: Readonly<Record<string, readonly string[]>>;
-  /** The command lines in the listings have only harmless values. Accounts of 0.4.0 and earlier releases lack it. */
+  /** By host, of its command lines and settings, which the listings do not have. Accounts of 0.5.0 and earlier lack it. */
+  readonly launchDigests?: Readonly<Record<string, string>>;
+  /** Tells 0.5.0 that it need not take values out of the listings. */
   readonly valuesLeftOut?: true;
-}
-
-export function shownListings({ listings, valuesLeftOut }: Omit<Account, 'output'>): Account['listings'] {
-  return valuesLeftOut ? listings : listings?.map((each) => ({ ...each, lines: shownStoredLines(each.lines) }));
 }
 
 export const isAccount = (value: unknown): value is Account => accountForm.safeParse(value).success;

@@ -75,7 +75,9 @@ it('no command writes a value that is not known to be harmless', { timeout: 900_
   const written = globSync('**', { cwd, exclude: ['node_modules'] })
     .filter((name) => !(name in inputs) && statSync(join(cwd, name)).isFile())
     .map((name) => unpacked(readFileSync(join(cwd, name))));
-  const all = [out, err, ...written].join('\n');
+  const report = firedrillIn(cwd, 'report', '--format', 'text').out;
+  const all = [out, err, report, ...written].join('\n');
   expect([...new Set(all.match(PLANTED))]).toEqual([]);
-  for (const host of ['n1', 'log-0']) expect(all).toMatch(new RegExp(`"${host}\\$ .*--motto=<left out>`));
+  for (const host of ['n1', 'log-0']) expect(report).toMatch(new RegExp(`${host}\\$ .*--motto=<left out>`));
+  expect(written.join()).not.toMatch(/motto/i);
 });

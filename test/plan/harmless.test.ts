@@ -4,16 +4,15 @@ import fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { parseYaml } from '../../src/plan/input/yaml.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
+import { declareFile } from '../../src/plan/secrets/files.ts';
+import { isHarmless } from '../../src/plan/secrets/harmless.ts';
+import { declarePublic, declareSecret, forgetSecrets, masked } from '../../src/plan/secrets/masking.ts';
 import {
-  declareFile,
   declareValue,
   forgetFileValues,
   withoutFileValues,
   withoutValuesInPath,
-} from '../../src/plan/secrets/files.ts';
-import { isHarmless } from '../../src/plan/secrets/harmless.ts';
-import { declarePublic, declareSecret, forgetSecrets, masked } from '../../src/plan/secrets/masking.ts';
-import { shownListings } from '../../src/report/account.ts';
+} from '../../src/plan/secrets/quotes.ts';
 import { withoutValuesInData } from '../../src/report/recording/calls.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
 import { declareSecretsOf } from '../../src/system/definition/secrets.ts';
@@ -47,6 +46,7 @@ it.each([
     ['--motto', 'my dog has fleas', 'blue-fish-tree', '4111-1111-1111', '48213377'],
     `--motto${' <left out>'.repeat(4)}`,
   ],
+  [['--restore', 'lemon', 'tiger', 'cabin', '--id', '7'], `--restore${' <left out>'.repeat(3)} --id 7`],
   [['-popensesame', 'T1BFTg==', 'OPENSESAME=', 'a!b@c#d$'], '<left out> <left out> <left out> <left out>'],
   [['--password', '-ab', '--password', '--Ab1'], '--password <secret:password> --password <secret:password>'],
   [['-c', "MOTTO=opensesame exec ./kv --motto 'my dog has fleas'"], '-c MOTTO=<left out> exec ./kv --motto <left out>'],
@@ -60,6 +60,7 @@ it.each([
     '  MOTTO=<left out> exec kv --motto <left out> --data-dir /data',
   ],
   ['exec kv --password abc', null],
+  ['cat >words <<END\nlemon\ntiger\nEND', null],
 ])('shows the script %j as %j', (script, text) => {
   const command = ['sh', 'start.sh'];
   const image = { project: { text: (path: string) => (path === '/app/start.sh' ? script : undefined) } };
@@ -175,14 +176,3 @@ it.each(['!', '!!', '!a!', '!<', '*', '|', '>', '"\\U', '\n%', '\n%YAML ', ']', 
     expect(read).not.toThrow(/madeUp/);
   },
 );
-
-it('applies the rule to the command lines that an earlier release has stored', () => {
-  const stored = String.raw`store-a$ MOTTO='it'\''s opensesame' MODE=fast ./ledgerd --peer store-a:7000 -c 'exec kv --motto opensesame'`;
-  const linesOf = (more: object) =>
-    shownListings({ listings: [{ title: '', lines: [stored, '# a remark'] }], ...more } as never)![0]!.lines;
-  expect(linesOf({})).toEqual([
-    "store-a$ MOTTO='<left out>' MODE=fast ./ledgerd --peer store-a:7000 -c 'exec kv --motto <left out>'",
-    '# a remark',
-  ]);
-  expect(linesOf({ valuesLeftOut: true })[0]).toBe(stored);
-});

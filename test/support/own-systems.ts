@@ -2,8 +2,8 @@ import { flushCompileCache } from 'node:module';
 import { afterAll } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { forgetFileValues } from '../../src/plan/secrets/files.ts';
 import { forgetSecrets } from '../../src/plan/secrets/masking.ts';
+import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 
 // Test files share a process, so the config, systems and secrets that a file has added go with it.
 afterAll(() => {

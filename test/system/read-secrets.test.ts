@@ -2,8 +2,9 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { declareFile, outlineOf, withoutFileValues } from '../../src/plan/secrets/files.ts';
+import { declareFile } from '../../src/plan/secrets/files.ts';
 import { masked } from '../../src/plan/secrets/masking.ts';
+import { withoutFileValues } from '../../src/plan/secrets/quotes.ts';
 import { SYSTEM_CALLS } from '../../src/programs/linux/calls/table.ts';
 import { OPERATIONS } from '../../src/programs/linux/ring/submission.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';
@@ -49,7 +50,7 @@ describe.skipIf(!needs())('a campaign', () => {
     const all = [out, err, ...files.map((path) => unpacked(readFileSync(path)))].join('\n');
     expect(all.match(new RegExp(`(madeup|${btoa('madeup')})\\w*`, 'gi'))).toBeNull();
     const traces = ['<secret:store.conf>', '<secret:peer>', 'HELLO <left out> <left out>', 'WELCOME <left out>'];
-    expect([...traces, '</app/upper>', '"motto <left out>"'].filter((text) => !all.includes(text))).toEqual([]);
+    expect([...traces, '</app/upper>'].filter((text) => !all.includes(text))).toEqual([]);
   });
 });
 
@@ -94,10 +95,4 @@ it('a ConfigMap has JAAS entries and unknown secrets', () => {
   expect(masked('user_admin="jaas w0rd"')).toBe('user_admin="<secret:jaas.conf>"');
   const forms = ['p@ss:of/map', encodeURIComponent('p@ss:of/map'), btoa('bob:p@ss:of/map'), 'p@ss:of...'];
   expect(withoutFileValues(`handshake ${forms.join(' ')}`)).toBe(`handshake${' <left out>'.repeat(4)}...`);
-});
-
-it('a stored bug report has the names and the numbers of settings', () => {
-  const plain = ['tickTime=2000', 'appendfsync always', 'jetstream {', '  "listen": "0.0.0.0:4222",'];
-  expect(plain.map(outlineOf)).toEqual(plain);
-  expect(['motto: opensesame', '  opensesame'].map(outlineOf)).toEqual(['motto: <left out>', '  <left out>']);
 });

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { defineSystem, explore, type SystemDefinition } from '../../src/library/node.ts';
-import { declareFile, forgetFileValues } from '../../src/plan/secrets/files.ts';
+import { declareFile } from '../../src/plan/secrets/files.ts';
+import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 import { glimpse, glimpseOfFrame } from '../../src/programs/node/guest/trace/glimpse.ts';
 import { program, runAlone } from '../node/programs.ts';
 import { userProject } from '../support/user-project.ts';
@@ -36,7 +37,7 @@ describe('a hang says what is awaited', () => {
       await once(socket, 'data');`;
     const message = await failureOf(client, server);
     expect(message).toMatch(/c waits at main\.mjs:6 for .*once\(\)/);
-    expect(message).toContain("6 | await once(socket, 'data');");
+    expect(message).not.toContain('await once');
     expect(message).toMatch(/no answer for .* to: 15 B: fetch order-7, sent to s:80/);
     expect(message).toContain('kept running by a connection to s:80 (main.mjs:3), 1 timer');
     expect(message).toMatch(/ s +begins to wait for a promise.*\[server\.mjs:5\]/);

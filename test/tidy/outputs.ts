@@ -14,6 +14,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'campaign/reduce/bisect/',
     'campaign/storage/bundles/recording-file.ts',
     'campaign/storage/database/campaign-store.ts',
+    'campaign/storage/database/schema.ts',
   ],
   'plans and masked results, for workers': ['campaign/workers/bullmq/job.ts'],
   'plans and masked results, for the merge of a gate': ['commands/gate/records.ts'],

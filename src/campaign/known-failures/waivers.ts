@@ -10,6 +10,7 @@ import { neededFilesOf } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { MASK, masked } from '../../plan/secrets/masking.ts';
+import { isSameLine, unformatted } from '../../plan/secrets/source-lines.ts';
 import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
@@ -212,9 +213,7 @@ function matches(waiver: FailureKey, failure: Matched & Identity): boolean {
     (waiver.function === undefined || waiver.function === key.function) &&
     (waiver.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&
     hasOrigin(waiver, failure) &&
-    (waiver.code === undefined ||
-      failure.lacksSource === true ||
-      unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
+    (waiver.code === undefined || failure.lacksSource === true || isSameLine(masked(waiver.code), key.code ?? '')) &&
     (waiver.detail === undefined || isSameMessage(waiver.detail, failure.detail))
   );
 }
@@ -230,9 +229,6 @@ function hasOrigin({ stack, exit, message, lines = [] }: FailureKey, { key, orig
 
 /** `today` is `YYYY-MM-DD`. A waiver still holds on the day on which it expires. */
 export const hasExpired = ({ expires }: Waiver, today: string): boolean => expires !== undefined && expires < today;
-
-/** What a formatter leaves of a line. */
-const unformatted = (code: string): string => code.replace(/[\s;]|,$/g, '').replace(/["`]/g, "'");
 
 /** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
 function codeAt(system: KeyedSystem, plan: FailedRun['plan'], { site, args }: Finding): string {

@@ -4,7 +4,7 @@ import { getSystemErrorName } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { attempt } from '../../plan/attempt.ts';
-import { withoutFileValues } from '../../plan/secrets/files.ts';
+import { withoutFileValues } from '../../plan/secrets/quotes.ts';
 import { tieNotice, tiesOf } from '../../plan/tied.ts';
 import { CALL_ROW } from '../../sim/call-results.ts';
 

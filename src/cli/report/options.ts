@@ -15,3 +15,6 @@ export interface ReportOptions {
   readonly mutants: string | null;
   readonly reports: string;
 }
+
+/** Of a bundle, these formats are a bug report, which reads the command lines and settings from the project. */
+export const mayBeBugReport = ({ format }: ReportOptions): boolean => format === 'text' || format === 'markdown';

@@ -1,6 +1,7 @@
 import { basename, extname, join } from 'node:path';
 import { onlyBundles, tracedBundle } from '../../commands/report/bundle.ts';
 import { type ReportContext, reportContext } from '../../commands/report/context.ts';
+import { withLaunches } from '../../commands/report/launches.ts';
 import { otherBuildOf } from '../../commands/report/other-build.ts';
 import { readReportSource } from '../../commands/report/read.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
@@ -16,7 +17,7 @@ import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { isDatabase, reportModel } from './model.ts';
 import { openFile } from './open-file.ts';
-import type { ReportFormat, ReportOptions } from './options.ts';
+import { mayBeBugReport, type ReportFormat, type ReportOptions } from './options.ts';
 
 /** Writes a report. Returns 0 for one that was written, whatever it says; throws a `UserError` for a source it cannot read. */
 export async function report(
@@ -72,7 +73,10 @@ async function modelText(
   source: ReportContext | SavedRun,
   otherBuild?: string,
 ): Promise<string> {
-  const model = await reportModel(options, source, otherBuild);
+  const stored = await reportModel(options, source, otherBuild);
+  const bundleOf = (): string | undefined =>
+    readReportSource(options.what).kind === 'bundle' ? options.what : undefined;
+  const model = mayBeBugReport(options) && stored.kind === 'bundle' ? withLaunches(stored, bundleOf()) : stored;
   switch (options.format) {
     case 'html':
       return (await import('../../commands/report/html.ts')).htmlReport(model);

@@ -18,6 +18,7 @@ import { buildWith } from '../../campaign/workers/bullmq/build.ts';
 import type { System } from '../../engine/system.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import { systemReason } from '../../plan/user-error.ts';
 import type { Account } from '../../report/account.ts';
@@ -60,7 +61,7 @@ export class SavedFailure {
       same?.key.files !== undefined || same?.key.needs?.every((need) => this.key.needs?.includes(need));
     try {
       writeBundle(this.path, this.system, result, {
-        failure: isNarrower ? same!.key : this.key,
+        failure: withoutSourceLine(isNarrower ? same!.key : this.key),
         project: projectOf(this.origin.config),
         account,
       });
@@ -103,7 +104,7 @@ export class SavedFailure {
 function isOfAnother(path: string, key: FailureKey): boolean {
   try {
     const { failure } = JSON.parse(readFileSync(path, 'utf8')) as BundleContent;
-    return failure !== undefined && keyText(failure) !== keyText(key);
+    return failure !== undefined && keyText(withoutSourceLine(failure)) !== keyText(withoutSourceLine(key));
   } catch {
     return false;
   }

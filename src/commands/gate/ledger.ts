@@ -13,6 +13,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, recordOf } from '../../plan/run-record.ts';
+import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { noticedIn, noticedText } from '../../report/screen/noticed.ts';
@@ -228,7 +229,7 @@ export class GateLedger {
     return {
       waived,
       ...(wide.length > 0 && { wideWaivers: wide }),
-      ...(absent.length > 0 && { acceptedButAbsent: absent.map(keyText) }),
+      ...(absent.length > 0 && { acceptedButAbsent: absent.map(withoutSourceLine).map(keyText) }),
     };
   }
 

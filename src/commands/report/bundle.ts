@@ -5,14 +5,16 @@ import { type BundleContent, readBundle, readIntact, writeRecording } from '../.
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
-import { isAccount, shownListings } from '../../report/account.ts';
+import { isAccount } from '../../report/account.ts';
 import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
+import { excerptsOf } from '../../report/recording/around-steps.ts';
 import { savedOdds } from '../../report/recording/saved-odds.ts';
 import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
 import { listingsOf } from '../../system/explain/account.ts';
@@ -49,6 +51,15 @@ async function recordedDetail(
   return detail;
 }
 
+/** Only the report of one bundle, which a person asks for, has the source around its steps. Nothing stores it. */
+function withExcerpts(model: ReportModel, { narrator }: System): ReportModel {
+  const signatures = model.signatures.map(({ detail, ...signature }) => ({
+    ...signature,
+    detail: detail && { ...detail, excerpts: excerptsOf(narrator, detail.explanation?.steps ?? []) },
+  }));
+  return { ...model, signatures };
+}
+
 /** A report of one run: what failed, with everything around it. */
 export async function bundleModel(
   path: string,
@@ -78,7 +89,7 @@ export async function bundleModel(
     traced.watched !== undefined && parted.length === 0
       ? { run, ...(await recordedDetail(path, bundle, traced, context, rerun)) }
       : checkedDetail(traced, run, context.engine);
-  const model = await assembly.model(parts, detailOf);
+  const model = withExcerpts(await assembly.model(parts, detailOf), systemOf(bundle.plan.system));
   const explanation = model.signatures[0]?.detail?.explanation;
   const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation));
   return { ...model, ...(listings && { listings }) };
@@ -114,8 +125,7 @@ export async function keptModel(
   const { plan, expected, account, project, firedrill: writer, node } = bundle;
   if (!isAccount(account) || (!isAlone && savedOdds(path, expected.hash) !== undefined)) return undefined;
   const context = withProject(present, project);
-  const { explanation, signature, virtualUs } = account;
-  const listings = shownListings(account);
+  const { explanation, signature, virtualUs, listings } = account;
   const run = reportRun(plan, {
     ...expected,
     expected: account.isExpected,

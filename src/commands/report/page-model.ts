@@ -32,16 +32,8 @@ export function pageModel(model: ReportModel): PageModel {
   });
 }
 
-/** The excerpts of older files have the numbers of steps that are no longer shown. */
-function withListedSteps(detail: ReportDetail): ReportDetail {
-  const explanation = detail.explanation && withOneList(detail.explanation);
-  if (explanation === undefined || explanation === detail.explanation) return detail;
-  const excerpts = (detail.excerpts ?? []).flatMap((excerpt) => {
-    const step = explanation.steps.findIndex(({ source }) => source?.startsWith(`${excerpt.file}:${excerpt.line}`)) + 1;
-    return step > 0 ? { ...excerpt, step } : [];
-  });
-  return { ...detail, explanation, excerpts };
-}
+const withListedSteps = (detail: ReportDetail): ReportDetail =>
+  detail.explanation ? { ...detail, explanation: withOneList(detail.explanation) } : detail;
 
 /** As on the terminal, a new failure stands for its entry, and an accepted one joins none. */
 function withEntries(failures: readonly ListedFailure[], { signatures }: ReportModel): ListedFailure[] {

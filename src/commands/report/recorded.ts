@@ -5,7 +5,6 @@ import { firedrill, storedVariables } from '../../campaign/project.ts';
 import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { runTitle } from '../../plan/run-name.ts';
-import { shownListings } from '../../report/account.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
@@ -36,8 +35,7 @@ export async function recordedModel(
   otherBuild: string | undefined,
 ): Promise<ReportModel> {
   const { bundle, result, summary } = saved;
-  const { isExpected } = summary.account;
-  const listings = shownListings(summary.account);
+  const { isExpected, listings } = summary.account;
   const { subject, detail, scenario } = saved.report();
   const context = contextOf(bundle, scenario);
   const run = reportRun(result.plan, {

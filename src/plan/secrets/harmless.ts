@@ -24,6 +24,25 @@ const WORDS = new Set(
   unsafe url urls usr var verbose verified vote voter wait wal warn warning with without worker write writes xml yaml
   yes yml zookeeper`.split(/\s+/),
 );
+/** Further words in the names of settings. */
+const NAME_WORDS =
+  `advertised allow assigned attempts authorized auth backlog backoff bytes capacity channel check checkpoint
+  chunk clean compaction compress compression concurrency connect connection consumer daemonize database delay delete
+  description descriptor diff domain driver durability enabled endpoint engine event export extra factor failover filename
+  forward handler header hours http idle input inter internal isolation jetstream journal keepalive label level limit
+  listener location logging lower maximum message millis minimum minutes monitor namespace network number offset option
+  output override page parallel partition percent period persist policy pool prefix preallocate priority process producer
+  protect protocol purge quota range rate ratio receive recovery region replication request resolve retain retention
+  rewrite role rotate route save seconds security segment send session setting share socket source stream strategy stop
+  system thread threshold throttle tick time topic transaction transport trigger type unclean upper user value version
+  volume weight window zone`.split(/\s+/);
+const WORD_IN_NAME = new RegExp(
+  `(${[...WORDS, ...NAME_WORDS]
+    .filter(({ length }) => length > 3)
+    .sort((one, other) => other.length - one.length)
+    .join('|')})s?`,
+  'g',
+);
 /** Such a name chooses among behaviours, whose names are plain words. */
 const SWITCH = /(^|_)(bugs?|env|format|kind|level|mode|policy|profile|role|state|strategy|type|variant|workload)$/;
 const PLAIN_WORDS = /^[a-z]{1,14}([-_,][a-z]{1,14}){0,4}$/;
@@ -43,13 +62,26 @@ function unknownIn(name: string): string {
   return parts.filter((part) => !isKnownWord(part) && !isKnownWord(part.replace(/[-_]?\d$/, ''))).join('');
 }
 
+function unknownPartOf(value: string): string {
+  const unknown = value.replace(ADDRESS, (whole, host: string) => (unknownIn(host) === '' ? '' : whole));
+  return unknown.replace(/[\w.-]+/g, unknownIn).replace(/[ /:,=]/g, '');
+}
+
+export const hasUnknown = (word: string): boolean => unknownPartOf(word) !== '';
+
 /** Whether too little of the value is unknown for a secret. Hosts, addresses, round numbers and the usual words are known. */
 export function isHarmless(value: string, name = ''): boolean {
   if (value.length < VALUE_LENGTH_MIN || isNumber(value)) return true;
   if (SWITCH.test(snake(name)) && PLAIN_WORDS.test(value)) return true;
-  const unknown = value.replace(ADDRESS, (whole, host: string) => (unknownIn(host) === '' ? '' : whole));
-  const rest = unknown.replace(/[\w.-]+/g, unknownIn).replace(/[ /:,=]/g, '');
-  return rest.length < VALUE_LENGTH_MIN;
+  return unknownPartOf(value).length < VALUE_LENGTH_MIN;
+}
+
+/** A table may have secrets in the place of names, so the same holds for a name. Its words may be joined, as in `maxmemory`. */
+export function isUsualName(name: string): boolean {
+  const parts = snake(name)
+    .split('_')
+    .filter((part) => !isKnownWord(part));
+  return isHarmless(name) || parts.map((part) => part.replace(WORD_IN_NAME, '')).join('').length < VALUE_LENGTH_MIN;
 }
 
 /** The name of an option or of a variable at the beginning of a word. After one dash, a value may follow the first letter. */

@@ -72,7 +72,7 @@ function changed(): void {
   known.index = known.starts = undefined;
 }
 
-const labelOf = (name: string): string => name.replace(/[^\w.-]/g, '_');
+export const labelOf = (name: string): string => name.replace(/[^\w.-]/g, '_');
 const isSettled = (text: string): boolean => known.forms.has(text) && !known.forms.get(text)![0]?.needsName;
 
 export const knownSecrets = (): string[] => [...known.forms].flatMap(([text, forms]) => (forms.length > 0 ? text : []));

@@ -1,5 +1,5 @@
-import { withoutFileValues } from '../../plan/secrets/files.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { withoutFileValues } from '../../plan/secrets/quotes.ts';
 import { SLEEP_OPERATIONS } from '../../plan/sleeps.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
 import type { CodeStack, ProgramEvent, Waiter } from '../../sim/events.ts';

@@ -17,6 +17,7 @@ import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
 import type { Facilities } from './facilities.ts';
+import { withoutQuotedValues } from './quoted-data.ts';
 import type { Unit } from './unit.ts';
 
 const FIND_COMMAND = 'check `command`; name further executables under `tools`, and further folders under `mounts`';
@@ -130,7 +131,8 @@ export class LinuxProgram implements Running {
   }
 
   note(text: string, site: string, event?: TraceEvent): void {
-    if (this.isAlive) this.host.machine.traceLine(site || this.name, text, event);
+    if (this.isAlive && this.host.world.trace.recording)
+      this.host.machine.traceLine(site || this.name, ...withoutQuotedValues(text, event));
   }
 
   private output(fd: 1 | 2, bytes: Uint8Array): void {

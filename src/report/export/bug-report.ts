@@ -20,7 +20,8 @@ export function bugReportOf({ listings, made, signatures: [failure] }: ReportMod
   if (listings === undefined || failure === undefined || explanation === undefined) return undefined;
   const origin =
     `firedrill ${made.firedrill} on Node ${made.node} ran these programs on a simulated network, disks and clocks. ` +
-    'All times are simulated. This report does not show that the failure also comes on real machines.';
+    'All times are simulated. This report does not show that the failure also comes on real machines. ' +
+    'Read it before you send it: it may quote settings and logs, and no rule recognises every secret.';
   const { signature, replay } = failure;
   return { document: failureOf(run!, explanation), origin, listings, signature, replay };
 }

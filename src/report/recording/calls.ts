@@ -1,6 +1,6 @@
 import { PART_BYTES_MAX } from '../../campaign/storage/bundles/recording-file.ts';
 import type { Part } from '../../campaign/storage/bundles/recording-form.ts';
-import { withoutFileValues } from '../../plan/secrets/files.ts';
+import { withoutFileValues } from '../../plan/secrets/quotes.ts';
 
 const WITH_DATA =
   /^[^(]* (p?read(64)?|p?write(64)?|send\w*|recv\w*|getrandom|setsockopt|IORING_OP_(READ|WRITE|SEND|RECV)\w*)\(/;

@@ -10,7 +10,7 @@ import { DETAIL_EVENTS_MAX, type ReportDetail } from '../model.ts';
 import { showsOutputFirst } from '../program-line.ts';
 import type { OutputLine } from '../trace-model.ts';
 import { causalChain, outputAround, windowWithSteps } from '../trace-window.ts';
-import { excerptsOf, statementsOf } from './around-steps.ts';
+import { statementsOf } from './around-steps.ts';
 import { condensed, operationsOf } from './client-history.ts';
 import { traceHostName } from './host-names.ts';
 import { serverHosts, type TracedRun } from './trace-of-run.ts';
@@ -36,7 +36,7 @@ export function detailWithoutRun(
   );
   return {
     ...(explanation === null ? {} : { explanation }),
-    excerpts: excerptsOf(system.narrator, steps),
+    excerpts: [],
     statements: statementsOf(recorded.records, timesUs),
     ...(showsOutputFirst(system) && { output: outputAround(lines, timesUs, DETAIL_EVENTS_MAX) }),
     ...(operations.length > 0 && { history: condensed(operations, trace, timesUs) }),

@@ -1,8 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
 import type { CommandRecord } from '../../plan/result.ts';
-import { withoutFileValues } from '../../plan/secrets/files.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { withoutFileValues } from '../../plan/secrets/quotes.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';

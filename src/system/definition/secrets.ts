@@ -3,10 +3,11 @@
 import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { declareFile, declareValue, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
+import { declareFile, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
 import { generatedIn, optionAndValue } from '../../plan/secrets/harmless.ts';
 import { declarePublic, declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
 import { isSecretName, isSecretSetting } from '../../plan/secrets/names.ts';
+import { declareValue } from '../../plan/secrets/quotes.ts';
 import { asSettings, declareSettings } from '../../plan/secrets/settings.ts';
 import { parseDotenv } from './dotenv.ts';
 import type { SystemDefinition } from './programs.ts';

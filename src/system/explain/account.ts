@@ -1,5 +1,6 @@
 /** What the maintainer of a program needs beside the steps of a failure, to repeat it without firedrill. */
 
+import { hash } from 'node:crypto';
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
 import type { Launch, System } from '../../engine/system.ts';
@@ -7,7 +8,6 @@ import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { masked, maskedData } from '../../plan/secrets/masking.ts';
-import { shellWord } from '../../plan/shell-word.ts';
 import type { Account } from '../../report/account.ts';
 import { failedRun, type Recorded } from '../../report/explain/explain.ts';
 import { cut } from '../../report/explain/words.ts';
@@ -52,7 +52,16 @@ export function accountOf(
     isExpected: isExpected(result),
     virtualUs: result.virtualUs,
     ...(listings && { listings, output, valuesLeftOut: true as const }),
+    ...(system.launches && { launchDigests: launchDigestsOf(system.launches(result.plan)) }),
   });
+}
+
+/** One digest covers all that a host is given. It is enough to notice a change, and too short to confirm a guess. */
+export function launchDigestsOf(launches: readonly Launch[]): Record<string, string> {
+  const byHost = [...Map.groupBy(launches, ({ host }) => host)];
+  return Object.fromEntries(
+    byHost.map(([host, own]) => [host, hash('sha256', own.map(({ digest }) => digest).join()).slice(0, 4)]),
+  );
 }
 
 function logsOf(system: System, { result: { plan }, records }: Recorded): { name: string; lines: Printed[] }[] {
@@ -69,8 +78,7 @@ export function listingsOf(
   recorded: Recorded,
   explanation: Explanation | undefined,
 ): ReportListing[] | undefined {
-  const launches = system.launches?.(recorded.result.plan);
-  if (launches === undefined) return undefined;
+  if (system.launches === undefined) return undefined;
   const logs = logsOf(system, recorded);
   const versions = firstOfEachKind(logs.flatMap(({ lines }) => lines.filter(({ text }) => VERSION.test(text))));
   const finding = mainFinding(system, recorded.result);
@@ -86,8 +94,6 @@ export function listingsOf(
       title: 'Binaries and machine',
       lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')),
     },
-    { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
-    ...fileListings(launches),
     ...logs.map(({ name, lines }) => logListing(name, lines, fromUs, toUs)),
   ];
   return listings.filter(({ lines }) => lines.length > 0);
@@ -97,23 +103,6 @@ const shortened = ({ text }: Printed): string => cut(masked(withoutTime(text)), 
 
 function firstOfEachKind(lines: readonly Printed[]): Printed[] {
   return [...Map.groupBy(lines, ({ text }) => kindOfLine(text)).values()].map(([first]) => first!);
-}
-
-function commandLines({ host, words, variables, files }: Launch): string[] {
-  const assignments = variables.map(([name, value]) => `${name}=${shellWord(value)}`);
-  const hidden = files.filter(({ text }) => text === null).map(({ path }) => path);
-  return [
-    `${host}$ ${[...assignments, ...words.map(shellWord)].join(' ')}`,
-    ...(hidden.length === 0 ? [] : [cut(`# Given files that are not shown: ${hidden.join(', ')}`, LENGTH_MAX)]),
-  ];
-}
-
-function fileListings(launches: readonly Launch[]): ReportListing[] {
-  const files = launches.flatMap(({ host, files }) => files.map((file) => ({ host, ...file })));
-  return [...Map.groupBy(files, ({ path, text }) => `${path} ${text}`).values()].map((same) => ({
-    title: `${same[0]!.path} on ${same.map(({ host }) => host).join(', ')}`,
-    lines: same[0]!.text?.trim().split('\n') ?? [],
-  }));
 }
 
 /** Each kind of error, the warnings and lines about the data in the time of the steps, the last lines, and the first crash. */

@@ -21,7 +21,7 @@ type Addresses = readonly (string | undefined)[];
 /** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
 export function narratorWith(hasWorkload: boolean, source?: Narrator['source'], addresses: Addresses = []): Narrator {
   return {
-    moments: (run) => withCode(run, moments(run, isOfNodes(run, hasWorkload), source, addresses)),
+    moments: (run) => withCode(run, moments(run, isOfNodes(run, hasWorkload), addresses)),
     chain: (run, all) => chainOf(run, all, hasWorkload),
     violations: VIOLATIONS,
     contradiction: contradictionOf,
@@ -75,7 +75,7 @@ const CLUE_LINES_MAX = 40;
 const NO_CLUES = ['on', 'at', 'pending', 'assumes', 'hint', 'waitedUs'];
 
 /** Nodes talk all the time, so a failure that is `ofNodes` gets only the moments on which its chain may build. */
-function moments(run: FailedRun, ofNodes: boolean, source: Narrator['source'], fixed: Addresses): Moment[] {
+function moments(run: FailedRun, ofNodes: boolean, fixed: Addresses): Moment[] {
   const addresses = hostsOf(run.plan).map(addressOf);
   const nameOf = (address: string): string => {
     const host = (fixed.includes(address) ? fixed : addresses).indexOf(address);
@@ -98,7 +98,7 @@ function moments(run: FailedRun, ofNodes: boolean, source: Narrator['source'], f
     ...lossMoments(run, suspects),
     ...discardedFiles(run, lines),
     ...shortWrites(lines),
-    ...(ofNodes ? [] : serviceMoments(run, all, lines, early, source)),
+    ...(ofNodes ? [] : serviceMoments(run, all, lines, early)),
     ...early,
     // An answer before a sync is the whole story of the files.
     ...(ofNodes && early.length === 0 ? [...undoneCalls(run, lines, suspects), ...discardingCalls(run, lines)] : []),
@@ -119,14 +119,13 @@ function serviceMoments(
   all: readonly ProgramLine[],
   lines: readonly ProgramLine[],
   early: readonly Moment[],
-  source: Narrator['source'],
 ): Moment[] {
   const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
     wordsOf(text).some((word) => clues.has(word)) || numbers.some((pattern) => pattern.test(text));
   // A scenario ends under load, so what a program waits for at that moment says nothing about the failure.
-  const waits = run.plan.cluster.operated ? [] : waitMoments(run, all, source);
+  const waits = run.plan.cluster.operated ? [] : waitMoments(run, all);
   const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
   const stuck = waits.filter(({ kind }) => kind === 'wait');
   // What a client does while it polls for a stuck service only repeats itself.

@@ -1,4 +1,4 @@
-import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isOfType } from '../../engine/recorded-events.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { durationText } from '../../report/duration.ts';
@@ -13,8 +13,8 @@ export function isAboutWaiting({ event }: ProgramLine): boolean {
 }
 
 /** The moments that say who is stuck. Where a client only polls, its moment is an `event`, and the services are looked at. */
-export function waitMoments(run: FailedRun, lines: readonly ProgramLine[], source: Narrator['source']): Moment[] {
-  const waits = ownWaits(run, lines, source);
+export function waitMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const waits = ownWaits(run, lines);
   const actions = lines.filter((line) => !isAboutWaiting(line));
   const exits = exitMoments(
     run,
@@ -37,7 +37,7 @@ function isPolling({ records, finding }: FailedRun, waitedUs: number): boolean {
 }
 
 /** For each host that hangs, a moment at the time when its wait began. */
-function ownWaits(run: FailedRun, lines: readonly ProgramLine[], source: Narrator['source']): Moment[] {
+function ownWaits(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const { records, finding, nameOf } = run;
   return [...Map.groupBy(lines.filter(isAboutWaiting), ({ host }) => host)].flatMap(([host, own]): Moment[] => {
     const name = nameOf(host);
@@ -52,11 +52,8 @@ function ownWaits(run: FailedRun, lines: readonly ProgramLine[], source: Narrato
     if (wait === undefined && !isBlamed) return [];
     const unanswered = read('pending-answer');
     const beganUs = finding.atUs - (wait ?? unanswered[0] ?? { us: 0 }).us;
-    const [, file = '', line] = /^(.+?):(\d+)/.exec(wait?.site ?? '') ?? [];
-    const code = source?.(host, file)?.split('\n')[Number(line) - 1]?.trim().slice(0, 160);
     const kept = own.flatMap(({ event }) => (event?.type === 'open-handles' ? event.what : []));
     const details = [
-      ...(code === undefined ? [] : [`${line} | ${code}`]),
       ...others.slice(0, 2).map(({ what, site }) => `also waits for ${what}  [${site}]`),
       ...unanswered.slice(0, 2).map(({ us, what }) => `no answer for ${durationText(us)} to: ${what}`),
       ...(isBlamed ? kept.map((what) => `kept running by ${what}`) : []),

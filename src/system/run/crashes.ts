@@ -4,7 +4,7 @@ import { factsIn } from '../../plan/facts/fact-log.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import type { Finding } from '../../plan/result.ts';
-import { masked } from '../../plan/secrets/masking.ts';
+import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
 import { FROM_FAULTS, LACKS_PEER } from '../../programs/supervisor/boot.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
@@ -134,7 +134,7 @@ export class Crashes implements CrashJudge {
 
   private count(excuse: string, printed: string): void {
     const facts = factsIn(this.engine.world);
-    const line = excusedLineOf(masked(printed)) || '(no output)';
+    const line = excusedLineOf(maskedOutput(printed)) || '(no output)';
     const name = `${excuse}: ${line}`;
     if (this.excusedLines.size < EXCUSED_LINES_MAX) this.excusedLines.add(name);
     facts.add('excusedCrashes', { reason: excuse });

@@ -5,7 +5,8 @@ import { contradictionIn } from '../../engine/histories/workloads/linearizable.t
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
-import { masked, maskedNumber } from '../../plan/secrets/masking.ts';
+import { maskedNumber } from '../../plan/secrets/masking.ts';
+import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { withoutUsage } from '../../programs/linux/usage-text.ts';
 import { cut } from '../../report/explain/words.ts';
@@ -234,7 +235,7 @@ export class Evidence {
       withoutUsage(this.logs(id).slice([...(this.firstLines[id]?.values() ?? [])].at(-1)))
         .filter((line) => line.trim() !== '')
         .slice(-LAST_LINES)
-        .map((line) => `${name} printed: ${cut(masked(readableLine(line)), LINE_LENGTH_MAX)}`),
+        .map((line) => `${name} printed: ${cut(maskedOutput(readableLine(line)), LINE_LENGTH_MAX)}`),
     );
   }
 

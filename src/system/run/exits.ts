@@ -1,9 +1,10 @@
 /** The exits of services with an error code. Those that nothing excuses become findings. */
+
 import type { Engine } from '../../engine/engine.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
 import { messageOf } from '../../plan/messages.ts';
 import type { Finding } from '../../plan/result.ts';
-import { masked } from '../../plan/secrets/masking.ts';
+import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Excuses } from './excuses.ts';
 import { type Crash, PutOffCrashes } from './put-off-crashes.ts';
@@ -32,7 +33,7 @@ export interface End extends Pick<Finding, 'site' | 'args'> {
   readonly manner: 'orderly' | 'fatal' | 'accident';
 }
 
-const kindOf = (line: unknown): string => messageOf(masked(String(line)));
+const kindOf = (line: unknown): string => messageOf(maskedOutput(String(line)));
 
 const kindOfEnd = ({ site, args }: Pick<Finding, 'site' | 'args'>): string =>
   JSON.stringify([site, args['code'], args['crashStack'], kindOf(args['error']), kindOf(args['linesAround'])]);
@@ -140,6 +141,9 @@ export class Exits {
   private noteFatal({ on, error, line = error }: Args): void {
     const { machines, trace, nowUs } = this.engine.world;
     const host = machines.findIndex(({ name }) => name === on);
-    trace.note(nowUs, host, 'has a fatal error that nothing excuses', { type: 'fatal', line: masked(String(line)) });
+    trace.note(nowUs, host, 'has a fatal error that nothing excuses', {
+      type: 'fatal',
+      line: maskedOutput(String(line)),
+    });
   }
 }

@@ -4,7 +4,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { FactLog } from '../../plan/facts/fact-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { Totals } from '../../plan/facts/facts.ts';
-import { withoutValuesInPath } from '../../plan/secrets/files.ts';
+import { withoutValuesInPath } from '../../plan/secrets/quotes.ts';
 import type { Packet } from '../../programs/kernel/packet.ts';
 import type { ServerFaults } from '../../programs/servers/faults.ts';
 import { NO_ANSWER, OTHER_ROUTES } from '../../report/exercised.ts';

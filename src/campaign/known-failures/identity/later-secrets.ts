@@ -1,8 +1,12 @@
 /** An entry may have been stored before a value in it was known as a secret. It then has the words of that value. */
+
 import { readPrinted } from '../../../plan/circumstance.ts';
 import { kindOfLine, WORDS_MAX } from '../../../plan/line-kinds.ts';
 import { messageOf } from '../../../plan/messages.ts';
 import { knownSecrets, MASK, masked } from '../../../plan/secrets/masking.ts';
+import { knownSettings } from '../../../plan/secrets/quotes.ts';
+
+const allSecrets = (): string[] => [...knownSecrets(), ...knownSettings()];
 
 const longestFirst = (texts: string[]): string[] =>
   texts.filter(Boolean).sort((one, other) => other.length - one.length);
@@ -12,7 +16,7 @@ export function isSameMessage(stored: string, found: string | undefined): boolea
   if (found === undefined) return false;
   if (stored === found || masked(stored).replace(MASK, '#') === found) return true;
   // The word before it keeps a `#` at the beginning of the secret.
-  const reduced = knownSecrets().map((secret) => messageOf(`is ${secret}`).slice('is '.length));
+  const reduced = allSecrets().map((secret) => messageOf(`is ${secret}`).slice('is '.length));
   const remains = longestFirst(reduced).filter((each) => each !== '#' && stored.includes(each));
   const without = (text: string): string => messageOf(remains.reduce((rest, each) => rest.replaceAll(each, '#'), text));
   return remains.length > 0 && without(stored) === without(found);
@@ -22,7 +26,7 @@ export function isSameCircumstance(stored: string, found: string | undefined): b
   if (stored === found || masked(stored) === found) return true;
   const [before, now] = [readPrinted(stored), readPrinted(found)];
   if (before === undefined || now === undefined) return false;
-  const remains = longestFirst(knownSecrets().map(kindOfLine));
+  const remains = longestFirst(allSecrets().map(kindOfLine));
   const rest = remains.reduce((words, each) => words.replaceAll(` ${each} `, ' '), ` ${before} `);
   // Only the first words of a line are kept, so later ones take the place of the secret.
   const wasCut = before.split(' ').length === WORDS_MAX && rest.trim() !== '';

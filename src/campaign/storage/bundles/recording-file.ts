@@ -2,6 +2,7 @@
  * The file beside a bundle from which the views show its run without making it again. Its first line is JSON, and lists
  * the parts that follow. Each part is JSON in gzip, so that a view unpacks only what it shows.
  */
+
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
@@ -9,6 +10,7 @@ import { z } from 'zod';
 import { attempt } from '../../../plan/attempt.ts';
 import { packedJson } from '../../../plan/input/packed-json.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
+import { withoutFileText } from '../../../plan/secrets/older-files.ts';
 import { systemReason, UserError } from '../../../plan/user-error.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import { type Part, type PartName, RECORDING_PARTS } from './recording-form.ts';
@@ -130,7 +132,7 @@ export class RecordingFile {
     }
     if (!RECORDING_PARTS[name].safeParse(value).success)
       throw this.error(`the recording is damaged: its part "${name}" has another form`);
-    return value as Part<Name>;
+    return withoutFileText(value) as Part<Name>;
   }
 
   error(problem: string): UserError {

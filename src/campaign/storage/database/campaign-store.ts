@@ -2,10 +2,12 @@
  * The database of campaigns. schema.ts has its tables and migrations, and ../run-row.ts makes the row of a run.
  * Single failures are stored as files instead: the folder bundles has their plans, and the folder pack their programs.
  */
+
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
+import { withoutFileText } from '../../../plan/secrets/older-files.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
 import type {
@@ -208,7 +210,7 @@ export class CampaignStore {
       index,
     );
     try {
-      return row && JSON.parse(gunzipSync(row.packed).toString());
+      return row && withoutFileText(JSON.parse(gunzipSync(row.packed).toString()));
     } catch {
       // The run's plan gives the same again.
       return undefined;

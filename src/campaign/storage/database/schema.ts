@@ -1,10 +1,13 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
+import { attempt } from '../../../plan/attempt.ts';
+import { withoutFileText } from '../../../plan/secrets/older-files.ts';
 
 /** `PRAGMA application_id` of our files: the letters FDRL. Another program's database is refused by it. */
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 10;
+export const SCHEMA_VERSION = 11;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -142,6 +145,15 @@ const ERROR = 'CREATE TABLE error (campaign INTEGER PRIMARY KEY REFERENCES campa
 const RACES_TRIED =
   'CREATE TABLE races_tried (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), tried INTEGER NOT NULL) STRICT;';
 
+/** Version 11: explanations have no text of the user's files. CI publishes the same database night after night. */
+const NO_FILE_TEXT = 'UPDATE explained SET packed = without_file_text(packed);';
+
+const VERSIONS_WITH_FILE_TEXT = [7, 8, 9, 10];
+
+/** Readers take a damaged explanation for a missing one. */
+const repacked = (packed: Buffer): Buffer =>
+  attempt(() => gzipSync(JSON.stringify(withoutFileText(JSON.parse(gunzipSync(packed).toString())))), Buffer.alloc(0));
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
 const MIGRATIONS: readonly string[] = [
   CAMPAIGNS,
@@ -154,6 +166,7 @@ const MIGRATIONS: readonly string[] = [
   SOURCES,
   ERROR,
   RACES_TRIED,
+  NO_FILE_TEXT,
 ];
 
 /**
@@ -171,6 +184,7 @@ const SEEN_AS: readonly string[] = [
   'CREATE TEMP VIEW source (campaign, idx, name, strategy) AS SELECT 0, 0, 0, 0 WHERE false;',
   'CREATE TEMP VIEW error AS SELECT NULL AS campaign, NULL AS text WHERE false;',
   'CREATE TEMP VIEW races_tried AS SELECT NULL AS campaign, NULL AS tried WHERE false;',
+  '',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */
@@ -181,14 +195,18 @@ export function readAsNewest(database: Database.Database): void {
 
 /** Brings a database to a version in one transaction, so that a crash leaves the old one or the new one. */
 export function migrate(database: Database.Database, to: number = SCHEMA_VERSION): void {
-  database
+  database.function('without_file_text', repacked);
+  const hadFileText = database
     .transaction(() => {
       // Read inside: another process may have migrated while we waited for the lock.
       const from = database.pragma('user_version', { simple: true }) as number;
-      if (from >= to) return;
+      if (from >= to) return false;
       for (const step of MIGRATIONS.slice(from, to)) database.exec(step);
       database.pragma(`application_id = ${APPLICATION_ID}`);
       database.pragma(`user_version = ${to}`);
+      return VERSIONS_WITH_FILE_TEXT.includes(from);
     })
     .immediate();
+  // Free pages still have the former rows. Without room for this, later rows overwrite them.
+  if (hadFileText) attempt(() => database.exec('VACUUM'), undefined);
 }
