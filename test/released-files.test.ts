@@ -1,6 +1,6 @@
 /** Each folder of fixtures/released has a small project, and files that the commit of that name wrote for it. They are never written again. */
 
-import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import Database from 'better-sqlite3';
@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { readBundle } from '../src/campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../src/campaign/storage/database/campaign-store.ts';
 import { SCHEMA_VERSION } from '../src/campaign/storage/database/schema.ts';
-import { withoutFileText } from '../src/campaign/storage/older-files.ts';
+import { withoutFileText } from '../src/plan/secrets/older-files.ts';
 import { POSTGRES } from '../src/programs/servers/postgres/install.ts';
 import { compiled } from './linux/kit.ts';
 import { inProcess } from './support/in-process.ts';
@@ -52,12 +52,15 @@ function contentsOf(path: string) {
 }
 
 const unpackedRow = ({ packed }: { packed: Buffer }): unknown => JSON.parse(String(gunzipSync(packed)));
+const explanationsIn = (path: string): string => JSON.stringify(contentsOf(path).tables.explained.map(unpackedRow));
 
 it.each([
   [4, '975853b', 'POST /audits races on audits'],
   [6, '5c53849', 'not linearizable'],
   [7, '0a392b5', 'not linearizable'],
+  [9, 'df9205b', 'INV-NO-EXCEPTION'],
   [10, 'e9df38d', 'not linearizable'],
+  [10, 'ee4f22b', 'not linearizable'],
 ])('a database of version %i is reported, and its migration keeps every row', async (version, commit, failure) => {
   const cwd = projectOf(commit);
   const path = join(cwd, 'campaigns.db');
@@ -70,7 +73,7 @@ it.each([
   const migrated = contentsOf(path);
   expect(migrated).toMatchObject({ version: SCHEMA_VERSION, tables: others });
   expect(migrated.tables.explained.map(unpackedRow)).toEqual(explained.map(unpackedRow).map(withoutFileText));
-  expect(unpacked(readFileSync(path))).not.toContain('Command lines');
+  expect(explanationsIn(path)).not.toMatch(/Command lines|lemon tiger/);
 });
 
 describe('the files of b6d08ba', () => {
@@ -104,7 +107,7 @@ describe('with Linux programs', () => {
   const unsynced = compiled({ kv: ['-DSKIPS=8', 'kv.c'], adapter: ['kv-adapter.c'] });
   const sound = compiled({ kv: ['-DSKIPS=0', 'kv.c'], adapter: ['kv-adapter.c'] });
 
-  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d'])('a bundle of %s has its failure', (commit) =>
+  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d', 'ee4f22b'])('a bundle of %s has its failure', (commit) =>
     expectSameFailure(projectOf(commit, unsynced), commit),
   );
 
@@ -114,6 +117,36 @@ describe('with Linux programs', () => {
     const other = projectOf('fad6499');
     writeFileSync(join(other, 'idle'), '\0', { flag: 'a' });
     expect(await printed(other, line, 1)).toContain('/app/idle');
+  });
+
+  it('an attestation of 0.5.0 holds for its build, and not for other code', async () => {
+    const line = 'gate --verify attestation.json --config idle.config.js';
+    expect(await printed(projectOf('ee4f22b'), line, 0)).toContain('did not record how Node programs found');
+    const other = projectOf('ee4f22b');
+    writeFileSync(join(other, 'idle.cjs'), ';', { flag: 'a' });
+    expect(await printed(other, line, 1)).toContain('/app/idle.cjs');
+  });
+
+  it('no report repeats the settings that 0.5.0 has stored', async () => {
+    const cwd = projectOf('ee4f22b', unsynced);
+    expect(explanationsIn(join(cwd, 'campaigns.db'))).toContain('lemon tiger');
+    const files = ['bundle.json', 'bundle.recording'];
+    for (const name of files) expect(unpacked(readFileSync(join(cwd, name)))).toContain('lemon tiger');
+    const bugReport = await printed(cwd, 'report bundle.json --format text', 0);
+    expect(bugReport).toMatch(/are the present ones.*restore = <left out>/s);
+    const texts = [bugReport, await printed(cwd, 'report bundle.json --format json', 0)];
+    rmSync(join(cwd, 'bundle.recording'));
+    texts.push(await printed(cwd, 'report bundle.json --format markdown --no-config', 0));
+    // This writes the bundles of the database again.
+    texts.push(await printed(cwd, 'report campaigns.db --format json', 0));
+    for (const name of globSync('**/runs/*.json', { cwd })) texts.push(readFileSync(join(cwd, name), 'utf8'));
+    expect(texts.length).toBeGreaterThan(4);
+    expect(texts.join()).not.toContain('lemon tiger');
+  });
+
+  it('a quick form of 0.5.0 tells the bug from its fix', async () => {
+    await printed(projectOf('ee4f22b', unsynced), 'corpus run --quick --jobs 1', 1);
+    await printed(projectOf('ee4f22b', sound), 'corpus run --quick --jobs 1', 0);
   });
 
   it('a pack provides the missing program', () => expectSameFailure(projectOf('0cfae57'), '0cfae57'));
