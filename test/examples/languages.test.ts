@@ -165,7 +165,9 @@ it('init gives a cluster of Linux programs a short gate, and says so', async () 
 it('init writes the config of a log, and lets git ignore the built adapter', async () => {
   const folder = userProject();
   await inProcess(folder, 'init', '--workload', 'log', '--language', 'go');
-  expect(readFileSync(join(folder, 'firedrill.config.mjs'), 'utf8')).toContain("workload: { kind: 'log', adapter:");
+  expect(readFileSync(join(folder, 'firedrill.config.mjs'), 'utf8')).toContain(
+    "workload: { kind: 'log', valueBytesMax: 6_000, adapter:",
+  );
   expect(readFileSync(join(folder, 'firedrill-adapter/.gitignore'), 'utf8')).toBe('/adapter\n');
 });
 

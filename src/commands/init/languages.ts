@@ -36,11 +36,13 @@ export const SET_UP_NOTE =
 const FOLDER = 'firedrill-adapter';
 const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
 
+/** A value then spans several pages of a file, and still fits into the URL of a request. */
+const LARGE_VALUES = 'valueBytesMax: 6_000';
 const KEYS_OF: Readonly<Record<Kind, string>> = {
-  'key-value': ', cas: false',
-  register: ', cas: false',
-  log: '',
-  set: '',
+  'key-value': `, cas: false, ${LARGE_VALUES}`,
+  register: `, cas: false, ${LARGE_VALUES}`,
+  log: `, ${LARGE_VALUES}`,
+  set: `, ${LARGE_VALUES}`,
   lock: '',
   transactions: ", isolation: 'serializable'",
 };

@@ -49,6 +49,11 @@ export function scopeOf(
     ],
     ['disk errors', workload && DISK_ERRORS.every(lacks), 'injected disk errors, which are off by default'],
     [
+      'large values (valueBytesMax)',
+      workload?.valueBytesMax === 0 && workload.kind !== 'lock',
+      'large values, as the workload has no valueBytesMax',
+    ],
+    [
       `${THREAD_SLEEP}, which found no safe place: in Go, C, C++ or Rust, add libraries to "packages"`,
       !lacks(THREAD_SLEEP) && exposed?.[THREAD_SLEEP]?.length === 0,
     ],
