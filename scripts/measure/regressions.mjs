@@ -2,11 +2,12 @@
 //
 //   node scripts/measure/regressions.mjs [BUG...] [--store raft|vsr] [--seed 1] [--runs 40] [--incidents LIST] [--without SOURCES]
 //                                        [--workload log|key-value] [--voters 3] [--strategy NAME] [--plans FOLDER] [--verbose]
-//                                        [--state adapter|memory]
+//                                        [--state adapter|memory] [--reach]
 //
 // BUGS.md in the store's folder lists the bugs. The default is all of them, and `none` is the correct store.
 // It prints the run of the first failure for each, and exits with 1 if the correct store fails.
 // --without leaves out sources of derived runs, and --plans keeps the plans of failed runs. It needs cc and a build.
+// With --reach, the search on the Raft store goes on after a failure, and counts the runs in which each faulty line has mattered.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -41,6 +42,7 @@ const { values: options, positionals } = parseArgs({
     voters: { type: 'string', default: '3' },
     state: { type: 'string' },
     plans: { type: 'string' },
+    reach: { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
   },
 });
@@ -81,19 +83,27 @@ async function firstFailure(system, bug) {
   const sources = strategy === 'portfolio' ? deriversOf(system) : [];
   const derivers = sources.filter(({ kind }) => !options.without.split(',').includes(kind));
   const search = new Search(new CampaignOrder([{}], firstSeed, Infinity), strategyOf(strategy, { system }), derivers);
-  for (let run = 1; run <= runsMax; run++) {
+  const probes = [];
+  let failure;
+  for (let run = 1; run <= runsMax && (options.reach || failure === undefined); run++) {
     const slot = search.next();
     const name = `run ${run} (${slot.derived?.kind ?? `seed, ${strategyOfSeed(system, strategy, slot.seed)}`})`;
     const result = await resultOf(search.planOf(slot), bug, name);
-    if (result.verdict === 'failed') return `${name}: ${result.findings[0].site}`;
+    if (result.verdict === 'failed') failure ??= `${name}: ${result.findings[0].site}`;
+    probes.push(...new Set(result.facts?.logged?.flatMap(({ line }) => /probe (\S+)/.exec(line)?.[1] ?? [])));
     search.report(slot, result);
   }
+  for (const [probe, { length }] of Map.groupBy(probes.sort(), (each) => each))
+    console.log(`  ${probe} mattered in ${length} of ${runsMax} runs`);
+  return failure;
 }
 
 const measured = [];
 for (const bug of bugs) {
   const choices = { bug: bug === CORRECT ? '' : bug, workload: options.workload, state: options.state, voters };
-  const system = await systemOf(defineSystem(definitionOf(choices)));
+  const definition = definitionOf(choices);
+  if (options.reach) for (const { env } of Object.values(definition.services)) env.PROBES = '1';
+  const system = await systemOf(defineSystem(definition));
   register(system);
   const incidents = await failedIncidents(bug);
   const failure = await firstFailure(system, bug);

@@ -41,6 +41,22 @@ export function messageFaultOf({ kind, params }: FaultPlan): MessageFault {
 export const messageFaultsOf = (kinds: readonly string[]): MessageFault[] =>
   (Object.keys(MESSAGE_FAULTS) as MessageFault[]).filter((fault) => kinds.includes(MESSAGE_FAULTS[fault].allowedBy));
 
+/** These hit all messages of a moment, whatever their sites. */
+export const LATE_MESSAGES = 'net.late-messages';
+export const BROKEN_CONNECTION = 'net.broken-connection';
+export const FORGOTTEN_CONNECTIONS = 'net.forgotten-connections';
+
+/** Each does to some connections what these faults together do to a whole link. */
+const MADE_OF: Readonly<Record<string, readonly string[]>> = {
+  [LATE_MESSAGES]: ['net.clog', 'net.reset'],
+  [BROKEN_CONNECTION]: ['net.clog', 'net.reset'],
+  [FORGOTTEN_CONNECTIONS]: ['net.partition', 'net.reset'],
+};
+
+/** Whether a definition with these `faults` allows this kind. */
+export const isAllowed = (kind: string, faults: readonly string[]): boolean =>
+  (MADE_OF[kind] ?? [kind]).every((each) => faults.includes(each));
+
 export const messageKey = (site: string, fault: MessageFault): string => `${site} ${fault}`;
 
 /** How often a run has hit each message point. It is empty if nothing has checked what those hits did. */

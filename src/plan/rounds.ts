@@ -41,7 +41,12 @@ const WORDS = {
   leader: { same: '', changed: 'an election' },
   members: { same: '', changed: 'a change of members' },
   writes: { few: '', many: 'many writes' },
-  link: { fast: '', slow: 'over a slow link', reset: 'over new connections' },
+  link: {
+    fast: '',
+    slow: 'over a slow link',
+    reset: 'over new connections',
+    'no-names': 'with a restart while names do not resolve',
+  },
   traffic: { idle: '', reads: 'while a client reads', usual: 'under load' },
   back: {
     clean: '',
@@ -55,6 +60,14 @@ const WORDS = {
   },
   restart: { no: '', yes: 'restarts' },
   proof: { converge: '', lead: 'must lead', quorum: 'is needed for the quorum' },
+  messages: {
+    'on-time': '',
+    'after-return': 'messages of the node are held until it has caught up',
+    'next-term': 'answers to a leader are held until it leads again',
+    'late-votes': 'votes are held until their candidate stands again',
+    broken: 'single connections break under load',
+    forgotten: 'the network forgets the idle connections',
+  },
 } as const;
 
 export type Dimension = keyof typeof WORDS;
@@ -108,7 +121,7 @@ export function storyOf(params: FaultPlan['params']): string {
     ['comes back', ...words('link', 'traffic')].join(' '),
     ...words('back', 'restart', 'proof'),
   ];
-  return `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`;
+  return [...words('messages'), `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`].join(', and then ');
 }
 
 /** A round injects ordinary faults, which are not in the plan. Their labels begin with that of the round. */

@@ -10,6 +10,7 @@ import { clusterOf } from './cluster.ts';
 import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';
 import { SUSTAINED } from './further-lanes.ts';
 import { LOAD_KINDS } from './load.ts';
+import { CONNECTION_KINDS } from './message-points/connections.ts';
 import { MESSAGE_KINDS } from './message-points/kinds.ts';
 import { ROUND_KIND } from './rounds/kind.ts';
 
@@ -62,6 +63,7 @@ export const WORKLOAD_KINDS: readonly FaultKind[] = [
   }),
   ROUND_KIND,
   ...MESSAGE_KINDS,
+  ...CONNECTION_KINDS,
   ownKind({
     kind: SUSTAINED,
     words: 'all clients keep writing to these nodes',

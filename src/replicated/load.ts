@@ -87,7 +87,7 @@ export function withLoad(given: RunPlan, definition: Resolved, { fromUs, untilUs
   const settings = {
     ...plan.settings,
     clients: plan.settings?.['clients'] ?? clients,
-    ...(valueBytes > 0 && { valueBytes }),
+    ...(valueBytes > 0 && { valueBytes: plan.settings?.['valueBytes'] ?? valueBytes }),
     ...habitsOf(plan, workload),
   };
   if (plan.faults.length === 0 || plan.faults.some(({ kind }) => partOf(kind) === 'load' || kind === ROUND))

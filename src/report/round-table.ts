@@ -24,6 +24,7 @@ const QUESTIONS: Readonly<Record<Dimension, string>> = {
   back: 'Is its return disturbed?',
   restart: 'Does it restart once more?',
   proof: 'What must it do in the end?',
+  messages: 'Are messages late or lost?',
 };
 
 /** The answers for which the words of a round's story do not fit. */
@@ -38,13 +39,15 @@ const ANSWERS: Readonly<Record<string, string>> = {
   'leader=changed': 'yes',
   'members=same': 'no',
   'members=changed': 'yes',
+  'link=no-names': 'names do not resolve',
   'back=clean': 'no',
   'proof=converge': 'catch up',
   'proof=quorum': 'complete the quorum',
+  'messages=on-time': 'no',
 };
 
 /** The names of the levels of the other dimensions answer their questions by themselves. */
-const IN_STORY_WORDS: readonly Dimension[] = ['who', 'away', 'back'];
+const IN_STORY_WORDS: readonly Dimension[] = ['who', 'away', 'back', 'messages'];
 
 export function roundRows({ rounds: total, levels }: RoundCount): RoundRow[] {
   return [...Map.groupBy(levels, ({ dimension }) => dimension as Dimension)].map(([dimension, own]) => {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CampaignOrder, SEED, type Slot } from '../../src/campaign/order.ts';
 import { deriversOf } from '../../src/campaign/search/derivers.ts';
 import { Search } from '../../src/campaign/search/search.ts';
@@ -8,7 +8,10 @@ import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { fromStoredMarks } from '../../src/plan/facts/stored.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { searchOf } from '../campaign/searches.ts';
+import { hitsMessages } from '../../src/plan/rounds.ts';
+import type { Repertoire } from '../../src/replicated/search/repertoire.ts';
+import type { Fault } from '../../src/system/definition/definition.ts';
+import { alone, searchOf } from '../campaign/searches.ts';
 import { program } from '../node/programs.ts';
 
 const entry = new URL('../fixtures/replicated/compacting-store.mjs', import.meta.url);
@@ -30,7 +33,7 @@ function outcomeOf({ faults, crashTable }: RunPlan, index: number) {
   return { verdict: 'passed', reason: '', property: '', events: 2_000 + 100 * faults.length, ...observed };
 }
 
-const smallCluster = (...faults: 'net.clog'[]) =>
+const smallCluster = (...faults: Fault[]) =>
   systemOf(
     defineSystem({
       services: { a: entry, b: entry, c: entry },
@@ -80,18 +83,53 @@ it('the first 40 runs of a small cluster are those of first-runs.txt', async () 
   await expect(lines.join('')).toMatchFileSnapshot('first-runs.txt');
 });
 
-it('the runs for message points leave the first 20 runs as they are', async () => {
-  const system = await smallCluster('net.clog');
-  const plansOf = (isWanted: (kind: string) => boolean): RunPlan[] => {
-    const derivers = deriversOf(system).filter(({ kind }) => isWanted(kind));
-    const search = searchOf(system, 1, 1_000, derivers);
-    return Array.from({ length: 21 }, () => {
+it('the first run with rounds has late messages, and chooses message points', async () => {
+  const system = await smallCluster('net.clog', 'net.reset');
+  const search = new Search(new CampaignOrder([{}], 1, Infinity), system.draw, deriversOf(system));
+  const [, { faults, messageTries }] = [1, 2].map(() => search.planOf(search.next()!)) as [RunPlan, RunPlan];
+  expect(faults.filter(({ params }) => 'messages' in params).length).toBeGreaterThanOrEqual(3);
+  expect([faults.some(hitsMessages), messageTries]).toEqual([true, {}]);
+});
+
+describe('a costly cluster', () => {
+  /** The first plans of a search, if the run without faults had made so many system calls in its two seconds of work. */
+  async function firstPlans(work: number, runsMax: number): Promise<RunPlan[]> {
+    const system = await smallCluster('net.clog', 'net.reset', 'dns.failure', 'net.flap', 'disk.slow');
+    const { repertoire } = deriversOf(system).find(({ kind }) => kind === 'kinds') as unknown as {
+      repertoire: Repertoire;
+    };
+    Object.assign(repertoire.ground.baseline, { calls: { starts: 1_000, work } });
+    const search = new Search(new CampaignOrder([{}], 1, Infinity), system.draw, deriversOf(system), { runsMax });
+    return Array.from({ length: runsMax }, () => {
       const slot = search.next()!;
       search.report(slot, outcomeOf(search.planOf(slot), slot.index));
       return search.planOf(slot);
     });
+  }
+
+  it('gets each kind of fault before the first seed, and then runs with more and more rounds', async () => {
+    const plans = await firstPlans(100_000, 30);
+    expect(plans.slice(0, 4).map(({ derived }) => derived)).toEqual(['kinds-0', 'kinds-1', undefined, 'round-3']);
+    const kinds = new Set(plans.slice(0, 2).flatMap(({ faults }) => faults.map(({ kind }) => kind)));
+    expect([...kinds].filter((kind) => !kind.startsWith('load.'))).toHaveLength(10);
+    const ofRounds = plans.filter(({ derived }) => derived?.startsWith('round'));
+    expect(ofRounds.slice(0, 4).map(({ faults }) => faults.length)).toEqual([2, 4, 6, 6]);
+  });
+
+  it('still gets its seed in a search of one run', async () => {
+    expect((await firstPlans(100_000, 1)).map(({ derived, seed }) => [derived, seed])).toEqual([[undefined, 1]]);
+  });
+});
+
+it('the source for kinds of faults leaves out those that have taken effect, and gives up on the others', async () => {
+  const source = alone(deriversOf(await smallCluster()).find(({ kind }) => kind === 'kinds')!);
+  const reached = ['process.crash', 'host.power-loss', 'action.compact'].map((kind) => [`fault:${kind}`, 1]);
+  source.learn({ reached });
+  const kindsOf = (name: string): string[] | undefined => {
+    const faults = source.derive(name)?.faults;
+    source.learn({ reached, derived: name });
+    return faults?.flatMap(({ kind }) => (kind.startsWith('load.') ? [] : kind)).sort();
   };
-  const [all, others] = [plansOf(() => true), plansOf((kind) => kind !== 'message')];
-  expect(all.slice(0, 20)).toEqual(others.slice(0, 20));
-  expect(all[20]!.derived).toBe('message-20');
+  const open = ['net.partition', 'process.pause'];
+  expect(['kinds-2', 'kinds-3', 'kinds-4'].map(kindsOf)).toEqual([open, open, undefined]);
 });

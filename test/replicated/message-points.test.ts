@@ -1,5 +1,5 @@
 /** What the faults of message points do to the messages of programs. */
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runHere, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { System } from '../../src/engine/system.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
@@ -86,6 +86,41 @@ it.each([
 it('a connection loses no bytes without a reset', async () => {
   const { result, got } = await runWith(hit('net.loss-at-send', { site: third('16 B') }));
   expect([result.verdict, got('x')]).toEqual(['inconclusive', 'x1 x2 x3 x4 x5 x6']);
+});
+
+describe('a fault of all messages of a moment', () => {
+  /** It begins between the second and the third message. */
+  const during = (kind: string, params: FaultPlan['params'], forMs: number) =>
+    runWith({ ...hit(kind, params), trigger: { kind: 'at', atUs: 350 * MS }, durationUs: forMs * MS });
+
+  it('delivers the held ones at its end, and resets the receiver behind them', async () => {
+    const { linesOf, got } = await during('net.late-messages', { direction: 'out', withinUs: 100 * MS }, 600);
+    expect([got('x'), got('y'), got('u')]).toEqual(['x1 x2 x3', 'y1 y2 y3', 'u1 u2 u4 u5 u6 u3']);
+    expect(linesOf(1).indexOf('x3')).toBeGreaterThan(linesOf(1).indexOf('u6'));
+    expect([linesOf(0).join(' '), got('E')]).toEqual(['ECONNRESET ECONNRESET', 'ECONNRESET ECONNRESET']);
+  });
+
+  it('resets nothing if it ends while it still takes messages', async () => {
+    const { linesOf, got } = await during('net.late-messages', { direction: 'out', withinUs: 300 * MS }, 200);
+    expect([got('x'), got('E'), linesOf(0)]).toEqual(['x1 x2 x3 x4 x5 x6', '', []]);
+  });
+
+  it('breaks one connection at both ends, and no other', async () => {
+    const { linesOf, got } = await during('net.broken-connection', { direction: 'out' }, 200);
+    expect([got('x'), got('y'), got('u')]).toEqual(['x1 x2', 'y1 y2 y3 y4 y5 y6', 'u1 u2 u3 u4 u5 u6']);
+    expect([linesOf(0), got('E')]).toEqual([['ECONNRESET'], 'ECONNRESET']);
+  });
+
+  it('forgets idle connections, of which only an end that sends ever learns', async () => {
+    const { linesOf, got } = await during('net.forgotten-connections', { idleUs: 10 * MS }, 500);
+    expect([got('x'), got('y'), got('u')]).toEqual(['x1 x2', 'y1 y2', 'u1 u2 u3 u4 u5 u6']);
+    expect([linesOf(0).join(' '), got('E')]).toEqual(['ECONNRESET ECONNRESET', '']);
+  });
+
+  it('forgets no connection that is in use', async () => {
+    const { result, got } = await during('net.forgotten-connections', { idleUs: 100 * MS }, 500);
+    expect([result.verdict, got('x')]).toEqual(['inconclusive', 'x1 x2 x3 x4 x5 x6']);
+  });
 });
 
 it('has sites on the connections of clients, and rejects a hit without a site', () => {

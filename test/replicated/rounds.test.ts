@@ -5,7 +5,7 @@ import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { RoundSum } from '../../src/plan/round-sum.ts';
-import { combinationsOf, keysOf, PLAIN, ROUND, roundsIn, storyOf } from '../../src/plan/rounds.ts';
+import { combinationsOf, keysOf, levelsOf, PLAIN, ROUND, roundsIn, storyOf } from '../../src/plan/rounds.ts';
 import { WorkloadClients } from '../../src/replicated/clients.ts';
 import { kindsOfWay, possibleLevels } from '../../src/replicated/rounds/levels.ts';
 import { Round } from '../../src/replicated/rounds/round.ts';
@@ -72,6 +72,23 @@ describe('the levels', () => {
     expect(unusual).toEqual(['away=pause', 'request=in-flight', 'traffic=usual']);
   });
 
+  it.each([
+    ['net.clog', 'messages=on-time messages=forgotten link=no-names'],
+    ['net.reset', 'messages=on-time link=no-names'],
+    ['net.partition', 'messages=on-time messages=after-return messages=broken link=no-names'],
+    [
+      'dns.failure',
+      levelsOf('messages')
+        .map((level) => `messages=${level}`)
+        .join(' '),
+    ],
+  ])('of messages and names need their like among the faults, such as %s', (missing, left) => {
+    const faults = KINDS.filter((kind) => kind !== missing);
+    const levels = possibleLevels(resolved({ workload: { kind: 'log' }, faults }), { ...SEEN, hasSockets: true });
+    const keys = keysOf(levels).filter((key) => /^messages=|no-names/.test(key));
+    expect(keys.sort()).toEqual(left.split(' ').sort());
+  });
+
   it('give the story in one sentence', () => {
     expect(storyOf({})).toBe('a follower is cut off and comes back');
     expect(storyOf({ who: 'leader', writes: 'many', back: 'kill' })).toBe(
@@ -83,7 +100,7 @@ describe('the levels', () => {
     const sum = new RoundSum();
     sum.add(runWith([PLAIN], { verdict: 'inconclusive' }));
     sum.add(runWith([{ who: 'leader', away: 'kill', writes: 'many' }]));
-    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 966 }, triples: { tested: 1 } });
+    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 1154 }, triples: { tested: 1 } });
   });
 
   it('that have no alternative make no pairs', () => {

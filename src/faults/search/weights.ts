@@ -8,17 +8,17 @@ export interface Share {
   readonly from: number;
   /** Its turn comes after every so many seeds. The search then waits for earlier results, which may idle some workers. */
   readonly every: number;
-  /** It also makes the second run of a search that is limited by its runs or its time. */
+  /** It also makes the run after the first seed, in a search that is limited by its runs or its time. */
   readonly opens?: true;
-  /** It leaves so many runs to the other sources first, which find the more common bugs. */
-  readonly afterRuns?: number;
+  /** In such a search it makes so many runs before the first seed. */
+  readonly leads?: number;
 }
 
 export const SEED_WEIGHT = 32;
 
 /** The sources of a system with a workload. */
 export const OF_CLUSTERS = {
-  round: { weight: 152, from: 4, every: 1, opens: true },
+  round: { weight: 184, from: 4, every: 1, opens: true },
   sleep: { weight: 56, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
   // It runs only where rounds are not possible, as on one node.
@@ -27,7 +27,7 @@ export const OF_CLUSTERS = {
   takeover: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
-  message: { weight: 32, from: 4, every: 1, afterRuns: 20 },
+  kinds: { weight: 16, from: 4, every: 1 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
 

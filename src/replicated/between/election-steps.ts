@@ -4,6 +4,7 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { hasData } from '../ending/wire.ts';
@@ -26,8 +27,10 @@ const REQUEST_US: Us = 20 * MS;
 
 export function awaitsElection({ faults }: RunPlan): boolean {
   const marks: readonly string[] = Object.values(ELECTION_STEPS);
-  return faults.some(({ trigger, endsOn }) =>
-    [trigger, endsOn].some((on) => on?.kind === 'on' && marks.includes(on.mark)),
+  return faults.some(
+    ({ kind, params, trigger, endsOn }) =>
+      (kind === ROUND && params['messages'] === 'late-votes') ||
+      [trigger, endsOn].some((on) => on?.kind === 'on' && marks.includes(on.mark)),
   );
 }
 

@@ -11,7 +11,10 @@ import type { ProgramFaults } from '../../system/faults/program-faults.ts';
 import type { Cluster } from '../cluster.ts';
 import { MessagePoints } from './message-points.ts';
 
-const ofWorlds = new WeakMap<World, MessagePoints>();
+const ofWorlds = new WeakMap<World, MessagePoints | undefined>();
+
+/** Whether the nodes are programs. */
+export const hasSockets = (world: World): boolean => ofWorlds.has(world);
 
 /** Undefined unless the plan has a use for them, and the nodes are programs. */
 export const messagePointsOf = (world: World): MessagePoints | undefined => ofWorlds.get(world);
@@ -19,8 +22,8 @@ export const messagePointsOf = (world: World): MessagePoints | undefined => ofWo
 /** To be called before any program starts, because the position of a message counts from earlier ones. */
 export function watchSends(cluster: Cluster, faults: ProgramFaults): void {
   const { plan, world } = cluster.run.engine;
-  if (!plan.faults.some((fault) => isAtSend(fault) || hitsMessages(fault))) return;
-  const points = new MessagePoints(cluster, (send) => faults.code.threadOf(send));
+  const isWatched = plan.faults.some((fault) => isAtSend(fault) || hitsMessages(fault));
+  const points = isWatched ? new MessagePoints(cluster, (send) => faults.code.threadOf(send)) : undefined;
   ofWorlds.set(world, points);
   faults.sends = points;
 }

@@ -8,6 +8,8 @@
  *   3. returning.ts  The node comes back, and further faults may disturb it while it catches up.
  *   4. proofs.ts     The node may have to restart, lead or complete the quorum, which shows errors that peers hide.
  *
+ * Most rounds also have late or lost messages, before these steps or across the first three (late-messages.ts).
+ *
  * A plan has one fault `cluster.round` for each round. Its parameters, the levels (src/plan/rounds.ts), choose the
  * variant of each step. The steps are generators, which kind.ts resumes between the events of hosts. The rounds of a
  * run take turns. In most steps the clients send only what the round asks for, because further writes would hide much
@@ -27,6 +29,7 @@
 import { MS, type Us } from '../../sim/time.ts';
 import { PROMOTE } from '../../system/definition/hosts.ts';
 import { act, admit, outsiders } from './actions.ts';
+import { deliverHeld, disturbMessages, holdUntilReturn } from './late-messages.ts';
 import { chooseNode, leave } from './leaving.ts';
 import { miss } from './missing.ts';
 import { prove } from './proofs.ts';
@@ -45,15 +48,20 @@ export function* play(round: Round, voters: number): Waiting {
   const { members } = round.cluster;
   const reading = { reads: 0, isOver: false };
   round.clients.isWorking = false;
-  round.beginStep('choice');
   if (round.timings.heartbeatBytes === 0) yield* measure(round);
   yield* restoreVoters(round, voters);
+
+  round.beginStep('messages');
+  if (!(yield* disturbMessages(round))) return;
+
+  round.beginStep('choice');
   yield* round.sleep(round.draw.int(0, 100) * MS);
   yield* round.awaitLeader();
   const node = yield* chooseNode(round);
   if (round.params.sleepsThrough !== 'nothing') return yield* sleepThrough(round, node, round.params.sleepsThrough);
 
   round.beginStep('leaving');
+  if (!(yield* holdUntilReturn(round, node))) return;
   const absence = yield* leave(round, node);
   if (round.params.traffic === 'reads') keepReading(round, reading, () => node, 60);
 
@@ -63,6 +71,7 @@ export function* play(round: Round, voters: number): Waiting {
   round.beginStep('returning');
   // A further fault would often cure a stall, so a node that still lags goes straight to the check.
   if (!(yield* comeBack(round, absence, reading))) return;
+  if (!(yield* deliverHeld(round))) return;
 
   round.beginStep('proof');
   if (members.isLearner(node)) yield* act(round, PROMOTE, node);

@@ -20,7 +20,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import { POINTS_FROM } from '../../system/faults/call-kinds.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
 import { MARK } from '../incidents/terms.ts';
-import { messagePointsOf } from '../message-points/kinds.ts';
+import { hasSockets } from '../message-points/kinds.ts';
 import { play } from './course.ts';
 import { possibleLevels } from './levels.ts';
 import { endMessageFaults } from './messages.ts';
@@ -103,6 +103,7 @@ class Rounds {
     const { states } = this.cluster;
     round.isOver = true;
     round.onPacket = undefined;
+    round.outlasting.clear();
     round.end(...round.labels);
     endMessageFaults(round);
     round.clients.pace.calm();
@@ -130,7 +131,7 @@ class Rounds {
     return possibleLevels(definition, {
       hasLeader: this.cluster.states?.hasElected === true,
       hasCrashPoints: Number(engine.plan.settings?.[POINTS_FROM] ?? -1) >= 0,
-      hasMessagePoints: messagePointsOf(engine.world) !== undefined,
+      hasSockets: hasSockets(engine.world),
       hasTransfer: params.transfer !== '',
     });
   }

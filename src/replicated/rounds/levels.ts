@@ -1,7 +1,13 @@
 /** Which levels of a round a config allows. */
 
 import { partOf } from '../../faults/kind.ts';
-import { messageFaultsOf } from '../../plan/message-points.ts';
+import {
+  BROKEN_CONNECTION,
+  FORGOTTEN_CONNECTIONS,
+  isAllowed,
+  LATE_MESSAGES,
+  messageFaultsOf,
+} from '../../plan/message-points.ts';
 import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
 import { ACTION, ADD, actionFaultsOf, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
@@ -13,12 +19,14 @@ export const POWER_LOSS = 'host.power-loss';
 export const DELAY = 'net.degrade';
 export const PAUSE = 'process.pause';
 export const RESET = 'net.reset';
+export const NO_NAMES = 'dns.failure';
 
 /** What only a run can show about a system. */
 export interface Observed {
   readonly hasLeader: boolean;
   readonly hasCrashPoints: boolean;
-  readonly hasMessagePoints?: boolean;
+  /** Only programs have sockets. */
+  readonly hasSockets?: boolean;
   /** Whether one of its actions hands the leadership to a node. */
   readonly hasTransfer: boolean;
 }
@@ -48,8 +56,22 @@ export const actionsOf = (definition: Resolved): string[] =>
 /** A level that is not named is always possible. */
 type Conditions = { readonly [Name in Dimension]?: Partial<Record<Levels[Name], boolean>> };
 
+function conditionsOfMessages(kinds: readonly string[], observed: Observed): NonNullable<Conditions['messages']> {
+  const { hasLeader, hasCrashPoints, hasSockets = false } = observed;
+  const canBeLate = isAllowed(LATE_MESSAGES, kinds);
+  const canSpanTerms = canBeLate && hasLeader && kinds.includes(CUT);
+  return {
+    'after-return': canBeLate,
+    'next-term': canSpanTerms,
+    // A candidate shows itself by a write to a file.
+    'late-votes': canSpanTerms && hasCrashPoints,
+    broken: hasSockets && isAllowed(BROKEN_CONNECTION, kinds),
+    forgotten: hasSockets && isAllowed(FORGOTTEN_CONNECTIONS, kinds),
+  };
+}
+
 export function possibleLevels(definition: Resolved, observed: Observed): Choices {
-  const { hasLeader, hasCrashPoints, hasTransfer } = observed;
+  const { hasLeader, hasCrashPoints, hasTransfer, hasSockets = false } = observed;
   const { spares = [], learners = [] } = definition;
   const kinds: readonly string[] = definition.faults;
   const workload = definition.workload!;
@@ -59,7 +81,7 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
   const canPromote = actions.includes(PROMOTE) && learners.length > 0;
   const canBurst = workload.burstMax > 0;
   const hasData = workload.kind !== 'lock';
-  const ofMessages = observed.hasMessagePoints ? messageFaultsOf(kinds) : [];
+  const ofMessages = hasSockets ? messageFaultsOf(kinds) : [];
   const canHold = ofMessages.includes('hold');
   const ways = levelsOf('away') as Levels['away'][];
   const conditions: Conditions = {
@@ -79,7 +101,11 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
     leader: { changed: hasLeader && (hasTransfer || canKill) },
     members: { changed: canAdd || canRemove || canPromote },
     writes: { many: canBurst },
-    link: { slow: kinds.includes(DELAY), reset: kinds.includes(RESET) },
+    link: {
+      slow: kinds.includes(DELAY),
+      reset: kinds.includes(RESET),
+      'no-names': hasSockets && canKill && kinds.includes(NO_NAMES),
+    },
     traffic: { reads: hasData },
     back: {
       cut: canCut,
@@ -92,6 +118,7 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
     },
     restart: { yes: canKill || kinds.includes(POWER_LOSS) },
     proof: { lead: hasLeader && (hasTransfer || canCut), quorum: canCut },
+    messages: conditionsOfMessages(kinds, observed),
   };
   const possible = (name: Dimension): string[] =>
     levelsOf(name).filter((level) => Reflect.get(conditions[name] ?? {}, level) !== false);

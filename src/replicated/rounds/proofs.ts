@@ -32,7 +32,7 @@ export function* prove(round: Round, node: Machine): Waiting {
 }
 
 /** If they do not, the check after the round must see that before a further fault cures it. */
-function* allFollow(round: Round): Waiting<boolean> {
+export function* allFollow(round: Round): Waiting<boolean> {
   const { cluster, timings } = round;
   const { states, members } = cluster;
   if (states === undefined) return true;
@@ -57,7 +57,7 @@ function* awaitStart(round: Round, node: Machine): Waiting {
 }
 
 /** Cuts these nodes off. The result brings them back. */
-function takeAway(round: Round, nodes: readonly Machine[]): () => void {
+export function takeAway(round: Round, nodes: readonly Machine[]): () => void {
   const labels = nodes.map((node) => round.cut(node));
   for (const node of nodes) round.absent.add(node);
   return () => {
@@ -66,7 +66,8 @@ function takeAway(round: Round, nodes: readonly Machine[]): () => void {
   };
 }
 
-function* proveLead(round: Round, node: Machine): Waiting {
+/** The node gets a few chances to be elected. */
+export function* makeLeader(round: Round, node: Machine): Waiting {
   const { params, timings } = round;
   for (let tries = round.present.length; tries > 0; tries--) {
     yield* round.awaitLeader();
@@ -83,7 +84,11 @@ function* proveLead(round: Round, node: Machine): Waiting {
       bringBack();
     }
   }
-  round.reach('proof', params.proof === 'lead' && round.leader === node);
+}
+
+function* proveLead(round: Round, node: Machine): Waiting {
+  yield* makeLeader(round, node);
+  round.reach('proof', round.params.proof === 'lead' && round.leader === node);
   yield* readKeys(round, node);
   yield* write(round, 2);
 }

@@ -6,7 +6,7 @@ import { admit, outsiders } from './actions.ts';
 import { loseFirstLeader, loseSecondLeader } from './brief-leaders.ts';
 import { elect, loseLeader } from './election.ts';
 import { type Absence, isAway } from './leaving.ts';
-import { DELAY, RESET } from './levels.ts';
+import { DELAY, NO_NAMES, RESET } from './levels.ts';
 import { aimAtCatchUp, hitCatchUp } from './messages.ts';
 import { type Reading, shortTimeoutUs, write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
@@ -43,13 +43,15 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
   round.absent.clear();
   round.clients.isWorking = traffic === 'usual';
   const hasLink = link === 'reset' ? resetConnections(round, node) : slow === undefined || round.hasHit(slow);
-  round.reach('link', lags && hasLink);
+  const lookups = link === 'no-names' ? restartWithoutNames(round, node) : undefined;
+  round.reach('link', lags && hasLink && lookups === undefined);
   round.reach('traffic', lags && (traffic !== 'reads' || reading.reads > 0));
   const isThere = catchUpTest(round, node, committed);
   const ofLeaders = lost ? elect(round, lost, node, reading) : first && loseSecondLeader(round, first);
   const isDisturbed = yield* ofLeaders ?? disturb(round, node, isThere, hitsBefore);
   round.reach('back', lags && (back === 'clean' || isDisturbed));
   const hasCaughtUp = yield* catchUp(round, isThere);
+  if (lookups !== undefined) round.reach('link', lags && round.hasHit(lookups));
   reading.isOver = true;
   round.clients.isWorking = false;
   round.end(...round.labels);
@@ -95,6 +97,14 @@ function resetConnections(round: Round, node: Machine): boolean {
   const label = round.inject(RESET, [node], { connections: 'all' }, 0);
   round.end(label);
   return round.hasHit(label) || !node.isUp || node.startedUs === round.nowUs;
+}
+
+/** Many programs look the names of their peers up only as they start. Returns the label of the fault of the lookups. */
+function restartWithoutNames(round: Round, node: Machine): string {
+  const { timings, draw } = round;
+  const label = round.inject(NO_NAMES, [node], { hangs: draw.int(0, 1) }, timings.startUs + timings.writesUs(1));
+  if (node.isUp && node.startedUs < round.nowUs) round.kill(node);
+  return label;
 }
 
 /** Returns whether a fault has hit the node before it was seen to have caught up. */

@@ -3,6 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { avoids } from '../../plan/avoided.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
+import { isAllowed } from '../../plan/message-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { type Dimension, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
 import type { Message } from '../../sim/api.ts';
@@ -47,6 +48,8 @@ export class Round {
   /** The nodes that it has taken away, and the client that hears no answers. */
   readonly absent = new Set<Machine>();
   readonly labels: string[] = [];
+  /** Those of the faults that outlast the node's return. `end` leaves them in force. */
+  readonly outlasting = new Set<string>();
   /** Those of the message points that it has chosen. A hold may outlast the step in which it began. */
   readonly messageLabels: string[] = [];
   /** Lets its code go on right after the present event. */
@@ -133,7 +136,7 @@ export class Round {
     const { nemesis } = this.engine;
     const label = innerLabel(this.label, this.labels.length + 1);
     this.labels.push(label);
-    if (kind !== SWEEP && !this.kinds.includes(kind)) return label;
+    if (kind !== SWEEP && !isAllowed(kind, this.kinds)) return label;
     nemesis.inject({
       label,
       kind,
@@ -155,7 +158,7 @@ export class Round {
   }
 
   end(...labels: readonly string[]): void {
-    for (const label of labels) this.engine.mend(label);
+    for (const label of labels) if (!this.outlasting.has(label)) this.engine.mend(label);
   }
 
   cut(node: Machine, direction = 'both', forUs: Us = Infinity): string {

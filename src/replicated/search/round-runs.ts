@@ -3,10 +3,21 @@ import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { EVERYBODY } from '../../faults/script.ts';
 import { Targets } from '../../faults/search/targets.ts';
 import { OF_CLUSTERS } from '../../faults/search/weights.ts';
+import { triedMessagesOf } from '../../plan/message-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import { type Choices, DIMENSIONS, type Dimension, type Levels, PLAIN, ROUND, roundsIn } from '../../plan/rounds.ts';
+import {
+  type Choices,
+  DIMENSIONS,
+  type Dimension,
+  hitsMessages,
+  type Levels,
+  PLAIN,
+  ROUND,
+  roundsIn,
+} from '../../plan/rounds.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { type Stream, stream } from '../../sim/random.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import { ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
@@ -14,12 +25,13 @@ import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner
 import { actionsOf, kindsOfWay, possibleLevels } from '../rounds/levels.ts';
 import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
+import { partsOfShortRun } from './short-runs.ts';
 
 const STRATEGY = 'rounds';
 /** Command lines and policies may have this name. It also names the random stream, so that seeds keep their plans. */
 const FORMER_NAME = 'returns';
 /** These ways take any node away at once. A leader with a tail is cut off anyway. */
-export const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
+const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
 
 /**
  * The three hard ways to repair a log: cut its tail off, replace it by a snapshot, or both. Many levels undo these, as when
@@ -28,17 +40,48 @@ export const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as
 const REPAIRS: readonly Partial<Choices>[] = [
   // Further writes would soon bring a snapshot, which covers the repaired part of the log.
   { who: ['short-tail'], writes: ['few'], request: ['in-flight'], members: ['same'], traffic: ['idle', 'reads'] },
-  { who: ['follower'], writes: ['many'], request: ['in-flight'], away: [...AT_ONCE, 'deaf'] },
+  {
+    who: ['follower'],
+    writes: ['many'],
+    request: ['in-flight'],
+    away: [...AT_ONCE, 'deaf'],
+    // No other round is sure to have a snapshot under one leader, which outdates the held messages.
+    messages: ['after-return'],
+  },
   { who: ['long-tail'], writes: ['many'], link: ['reset'] },
 ];
 const IN_REPAIRS: Partial<Choices> = {
   away: [...AT_ONCE, 'network', 'slow'],
   action: ['none'],
   leader: ['same'],
-  back: ['clean', 'cut', 'kill', 'crash-points', 'election'],
+  link: ['fast', 'slow', 'reset'],
+  back: ['clean', 'cut', 'kill', 'crash-points', 'election', 'messages'],
   restart: ['yes'],
 };
 const ROUNDS = 2 * REPAIRS.length;
+/** A round with its check takes about so long. */
+const ROUND_US: Us = 8 * SECOND;
+
+const OF_MESSAGES = 'messages';
+/** A restart or a new leader would cure what a lost message has done, before the check after the round sees it. */
+const UNDER_ONE_LEADER: Partial<Choices> = {
+  away: AT_ONCE,
+  request: ['none', 'in-flight'],
+  action: ['none'],
+  leader: ['same'],
+  back: ['messages'],
+  restart: ['no'],
+  proof: ['converge'],
+};
+const MESSAGE_PATTERNS: readonly Partial<Choices>[] = [
+  { ...UNDER_ONE_LEADER, who: ['follower'], writes: ['many'], members: ['same'] },
+  { ...UNDER_ONE_LEADER, writes: ['few'] },
+  { back: ['messages'] },
+  { back: ['late-message'], away: AT_ONCE, action: ['none'] },
+  // The connections of the old leader must outlast its absence, or the held message would go nowhere.
+  { who: ['leader'], request: ['held'], away: ['cut', 'pause'], action: ['none'], writes: ['few'], back: ['messages'] },
+  { request: ['held'] },
+];
 
 /** A dimension keeps all its levels if it has none of the wanted ones. */
 function narrowed(choices: Choices, wanted: Partial<Choices>): Choices {
@@ -53,22 +96,16 @@ function narrowed(choices: Choices, wanted: Partial<Choices>): Choices {
 export class RoundPlans {
   private readonly repertoire: Repertoire;
   private readonly possible: Choices;
-  /** The same with the levels that hit messages. Those make a run dearer, so they have a source of their own. */
-  private readonly all: Choices;
 
   constructor(repertoire: Repertoire) {
     const { ground, transfers } = repertoire;
     this.repertoire = repertoire;
-    const observed = {
+    this.possible = possibleLevels(ground.definition, {
       hasLeader: ground.baseline.hasLeader === true,
       hasCrashPoints: new CrashPlans(ground).areWanted,
       hasTransfer: transfers.length > 0,
-    };
-    this.possible = possibleLevels(ground.definition, observed);
-    // Only programs are exposed to faults of their own, and only they have sockets.
-    this.all = possibleLevels(ground.definition, {
-      ...observed,
-      hasMessagePoints: ground.baseline.exposed !== undefined,
+      // Only programs are exposed to faults of their own.
+      hasSockets: ground.baseline.exposed !== undefined,
     });
   }
 
@@ -78,36 +115,52 @@ export class RoundPlans {
     return moves.nodes.length >= 3 && absences.length + endings.length > 0;
   }
 
-  get canHitMessages(): boolean {
-    return this.arePossible && this.all.back.includes('messages');
-  }
-
-  /** Without `given`, the levels follow from the seed alone. */
-  strategy(given?: readonly Levels[]): Strategy {
+  /** Without `given`, the levels follow from the seed alone. `targets` has the tries of the message points. */
+  strategy(given?: readonly Levels[], targets = new Targets()): Strategy {
     const plan = (blank: RunPlan): RunPlan => {
       const draw = stream(blank.seed, FORMER_NAME);
-      const rounds = given ?? this.choose(new CoveringArray(), draw, new Targets());
+      const rounds = given ?? this.choose(new CoveringArray(), draw, targets);
       const faults = rounds.map((levels, at) => this.faultOf(levels, at, draw));
-      return this.repertoire.moves.withTime({ ...blank, faults, rarities: true, settings: this.settings(draw) });
+      const messageTries = Object.fromEntries(targets.all('message point').map(({ key, tries }) => [key, tries]));
+      const settings = this.settings(draw);
+      const choosing = faults.some(hitsMessages) && { messageTries };
+      return this.repertoire.moves.withTime({ ...blank, faults, rarities: true, settings, ...choosing });
     };
     return { name: STRATEGY, formerName: FORMER_NAME, share: 0, isLong: true, plan };
   }
 
-  choose(array: CoveringArray, draw: Stream, targets: Targets): Levels[] {
-    const rounds: Levels[] = [];
-    for (const repair of draw.shuffle(REPAIRS)) {
-      rounds.push(array.next(narrowed(this.choicesAfter(rounds), { ...IN_REPAIRS, ...repair }), draw, targets));
-      rounds.push(array.next(this.choicesAfter(rounds), draw, targets));
-    }
-    return rounds;
+  /** Each of its rounds hits message points. Undefined unless the config allows those. */
+  messageStrategy(): Strategy | undefined {
+    if (!this.arePossible || !this.possible.back.includes('messages')) return undefined;
+    const plan: Strategy['plan'] = (blank, turn) => {
+      const draw = stream(blank.seed, OF_MESSAGES);
+      const rounds = this.fitting(draw.shuffle(MESSAGE_PATTERNS), new CoveringArray(), draw, new Targets());
+      return this.strategy(rounds).plan(blank, turn);
+    };
+    return { name: OF_MESSAGES, share: 0, isLong: true, plan };
   }
 
-  /** One round for each pattern. */
-  withMessages(patterns: readonly Partial<Choices>[], array: CoveringArray, draw: Stream, targets: Targets): Levels[] {
-    const { request, back } = this.all;
+  choose(array: CoveringArray, draw: Stream, targets: Targets, count = ROUNDS): Levels[] {
+    const patterns = draw.shuffle(REPAIRS).flatMap((repair) => [{ ...IN_REPAIRS, ...repair }, {}]);
+    return this.fitting(patterns.slice(0, count), array, draw, targets);
+  }
+
+  /** The first runs of a costly system have fewer rounds. `earlier` counts the runs before this one. */
+  countAfter(earlier: number): number {
+    const pairs = partsOfShortRun(this.repertoire.ground, 2 * ROUND_US);
+    return Math.min(ROUNDS, 2 * (pairs + earlier));
+  }
+
+  /** One round for each pattern. The levels that it does not name are free. */
+  private fitting(
+    patterns: readonly Partial<Choices>[],
+    array: CoveringArray,
+    draw: Stream,
+    targets: Targets,
+  ): Levels[] {
     const rounds: Levels[] = [];
-    for (const pattern of draw.shuffle(patterns))
-      rounds.push(array.next(narrowed({ ...this.choicesAfter(rounds), request, back }, pattern), draw, targets));
+    for (const pattern of patterns)
+      rounds.push(array.next(narrowed(this.choicesAfter(rounds), pattern), draw, targets));
     return rounds;
   }
 
@@ -175,6 +228,7 @@ export class RoundRuns implements Deriver {
   private readonly planOf: PlanOf;
   private readonly array = new CoveringArray();
   private readonly underWay = new Map<string, readonly Levels[]>();
+  private runs = 0;
 
   constructor(plans: RoundPlans, planOf: PlanOf) {
     this.plans = plans;
@@ -186,12 +240,13 @@ export class RoundRuns implements Deriver {
     for (const key of tried) targets.get('levels', key).reach(1).try();
     for (const round of this.underWay.get(lesson.derived ?? '') ?? []) this.array.settle(round, tried);
     this.underWay.delete(lesson.derived ?? '');
+    for (const [key, count] of triedMessagesOf(lesson)) targets.get('message point', key).reach(count).try(count);
   }
 
   derive(name: string, drawOf: (label: string) => Stream, targets: Targets): RunPlan {
     const draw = drawOf(this.kind);
-    const rounds = this.plans.choose(this.array, draw, targets);
+    const rounds = this.plans.choose(this.array, draw, targets, this.plans.countAfter(this.runs++));
     this.underWay.set(name, rounds);
-    return this.planOf(this.plans.strategy(rounds), draw.int(1, 0x7fff_ffff));
+    return this.planOf(this.plans.strategy(rounds, targets), draw.int(1, 0x7fff_ffff));
   }
 }

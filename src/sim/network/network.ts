@@ -16,8 +16,8 @@ const LOOPBACK_US: Us = 5;
 /** Why a message vanished: `b` of a drop's trace record. The numbers enter the hash. */
 const DROP = { loss: 1, cut: 2, queue: 3, rule: 4, checksum: 5, cutInFlight: 6 } as const;
 
-/** What a rule says of a message: no opinion, drop it, or deliver it this many µs later than otherwise. */
-export type Fate = 'pass' | 'drop' | Us;
+/** What a rule says of a message: no opinion, drop it, keep it for `release`, or deliver it this many µs later than otherwise. */
+export type Fate = 'pass' | 'drop' | 'keep' | Us;
 
 /** A deterministic rule; `attempt` is the number of earlier sends of this identity on this link (R20). */
 export type FateRule = (from: number, to: number, message: Message, attempt: number) => Fate;
@@ -108,6 +108,7 @@ export class Network {
         this.drop(link, message, DROP.rule, 'rule');
         return;
       }
+      if (fate === 'keep') return;
       if (fate !== 'pass') extraUs = fate;
     }
     if (link.cutCount > 0) {
@@ -254,6 +255,12 @@ export class Network {
     link.duplicated++;
     link.inFlight++;
     this.core.schedule(this.core.nowUs + delayUs, EVENT.message, to, from, 0, message);
+  }
+
+  /** A message that a rule has kept goes on its way. A cut link stops it as it arrives. */
+  release(from: number, to: number, message: Message): void {
+    const link = this.link(from, to);
+    this.carry(link, message, link.attempts.next(message.tag, message.id0, message.id1), 0);
   }
 
   private isDirect(from: number, to: number): boolean {
