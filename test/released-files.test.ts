@@ -136,7 +136,7 @@ describe('with Linux programs', () => {
     expect(bugReport).toMatch(/are the present ones.*restore = <left out>/s);
     const texts = [bugReport, await printed(cwd, 'report bundle.json --format json', 0)];
     rmSync(join(cwd, 'bundle.recording'));
-    texts.push(await printed(cwd, 'report bundle.json --format markdown --no-config', 0));
+    texts.push(await printed(cwd, 'report bundle.json --format markdown', 0));
     // This writes the bundles of the database again.
     texts.push(await printed(cwd, 'report campaigns.db --format json', 0));
     for (const name of globSync('**/runs/*.json', { cwd })) texts.push(readFileSync(join(cwd, name), 'utf8'));
