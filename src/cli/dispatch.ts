@@ -15,6 +15,7 @@ import { ignoreUserError, isNoSpace, isUserError, noSpaceError } from '../plan/u
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
+import { withoutEarlierFiles } from './earlier-files.ts';
 import { mayBeBugReport } from './report/options.ts';
 import type { CommandOutput } from './terminal/output.ts';
 import { displayOf } from './terminal/progress.ts';
@@ -34,7 +35,7 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
       case 'command': {
         // Workers inherit the variable.
         if (line.emulates) process.env['FIREDRILL_EMULATE'] = '1';
-        const command = (await import('./hashes.ts')).withPaths(line.command);
+        const command = (await import('./hashes.ts')).withPaths(await withoutEarlierFiles(line.command));
         return await startInTime(command, line.places, line.isVerbose ? { ...out, isVerbose: true } : out, versions);
       }
     }
@@ -116,12 +117,7 @@ async function start(
   const run = async (): Promise<number> => {
     // Listing a corpus needs no run without faults either.
     const name = command.name === 'corpus' && command.options.action === 'list' ? 'list' : command.name;
-    await loadConfig(name, places, tell, await adderOf(command, tell)).catch(async (error) => {
-      const { withdrawAttestation } = await import('../commands/gate/withdraw.ts');
-      if (command.name === 'gate' && command.options.verify === undefined)
-        withdrawAttestation(command.options.out, command.options.accepted);
-      throw error;
-    });
+    await loadConfig(name, places, tell, await adderOf(command, tell));
     const doing = SILENT.get(command.name);
     if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
     return runCommand(command, out, engine).catch(blameConfig);

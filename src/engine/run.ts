@@ -83,7 +83,7 @@ export function runSystem(
   if (isCutShort) for (const check of engine.lastChecks) check();
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
-    result: result(plan, engine, { ...ending, vacuous: engine.doubt || ending.vacuous }, options.coverage ?? false),
+    result: result(plan, engine, ending, options.coverage ?? false),
     records: engine.world.trace.records,
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,
@@ -182,13 +182,15 @@ function namedProperty({ plan, findings }: Engine): string {
 
 /** Why nothing was proved, in one line. Modelled bytes are the same on every machine, so they may stand in a result. */
 function pendingText(
-  { budget, memory, subject, limitReached }: Engine,
+  { budget, memory, subject, limitReached, doubt }: Engine,
   reason: InconclusiveReason | '',
   ending: Ending,
 ): string {
   switch (reason) {
     case 'vacuous':
       return ending.vacuous;
+    case 'undecided':
+      return doubt;
     case 'out-of-budget':
       if (limitReached !== '') return `the run was given up, because ${limitReached}`;
       return subject.undecided?.() === true && subject.drive !== undefined ? ending.vacuous : ending.pending;
@@ -205,6 +207,13 @@ function pendingText(
   }
 }
 
+/** What a run has left open, whether or not it has failed. A doubt comes before what a policy may allow by default. */
+function openReason({ exhausted, doubt, subject }: Engine): InconclusiveReason | '' {
+  if (exhausted === 'crashed') return exhausted;
+  if (doubt !== '') return 'undecided';
+  return exhausted || (subject.undecided?.() === true ? 'out-of-budget' : '');
+}
+
 function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean): RunResult {
   const { world, subject, nemesis } = engine;
   // An async `atEnd` reports until now, and later harm names the run.
@@ -215,9 +224,9 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
   const failed = found && !outOfModel;
   let verdict: Verdict = failed ? 'failed' : 'passed';
   let reason: InconclusiveReason | '' = '';
+  const open = openReason(engine);
   if (outOfModel) reason = 'out-of-model';
-  else if (!failed && engine.exhausted !== '') reason = engine.exhausted;
-  else if (!failed && subject.undecided?.() === true) reason = 'out-of-budget';
+  else if (!failed && open !== '') reason = open;
   else if (!failed && ending.excused.length > 0) reason = 'excused';
   else if (!failed && ending.vacuous !== '') reason = 'vacuous';
   if (reason !== '') verdict = 'inconclusive';
@@ -247,5 +256,6 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
     ...(plan.alerts === null || nemesis.firstFiredUs < 0 ? {} : { firstFaultUs: nemesis.firstFiredUs }),
     pending: pendingText(engine, reason, ending),
     ...(reason === 'out-of-budget' && engine.limitReached !== '' && { isGivenUp: true }),
+    ...(failed && open !== '' && { leftOpen: { reason: open, pending: pendingText(engine, open, ending) } }),
   };
 }

@@ -35,7 +35,16 @@ export function shownArgs(args: Finding['args']): [name: string, value: number |
 }
 
 /** Why a run proved nothing. */
-export type InconclusiveReason = 'vacuous' | 'excused' | 'out-of-budget' | 'out-of-model' | 'crashed' | 'hung';
+export const INCONCLUSIVE_REASONS = [
+  'vacuous',
+  'undecided',
+  'excused',
+  'out-of-budget',
+  'out-of-model',
+  'crashed',
+  'hung',
+] as const;
+export type InconclusiveReason = (typeof INCONCLUSIVE_REASONS)[number];
 
 /** A run that gave no result, or ran out of its modelled memory. It is counted apart, and the command ends with 70. */
 export function isLost({ reason }: { readonly reason: string }): boolean {
@@ -130,4 +139,6 @@ export interface RunResult extends WithFacts {
   readonly pending: string;
   /** A program has passed a limit of the simulation, which `pending` names. */
   readonly isGivenUp?: true;
+  /** Of a failed run: why it would be inconclusive without its failure. Accepting the failure does not settle that. */
+  readonly leftOpen?: { readonly reason: InconclusiveReason; readonly pending: string };
 }

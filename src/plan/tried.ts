@@ -5,6 +5,7 @@ import { readBackOf } from './facts/facts.ts';
 
 export interface JudgedFacts extends WithFacts {
   readonly verdict?: string;
+  readonly reason?: string;
   /** The run has failed, and all of its failures are accepted or waived. */
   readonly isAccepted?: boolean | undefined;
 }
@@ -46,15 +47,4 @@ export class LastChecks {
     const runs = this.cutShort === 1 ? '1 run' : `${this.cutShort} runs`;
     return `no run reached its last checks, because an accepted failure ended ${runs} before them; fix that failure, or search without the faults that cause it`;
   }
-}
-
-/** The search has derived this run for a fault that then did not come. That costs time, but says nothing against the system. */
-export function hasMissedAim({
-  derived,
-  reason,
-}: {
-  readonly derived?: string | undefined;
-  readonly reason: string;
-}): boolean {
-  return derived !== undefined && reason === 'vacuous';
 }

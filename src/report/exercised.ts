@@ -136,8 +136,10 @@ export class ExerciseSum {
       if (mark.startsWith(FAULT_MARK)) this.faults.set(mark, (this.faults.get(mark) ?? 0) + count);
     if (run.facts === undefined) return this;
     // Overlaps and actions count only in a run that has tried its faults.
-    if (isTried) this.sum.addAll(facts, [...SUMMED, 'overlaps']);
-    else this.sum.addAll({ ...facts, actions: 0, disturbedActions: 0 }, SUMMED);
+    // The exit that a run could not decide is among its excused ones, and must not be listed as allowed.
+    const kinds = run.reason === 'undecided' ? SUMMED.filter((kind) => !kind.startsWith('excused')) : SUMMED;
+    if (isTried) this.sum.addAll(facts, [...kinds, 'overlaps']);
+    else this.sum.addAll({ ...facts, actions: 0, disturbedActions: 0 }, kinds);
     for (const { route, count } of facts.changingRoutes ?? [])
       this.sum.add('changingRoutes', { route: this.listed(route) }, count);
     for (const { status, route, count } of facts.requests ?? [])

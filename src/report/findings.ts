@@ -17,7 +17,8 @@ function meaningOf(property: string, system = ''): string | undefined {
 }
 
 const REASON: Readonly<Record<InconclusiveReason, string>> = {
-  vacuous: 'what the run is about did not happen or cannot be decided, so the run proves nothing',
+  vacuous: 'what the run is about did not happen, so the run proves nothing',
+  undecided: 'something happened that may be a failure, and the run cannot decide it',
   excused: 'the faults made recovery impossible, and an injected fault accounts for every missing copy',
   'out-of-budget': 'the limit of events or of simulated time ended the run first',
   'out-of-model': 'a property failed after a fault had broken an assumption of the model (--unrestricted)',

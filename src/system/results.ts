@@ -98,13 +98,19 @@ export interface RaceSearch {
 /** The result of `explore` when nothing failed, except what is accepted. */
 export interface Explored {
   readonly passed: number;
-  /** Inconclusive runs, mostly because no fault took effect. They were checked like the others, but prove less. */
+  /** Seeds in which no fault took effect. They were checked like the others, but prove less. */
   readonly vacuous: number;
   /** Runs that the search has derived from others, and made in addition to the seeds. */
   readonly derived: number;
   /** Runs that ended in an accepted failure. They do not count as passed. */
   readonly accepted: number;
   readonly acceptedFailures: readonly AcceptedFailure[];
+  /** How each run has ended. `unfinished` counts those that the time limit has cut off. */
+  readonly outcomes: {
+    readonly seeds: Readonly<Record<'passed' | 'accepted' | 'vacuous', number>>;
+    readonly derived: Readonly<Record<'passed' | 'accepted' | 'vacuous', number>>;
+    readonly unfinished: number;
+  };
   /** Passes of the clients' work in which a fault took effect. A run has one, or as many as `episodes` says. */
   readonly episodes: number;
   readonly events: number;

@@ -6,6 +6,7 @@ import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import type { FuzzProgressState } from '../../src/commands/fuzz/meter.ts';
 import { fuzzReport, type ReportParts } from '../../src/commands/fuzz/report.ts';
 import type { CampaignSummary } from '../../src/commands/totals/campaign-summary.ts';
+import { exitOfOutcome } from '../../src/plan/outcome.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
 
 const state: FuzzProgressState = {
@@ -79,6 +80,8 @@ const summary: CampaignSummary = {
   inconclusive: 4,
   unexpected: 0,
   byReason: { excused: 2, 'out-of-model': 1, vacuous: 1 },
+  outcomes: { passed: 996, vacuous: 1, excused: 2, 'out-of-model': 1 },
+  objections: [],
   bars: [
     { reason: 'vacuous', runs: 1, share: 0.001, barShare: 0.005, within: true },
     { reason: 'excused', runs: 2, share: 0.002, barShare: 0.025, within: true },
@@ -154,13 +157,14 @@ describe('the report of a campaign', () => {
   });
 
   it.each([
-    ['nothing', {}, 0],
-    ['an undeclared failure', { failed: 1, unexpected: 1 }, 1],
-    ['too many vacuous runs', { bars: [{ ...summary.bars[0]!, within: false }] }, 2],
-    ['nondeterminism', { nondeterministic: [odd], unexpected: 1 }, 3],
-    ['a run that hung', { lost: [odd], nondeterministic: [odd], unexpected: 1 }, 70],
-  ])('exits by R31: %s', (_what, changes, code) => {
-    expect(fuzzReport(with_(changes)).exitCode).toBe(code);
+    ['nothing', [], 0],
+    ['an undeclared failure', ['failed'], 1],
+    ['too many vacuous runs', ['vacuous'], 2],
+    ['nondeterminism', ['failed', 'nondeterministic'], 3],
+    ['a run that hung', ['failed', 'lost', 'nondeterministic'], 70],
+  ] as const)('exits by R31: %s', (_what, outcomes, code) => {
+    const objections = outcomes.map((outcome) => ({ outcome, runs: 1, exitCode: exitOfOutcome(outcome, () => false) }));
+    expect(fuzzReport(with_({ objections })).exitCode).toBe(code);
   });
 
   it('exits 64 where a bundle could not be written', () => {

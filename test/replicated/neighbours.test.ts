@@ -176,9 +176,10 @@ describe('another failure', () => {
   });
 
   it('does not if it is accepted, unless it ends every run at some pass', async () => {
-    const isAccepted = () => true;
-    expect((await retested(FORMER, rareLoss, { isAccepted })).answer).toBe('passes');
-    expect(await retested(FORMER, lossAt(3), { isAccepted })).toMatchObject({ answer: 'unsure', unchecked: PUT });
+    const { id } = await systemOf(storeSystem({ kind: 'key-value' }, ''));
+    const waivers = [{ scenario: `${id}-swarm`, signature: 'INV-WORKLOAD @ x', reason: 'known' }];
+    expect((await retested(FORMER, rareLoss, { waivers })).answer).toBe('passes');
+    expect(await retested(FORMER, lossAt(3), { waivers })).toMatchObject({ answer: 'unsure', unchecked: PUT });
   });
 });
 

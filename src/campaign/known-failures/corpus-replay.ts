@@ -61,7 +61,7 @@ export async function runCorpus(
     const instead = own !== undefined && failed === own ? insteadOfPassing(own) : document.text;
     if (outcome === 'kept' && entry.quick === undefined && tested.quickForm.length > 0)
       onProof?.(name, tested.quickForm);
-    const shown = failed ?? tested.open ?? other;
+    const shown = failed ?? tested.open ?? tested.undecided[0] ?? other;
     add({
       name,
       expect: entry.expect,
@@ -109,7 +109,8 @@ function insteadOfFailing(
       each.property === property && (site === '' || covers(site, each.site) || site === each.args['formerSite']),
   );
   if (!isFound) return `it ${ending(result!)}`;
-  return honest?.verdict === 'failed' ? `without the mutant it ${ending(honest)}` : '';
+  const isOpen = honest?.verdict === 'failed' || honest?.reason === 'undecided' || honest?.reason === 'out-of-budget';
+  return isOpen ? `without the mutant it ${ending(honest)}` : '';
 }
 
 function ending(result: RunResult): string {
@@ -119,6 +120,6 @@ function ending(result: RunResult): string {
     case 'failed':
       return `failed with ${signatureOf(result)}`;
     case 'inconclusive':
-      return `proved nothing: ${result.reason}`;
+      return `proved nothing: ${result.reason}${result.reason === 'vacuous' || result.pending === '' ? '' : ` (${result.pending})`}`;
   }
 }

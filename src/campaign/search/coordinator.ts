@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { RunFeedback } from '../../engine/deriver.ts';
+import { isInQuestion } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -8,12 +9,12 @@ import { type OwedRun, owedRuns } from '../known-failures/accepted-later.ts';
 import { wasAccepted } from '../known-failures/accepted-runs.ts';
 import { rangesOf, type Slot } from '../order.ts';
 import { SecondRuns, sameOutcome, secondRun } from '../settle/second-run.ts';
-import { type FirstRun, type Settled, settle } from '../settle/settle.ts';
+import { decidingRun, type FirstRun, outcomeAlone, type Settled, settle } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
 import { type CampaignStore, FIRST_INDEX } from '../storage/database/campaign-store.ts';
 import type { RunRow } from '../storage/database/rows.ts';
 import { asUnrepeated } from '../storage/run-row.ts';
-import { decidingRun, settledRow } from '../storage/settled-row.ts';
+import { settledRow } from '../storage/settled-row.ts';
 import { GENERATION } from '../strategy.ts';
 import { GRACE_MS } from '../time-limit.ts';
 import { type CampaignEngine, type RangeJob, runSingle, workersOf } from '../workers/engine.ts';
@@ -70,6 +71,10 @@ export interface CampaignEnd {
   readonly isCutOff?: true;
   /** Plans that are not stored, because the run behind their accepted failure had not ended. */
   readonly owed?: number;
+  /** Runs that the time limit has cut off. */
+  readonly unfinished?: number;
+  /** Seeds that ran before their turn, and are not stored although they have failed or left something open. */
+  readonly unjudged?: number;
   /** The index after the last stored one. */
   readonly storedTo: number;
 }
@@ -93,7 +98,10 @@ export class Coordinator {
   private readonly owing = new Set<number>();
   /** The first runs of seeds that have begun before their turn, by seed. */
   private readonly ahead = new Map<number, Promise<readonly PoolRun[]>>();
+  private readonly aheadInQuestion = new Set<number>();
   private jobsUnderWay = 0;
+  private firstRunsUnderWay = 0;
+  private unfinished = 0;
   /** The failures that an earlier session could not repeat. */
   private readonly unrepeated: ReadonlyMap<number, RunRow>;
   private failure: unknown;
@@ -126,7 +134,7 @@ export class Coordinator {
           slots.filter((slot) => !this.recall(slot)),
           goOn,
         ),
-      runAhead: (slot) => this.ahead.set(slot.seed, this.firstRuns([slot])).get(slot.seed)!,
+      runAhead: (slot) => this.runAhead(slot),
       hasIdleWorker: () => this.jobsUnderWay < workersOf(engine),
       isOver: () => isOver() && !this.stored.has(search.count),
       signal,
@@ -151,6 +159,7 @@ export class Coordinator {
     let storedTo = 0;
     for (const index of this.stored) storedTo = Math.max(storedTo, index + 1);
     const owed = this.owing.size;
+    const unjudged = [...this.aheadInQuestion].filter((seed) => this.ahead.has(seed)).length;
     const isAbandoned =
       this.isAbandoned ||
       (this.hasWithdrawn && ((storedTo === 0 && !isCutOff) || this.task.engine.isDeserted === true));
@@ -158,6 +167,8 @@ export class Coordinator {
       complete,
       storedTo,
       ...(owed > 0 && { owed }),
+      ...(unjudged > 0 && { unjudged }),
+      ...(this.unfinished > 0 && { unfinished: this.unfinished }),
       ...(isAbandoned && { isAbandoned }),
       ...(isCutOff && { isCutOff }),
     };
@@ -175,6 +186,7 @@ export class Coordinator {
     engine.withdraw?.();
     this.isAbandoned = engine.isDeserted === true;
     this.isCutOff = performance.now() >= endsMs + GRACE_MS && this.owing.size === 0;
+    if (this.isCutOff) this.unfinished ||= this.firstRunsUnderWay;
     if (this.isAbandoned || this.isCutOff) this.broken.abort();
   }
 
@@ -188,6 +200,12 @@ export class Coordinator {
       this.earlier = new Map(store.runs(id, index, index + GENERATION).map((row) => [row.index, row]));
     search.report(slot, outcomeOf(this.earlier.get(index)!));
     return true;
+  }
+
+  private async runAhead(slot: Slot): Promise<void> {
+    const [run] = await this.ahead.set(slot.seed, this.firstRuns([slot])).get(slot.seed)!;
+    if (run && isInQuestion(outcomeAlone(run.result, this.task.accepted?.inForce ?? [])))
+      this.aheadInQuestion.add(slot.seed);
   }
 
   private runBatch(slots: readonly Slot[], goOn: () => void): Promise<unknown> {
@@ -204,6 +222,7 @@ export class Coordinator {
   private firstRuns(range: readonly Slot[]): Promise<readonly PoolRun[]> {
     const { name, plans, search } = this.task;
     const { scenario, variant, seed, index, derived } = range[0]!;
+    this.firstRunsUnderWay += range.length;
     return this.runJob({
       campaign: name,
       firstIndex: index,
@@ -212,7 +231,7 @@ export class Coordinator {
         ? { kind: 'plans', plans: range.map((slot) => search.planOf(slot)) }
         : { kind: 'seeds', scenario, variant, seedFrom: seed, ...plans },
       priority: 'rest',
-    });
+    }).finally(() => (this.firstRunsUnderWay -= range.length));
   }
 
   /** A further run for an index. Its name tells it from the first one on a queue. */

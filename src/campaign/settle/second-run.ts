@@ -21,10 +21,10 @@ export class SecondRuns {
 
   /**
    * `first`: no earlier run is known to have its failure. `sample`: chosen by its index, so that the choice depends
-   * on no worker. A run that was lost was already tried twice.
+   * on no worker. A run that was lost was already tried twice. A doubt must not wait, because an interrupt would drop it.
    */
   reasonFor(index: number, result: RunResult, isAccepted = false): 'first' | 'sample' | undefined {
-    if (isLost(result)) return undefined;
+    if (result.verdict === 'inconclusive' && result.reason !== 'vacuous') return undefined;
     if (result.verdict !== 'failed') return isSampled(index, ONE_IN) ? 'sample' : undefined;
     // Reports list one failure for each of these. The lines around a message, and what else has failed, vary for one bug.
     const group = `${result.plan.scenario} ${isExpected(result)} ${isAccepted} ${narrowSignatureOf(result)}`;

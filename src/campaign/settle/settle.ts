@@ -1,6 +1,8 @@
 /** The one way from a plan to a result that counts. `fuzz`, `gate` and `explore` differ only in where the runs are made. */
 import { systemOf } from '../../engine/systems/known.ts';
+import { worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { type EndedRun, exitOfOutcome, type Outcome, outcomeOf } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
 import { NONDETERMINISM, type RunRecord, recordOf } from '../../plan/run-record.ts';
@@ -41,8 +43,9 @@ export interface Settling {
 
 /** Runs a plan, confirms the result, and looks behind an accepted failure. Nothing is owed for the plan afterwards. */
 export async function settle(plan: RunPlan, how: Settling, isOwed = false): Promise<Settled> {
-  const first = named(await how.run(plan, isOwed), how.waivers);
-  const { result, isAccepted } = first;
+  const found = named(await how.run(plan, isOwed), how.waivers);
+  const { result, isAccepted } = found;
+  const first = withoutAccepted(found);
   const spared = sparedPlan(how.waivers, { ...result, isAccepted }, () => result.plan);
   const [behind, second] = await Promise.all([
     spared === undefined ? [] : settle({ ...spared, derived: how.sparedName }, how, true),
@@ -60,6 +63,14 @@ function named(run: PoolRun, waivers: readonly Waiver[]): FirstRun {
     result: withOpenFirst(run.result, isWaived),
     isAccepted: failures.length > 0 && failures.every(isWaived),
   };
+}
+
+/** An entry accepts its failure, and nothing else. If the run has also left something open, it ends by that. */
+function withoutAccepted(first: FirstRun): FirstRun {
+  const { leftOpen, ...result } = first.result;
+  if (!first.isAccepted || leftOpen === undefined) return first;
+  const open: RunResult = { ...result, ...leftOpen, verdict: 'inconclusive', property: '', findings: [] };
+  return { run: first.run, result: open, isAccepted: false };
 }
 
 /** Whether the second run has ended differently (R28). One that has lost its worker shows no difference. */
@@ -88,8 +99,19 @@ export function confirmedEnd(confirmed: Omit<ConfirmedRun, 'isAccepted'>): {
   return { judged, end: { verdict, reason, property, expected } };
 }
 
-/** Whether somebody has to look at this run: its failure is not accepted, or it was lost, or it did not repeat. */
-export function needsAttention(each: ConfirmedRun): boolean {
-  const { result, second, isAccepted } = each;
-  return (result.verdict === 'failed' && !isAccepted) || isLost(second?.result ?? result) || hasDrifted(each);
+/** A settled run as a tally takes it. */
+export function endedRun(confirmed: ConfirmedRun): EndedRun {
+  const { judged, end } = confirmedEnd(confirmed);
+  return { ...end, isAccepted: confirmed.isAccepted, derived: judged.plan.derived, why: judged.pending };
+}
+
+/** The run by which a settled plan counts, where only one can. That is the first with the worst outcome. */
+export function decidingRun(settled: Settled): ConfirmedRun {
+  const codes = settled.map((each) => exitOfOutcome(outcomeOf(endedRun(each)), (outcome) => outcome === 'vacuous'));
+  return settled[codes.indexOf(worstExit(codes))]!;
+}
+
+/** The outcome of a run that nobody has settled. */
+export function outcomeAlone(result: RunResult, waivers: readonly Waiver[]): Outcome {
+  return outcomeOf(endedRun({ ...withoutAccepted(named({ result, wallMs: 0 }, waivers)), second: null }));
 }

@@ -61,11 +61,12 @@ export function derivedName(row: Sourced & Partial<Pick<RunRow, 'planJson'>>): s
 /** A failure whose second run was interrupted. A resumed campaign makes that run, and replaces the row. */
 export const asUnrepeated = (row: RunRow): RunRow => ({ ...row, detail: row.detail.replace(/\}$/, UNREPEATED_END) });
 
-function detailText({ verdict, findings, pending, certificates }: RunResult): string {
+function detailText({ verdict, findings, pending, certificates, leftOpen }: RunResult): string {
   if (verdict === 'passed') return '';
   return JSON.stringify({
     findings: findings.slice(0, FINDINGS_MAX),
     pending,
+    ...(leftOpen && { leftOpen }),
     ...(certificates.length === 0 ? {} : { certificates: certificates.slice(0, FINDINGS_MAX) }),
   });
 }

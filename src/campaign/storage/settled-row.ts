@@ -5,14 +5,11 @@ import { countsAsTried } from '../../plan/tried.ts';
 import { withAcceptance } from '../known-failures/accepted-runs.ts';
 import { SEED, type Slot } from '../order.ts';
 import { sameOutcome } from '../settle/second-run.ts';
-import { type ConfirmedRun, needsAttention, type Settled } from '../settle/settle.ts';
+import { decidingRun, type Settled } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
 import { LITERAL } from '../strategy.ts';
 import type { RunRow } from './database/rows.ts';
 import { rowOf } from './run-row.ts';
-
-/** The run that the row shows. */
-export const decidingRun = (settled: Settled): ConfirmedRun => settled.find(needsAttention) ?? settled[0];
 
 export function settledRow(slot: Slot, strategy: string, settled: Settled): RunRow {
   const { run, result, second, isAccepted } = decidingRun(settled);

@@ -5,6 +5,7 @@ import { exploreSeeds } from '../../commands/explore/exploration.ts';
 import { untestedText } from '../../commands/runner/time-limit.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
+import { outcomeWords } from '../../plan/outcome.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
@@ -97,21 +98,31 @@ function variablesOf({ seeds, forMs }: ExploreCommandOptions): Variables {
   };
 }
 
-async function ended(system: string, exploring: Promise<Explored>): Promise<Ended> {
+function otherEnds({ vacuous, accepted }: Explored['outcomes']['seeds']): string[] {
+  return [
+    ...(vacuous === 0 ? [] : [`${vacuous} more proved nothing`]),
+    ...(accepted === 0 ? [] : [`${accepted} ${outcomeWords('accepted')}`]),
+  ];
+}
+
+function derivedLines({ derived: runs, outcomes: { derived } }: Explored): string[] {
+  const ends = derived.passed === runs ? '' : `: ${[`${derived.passed} passed`, ...otherEnds(derived)].join('; ')}`;
+  return runs === 0 ? [] : [`the search also made ${countText(runs, 'derived run')}${ends}`];
+}
+
+export async function ended(system: string, exploring: Promise<Explored>): Promise<Ended> {
   try {
     const explored = await exploring;
-    const idle = explored.vacuous === 0 ? '' : `; ${explored.vacuous} more proved nothing`;
-    const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
-    const derived =
-      explored.derived === 0 ? [] : [`the search also made ${countText(explored.derived, 'derived run')}`];
+    const { seeds, unfinished } = explored.outcomes;
     const doubt =
       explored.passed === 0 && explored.accepted > 0 ? ['no seed passed, so an accepted failure may hide others'] : [];
     const hasSeeds = explored.races === undefined || explored.events > 0;
     const lines = hasSeeds
       ? [
-          `${countText(explored.passed, 'seed')} passed${idle}${known}`,
+          [`${countText(seeds.passed, 'seed')} passed`, ...otherEnds(seeds)].join('; '),
           ...doubt,
-          ...derived,
+          ...derivedLines(explored),
+          ...(unfinished === 0 ? [] : [`${countText(unfinished, 'more run')} ${outcomeWords('unfinished')}`]),
           ...explored.exercised.lines,
         ]
       : [`passed${explored.accepted === 0 ? '' : `, with ${explored.accepted} accepted`}; no seed was run`];

@@ -48,6 +48,8 @@ export function unfinishedLines(report: FuzzReport): string[] {
     runs ? [`${what} because the campaign ended first: ${runs}${resumeAdvice(report, verb)}`] : [];
   return [
     ...line('runs whose accepted failure may hide another,', report.owed, 'checks'),
+    ...line('failed or inconclusive runs that were not stored', report.unjudged, 'repeats'),
+    ...line('runs that were cut off, and have no verdict,', report.unfinished, 'repeats'),
     ...line('failed runs that were not repeated', report.summary.unrepeated, 'repeats'),
   ];
 }
@@ -117,6 +119,7 @@ function totalsLines(report: FuzzReport, paint: Painter): string[] {
       : []),
     ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
     ...(summary.firstVacuous ? [plainText(summary.firstVacuous)] : []),
+    ...(summary.doubts ?? []).map(plainText),
     ...(bound === null ? [] : [paint.good(bound.text)]),
     ...(features === 0 ? [] : [`coverage: ${features} features`]),
   ];

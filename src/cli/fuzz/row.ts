@@ -103,7 +103,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     'Results are stored as they arrive, so a campaign that is killed loses less than a second of work, and --resume',
     'continues it. After Ctrl-C it prints a partial report. The first run of each failure and a sample of the others run twice, and a',
     'difference exits with 3. A run that crashes or hangs its process makes the campaign exit with 70. The exit code',
-    'is 2 if more than 0.5 % of the runs are vacuous seeds, more than 2.5 % are excused, or any is out of budget.',
+    'is 2 if more than 0.5 % of the runs are vacuous seeds, more than 2.5 % are excused, or any is undecided or out of budget.',
     'See docs/guides/campaigns.md.',
   ].join(' '),
   read: (values) => ({ name: 'fuzz', options: readFuzz(values) }),

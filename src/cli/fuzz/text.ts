@@ -199,7 +199,8 @@ function problemRows({ nothingTested, problems, lost, nondeterministic, summary 
       const what = REASONS[reason] ?? `ended as ${reason}`;
       return `${countText(runs, 'run')} ${what} (${percent(share)}, and firedrill's fixed limit is ${percent(barShare)})`;
     }),
-    exceeded.length > 0 && summary.firstVacuous,
+    exceeded.some(({ reason }) => reason === 'vacuous') && summary.firstVacuous,
+    ...(summary.doubts ?? []),
   ];
   return row('Problem', items, { rank: 'limit', most: 10 });
 }

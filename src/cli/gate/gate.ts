@@ -37,6 +37,8 @@ export interface GateOptions {
   /** An attestation to check against the present build, in the place of running a policy. */
   readonly verify?: string;
   readonly accepted: string | null;
+  /** The last gate in `out`, if its attestation has been removed already. */
+  readonly last?: Attestation | null;
   /** What is tried; null: firedrill's own commit, with seeds from HEAD of the working directory. */
   readonly commit: string | null;
   readonly configFrom: string | null;
@@ -173,7 +175,7 @@ async function prepare(
     const accepted = acceptedOf(options, inputs);
     // What cannot be written must be known before hours of runs.
     checkFolder(options.out);
-    const last = lastGateIn(options.out) ?? accepted;
+    const last = options.last ?? lastGateIn(options.out) ?? accepted;
     if (options.shard) withdrawShard('gate', options.out, options.shard);
     const builds = await buildsOf(inputs.upgrade, engine);
     const work = workOf(inputs, options.commit ?? commit.commit);

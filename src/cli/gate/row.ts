@@ -1,3 +1,4 @@
+import { GATE_FOLDER } from '../../commands/gate/withdraw.ts';
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs } from '../argument-values.ts';
@@ -71,7 +72,7 @@ function readOptions(values: Record<string, unknown>): GateOptions {
     commit,
     configFrom: text(values, 'config-from') ?? null,
     configSchema,
-    out: text(values, 'reports') ?? 'reports/gate',
+    out: text(values, 'reports') ?? GATE_FOLDER,
     jobs: readJobs(text(values, 'jobs')),
     json: isSet(values, 'json'),
     ...(isSet(values, 'strength') && { strength: true }),

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { groupedByFailure } from '../../campaign/known-failures/symptoms.ts';
 import { bundleOf, saveBundle, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
@@ -11,7 +12,7 @@ import { LoggedErrorSum } from '../../commands/totals/logged-errors.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
-import { refuseOwnInput } from '../../plan/input/write-file.ts';
+import { refuseOwnInput, removeFile } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
@@ -73,6 +74,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   await writeHistory(selected, options, engine);
   const scenarios = new Set(selected.map(({ plan }) => plan.scenario));
   const isBrief = scenarios.size > TABLE_SCENARIOS_MAX && options.table !== true && !options.json;
+  if (isBrief) removeFile(join(options.reports, 'run.html'));
   const { opening = [], others = [] } = isBrief ? splitOpening(selected, [...scenarios]) : { others: selected };
   const jobs = [...opening, ...others];
   let progress: Progress | undefined;

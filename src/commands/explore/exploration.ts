@@ -3,18 +3,19 @@
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { failuresOf, keyText, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
+import { keyText, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import { CampaignOrder, type Slot } from '../../campaign/order.ts';
 import { deriversOf } from '../../campaign/search/derivers.ts';
 import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
-import { type Settled, settle } from '../../campaign/settle/settle.ts';
+import { type ConfirmedRun, outcomeAlone, settle } from '../../campaign/settle/settle.ts';
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { GRACE_MS } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
+import { isInQuestion } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
@@ -40,6 +41,7 @@ import { isDebugged } from '../../system/run/evidence.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { type Corpus, corpusOf, type Kept, keptResult } from './corpus.ts';
 import type { Watcher } from './failure.ts';
+import { failureList } from './failure-list.ts';
 import { Findings } from './findings.ts';
 import { Jobs, jobsThatPay } from './jobs.ts';
 import { runHere, systemOf } from './seeds.ts';
@@ -66,6 +68,8 @@ export interface Caller {
   readonly usesAllCores?: boolean;
   /** The end of `--for`, by `performance.now()`. Soon after it, all runs are cut off, also those that shrink a failure. */
   readonly endsMs?: number;
+  /** Makes the runs of the search and of the corpus. Tests hand it in. */
+  readonly run?: (plan: RunPlan) => Promise<RunResult>;
 }
 
 export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptions, caller: Caller): Promise<Explored> {
@@ -119,6 +123,7 @@ class Exploration {
   private readonly isTest: boolean;
   private readonly endsMs: number;
   private readonly lastMs: number;
+  private readonly givenRun: Caller['run'];
   private longestRunMs = 0;
   private readonly jobs = new Jobs();
   private hasComparedJobs = false;
@@ -139,6 +144,7 @@ class Exploration {
     this.accepted = setting.accepted;
     this.all = options.all ?? false;
     this.only = options.only;
+    this.givenRun = setting.run;
     this.isTest = setting.watcher === undefined;
     this.watcher = watcher;
     this.tally = new Tally(options.mustReach ?? []);
@@ -163,7 +169,7 @@ class Exploration {
 
   /** Whether the user or a result has ended the search, whatever is left of its budget. */
   private get mustStop(): boolean {
-    return this.isInterrupted || (!this.all && (this.findings.list.length > 0 || this.tally.undecided !== ''));
+    return this.isInterrupted || (!this.all && (this.findings.list.length > 0 || this.tally.isHopeless));
   }
 
   /** Says what the run without faults has shown. Throws if that leaves nothing to search for. */
@@ -181,10 +187,12 @@ class Exploration {
 
   private async runKept(kept: Kept): Promise<void> {
     const { path } = kept;
-    const result = this.mustStop ? undefined : await keptResult(this.system, kept, this.lastMs).catch(ignoreOutOfTime);
-    if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
-    if (result?.verdict === 'inconclusive')
-      this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
+    const first = (): Promise<RunResult> => keptResult(this.system, kept, this.lastMs);
+    for (const { run, result, isAccepted } of this.mustStop ? [] : await this.settle(kept.plan, SPARED, first)) {
+      if (run.result.verdict === 'failed') await this.findings.add(run.result, { kept: path }, this.all);
+      if (this.tally.addBeside(result, isAccepted, path) === 'vacuous')
+        this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
+    }
     await this.hearSignals();
   }
 
@@ -194,6 +202,7 @@ class Exploration {
       const again = await runHere(this.system, plan, false, this.lastMs).catch(ignoreOutOfTime);
       const result = again?.result ?? this.system.firstRun?.failure ?? (await runHere(this.system, plan, false)).result;
       if (result.verdict === 'failed') await this.findings.add(result, { isFirstRun: true }, this.all);
+      else this.tally.addBeside(result, false, 'the run without faults');
     }
   }
 
@@ -236,18 +245,17 @@ class Exploration {
     const interrupt = new Promise((done) => this.watcher.signal?.addEventListener('abort', done));
     const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
       if (this.jobs.count > 0 && this.hasComparedJobs && !isOver()) await Promise.race([ofWorker, interrupt]);
-      if (this.isInterrupted || (performance.now() >= this.endsMs && isOver())) return this.hearArrived(slot, ofWorker);
-      if (isOver()) return;
-      const settled = await this.settle(slot, plan, ofWorker).catch(ignoreOutOfTime);
-      if (settled === undefined) return;
+      if (isOver()) return this.hearArrived(slot, ofWorker);
+      const settled = await this.settle(plan, `${SPARED}-${slot.index}`, () => this.resultOf(plan, ofWorker));
       const [first] = settled;
+      if (first === undefined) return;
       search.report(slot, {
         ...first.result,
         isAccepted: first.isAccepted,
         signature: narrowSignatureOf(first.result),
       });
       for (const each of settled) {
-        tally.add(each.run.result, each === first ? slot.derived?.kind : SPARED, each.isAccepted);
+        tally.add(each.result, each === first ? slot.derived?.kind : SPARED, each.isAccepted);
         await this.hear(slot, each.run.result);
       }
       if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
@@ -266,25 +274,34 @@ class Exploration {
     await runSearch(search, { width: () => jobs.count * RUNS_AHEAD || 1, run, isOver }).finally(() => jobs.stop());
   }
 
-  private settle({ index }: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<Settled> {
-    return settle(plan, {
+  /** There are no runs if the time limit has cut the first one off. */
+  private async settle(
+    plan: RunPlan,
+    sparedName: string,
+    first: () => Promise<RunResult>,
+  ): Promise<readonly ConfirmedRun[]> {
+    const settled = await settle(plan, {
       waivers: this.accepted.inForce,
-      sparedName: `${SPARED}-${index}`,
+      sparedName,
       run: async (each, isOwed) => ({
-        result: isOwed ? (await runHere(this.system, each, false)).result : await this.resultOf(each, ofWorker),
+        result: await (this.givenRun?.(each) ??
+          (isOwed ? runHere(this.system, each, false).then(({ result }) => result) : first())),
         wallMs: 0,
       }),
       // A new failure is shrunk and recorded next, and those runs confirm it.
       confirm: async () => null,
-    });
+    }).catch(ignoreOutOfTime);
+    if (settled === undefined) this.tally.addUnfinished();
+    return settled ?? [];
   }
 
-  /** After an interrupt or the end of `--for`, a new failure that a worker has already returned counts, although its turn has not come. */
+  /** After an interrupt or the end of the time, a failure or a doubt that a worker has returned counts, although its turn has not come. */
   private async hearArrived(slot: Slot, ofWorker: Promise<RunResult | undefined>): Promise<void> {
     const result = await Promise.race([ofWorker, undefined]);
-    if (result?.verdict !== 'failed' || !this.hasComparedJobs || this.jobs.count === 0) return;
-    const isAccepted = this.accepted.coversAll(failuresOf(this.system, result));
-    if (!isAccepted && (this.all || this.findings.list.length === 0)) await this.hear(slot, result);
+    if (!this.hasComparedJobs || this.jobs.count === 0 || (this.mustStop && !this.isInterrupted)) return;
+    if (result === undefined || !isInQuestion(outcomeAlone(result, this.accepted.inForce))) return;
+    this.tally.addBeside(result, false, runName(result.plan));
+    if (this.all || this.findings.list.length === 0) await this.hear(slot, result);
   }
 
   /** A config may give the workers another system, as when a variable has changed. So their first run is also made here. */
@@ -369,24 +386,13 @@ class Exploration {
     return this.races?.findings.some(({ site }) => site === failure) === true;
   }
 
-  /** The explanations have been printed by now, so each failure gets only a line and its bundle. */
   private listText(failures: readonly FoundFailure[]): string {
     const parts = [
       ...(this.races ? ['the search for races'] : []),
       ...(this.races && this.tally.seeds === 0 ? [] : [countText(this.tally.totals.counts.runs, 'run')]),
     ];
     const runs = `${parts.join(' and ')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
-    const rows = failures.map((failure, at) => {
-      const { signature, runs, bundle, message } = failure;
-      // A test runner may show nothing but the error.
-      if (this.isRace(failure) && this.isTest) return `\n${at + 1}. ${message}`;
-      const origin = this.isRace(failure)
-        ? 'the search for races'
-        : `${countText(runs, 'run')}, first ${runName(failure)}`;
-      const where = `${origin}${bundle === null ? '' : `: ${bundle}`}`;
-      return `  ${at + 1}. ${signature}\n     ${where}`;
-    });
-    return [`${countText(failures.length, 'distinct failure')} in ${runs}:`, ...rows].join('\n');
+    return failureList(failures, runs, (failure) => this.isRace(failure), this.isTest);
   }
 }
 

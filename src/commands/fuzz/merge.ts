@@ -77,6 +77,8 @@ function mergedEnding(endings: readonly Ending[], reports: string): Ending {
     failedFast,
     jobs: sum(({ jobs }) => jobs),
     owed: sum(({ owed = 0 }) => owed),
+    unjudged: sum(({ unjudged = 0 }) => unjudged),
+    unfinished: sum(({ unfinished = 0 }) => unfinished),
     excusedBundles: [...excused].map((bundle) => join(reports, bundle)),
     session: {
       runs: sum(({ session }) => session.runs),

@@ -80,6 +80,10 @@ export interface FuzzReport {
   readonly nothingTested: string;
   /** Runs with an accepted failure that do not count, because the campaign ended before it had looked behind that. */
   readonly owed?: number | undefined;
+  /** Seeds that ran before their turn, and are not stored although they have failed or left something open. */
+  readonly unjudged?: number | undefined;
+  /** Runs that the time limit has cut off. They are not among those of the summary. */
+  readonly unfinished?: number | undefined;
   /** `--fail-fast` has ended it early. */
   readonly failedFast?: boolean | undefined;
   readonly bound: Bound | null;
@@ -97,7 +101,9 @@ export interface FuzzReport {
 /** What a report says beside the stored runs. */
 export interface Ending
   extends Pick<FuzzReport['campaign'], 'state' | 'engine' | 'jobs'>,
-    Partial<Pick<FuzzReport, 'owed' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'>> {
+    Partial<
+      Pick<FuzzReport, 'owed' | 'unjudged' | 'unfinished' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'>
+    > {
   readonly session: SessionFigures;
 }
 
@@ -128,6 +134,8 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     firstRunErrors,
     nothingTested,
     ...(parts.owed && { owed: parts.owed }),
+    ...(parts.unjudged && { unjudged: parts.unjudged }),
+    ...(parts.unfinished && { unfinished: parts.unfinished }),
     ...(parts.failedFast && { failedFast: true }),
     bound: boundOf(summary),
     signatures: parts.signatures,
@@ -140,7 +148,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     exitCode: worstExit([
       conclusionOf(record.spec, summary, exercised).exitCode,
       problems.length === 0 ? EXIT.expected : EXIT.usage,
-      nothingTested === '' && !parts.owed ? EXIT.expected : EXIT.inconclusive,
+      nothingTested === '' && !parts.owed && !parts.unjudged ? EXIT.expected : EXIT.inconclusive,
     ]),
   };
 }

@@ -73,6 +73,8 @@ export async function runSession(
         spentMs: { start, ...end.spentMs, explaining: Math.round(session.news.requests.usedMs) },
       },
       owed: end.owed,
+      unjudged: end.unjudged,
+      unfinished: end.unfinished,
       excusedBundles: bundles.excused,
       ...(races && { races }),
       nothingTested: whyNoRun(end),

@@ -1,7 +1,6 @@
 /** A gate retests the stored failures of the systems that it has run, and names the other entries of the corpus. */
 
 import { type CorpusEntry, type KeptEntry, storedFailure } from '../../campaign/known-failures/corpus.ts';
-import { type KeyedFailure, waives } from '../../campaign/known-failures/waivers.ts';
 import { plannedRuns } from '../../campaign/reduce/retest/experiments.ts';
 import { isRetested, type Retest, retest, retestText } from '../../campaign/reduce/retest/retest.ts';
 import type { Execute } from '../../campaign/reduce/retest/runner.ts';
@@ -55,8 +54,7 @@ export async function retestCorpus(
         async (plan) => (await stream.run(onCandidate(plan), { isUrgent: true, isRetest: true, endsAtMs })).result,
       ),
     );
-  const isAccepted = (failure: KeyedFailure): boolean =>
-    acceptedFailures.waiverOf(failure) !== undefined || policy.waivers.some((waiver) => waives(waiver, failure));
+  const waivers = [...acceptedFailures.inForce, ...policy.waivers];
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
   // A retest may make more runs than it needs. They count for the coverage of code, which must not depend on the workers.
   const width = policy.coverage?.functions === undefined ? stream.workers : WINDOW_DEFAULT;
@@ -69,23 +67,25 @@ export async function retestCorpus(
     checkPlanNames(entry.plan, `${name}: plan`);
     announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
     const release = entry.plan.system === upgrade?.system.id ? upgrade.to : undefined;
-    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, isAccepted, release });
+    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, waivers, release });
     const wasAlone = isAlone;
     const first = await attempt();
     // Time that went to the gate's other runs must not cost the verdict.
     const tested = first.isOutOfTime && !wasAlone ? await alone.then(attempt) : first;
     onEntryEnd();
     const text = `corpus entry ${name}: ${retestText(tested)}`;
-    const hasAnswer = tested.answer === 'passes' || tested.answer === 'fails';
+    // The failure runs again, and is then waived or reported like any other. If it does not repeat, it must still count.
+    const place = FIRST_PLACE.retests + tested.others.length * entries.length + number;
+    const again = tested.failure && (await stream.settle(tested.failure.result.plan, place));
+    const hasAnswer = tested.answer === 'passes' || again?.result.verdict === 'failed';
     records.retests.push({
       name,
       text,
       ...(!hasAnswer && { reason: { rule: 'verdict-not-allowed', text, replay: null } }),
     });
-    for (const [at, { plan }] of [...tested.others, ...(tested.failure ? [tested.failure.result] : [])].entries())
+    for (const [at, { plan }] of tested.others.entries())
       failing.push({ plan, place: FIRST_PLACE.retests + at * entries.length + number });
   }
-  // These run again, and are then waived or reported like any other failure.
   await Promise.all(failing.map(({ plan, place }) => stream.settle(plan, place)));
 }
 

@@ -18,7 +18,8 @@ import { ownCode } from './own-code.ts';
 import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
 import { gateModel } from './report.ts';
 import type { GateEvidence } from './rules/evidence.ts';
-import { gateReasons, isWaived, runReasons } from './rules/rules.ts';
+import { isWaived } from './rules/outcome-rules.ts';
+import { gateReasons, runReasons } from './rules/rules.ts';
 import { windowOf } from './searches.ts';
 import type { GateWork } from './work.ts';
 

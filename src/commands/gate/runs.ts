@@ -137,6 +137,7 @@ export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>)
 
 function whyOf(result: RunResult): Pick<GateRun, 'why'> {
   if (result.reason === 'vacuous') return { why: explanation(result) };
+  if (result.verdict === 'inconclusive') return result.pending === '' ? {} : { why: result.pending };
   if (result.verdict !== 'failed' || !result.facts?.hasLostSharedMemory) return {};
   return { why: 'a power loss in this run took the files in /dev/shm; if they hold data, keep it on a disk instead' };
 }

@@ -1,21 +1,33 @@
-import { readFileSync, renameSync, rmSync } from 'node:fs';
+import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { sameFile } from '../../plan/input/write-file.ts';
+import { attempt } from '../../plan/attempt.ts';
+import { removeFile, sameFile } from '../../plan/input/write-file.ts';
 
-const REPORTS = ['report.json', 'junit.xml', 'summary.md', 'annotations.txt', 'report.html'];
+const REPORTS = ['report.json', 'junit.xml', 'summary.md', 'annotations.txt', 'report.html', 'lcov.info'];
+export const GATE_FOLDER = 'reports/gate';
+
+const hasText = (path: string, text: string): boolean =>
+  attempt(() => readFileSync(path, 'utf8').includes(text), false);
 
 /**
  * Removes what an earlier gate wrote to this folder, so that a deploy cannot cite it when the present gate does not get to
- * its end. An attestation that is also the one to compare with is renamed instead.
+ * its end. An attestation that is also the one to compare with is renamed instead. Returns where `accepted` is afterwards.
  */
-export function withdrawAttestation(folder: string, accepted: string | null): void {
+export function withdrawAttestation(folder: string, accepted: string | null): string | null {
   const path = join(folder, 'attestation.json');
-  try {
-    if (!readFileSync(path, 'utf8').includes('"firedrill-attestation"')) return;
-    if (accepted !== null && sameFile(path, accepted)) renameSync(path, join(folder, 'attestation.previous.json'));
-    else rmSync(path);
-    for (const name of REPORTS) rmSync(join(folder, name), { force: true });
-  } catch {
-    // There is none, or the folder cannot be written, which the gate reports before it runs anything.
+  const isAttested = hasText(path, '"firedrill-attestation"');
+  // A gate that was ended while it wrote its reports has left no attestation. Any other folder may have the user's files.
+  if (isAttested || sameFile(folder, GATE_FOLDER) || hasText(join(folder, 'junit.xml'), '<testsuites name="firedrill"'))
+    for (const name of REPORTS) removeFile(join(folder, name));
+  if (!isAttested) return accepted;
+  if (accepted === null || !sameFile(path, accepted)) {
+    removeFile(path);
+    return accepted;
   }
+  const previous = join(folder, 'attestation.previous.json');
+  // The gate reports a folder that cannot be written before it runs anything.
+  return attempt(() => {
+    renameSync(path, previous);
+    return previous;
+  }, accepted);
 }

@@ -4,21 +4,26 @@ import type { CampaignStore } from '../../campaign/storage/database/campaign-sto
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { derivedName } from '../../campaign/storage/run-row.ts';
 import type { Notices } from '../../plan/facts/notices.ts';
-import { isLost } from '../../plan/result.ts';
-import { NONDETERMINISM } from '../../plan/run-record.ts';
-import { hasMissedAim } from '../../plan/tried.ts';
+import { type Allowable, type Objection, type Outcome, outcomeOf } from '../../plan/outcome.ts';
+import { runName } from '../../plan/run-name.ts';
 import type { ReportTotals } from '../../report/model.ts';
 import { type CountedRun, RunTotals } from './totals.ts';
 
-/** Shares of inconclusive runs above which a campaign proves too little (R19). A reason without a bar allows none. */
-const BARS: readonly { readonly reason: string; readonly share: number }[] = [
-  { reason: 'vacuous', share: 0.005 },
-  { reason: 'excused', share: 0.025 },
-  { reason: 'out-of-budget', share: 0 },
-];
+/** Shares of inconclusive runs above which a campaign proves too little (R19). */
+const SHARES: Readonly<Record<Allowable, number>> = {
+  vacuous: 0.005,
+  excused: 0.025,
+  'out-of-budget': 0,
+  undecided: 0,
+  'out-of-model': 0,
+  unfinished: 0,
+};
 
-/** Beyond the fault budget an excuse is what was asked for. */
-const BARS_UNRESTRICTED = BARS.filter(({ reason }) => reason !== 'excused');
+/** Beyond the fault budget these ends are what was asked for. */
+const SHARES_UNRESTRICTED: typeof SHARES = { ...SHARES, excused: 1, 'out-of-model': 1 };
+
+/** A summary has the limits of these even if no run has ended so. */
+const ALWAYS_LISTED: readonly Allowable[] = ['vacuous', 'excused', 'out-of-budget'];
 
 /** A median of a drawn run's size and the bounds that it should keep. */
 interface SizeMedian {
@@ -72,6 +77,12 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   /** Runs that ended not as expected, inconclusive and accepted ones excepted. */
   readonly unexpected: number;
   readonly byReason: Readonly<Record<string, number>>;
+  /** Each run is counted under exactly one of them. */
+  readonly outcomes: Partial<Record<Outcome, number>>;
+  /** The outcomes that stand against a pass. */
+  readonly objections: readonly Objection[];
+  /** A sentence for each reason for which such runs were left open. Absent if there are none. */
+  readonly doubts?: readonly string[];
   readonly bars: readonly InconclusiveBar[];
   readonly sizes: readonly SizeMedian[];
   /** Marks with the number of runs that reached them, by name. */
@@ -99,30 +110,38 @@ export function* countedRuns(
   for (const row of store.allRuns(id)) {
     const isAccepted = accepts(row);
     const isRaceFinding = hasRaces && row.index < 0 && row.source !== SPARED;
-    yield { ...row, expected: row.expected || isAccepted, isAccepted, derived: derivedName(row), isRaceFinding };
+    const { pending, leftOpen } = JSON.parse(((isAccepted || row.verdict === 'inconclusive') && row.detail) || '{}');
+    const run = { ...row, derived: derivedName(row), isRaceFinding };
+    // The failure was accepted after this run had been stored.
+    if (leftOpen !== undefined)
+      yield {
+        ...run,
+        verdict: 'inconclusive',
+        reason: leftOpen.reason,
+        signature: '',
+        isAccepted: false,
+        why: leftOpen.pending,
+      };
+    else yield { ...run, expected: row.expected || isAccepted, isAccepted, why: isAccepted ? '' : pending };
   }
 }
 
 /** The totals of a campaign, with what only its rows can say: their sources, their sizes and the runs to look at. */
-export class CampaignTotals extends RunTotals {
+export class CampaignTotals extends RunTotals<RunRow & CountedRun> {
   private readonly sources = new SourceSum();
   private readonly sizes: readonly [number[], number[], number[]] = [[], [], []];
   private readonly lost: OddRun[] = [];
   private readonly nondeterministic: OddRun[] = [];
   private readonly firstUnexpected = new Map<string, number>();
-  private firstVacuous = '';
-  private unexpected = 0;
 
   override add(row: RunRow & CountedRun): void {
     super.add(row);
     this.sources.add({ ...row, isAccepted: row.expected && row.verdict === 'failed' });
-    if (row.reason === 'vacuous' && !hasMissedAim(row)) this.firstVacuous ||= vacuousText(row);
-    if (!row.expected && row.verdict !== 'inconclusive') {
-      this.unexpected++;
-      if (!this.firstUnexpected.has(row.signature)) this.firstUnexpected.set(row.signature, row.index);
-    }
-    if (isLost(row)) return void keep(this.lost, row);
-    if (row.reason === NONDETERMINISM) keep(this.nondeterministic, row);
+    const outcome = outcomeOf(row);
+    if (outcome === 'failed' && !this.firstUnexpected.has(row.signature))
+      this.firstUnexpected.set(row.signature, row.index);
+    if (outcome === 'lost') return void keep(this.lost, row);
+    if (outcome === 'nondeterministic') keep(this.nondeterministic, row);
     this.sizes[0].push(row.events);
     this.sizes[1].push(row.acknowledged);
     this.sizes[2].push(row.faultsFired);
@@ -133,10 +152,12 @@ export class CampaignTotals extends RunTotals {
     const [events, acknowledged, faults] = this.sizes;
     const unrepeated = store.unrepeated(id).length;
     const notices = this.notices.result().facts;
-    const bars = store.campaign(id)?.spec.unrestricted ? BARS_UNRESTRICTED : BARS;
+    const { outcomes } = this;
+    const [vacuous] = outcomes.byReason('vacuous');
+    const missedAim = outcomes.count('missed-aim');
     return {
       ...counts,
-      unexpected: this.unexpected,
+      unexpected: outcomes.count('failed'),
       byReason: Object.fromEntries(counts.byReason),
       derived: this.derived,
       passedSeeds: this.seeds.passed,
@@ -145,10 +166,10 @@ export class CampaignTotals extends RunTotals {
       failedLeftOut: 0,
       firstUnexpected: [...this.firstUnexpected],
       ...(unrepeated > 0 && { unrepeated }),
-      ...(this.firstVacuous !== '' && { firstVacuous: this.firstVacuous }),
-      ...(this.missedAim > 0 && { missedAim: this.missedAim }),
+      ...(vacuous && { firstVacuous: vacuousText(vacuous.first) }),
+      ...(missedAim > 0 && { missedAim }),
       sources: this.sources.result(),
-      bars: bars.map(({ reason, share }) => this.bar(reason, share)),
+      ...this.judged(store.campaign(id)?.spec.unrestricted ? SHARES_UNRESTRICTED : SHARES),
       sizes: [
         sizeOf('events', events, 10_000, 40_000),
         sizeOf('acknowledged', acknowledged, 100, -1),
@@ -162,21 +183,40 @@ export class CampaignTotals extends RunTotals {
     };
   }
 
-  private get missedAim(): number {
-    return this.counts.withReason('vacuous') - this.seeds.withReason('vacuous');
-  }
-
-  private bar(reason: string, barShare: number): InconclusiveBar {
-    const runs = (reason === 'vacuous' ? this.seeds : this.counts).withReason(reason);
-    const counted = this.counts.runs - this.missedAim;
-    return { reason, runs, share: counted === 0 ? 0 : runs / counted, barShare, within: runs <= barShare * counted };
+  private judged(shares: typeof SHARES): Pick<CampaignSummary, 'outcomes' | 'objections' | 'doubts' | 'bars'> {
+    const { outcomes } = this;
+    const isWithin = (outcome: Allowable): boolean => outcomes.count(outcome) <= shares[outcome] * outcomes.counted;
+    const listed = (Object.keys(shares) as Allowable[]).filter(
+      (outcome) => shares[outcome] < 1 && (ALWAYS_LISTED.includes(outcome) || outcomes.count(outcome) > 0),
+    );
+    const bars = listed.map((reason) => {
+      const runs = outcomes.count(reason);
+      return {
+        reason,
+        runs,
+        share: runs && runs / outcomes.counted,
+        barShare: shares[reason],
+        within: isWithin(reason),
+      };
+    });
+    const doubts = listed
+      .filter((outcome) => outcome !== 'vacuous' && !isWithin(outcome))
+      .flatMap((outcome) => outcomes.reasonLines(outcome, doubtText));
+    return {
+      outcomes: outcomes.result(),
+      objections: outcomes.objections(isWithin),
+      ...(doubts.length > 0 && { doubts }),
+      bars,
+    };
   }
 }
 
-function vacuousText({ seed, detail }: RunRow): string {
-  const { pending } = JSON.parse(detail || '{}');
-  return `seed ${seed} is vacuous, because what it should test did not happen${pending ? ` (${pending})` : ''}`;
+function vacuousText({ seed, why }: RunRow & CountedRun): string {
+  return `seed ${seed} is vacuous, because what it should test did not happen${why ? ` (${why})` : ''}`;
 }
+
+const doubtText = (run: RunRow & CountedRun): string =>
+  `${runName(run)} is ${run.reason}${run.why ? `: ${run.why}` : ''}`;
 
 function keep(list: OddRun[], row: RunRow): void {
   const { index, seed, scenario, variant, reason, detail } = row;

@@ -1,12 +1,13 @@
 /**
  * Adds up the records of runs. `explore` gives it each record as the run ends, `fuzz` those of its database, and `gate`
- * those of its shards. Their verdicts apply different rules to the same totals: see src/commands/explore/tally.ts,
+ * those of its shards. Their verdicts allow different outcomes of the same tally: see src/commands/explore/tally.ts,
  * src/commands/totals/campaign-conclusion.ts and src/commands/gate/judgement.ts.
  */
 
 import { FactLog } from '../../plan/facts/fact-log.ts';
 import { noticesOf } from '../../plan/facts/notices.ts';
 import { toReportedMarks } from '../../plan/facts/stored.ts';
+import { OutcomeTally } from '../../plan/outcome.ts';
 import type { RunRecord } from '../../plan/run-record.ts';
 import { countsAsTried, LastChecks } from '../../plan/tried.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -20,6 +21,8 @@ export interface CountedRun extends RunRecord {
   readonly isAccepted: boolean;
   /** The name of a run that no seed gives. */
   readonly derived?: string | undefined;
+  /** Why it has no verdict, in words. */
+  readonly why?: string | undefined;
   /** The search for races keeps only its findings, so they do not show how far its runs have got. */
   readonly isRaceFinding?: boolean;
 }
@@ -31,7 +34,8 @@ interface MarkCount {
   checkedRuns: number;
 }
 
-export class RunTotals {
+export class RunTotals<Run extends CountedRun = CountedRun> {
+  readonly outcomes = new OutcomeTally<Run>();
   readonly counts = new VerdictCounts();
   /** The runs of seeds alone. Derived runs are no independent samples. */
   readonly seeds = new VerdictCounts();
@@ -44,13 +48,12 @@ export class RunTotals {
   readonly jvms = new Set<string>();
   readonly notices = new FactLog();
   readonly faults = { fired: 0, tried: 0 };
-  accepted = 0;
 
-  add(run: CountedRun): void {
+  add(run: Run): void {
     const isTried = countsAsTried(run);
     this.counts.add(run);
     if (run.derived === undefined) this.seeds.add(run);
-    if (run.isAccepted) this.accepted++;
+    this.outcomes.add(run);
     this.exercised.add(run);
     this.logged.add(run);
     if (!run.isRaceFinding) this.lastChecks.add(run);
@@ -65,6 +68,10 @@ export class RunTotals {
       count.runs++;
       if (isTried || !run.isAccepted) count.checkedRuns++;
     }
+  }
+
+  get accepted(): number {
+    return this.outcomes.count('accepted');
   }
 
   get derived(): number {

@@ -62,6 +62,12 @@ function ordinaryPlace(path: string): string | null {
   return lstatSync(path, { throwIfNoEntry: false }) === undefined ? path : null;
 }
 
+/** Removes the file that a later write to this path would replace. That write reports a place that cannot be changed. */
+export function removeFile(path: string): void {
+  const place = attempt(() => ordinaryPlace(path), null);
+  if (place !== null) discard(place);
+}
+
 /** A folder and those above it. Node's own `recursive` calls a read-only file system a missing file. */
 export function makeFolder(path: string): void {
   try {

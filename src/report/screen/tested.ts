@@ -1,6 +1,7 @@
 /** What many runs have tested and what limits their meaning, in the few words that `fuzz` and `gate` have room for. */
 
 import { countText } from '../../plan/count-text.ts';
+import { outcomeWords } from '../../plan/outcome.ts';
 import type { Exercised } from '../exercised.ts';
 import type { ReportTotals } from '../model.ts';
 
@@ -13,12 +14,12 @@ type Outcomes = Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'
 export const RANDOM_RUNS_MIN = 40;
 
 /** The reasons for which a run is inconclusive, in words. */
-export const REASONS: Readonly<Record<string, string>> = {
-  vacuous: 'had too little work or too few faults',
-  excused: 'had more injected damage than the system is required to survive',
-  'out-of-budget': 'reached the limit of events or of simulated time',
-  'out-of-model': 'had a fault that the model does not allow for',
-};
+export const REASONS: Readonly<Record<string, string>> = Object.fromEntries(
+  (['vacuous', 'undecided', 'excused', 'out-of-budget', 'out-of-model'] as const).map((each) => [
+    each,
+    outcomeWords(each),
+  ]),
+);
 
 /** For runs of which none has failed unexpectedly. */
 export const noFailureText = ({ failed }: Outcomes): string =>

@@ -53,6 +53,6 @@ export function failsBy({ verdict, findings }: RunResult, property: string): boo
 
 /** Whether a run that goes on past other findings shows that a property holds. */
 export function holdsIn(result: RunResult, property: string): boolean {
-  const isCutShort = isLost(result) || result.reason === 'out-of-budget';
+  const isCutShort = isLost(result) || result.reason === 'out-of-budget' || result.reason === 'undecided';
   return !isCutShort && result.findings.every((finding) => finding.property !== property);
 }

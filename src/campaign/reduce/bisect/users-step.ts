@@ -8,10 +8,9 @@ import { isUserError } from '../../../plan/user-error.ts';
 import { runPlan } from '../../../scenarios/run.ts';
 import { addSystems, readConfig } from '../../config.ts';
 import { Accepted } from '../../known-failures/accepted.ts';
-import type { KeyedFailure } from '../../known-failures/waivers.ts';
 import { readBundle } from '../../storage/bundles/bundle.ts';
 import { type Measurement, measure } from '../retest/measure.ts';
-import { retest, retestText } from '../retest/retest.ts';
+import { type Retest, retest, retestText } from '../retest/retest.ts';
 import { endOf, oneByOne } from '../retest/runner.ts';
 import { soughtIn } from '../retest/sought.ts';
 import { git, STEP } from './bisect.ts';
@@ -46,25 +45,26 @@ export function readTested(file: string): TestedCommit[] {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
 }
 
+/** A doubt does not skip a commit. It makes the result of the whole search unsure. */
+export function commitAfter(tested: Retest): Omit<TestedCommit, 'commit' | 'signature'> {
+  const { answer, runs, passed, nearby, others, failure } = tested;
+  if (failure !== undefined) return { outcome: 'fails', runs, passed, failing: [failure.number] };
+  const outcome = passed > 0 && passed + nearby >= others.length ? 'passes' : 'skip';
+  return { outcome, runs, passed, failing: [], ...(answer !== 'passes' && { doubt: retestText(tested) }) };
+}
+
 /** The bad revision measures the failure, and the other commits are compared with it. */
 async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<Omit<TestedCommit, 'commit'>> {
   const bundle = readBundle(step.bundle);
   const sought = bad?.measured?.sought ?? soughtIn(bundle);
   // An older commit lacks the entries that were accepted since.
   const accepted = await Accepted.read(resolve(step.project.repository, step.project.config));
-  const isAccepted = (failure: KeyedFailure): boolean => accepted.waiverOf(failure) !== undefined;
   const { runsMax, mayExceedRuns, forMs } = step;
-  const runner = { ...oneByOne(runPlan), runs: runsMax, mayExceedRuns, forMs, isAccepted };
+  const runner = { ...oneByOne(runPlan), runs: runsMax, mayExceedRuns, forMs, waivers: accepted.inForce };
   const endsAtMs = endOf(runner);
   const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
-  const { answer, runs, passed, nearby, others, failure } = tested;
-  const counts = { runs, passed, signature: sought.signature };
-  if (failure === undefined) {
-    // A doubt does not skip a commit. It makes the result of the whole search unsure.
-    const outcome = passed > 0 && passed + nearby >= others.length ? 'passes' : 'skip';
-    return { outcome, ...counts, failing: [], ...(answer !== 'passes' && { doubt: retestText(tested) }) };
-  }
-  if (bad !== undefined) return { outcome: 'fails', ...counts, failing: [failure.number] };
+  const { failure } = tested;
+  if (failure === undefined || bad !== undefined) return { ...commitAfter(tested), signature: sought.signature };
   const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner, endsAtMs);
   const { signature } = measured.sought;
   return { outcome: 'fails', runs: measured.runs, passed: passes, failing: measured.failing, signature, measured };

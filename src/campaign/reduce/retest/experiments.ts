@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
-import { isLost, type RunResult } from '../../../plan/result.ts';
-import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate } from './chance.ts';
+import type { RunResult } from '../../../plan/result.ts';
+import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate, rulesOutHidden } from './chance.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
 import { type Neighbour, Neighbours } from './neighbours.ts';
 import { Outline } from './outline.ts';
@@ -47,8 +47,8 @@ export interface Counts {
   /** The passed runs with other passes, other sites or rewritten plans. The measured rate does not apply to them. */
   readonly nearby: number;
   readonly before: Rate | undefined;
-  /** The runs that failed in another way, or were lost. */
-  readonly others: readonly RunResult[];
+  /** The variations that an accepted failure has ended before they could show the stored one. */
+  readonly hidden: number;
   /** The words of the places that stand in for stored ones which are gone. */
   readonly movedTo: readonly string[];
   /** The words of a place that may have the bug now, and was not tested enough. */
@@ -96,7 +96,7 @@ export class Experiments {
   /** An edit may have made the measured plan a poor one, so each of these gets a run too. */
   private readonly otherPlans: RunPlan[];
   private readonly passes: Pass[] = [];
-  private readonly others: RunResult[] = [];
+  private hidden = 0;
   private readonly runs = { usual: 0, nearby: 0 };
   private nearbyPassed = 0;
 
@@ -117,7 +117,7 @@ export class Experiments {
       runsAtCall(measured),
     );
     // The stored plan comes first, and then the variations that failed before.
-    const count = runsMax ?? (quick ? quick.length + QUICK_SPARES : measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
+    const count = runsMax ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
     const all = Array.from({ length: count }, (_, at) => at + 1);
     this.numbers = [...new Set([...(quick ?? [0]), ...(measured?.failing ?? []), ...all])].slice(0, count);
   }
@@ -127,9 +127,7 @@ export class Experiments {
     const { usual, nearby } = this.runs;
     const { quick } = this.stored;
     if (quick)
-      return this.numbers
-        .slice(0, Math.min(count, Math.max(0, quick.length - this.reached.length)))
-        .map((each) => this.variation(each));
+      return this.numbers.slice(0, Math.min(count, this.quickRunsLeft(quick))).map((each) => this.variation(each));
     if (usual === 0) return [{ number: 0, plan: this.stored.plan }];
     if (usual + nearby >= this.runsMax) return this.mayExceedRuns ? this.nearby(count, true) : [];
     const variations = this.needsVariations ? this.numbers.slice(0, count).map((each) => this.variation(each)) : [];
@@ -142,14 +140,14 @@ export class Experiments {
     return next;
   }
 
-  add({ number, neighbour }: Experiment, result: RunResult, isSought: boolean): void {
+  add({ number, neighbour }: Experiment, result: RunResult, isHidden: boolean): void {
     const hasPassed = result.verdict === 'passed';
-    if (!isSought && (result.verdict === 'failed' || isLost(result))) this.others.push(result);
     const isUncut = number === 0 && this.stored.measured !== undefined;
     this.neighbours.observe(result, isUncut || number >= FIRST_NEARBY);
     if (number < FIRST_NEARBY) {
       this.runs.usual++;
       this.numbers.shift();
+      if (isHidden) this.hidden++;
       if (hasPassed) this.passes.push({ number, events: result.events, fired: firedIn(result) });
       return;
     }
@@ -166,7 +164,7 @@ export class Experiments {
       passed: this.reached.length,
       nearby: this.nearbyPassed,
       before: this.stored.measured,
-      others: this.others,
+      hidden: this.hidden,
       movedTo,
       unchecked,
       doubt,
@@ -196,7 +194,21 @@ export class Experiments {
     return this.reached.filter(({ number }) => number > 0);
   }
 
+  private quickRunsLeft(quick: readonly number[]): number {
+    if (this.mayHideFailure) return 1;
+    const runsMax = this.runsMax === Infinity ? quick.length + QUICK_SPARES : this.runsMax;
+    return Math.max(0, Math.min(quick.length - this.reached.length, runsMax - this.runs.usual));
+  }
+
+  /** Whether further variations can still show that too few runs were hidden to have been those with the bug. */
+  private get mayHideFailure(): boolean {
+    const { stored, hidden, runs, runsMax } = this;
+    if (hidden === 0 || (runs.usual >= RUNS_USUAL && runsMax === Infinity)) return false;
+    return stored.measured !== undefined && !rulesOutHidden(stored.measured, this.reached.length, hidden);
+  }
+
   private get needsVariations(): boolean {
+    if (this.mayHideFailure) return true;
     const { stored, runs, runsMax } = this;
     const passed = this.reached.length;
     if (passed === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;

@@ -84,11 +84,11 @@ export class Neighbours {
     });
   }
 
-  /** A place that has not had the runs that it needs, or at one of whose passes every run has failed in another way. */
+  /** A place that has not had the runs that it needs, or at one of whose passes most runs have failed in another way. */
   get unchecked(): string | undefined {
     const isHidden = (candidates: readonly Candidate[]): boolean => {
       const attempts = candidates.flatMap(({ id }) => this.attempts.get(id) ?? []);
-      return attempts.length >= ATTEMPTS_MAX && attempts.every((each) => each === 'failed');
+      return countOf(attempts, 'failed') >= Math.max(ATTEMPTS_MAX, countOf(attempts, 'passed') + 1);
     };
     const hidden = [...Map.groupBy(this.all, ({ pass }) => pass).values()].find(isHidden);
     return (this.open.find(({ isNeeded }) => isNeeded) ?? hidden?.[0])?.words;

@@ -14,8 +14,11 @@
  *   - One run with the failure is enough for `fails`. sought.ts recognises it, although lines and addresses have
  *     changed.
  *   - A variation counts as passed only if its trigger, the faults that the failure needs, has taken effect.
- *   - A doubt is never a pass. The answer is `unsure` after another failure that is not accepted, a lost run or the end
- *     of the time. It is also `unsure` if a needed place is untried, or if the measured rate makes a miss too likely.
+ *   - A doubt is never a pass. The answer is `unsure` after another failure that is not accepted, a run without a verdict
+ *     whose faults came, or the end of the time (retest-tally.ts). It is also `unsure` if a needed place is untried, or
+ *     if the measured rate makes a miss too likely.
+ *   - An accepted failure gets the run behind it, as in a search. If that cannot show the stored failure either, the
+ *     variation counts as one that may have had it.
  *   - Without a measurement the runs can still pass, and the text then says that the rate is unknown.
  *   - Unless the time ends, the answer does not depend on the number of workers, because results are taken in the order
  *     of a single one.
@@ -35,23 +38,24 @@ import { isLost, type RunResult } from '../../../plan/result.ts';
 import { activeConfig } from '../../active-config.ts';
 import { Accepted } from '../../known-failures/accepted.ts';
 import { signatureOf } from '../../known-failures/signature.ts';
-import { failuresOf, type KeyedFailure } from '../../known-failures/waivers.ts';
-import { MISS_CHANCE_MAX, missChance } from './chance.ts';
+import type { Waiver } from '../../known-failures/waivers.ts';
+import { type Settled, settle } from '../../settle/settle.ts';
+import { SPARED } from '../../settle/spared-runs.ts';
+import { MISS_CHANCE_MAX, missChance, rulesOutHidden } from './chance.ts';
 import { type Counts, Experiments, type StoredFailure } from './experiments.ts';
 import { hasWorkload } from './measure.ts';
+import { isHidden, RetestTally, type Tallied } from './retest-tally.ts';
 import { endOf, type Runner, resultsOf } from './runner.ts';
 import { soughtFinding } from './sought.ts';
 
 /** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
-const OPEN_FAILURES_MAX = 5;
+const IN_QUESTION_MAX = 5;
 
-export interface Retest extends Counts {
+export interface Retest extends Counts, Tallied {
   /** `unsure`: no run had the failure, but these runs do not rule it out. */
   readonly answer: 'fails' | 'passes' | 'not-reached' | 'unsure';
   /** The run that has the failure. The stored plan has the number 0. */
   readonly failure?: { readonly number: number; readonly result: RunResult };
-  /** The first run with another failure that is not accepted. The edit may have turned the stored one into it. */
-  readonly open?: RunResult | undefined;
   readonly isOutOfTime?: boolean;
 }
 
@@ -80,34 +84,58 @@ async function* runsOf(experiments: Experiments, runner: Runner, endsAtMs: numbe
   }
 }
 
-async function acceptedOfProject(): Promise<(failure: KeyedFailure) => boolean> {
-  const accepted = await Accepted.read(activeConfig()?.file);
-  return (failure) => accepted.waiverOf(failure) !== undefined;
+/** Makes the runs behind an accepted failure of this one. */
+function settleRun(
+  result: RunResult,
+  waivers: readonly Waiver[],
+  { execute }: Runner,
+  endsAtMs: number,
+): Promise<Settled> {
+  return settle(result.plan, {
+    waivers,
+    sparedName: `${SPARED}-${result.plan.seed}`,
+    run: async (plan, isOwed) => ({ result: isOwed ? (await execute([plan], endsAtMs))[0]! : result, wallMs: 0 }),
+    confirm: async () => null,
+  });
 }
 
 /** `own` is the result of the stored plan in this build, if it has run already. */
 export async function retest(stored: StoredFailure, runner: Runner, own?: RunResult): Promise<Retest> {
   const endsAtMs = endOf(runner);
-  const isAccepted = runner.isAccepted ?? (await acceptedOfProject());
+  const waivers = runner.waivers ?? (await Accepted.read(activeConfig()?.file)).inForce;
+  const sought = stored.measured?.sought ?? stored.sought;
+  const hasFailure = (result: RunResult): boolean => soughtFinding(result, sought) !== undefined;
   const experiments = new Experiments(stored, runner);
-  const open: RunResult[] = [];
+  const tally = new RetestTally();
   for await (const [experiment, result] of runsOf(experiments, runner, endsAtMs, own)) {
-    const isSought = soughtFinding(result, stored.measured?.sought ?? stored.sought) !== undefined;
-    experiments.add(experiment, result, isSought);
-    if (isSought) return { ...experiments.counts, answer: 'fails', failure: { number: experiment.number, result } };
-    if (result.verdict === 'failed' && !failuresOf(systemOf(result.plan.system), result).every(isAccepted))
-      open.push(result);
-    if (isLost(result) || (stored.measured !== undefined && open.length >= OPEN_FAILURES_MAX)) break;
+    const settled = await settleRun(result, hasFailure(result) ? [] : waivers, runner, endsAtMs);
+    const failed = settled.map(({ run }) => run.result).find(hasFailure);
+    experiments.add(experiment, result, isHidden(settled, sought));
+    if (failed !== undefined) {
+      const failure = { number: experiment.number, result: failed };
+      return { ...experiments.counts, ...tally.result(), answer: 'fails', failure };
+    }
+    tally.add(settled);
+    if (isLost(result) || (stored.measured !== undefined && tally.inQuestion >= IN_QUESTION_MAX)) break;
   }
-  const counts = { ...experiments.counts, open: open[0] };
+  const counts = { ...experiments.counts, ...tally.result() };
   // A slow machine must not make a pass of fewer runs.
   if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true };
   return { ...counts, answer: answerOf(counts) };
 }
 
-function answerOf({ passed, nearby, others, before, open, ...left }: Omit<Retest, 'answer'>): Retest['answer'] {
+function answerOf({
+  passed,
+  nearby,
+  others,
+  before,
+  objections,
+  hidden,
+  ...left
+}: Omit<Retest, 'answer'>): Retest['answer'] {
+  if (objections.length > 0) return 'unsure';
   // Where most runs end in another failure, that one may hide the one that is sought.
-  if (open !== undefined || others.length > passed + nearby || others.some(isLost)) return 'unsure';
+  if (others.length > passed + nearby || !rulesOutHidden(before, passed, hidden)) return 'unsure';
   // The few runs of a quick form do not show that the trigger is gone.
   if (left.isQuick) return passed === 0 ? 'unsure' : 'passes';
   if (passed === 0) return 'not-reached';
@@ -116,26 +144,43 @@ function answerOf({ passed, nearby, others, before, open, ...left }: Omit<Retest
   return before.failing.length > 0 && missChance(before, passed) <= MISS_CHANCE_MAX ? 'passes' : 'unsure';
 }
 
-function countsText({ passed, nearby, before, others, open, movedTo }: Retest): string {
-  const rate =
-    before === undefined
-      ? '; how often they fail with the bug was not measured'
-      : `, where ${before.failing.length} of ${before.runs} failed before`;
+/** The runs that have not passed with the failure's faults. With those that have, they add up to all. */
+function otherRunsTexts({ runs, passed, nearby, others, open, undecided, doubts, behind, hidden }: Retest): string[] {
   const example =
     open === undefined
       ? others[0] && `the first with ${signatureOf(others[0])}`
       : `such as one with ${signatureOf(open)}, which is not accepted`;
+  const missed = runs - passed - nearby - others.length - undecided.length;
+  return [
+    ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
+    ...(behind === 0 ? [] : [`${countText(behind, 'further run')} went on behind an accepted failure`]),
+    ...(hidden === 0 ? [] : [`an accepted failure may have hidden the stored one in ${countText(hidden, 'run')}`]),
+    ...(undecided.length === 0 ? [] : [`${undecided.length} more had no verdict: ${doubts.join('; ')}`]),
+    ...(missed === 0 ? [] : [`${missed} more missed the faults`]),
+  ];
+}
+
+function countsText(tested: Retest): string {
+  const { passed, nearby, before, movedTo } = tested;
+  const rate =
+    before === undefined
+      ? '; how often they fail with the bug was not measured'
+      : `, where ${before.failing.length} of ${before.runs} failed before`;
   return [
     `the failure's faults took effect in ${countText(passed, 'run')}, and none failed${rate}`,
     ...(nearby === 0 ? [] : [`${countText(nearby, 'run')} with changed faults passed too`]),
-    ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
+    ...otherRunsTexts(tested),
     ...movedTo.map((words) => `a fault whose place is gone was tried at the ${words}`),
   ].join('; ');
 }
 
-function quickText({ answer, runs, passed, others, open = others[0] }: Retest): string {
-  if (answer === 'passes')
-    return `its quick form passed in ${countText(passed, 'run')} with the failure's faults, which is no full retest`;
+function quickText(tested: Retest): string {
+  const { answer, runs, passed, others, doubts, open = others[0] } = tested;
+  if (answer === 'passes') {
+    const text = `its quick form passed in ${countText(passed, 'run')} with the failure's faults, which is no full retest`;
+    return [text, ...otherRunsTexts(tested)].join('; ');
+  }
+  if (doubts.length > 0) return `inconclusive: a run of its quick form had no verdict: ${doubts.join('; ')}`;
   if (open !== undefined) return `inconclusive: a run of its quick form ended with ${signatureOf(open)}`;
   return `inconclusive: its quick form passed with the failure's faults in none of ${countText(runs, 'run')}; a full retest also tries other places`;
 }
@@ -157,13 +202,14 @@ export function retestText(tested: Retest): string {
 
 /** What `--json` says of a retest. */
 export function retestDocument(tested: Retest) {
-  const { answer, runs, passed, nearby, others, before } = tested;
+  const { answer, runs, passed, nearby, others, before, undecided, doubts } = tested;
   return {
     answer,
     runs,
     passed,
     nearby,
     otherFailures: others.length,
+    ...(doubts.length > 0 && { undecided: undecided.length, doubts }),
     before: before === undefined ? null : { runs: before.runs, failed: before.failing.length },
     ...(tested.isQuick && { quick: true }),
     text: retestText(tested),

@@ -2,7 +2,7 @@
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { slowdown } from '../../../plan/slowdown.ts';
-import type { KeyedFailure } from '../../known-failures/waivers.ts';
+import type { Waiver } from '../../known-failures/waivers.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
 
 const LIMIT_MS = 15 * 60_000;
@@ -21,8 +21,8 @@ export interface Runner extends Limits {
   readonly execute: Execute;
   /** How many plans can run at once. The answers do not depend on it. */
   readonly width: number;
-  /** The default asks the project's file of accepted failures. */
-  readonly isAccepted?: (failure: KeyedFailure) => boolean;
+  /** The accepted failures. The default is the project's file. */
+  readonly waivers?: readonly Waiver[];
   /** `runs` is only a default, so the runs without which there is no pass come on top. */
   readonly mayExceedRuns?: boolean | undefined;
   /** The release on which `execute` runs the plans, if they do not name it. */

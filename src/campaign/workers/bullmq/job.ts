@@ -5,6 +5,7 @@ import { countText } from '../../../plan/count-text.ts';
 import type { Facts } from '../../../plan/facts/facts.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { readPlan } from '../../../plan/plan-file.ts';
+import { INCONCLUSIVE_REASONS } from '../../../plan/result.ts';
 import type { RangeJob } from '../engine.ts';
 import { hashOf } from '../expand.ts';
 import type { PoolRun } from '../pool.ts';
@@ -76,7 +77,7 @@ const listOfFacts = z.array(z.looseObject({ count }));
 const factsForm = z.record(z.string(), z.union([count, z.literal(true), listOfFacts])) as z.ZodType<Facts>;
 const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
   verdict: z.enum(['passed', 'failed', 'inconclusive']),
-  reason: z.enum(['', 'vacuous', 'excused', 'out-of-budget', 'out-of-model', 'crashed', 'hung']),
+  reason: z.enum(['', ...INCONCLUSIVE_REASONS]),
   property: z.string(),
   findings: z.array(z.strictObject({ property: z.string(), site: z.string(), atUs: z.int(), args })),
   // Empty for a run that was lost.
@@ -102,6 +103,7 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
     .exactOptional(),
   firstFaultUs: z.int().exactOptional(),
   isGivenUp: z.literal(true).exactOptional(),
+  leftOpen: z.strictObject({ reason: z.enum(INCONCLUSIVE_REASONS), pending: z.string() }).exactOptional(),
   alerts: z.array(
     z.strictObject({
       id: z.string(),

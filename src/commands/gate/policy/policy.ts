@@ -7,7 +7,8 @@ import { EXCUSES, type Excuse } from '../../../plan/read-back.ts';
 import { duration } from '../../../scenarios/format/schema-values.ts';
 
 /** Verdicts that a policy may allow beside what scenarios declare. */
-const INCONCLUSIVE_WORDS = ['vacuous', 'excused', 'out-of-budget'] as const;
+const ALLOWED_BY_DEFAULT = ['vacuous', 'excused', 'out-of-budget'] as const;
+const INCONCLUSIVE_WORDS = [...ALLOWED_BY_DEFAULT, 'undecided'] as const;
 
 /** A share such as `0.5%`, as a fraction of 1. */
 const fraction = z
@@ -143,7 +144,7 @@ export const policySchema = z.strictObject({
   read_back: readBack.optional().describe('from how many members each run of a workload must read all data back'),
   allow: z
     .array(z.enum(INCONCLUSIVE_WORDS))
-    .default([...INCONCLUSIVE_WORDS])
+    .default([...ALLOWED_BY_DEFAULT])
     .describe('inconclusive ends that may occur'),
   inconclusive_max: fraction.default(0).describe('share of all runs'),
   coverage: z

@@ -1,17 +1,14 @@
 import { covers } from '../../../campaign/known-failures/signature.ts';
-import { hasExpired, type Waiver, waives } from '../../../campaign/known-failures/waivers.ts';
+import { hasExpired, waives } from '../../../campaign/known-failures/waivers.ts';
 import { SPARED } from '../../../campaign/settle/spared-runs.ts';
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
-import { isLost } from '../../../plan/result.ts';
-import { runName, runTitle } from '../../../plan/run-name.ts';
-import { isUnreliable } from '../../../plan/run-record.ts';
 import { shardText } from '../../../plan/shard.ts';
-import { hasMissedAim } from '../../../plan/tried.ts';
 import { medianUs } from '../../../report/service-times.ts';
 import { GATE_RULES } from '../../totals/gate-exit.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
+import { appliesTo, failuresIn, isWaived, name, outcomeReasons, percent, waiversOf, whyOf } from './outcome-rules.ts';
 import { readBackReasons } from './read-back-rule.ts';
 import { type GateReason, reason } from './reason.ts';
 import { untriedCrashPoints, workReasons } from './work-rules.ts';
@@ -21,30 +18,33 @@ export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateRea
   // While runs are missing, a canary or a coverage point that is missing too says nothing.
   if (evidence.late?.length) return runReasons(policy, evidence);
   const reasons: GateReason[] = [
-    ...runReasons(policy, evidence),
+    ...outcomeReasons(policy, evidence, true),
+    ...changedBuild(evidence),
     ...workReasons(policy, evidence),
     ...readBackReasons(policy, evidence),
     ...missingRuns(evidence),
     ...survivingCanaries(evidence),
     ...waiverReasons(policy, evidence),
     ...mostlyWaived(policy, evidence),
-    ...inconclusiveRuns(policy, evidence),
     ...lateRuns(policy, evidence),
     ...uncovered(policy, evidence),
     ...comparison(policy, evidence),
   ];
+  return byWeight(reasons);
+}
+
+function byWeight(reasons: GateReason[]): GateReason[] {
   const weight = ({ rule }: GateReason): number => GATE_RULES.indexOf(rule);
   return reasons.sort((one, other) => weight(one) - weight(other));
 }
 
 /** The reasons that no further run can take away, so that a shard can give them too. */
 export function runReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
-  return [
-    ...lostRuns(evidence),
-    ...unexpectedRuns(policy, evidence),
+  return byWeight([
+    ...outcomeReasons(policy, evidence, false),
     ...changedBuild(evidence),
     ...lateShards(policy, evidence),
-  ];
+  ]);
 }
 
 function changedBuild({ changed = [] }: GateEvidence): GateReason[] {
@@ -61,66 +61,6 @@ function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEv
       `${runs} had not ended after ${seconds(limitUs)}; raise time_max, or use more workers or shards`,
     );
   });
-}
-
-function name({ scenario, variant, profile, seed, derived }: GateRun): string {
-  if (variant === 'swarm' && profile === 'intended') return runTitle({ scenario, variant, seed, derived });
-  return `${scenario} ${variant}${profile === 'intended' ? '' : ` ${profile}`} ${runName({ seed, derived })}`;
-}
-
-const whyOf = ({ why }: GateRun): string => (why ? `: ${why}` : '');
-
-function lostRuns({ runs }: GateEvidence): GateReason[] {
-  return runs.flatMap((run) => {
-    if (run.reason === 'nondeterminism') {
-      const where = run.difference ? `. ${run.difference}` : '';
-      return [reason('nondeterminism', `${name(run)} ended differently when it was run again${where}`, run.again)];
-    }
-    return isLost(run)
-      ? [reason('lost-run', `${name(run)} ${run.reason}: it says nothing about the system`, run.again)]
-      : [];
-  });
-}
-
-function failuresIn({ failures, scenario, signature }: GateRun): NonNullable<GateRun['failures']> {
-  return failures ?? [{ key: { scenario, signature }, exact: signature }];
-}
-
-/** Whether a waiver stands for one of the failures of a run. */
-export function appliesTo(waiver: Waiver, run: GateRun): boolean {
-  return run.verdict === 'failed' && failuresIn(run).some((failure) => waives(waiver, failure));
-}
-
-/** Whether each failure of a run has a waiver. */
-export function isWaived(waivers: readonly Waiver[], run: GateRun): boolean {
-  return run.verdict === 'failed' && failuresIn(run).every((failure) => waivers.some((each) => waives(each, failure)));
-}
-
-function waiversOf({ waivers }: GatePolicy, { acceptedFailures = [] }: GateEvidence): Waiver[] {
-  return [...waivers, ...acceptedFailures];
-}
-
-/** One reason for each signature in each scenario, with the number of its runs. */
-function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
-  const waivers = waiversOf(policy, evidence);
-  const unexpected = evidence.runs.filter((run) => !run.expected && !isWaived(waivers, run));
-  const { failed = [], passed = [] } = Object.groupBy(unexpected, ({ verdict }) => verdict);
-  const failures = Map.groupBy(failed, (run) => `${run.scenario} ${run.variant}: ${run.signature}`);
-  const passes = Map.groupBy(passed, (run) => `${run.scenario} ${run.variant}`);
-  return [
-    ...[...failures].map(([what, list]) => {
-      const { seed, derived, again, placed } = list[0]!;
-      const text = `${what} (${countText(list.length, 'run')}, first ${runName({ seed, derived })})`;
-      return reason('unexpected-failure', placed === undefined ? text + whyOf(list[0]!) : `${text}: ${placed}`, again);
-    }),
-    ...[...passes].map(([what, list]) =>
-      reason(
-        'unexpected-pass',
-        `${what} is expected to fail and passed (${countText(list.length, 'run')})`,
-        list[0]!.again,
-      ),
-    ),
-  ];
 }
 
 /** A required variant must have been judged at least once; what proved nothing proves nothing here either. */
@@ -194,29 +134,6 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
   const generated = judged.filter(({ variant }) => variant === 'swarm');
   const reasons = [...Map.groupBy(generated, ({ scenario }) => scenario)].flatMap(([id, runs]) => check(id, runs));
   return reasons.length > 0 ? reasons : check('this gate', judged);
-}
-
-function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, evidence: GateEvidence): GateReason[] {
-  const runs = evidence.runs.filter((run) => !hasMissedAim(run));
-  const vague = runs.filter((run) => run.verdict === 'inconclusive' && !isUnreliable(run));
-  const refused = vague.filter((run) => !allow.some((word) => word === run.reason));
-  const reasons = [...Map.groupBy(refused, (run) => run.reason)].map(([why, list]) =>
-    reason(
-      'verdict-not-allowed',
-      `${countText(list.length, 'run')} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}${whyOf(list[0]!)}`,
-      list[0]!.again,
-    ),
-  );
-  if (vague.length <= max * runs.length) return reasons;
-  const share = `${vague.length} of ${countText(runs.length, 'run is', 'runs are')} inconclusive, and the limit is ${percent(max)}`;
-  return [
-    ...reasons,
-    reason(
-      'too-many-inconclusive',
-      `${share}; ${name(vague[0]!)} is ${vague[0]!.reason}${whyOf(vague[0]!)}`,
-      vague[0]!.again,
-    ),
-  ];
 }
 
 function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidence): GateReason[] {
@@ -316,10 +233,6 @@ export function baselineOf({ runs, features }: Pick<GateEvidence, 'runs' | 'feat
     medianUs: medianUs(own.map(({ recoveryUs }) => recoveryUs)),
   }));
   return { failures: [...failures.values()], features, recoveries };
-}
-
-function percent(share: number): string {
-  return `${Number((share * 100).toFixed(3))} %`;
 }
 
 function seconds(us: number): string {
