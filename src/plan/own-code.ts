@@ -39,7 +39,7 @@ export interface UserBinary {
   /** The same in all processes, as long as the file does not change. */
   readonly key: string;
   code(): OwnCode;
-  /** Only for machine code. `lack` says why a whole binary has no places. */
+  /** Only for machine code and a JVM. `lack` says why a whole binary has no places. */
   sleepPlaces?(): { readonly places: readonly PlaceName[]; readonly lack?: string };
   /** Only for machine code: the own functions that these call directly, or have inlined. */
   calleesOf?(names: readonly string[]): string[];
@@ -124,7 +124,7 @@ export function withoutCode(path: string, lack: string): UserBinary {
   return { path, key: path, code: () => ({ functions: [], places: [], lack }) };
 }
 
-function nearestNames(typed: string, names: readonly string[]): string[] {
+export function nearestNames(typed: string, names: readonly string[]): string[] {
   const parts = shortName(typed).split(/\.|::/).length;
   const endings = Map.groupBy(names.map(shortName), (name) =>
     name

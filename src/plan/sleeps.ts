@@ -1,5 +1,5 @@
 /** How plans and marks name the places at which the fault `thread.sleep` stops a goroutine or a thread. */
-import { functionMistakes, isNamed, type PlaceName, type UserBinary } from './own-code.ts';
+import { functionMistakes, isNamed, nearestNames, type PlaceName, type UserBinary } from './own-code.ts';
 import { countsAsTried, type JudgedFacts } from './tried.ts';
 
 export const THREAD_SLEEP = 'thread.sleep';
@@ -36,8 +36,10 @@ export function placeMistake(place: string): string | null {
   return `place is ${place}; give one of ${operations.join(', ')}, which a number may follow`;
 }
 
+type Mistakes = ReturnType<typeof functionMistakes>;
+
 /** What is wrong with a place that a user has named; nothing if one of the binaries has it. */
-export function sleepMistakes(wanted: PlaceName, binaries: readonly UserBinary[]): ReturnType<typeof functionMistakes> {
+export function sleepMistakes(wanted: PlaceName, binaries: readonly UserBinary[]): Mistakes {
   const all = binaries.flatMap((each) => each.sleepPlaces?.().places ?? []);
   if (placesNamed(all, wanted).length > 0) return [];
   if (all.length === 0) {
@@ -45,15 +47,31 @@ export function sleepMistakes(wanted: PlaceName, binaries: readonly UserBinary[]
     const remedy = [...lacks, 'use process.pause, which stops the whole node'].join('; ');
     return [{ problem: 'no service has a place at which a thread can sleep safely', remedy }];
   }
-  const unknown = wanted.function === '' ? [] : functionMistakes(wanted.function, binaries);
-  if (unknown.length > 0) return unknown;
   const others = [...new Set(placesNamed(all, { ...wanted, place: '' }).map(({ place }) => place))].sort();
+  const unknown = others.length > 0 ? [] : unknownFunction(wanted.function, binaries, all);
+  if (unknown.length > 0) return unknown;
   const problem = `${wanted.function || 'the code'} has no ${wanted.place || 'place'} at which a thread can sleep safely`;
   return [{ problem, remedy: others.length > 0 ? `its places are ${others.join(', ')}` : 'name another function' }];
 }
 
+/** Of a JVM without an agent for coverage, only the methods with places are known. */
+function unknownFunction(typed: string, binaries: readonly UserBinary[], all: readonly PlaceName[]): Mistakes {
+  if (binaries.some((each) => each.code().functions.length > 0)) return functionMistakes(typed, binaries);
+  const near = nearestNames(
+    typed,
+    all.map((place) => place.function),
+  );
+  const remedies = [
+    ...(near.length > 0 ? [`the nearest names are ${near.join(', ')}`] : []),
+    'for a method of a library, list its package under `packages` of the service',
+  ];
+  return [
+    { problem: `no method ${typed} has a place at which a thread can sleep safely`, remedy: remedies.join('; ') },
+  ];
+}
+
 function lackOf(binary: UserBinary): string {
-  if (binary.sleepPlaces === undefined) return 'is not a binary of Go, C, C++ or Rust with symbols';
+  if (binary.sleepPlaces === undefined) return 'is neither a JVM nor a binary of Go, C, C++ or Rust with symbols';
   return binary.sleepPlaces().lack ?? 'has none in its own code, to which `packages` can add libraries';
 }
 

@@ -129,7 +129,8 @@ export class Steps {
   /** `stack` reads that of the running thread. */
   constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack) {
     this.stack = stack;
-    this.note = (event) => note(OF_RUNNING_THREAD.has(event.type) ? { ...event, stack: stack() } : event);
+    this.note = (event) =>
+      note(OF_RUNNING_THREAD.has(event.type) && !('stack' in event) ? { ...event, stack: stack() } : event);
   }
 
   reachesFailpoint(name: string): void {
@@ -140,8 +141,8 @@ export class Steps {
     this.note({ type: 'hold', tid, us, address, earlier });
   }
 
-  sleepsOrWakes(type: 'sleep' | 'wake', isGoroutine: boolean, operation: string): void {
-    this.note({ type, isGoroutine, operation });
+  sleepsOrWakes(type: 'sleep' | 'wake', isGoroutine: boolean, operation: string, stack?: CodeStack): void {
+    this.note({ type, isGoroutine, operation, ...(stack && { stack }) });
   }
 
   waits(waiters: readonly Waiter[]): void {

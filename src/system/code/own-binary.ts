@@ -19,6 +19,7 @@ import type { Image } from '../../programs/node/realm/image.ts';
 import type { Definition } from '../definition/definition.ts';
 import { calleesIn, callersIn } from './callees.ts';
 import { classesOf } from './jacoco.ts';
+import { withJavaPlaces } from './java/class-path.ts';
 import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
 const LIBRARY = /\.so[.\d]*$/;
@@ -152,8 +153,10 @@ export function binariesOf(images: readonly Image[]): UserBinary[] {
   const all = programs.flatMap((program): UserBinary[] => {
     const files = program.code().filter((file) => launcherIn(file) !== 'wrapper');
     const own = [...classesOf(program, programs), ...files.flatMap((file) => ownBinary(file) ?? [])];
-    if (own.length > 0 || files.length === 0 || program.argv === undefined) return own;
-    return [withoutCode(shownPathOf(files[0]!), lackOf(files))];
+    const isListed = own.length > 0 || files.length === 0 || program.argv === undefined;
+    const listed = isListed ? own : [withoutCode(shownPathOf(files[0]!), lackOf(files))];
+    const hasJvm = files.some((file) => launcherIn(file) === 'java');
+    return listed.map((each, at) => (hasJvm && at === 0 ? withJavaPlaces(each, programs) : each));
   });
   return [...new Map(all.map((each) => [each.key, each])).values()];
 }

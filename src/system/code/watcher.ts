@@ -88,7 +88,10 @@ export class CodeWatcher {
 
   /** A JVM starts several threads between the moment at which it can be read and the user's first code. */
   private onThread({ process }: Thread): void {
-    if (jvmOf(process) !== undefined) this.hasJvm = true;
+    const jvm = jvmOf(process);
+    if (jvm === undefined) return;
+    this.hasJvm = true;
+    this.sleeps.onJvm(jvm);
   }
 
   private onCode(host: number, thread: Thread, code: CodeMapping): void {

@@ -54,7 +54,7 @@ export function scopeOf(
       'large values, as the workload has no valueBytesMax',
     ],
     [
-      `${THREAD_SLEEP}, which found no safe place: in Go, C, C++ or Rust, add libraries to "packages"`,
+      `${THREAD_SLEEP}, which found no safe place: in Go, C, C++, Rust or Java, add libraries to "packages"`,
       !lacks(THREAD_SLEEP) && exposed?.[THREAD_SLEEP]?.length === 0,
     ],
     ['the last restart (finalRestart)', definition.finalRestart === false],

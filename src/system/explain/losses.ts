@@ -166,7 +166,7 @@ function lossDetails(losses: readonly Loss[], text: string): string[] {
 }
 
 /** The lost files that may have stopped a node. A failed check of the data has its own evidence. */
-function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
+export function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
   if (finding.property !== 'INV-RECOVERS' && finding.property !== 'INV-NO-EXCEPTION') return [];
   const sought = losses.filter(
     ({ lookup, isMentioned }) => lookup !== undefined && isMentioned === losses[0]!.isMentioned,

@@ -8,7 +8,7 @@ import { chainOf, isOfNodes } from './chain/chain.ts';
 import { withCode } from './code-moments.ts';
 import { isOfScrape, lineWeight } from './line-weights.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
-import { type Loss, lastRestartCause, lossesOf, lossMoments, suspectLosses } from './losses.ts';
+import { type Loss, lastRestartCause, lossesOf, lossMoments, soughtIn, suspectLosses } from './losses.ts';
 import { contradictionOf, notedMoments } from './notes.ts';
 import { hostsOf, type ProgramLine, programLines } from './story.ts';
 import { discardedFiles, discardingCalls, shortWrites, undoneCalls } from './suspect-calls.ts';
@@ -102,6 +102,7 @@ function moments(run: FailedRun, ofNodes: boolean, fixed: Addresses): Moment[] {
     ...early,
     // An answer before a sync is the whole story of the files.
     ...(ofNodes && early.length === 0 ? [...undoneCalls(run, lines, suspects), ...discardingCalls(run, lines)] : []),
+    ...(ofNodes ? [] : undoneCalls(run, lines, soughtIn(run, suspects))),
     ...notedMoments(run),
   ];
 }

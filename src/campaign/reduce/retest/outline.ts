@@ -52,7 +52,8 @@ export class Outline {
   /** A plan may leave out the beginning of a function's name. */
   namesOf({ kind, function: typed }: CodePlace): string[] {
     if (kind === 'line') return [typed];
-    const names = [...this.functionsOf('call').keys()];
+    // Of a JVM, only the methods with places may be known.
+    const names = [...new Set([...this.functionsOf('call').keys(), ...this.functionsOf(kind).keys()])];
     return names.includes(typed) ? [typed] : names.filter((name) => isNamed(name, typed));
   }
 

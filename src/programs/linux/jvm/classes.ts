@@ -82,6 +82,11 @@ export class Classes {
     return index === 0 ? '' : this.vm.symbol(this.vm.long(this.entryOf(pool, index)));
   }
 
+  /** The name in an entry for a class, whether or not that is loaded. */
+  classNameIn(pool: number, index: number): string {
+    return this.textIn(pool, this.vm.u16(this.entryOf(pool, index) + 2)).replaceAll('/', '.');
+  }
+
   /** Whether a method has one of the optional tables that follow its bytecodes. */
   hasTable(constant: number, name: string): boolean {
     const { tables } = this.vm;

@@ -3,10 +3,11 @@
  * so a run keeps its hash.
  *
  * Read vm.ts for the memory, classes.ts and code-cache.ts for the methods and their machine code, and frames.ts for the
- * stacks. None of these writes.
+ * stacks. None of these writes. bytecode-traps.ts stops threads in Java code, for sleeps and for a debugger.
  */
 import { factsIn } from '../../../plan/facts/fact-log.ts';
 import type { CodeMapping, Process, Thread } from '../tasks/tasks.ts';
+import { isInFilter } from '../tracing/space.ts';
 import { REGISTER } from '../tracing/tracee.ts';
 import { Classes } from './classes.ts';
 import { CodeCache } from './code-cache.ts';
@@ -68,6 +69,11 @@ export class Jvm {
   }
 
   private lastFrameOf(thread: Thread): Start | undefined {
+    const { tracee } = thread;
+    if (isInFilter(tracee.get(REGISTER.rip))) {
+      const [sp, fp, bytecode] = [tracee.get(REGISTER.rsp), tracee.get(REGISTER.rbp), tracee.get(REGISTER.r13)];
+      return { sp, fp, pc: this.code.interpreter.from, bytecode };
+    }
     const record = this.recordOf(thread);
     return record === 0 ? undefined : anchorAt(this.vm, record + this.vm.tables.of('JavaThread._anchor'));
   }

@@ -6,7 +6,7 @@ import { CALL_NUMBERS } from './call-names.ts';
 import { filterBytes } from './filter.ts';
 import { Memory } from './memory.ts';
 import { REGISTERS_BYTES, RealThread, SIGNAL_OFFSET, STATE_BYTES } from './real-thread.ts';
-import { KERNEL_PAGES_AT, MAPPINGS_TOP, Space, type Span, STACK_BYTES, STACK_TOP } from './space.ts';
+import { isInFilter, KERNEL_PAGES_AT, MAPPINGS_TOP, Space, type Span, STACK_BYTES, STACK_TOP } from './space.ts';
 
 const SOCK_FPROG = struct({ len: u16, filter: pointer });
 /** The places of the registers in `struct user_regs_struct`. */
@@ -140,7 +140,9 @@ export class Tracee {
     const stop = this.runner.resume(true, FIRST_LOOK_MS);
     // After a step through `popf`, Linux takes the flag of each further step for the program's own, and leaves it set.
     this.set(REGISTER.flags, this.getInt(REGISTER.flags) & ~TRAP_FLAG);
-    return stop === SIGNAL.SIGTRAP && this.signalCode !== SI_KERNEL ? STOP.stepped : stop;
+    if (stop !== SIGNAL.SIGTRAP || this.signalCode === SI_KERNEL) return stop;
+    // Steps are counted, so a run would differ if those in firedrill's own code were among them.
+    return isInFilter(this.get(REGISTER.rip)) ? this.step() : STOP.stepped;
   }
 
   duplicate(sharesMemory: boolean): Tracee {

@@ -1,4 +1,5 @@
 /** The user's own methods on the stacks of a JVM. Whether a frame is interpreted, compiled or inlined changes nothing here. */
+import { OPCODE } from '../../../programs/linux/jvm/bytecodes.ts';
 import { ACCESS, lineAt } from '../../../programs/linux/jvm/classes.ts';
 import type { JavaFrame } from '../../../programs/linux/jvm/frames.ts';
 import { jvmOf } from '../../../programs/linux/jvm/jvm.ts';
@@ -9,7 +10,6 @@ import { type Callers, FRAMES_MAX, type StackReader, UNKNOWN_CALLERS } from '../
 import { functionName, type Origin, ownClassesOf } from './own-classes.ts';
 
 const EXIT_GROUP = CALL_NUMBERS.get('exit_group');
-const MONITOR_ENTER = 0xc2;
 const LOCKS = /^java\.util\.concurrent\.locks\.(Reentrant|Stamped)/;
 
 type Frame = Pick<JavaFrame, 'method' | 'bci'>;
@@ -50,8 +50,10 @@ const framesOf = (thread: Thread): readonly JavaFrame[] => jvmOf(thread.process)
 function waitsForLock(thread: Thread, frames: readonly JavaFrame[]): boolean {
   const { method, bci } = frames[0]!;
   if (method.flags & ACCESS.native) return frames.some((frame) => LOCKS.test(frame.method.holder.name));
+  // It sleeps before the lock.
+  if (thread.isAtBreakpoint) return false;
   const isAtEntry = bci === 0 && (method.flags & ACCESS.synchronized) !== 0;
-  return isAtEntry || thread.tracee.memory.peek(method.codeAt + bci, 1)[0] === MONITOR_ENTER;
+  return isAtEntry || thread.tracee.memory.peek(method.codeAt + bci, 1)[0] === OPCODE.monitorEnter;
 }
 
 export class JavaStacks implements StackReader {

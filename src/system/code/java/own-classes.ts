@@ -1,4 +1,5 @@
 /** Which classes of a JVM are the user's own: those in the project of its main class, and those of its `packages`. */
+import type { Commands } from '../../../programs/linux/surroundings.ts';
 import type { Process } from '../../../programs/linux/tasks/tasks.ts';
 
 /** A reversed domain, with the project where many share that domain; or else the first name of a package. */
@@ -38,11 +39,18 @@ export class OwnClasses {
 }
 
 const ofProcesses = new WeakMap<Process, OwnClasses>();
+/** Those of the latest JVM that each program has started. A script often runs a tool before its server. */
+const ofPrograms = new WeakMap<Commands['opened'], OwnClasses>();
 
 /** To be called when a process starts the `java` command. */
 export function noteMainClass(process: Process, main: string | undefined): void {
-  ofProcesses.set(process, new OwnClasses(main, process.job.launch.packages));
+  const { launch, tree } = process.job;
+  const own = new OwnClasses(main, launch.packages);
+  ofProcesses.set(process, own);
+  ofPrograms.set(tree.opened, own);
 }
+
+export const ownClassesOfProgram = (opened: Commands['opened']): OwnClasses | undefined => ofPrograms.get(opened);
 
 export function ownClassesOf(process: Process): OwnClasses {
   if (!ofProcesses.has(process)) noteMainClass(process, undefined);

@@ -19,7 +19,8 @@
  *   - A sleep consists of short naps, so the thread wakes soon after its fault has ended.
  *
  * Read src/programs/linux/symbols/sleep-places.ts for the safe instructions, places.ts for their names, least-tried.ts
- * for the choice, and watched-code.ts for the sleep itself. src/replicated/rounds/sleeping.ts brings about an election
+ * for the choice, and watched-code.ts for the sleep itself. A JVM has ../java/java-places.ts and watched-jvm.ts instead.
+ * src/replicated/rounds/sleeping.ts brings about an election
  * or another event during the sleep, and src/replicated/search/sleep-runs.ts plans those rounds.
  */
 
@@ -30,6 +31,8 @@ import { factsIn } from '../../../plan/facts/fact-log.ts';
 import type { PlaceName } from '../../../plan/own-code.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { NAP_US, NO_PLACE, placesNamed, sleepKey } from '../../../plan/sleeps.ts';
+import { type Jvm, jvmOf } from '../../../programs/linux/jvm/jvm.ts';
+import { ifReadable } from '../../../programs/linux/jvm/tables.ts';
 import type { CodeMapping, Process, Thread } from '../../../programs/linux/tasks/tasks.ts';
 import { mixString, scale } from '../../../sim/mix.ts';
 import { MS, type Us } from '../../../sim/time.ts';
@@ -37,17 +40,20 @@ import { type OwnBinary, ownBinaryIn } from '../own-binary.ts';
 import { LeastTried } from './least-tried.ts';
 import type { SleepPlace } from './places.ts';
 import { type NextNap, WatchedCode } from './watched-code.ts';
+import { WatchedJvm } from './watched-jvm.ts';
 
 const LOOK_US_MAX: Us = 500 * MS;
 /** A pass costs tens of microseconds of real time, so a place in a hot loop is not chosen after so many. */
 const PASSES_MAX = 1_000;
 const RANKS = 1 << 20;
+const UNKNOWN_INTERPRETER = 'Notice: the threads of a JVM cannot sleep, because its interpreter is of an unknown form.';
 
 /** A fault that waits for its thread. */
 interface Waiting {
   readonly strike: Strike;
   readonly wanted: PlaceName;
-  readonly places: Set<SleepPlace>;
+  /** The places of machine code that it waits for. Those of a JVM are known only when their classes run. */
+  readonly places: Set<PlaceName>;
   /** Undefined if the plan names the place. */
   readonly choice: LeastTried | undefined;
   /** By the name of a place. All places that the plan names count together, under ''. */
@@ -64,10 +70,12 @@ export class Sleeps {
   private readonly processesOn: (host: number) => Process[];
   private readonly waiting = new Set<Waiting>();
   private readonly watched = new WeakMap<Process['breakpoints'], Map<CodeMapping, WatchedCode>>();
+  /** Undefined for one whose interpreter is not understood. */
+  private readonly jvms = new WeakMap<Jvm, WatchedJvm | undefined>();
   /** By label: the parameters that repeat what a fault has chosen. */
   private readonly chosen = new Map<string, FaultPlan['params']>();
   /** Only in the run without faults: how often each place was passed by the only thread of its process. */
-  private readonly lonePasses: Map<SleepPlace, number> | undefined;
+  private readonly lonePasses: Map<PlaceName, number> | undefined;
 
   constructor(engine: Engine, isAllowed: boolean, processesOn: (host: number) => Process[]) {
     this.engine = engine;
@@ -91,11 +99,12 @@ export class Sleeps {
         if (own !== undefined) this.watchFor(waiting, thread!, each, own);
       }
     }
+    for (const jvm of this.jvmsOn(services)) this.watchJvm(jvm);
     const withinUs = strike.number('withinUs');
     if (withinUs > 0)
       engine.appoint(engine.world.nowUs + withinUs, () => this.waiting.has(waiting) && engine.nemesis.mend(label));
     const end = (): void => {
-      this.waiting.delete(waiting);
+      this.stopWaiting(waiting);
       waiting.wakesUs = Math.min(waiting.wakesUs, engine.world.nowUs);
     };
     return { kind: 'armed', endsItself: true, end };
@@ -105,6 +114,11 @@ export class Sleeps {
     if (this.lonePasses !== undefined) this.watch(thread, code, own, own.sleepPlaces().places);
     for (const waiting of this.waiting)
       if (waiting.strike.hosts.includes(hostOf(thread))) this.watchFor(waiting, thread, code, own);
+  }
+
+  /** To be called before the user's code runs in a JVM. Further calls do nothing. */
+  onJvm(jvm: Jvm): void {
+    if (!this.jvms.has(jvm) && this.isWanted(jvm)) this.watchJvm(jvm);
   }
 
   /** The plan that gives the same run without the search's table. */
@@ -151,15 +165,44 @@ export class Sleeps {
     watched.watch(thread, places);
   }
 
-  private onPass(thread: Thread, place: SleepPlace): 'pass' | 'remove' | NextNap {
+  private jvmsOn(hosts: readonly number[]): Jvm[] {
+    const processes = hosts.flatMap(this.processesOn).filter(({ job }) => job.isAlive);
+    return processes.flatMap((process) => jvmOf(process) ?? []);
+  }
+
+  private isWanted({ vm }: Jvm): boolean {
+    const host = vm.process.job.surroundings.machine.id;
+    if (this.lonePasses !== undefined && !this.exposed.has(host)) return true;
+    return [...this.waiting].some(({ strike }) => strike.hosts.includes(host));
+  }
+
+  private watchJvm(jvm: Jvm): void {
+    if (!this.jvms.has(jvm)) {
+      const watched = ifReadable(() => new WatchedJvm(jvm, (thread, place) => this.onPass(thread, place, true)));
+      this.jvms.set(jvm, watched);
+      if (watched === undefined) factsIn(this.engine.world).note('caveats', { sentence: UNKNOWN_INTERPRETER });
+    }
+    this.jvms.get(jvm)?.watch();
+  }
+
+  private leaveJvmsOn(hosts: readonly number[]): void {
+    for (const jvm of this.jvmsOn(hosts)) if (!this.isWanted(jvm)) this.jvms.get(jvm)?.stop();
+  }
+
+  private stopWaiting(waiting: Waiting): void {
+    if (this.waiting.delete(waiting)) this.leaveJvmsOn(waiting.strike.hosts);
+  }
+
+  private onPass(thread: Thread, place: PlaceName, isInJvm = false): 'pass' | 'remove' | NextNap {
     const { subject, world } = this.engine;
     const host = hostOf(thread);
     if (this.waiting.size === 0) return this.survey(thread, place);
     const key = sleepKey(subject.surface.primaryHost() === host, place);
     let answer: 'pass' | 'remove' | NextNap = 'remove';
     for (const waiting of this.waiting) {
-      const { strike, places, passes, choice } = waiting;
-      if (!strike.hosts.includes(host) || !places.has(place)) continue;
+      const { strike, wanted, places, passes, choice } = waiting;
+      const isNamed = isInJvm ? placesNamed([place], wanted).length > 0 : places.has(place);
+      if (!strike.hosts.includes(host) || !isNamed) continue;
       const name = choice === undefined ? '' : `${place.function} ${place.place}`;
       const nth = (passes.get(name) ?? 0) + 1;
       passes.set(name, nth);
@@ -174,9 +217,10 @@ export class Sleeps {
   }
 
   /** The sleep of a program's only thread would be just another pause. */
-  private survey(thread: Thread, place: SleepPlace): 'pass' | 'remove' {
+  private survey(thread: Thread, place: PlaceName): 'pass' | 'remove' {
     if (this.lonePasses === undefined) return 'remove';
     if (thread.process.threads.size > 1) this.exposed.add(hostOf(thread));
+    this.leaveJvmsOn([hostOf(thread)]);
     const passes = (this.lonePasses.get(place) ?? 0) + 1;
     this.lonePasses.set(place, passes);
     return this.exposed.has(hostOf(thread)) || passes > PASSES_MAX ? 'remove' : 'pass';
@@ -186,7 +230,7 @@ export class Sleeps {
     const { engine } = this;
     const { world, nemesis } = engine;
     const { fault } = waiting.strike;
-    this.waiting.delete(waiting);
+    this.stopWaiting(waiting);
     factsIn(world).add('sleeps', { place: key });
     nemesis.noteFired(fault, [host]);
     if (fault.durationUs > 0) {

@@ -1,25 +1,11 @@
 /** Reads the two formats in which a JDK keeps classes: class files, and its own image `lib/modules`. */
 import { readReal } from '../../../programs/linux/files/plain-files.ts';
-
-const TAG = { text: 1, long: 5, double: 6, class: 7, string: 8 };
-/** By tag, the bytes of a constant that follow it. */
-const CONSTANT_BYTES = [0, 0, 0, 4, 4, 8, 8, 2, 2, 4, 4, 4, 4, 0, 0, 3, 2, 4, 4, 2, 2];
+import { ClassFile, TAG } from '../../../programs/linux/jvm/class-file.ts';
 
 /** The classes that a class file refers to, and its strings, which may name classes that it loads by reflection. */
 export function namesInClass(bytes: Buffer): { classes: string[]; strings: string[] } {
-  const places: number[] = [];
-  const [classes, strings]: [number[], number[]] = [[], []];
-  for (let index = 1, at = 10; index < bytes.readUInt16BE(8); index++) {
-    const tag = bytes[at]!;
-    places[index] = at + 1;
-    if (tag === TAG.class) classes.push(bytes.readUInt16BE(at + 1));
-    if (tag === TAG.string) strings.push(bytes.readUInt16BE(at + 1));
-    if (tag === TAG.long || tag === TAG.double) index++;
-    at += 1 + (tag === TAG.text ? 2 + bytes.readUInt16BE(at + 1) : CONSTANT_BYTES[tag]!);
-  }
-  const text = (index: number): string =>
-    bytes.toString('utf8', places[index]! + 2, places[index]! + 2 + bytes.readUInt16BE(places[index]!));
-  return { classes: classes.map(text), strings: strings.map(text) };
+  const file = new ClassFile(bytes);
+  return { classes: file.textsOf(TAG.class), strings: file.textsOf(TAG.string) };
 }
 
 const [IMAGE_MAGIC, IMAGE_HEADER_BYTES] = [0xcafe_dada, 28];
