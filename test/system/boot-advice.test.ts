@@ -26,10 +26,22 @@ it('boot tries the last power loss, and proposes bootMs only where that helps', 
     );
     return (await booted({ services: { n1 }, ...more })).ending;
   };
-  const failed = { restart: 'power loss', problem: expect.stringContaining('n1') };
-  expect(await endingAfter('[ "$(cat [1-6] | grep -c k)" = 6 ]')).toEqual({ ...failed, passesWithBootMs: 40_000 });
+  const failed = { restart: 'power loss', problem: expect.stringContaining('n1'), lostFiles: expect.any(Array) };
+  expect(await endingAfter('[ "$(cat [1-6] | grep -c k)" = 6 ]')).toEqual({
+    ...failed,
+    passesWithBootMs: 40_000,
+    firstBootFiles: [expect.any(String)],
+  });
   expect(await endingAfter('false')).toEqual(failed);
   expect(await endingAfter('false', { finalRestart: false })).toBeNull();
+});
+
+it('the power loss of boot leaves no unsynced write', async () => {
+  const all = (command: string): string => `for n in g h i j k l m n o p q r; do ${command}; done`;
+  const first = `${all('echo old >$n')}; sync; ${all('echo new 1<>$n')}`;
+  const n1 = node(`if [ -e g ]; then ! grep -q new ? || exit 1; else ${first}; fi`);
+  const { ending } = await booted({ services: { n1 } });
+  expect([ending!.problem, ending!.lostFiles.length]).toEqual(['', 12]);
 });
 
 it('boot lists the names that did not resolve, and proposes a state that works', async () => {

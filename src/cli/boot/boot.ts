@@ -7,7 +7,7 @@ import { unwrittenAdapter } from '../../commands/init/languages.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { countText } from '../../report/explain/words.ts';
+import { countText, listText } from '../../report/explain/words.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { resolved } from '../../system/definition/defaults.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
@@ -15,6 +15,8 @@ import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { HostDiagnosis } from '../../system/run/diagnosis.ts';
 import { afterLastRestart } from '../../system/work/first-run.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+
+const FILES_SHOWN = 4;
 
 export interface BootOptions {
   readonly system: string | undefined;
@@ -112,13 +114,18 @@ function leaderLines({ leaderGauge }: Booted): string[] {
   ];
 }
 
-function failedEndingText({ restart, problem, passesWithBootMs }: BootEnding): string {
+const filesText = (files: readonly string[]): string =>
+  listText([...files.slice(0, FILES_SHOWN), ...(files.length > FILES_SHOWN ? ['more'] : [])]);
+
+function failedEndingText({ restart, problem, lostFiles, passesWithBootMs, firstBootFiles }: BootEnding): string {
   if (restart === null) return `but fails the checks that end every run: ${problem}`;
+  const lost =
+    lostFiles.length === 0 ? '' : `\n  The power loss took all unsynced changes, here of ${filesText(lostFiles)}.`;
   const remedy =
-    passesWithBootMs === undefined
-      ? 'run `firedrill fuzz --seeds 1` for a bundle, and fix the system; if it need not survive that, add `finalRestart: false` beside `services`'
-      : `the system probably does not sync some file; check first that it syncs its log; to test past a file of its first boot, set \`bootMs: ${passesWithBootMs}\` beside \`services\`, with which a further boot has passed`;
-  return `but fails${afterLastRestart(restart)}: ${problem}\n  remedy: ${remedy}`;
+    firstBootFiles === undefined
+      ? 'fix the system; `firedrill fuzz --seeds 1..10` looks for a bundle, with power losses that keep some unsynced data; if it need not survive that, add `finalRestart: false` beside `services`'
+      : `sync the files of the first boot; to test past them, set \`bootMs: ${passesWithBootMs}\` beside \`services\`: two boots that waited at least so long kept ${filesText(firstBootFiles)}, and passed`;
+  return `but fails${afterLastRestart(restart)}: ${problem}${lost}\n  remedy: ${remedy}`;
 }
 
 function verdictLine(name: string, booted: Booted): string {

@@ -22,6 +22,7 @@ import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { declareSecretsOf } from '../../system/definition/secrets.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
 import { uncheckedInvariants } from '../../system/definition/unchecked.ts';
+import { kindOfFile } from '../../system/faults/crash-points/sites.ts';
 import { obstaclesIn } from '../../system/pods/obstacles.ts';
 import { certificateError } from '../../system/prepare/certificates.ts';
 import { type Parts, runnableOf } from '../../system/prepare/prepare.ts';
@@ -42,6 +43,8 @@ const STARTS_MAX = 10;
 const OPERATION_LENGTH_MAX = 160;
 /** Linux has written a file back after 35 s at most. */
 const WRITTEN_BACK_MS = 40_000;
+/** The further boots wait so much longer than that. The second meets the periodic work of a server at another phase. */
+const FURTHER_BOOTS_MS = [0, 3_700];
 
 /** The checks and the restart of all services with which every run ends. */
 export interface BootEnding {
@@ -49,8 +52,12 @@ export interface BootEnding {
   readonly restart: 'power loss' | 'kill' | null;
   /** '' if the system has come back. */
   readonly problem: string;
-  /** With this `bootMs`, a further boot has not had the problem. */
+  /** The kinds of files whose unsynced changes the power loss has taken. */
+  readonly lostFiles: readonly string[];
+  /** With this `bootMs`, and with a longer one, further boots have not had the problem. */
   readonly passesWithBootMs?: number;
+  /** Those of `lostFiles` that the further boots have kept whole. */
+  readonly firstBootFiles?: readonly string[];
 }
 
 export interface Booted {
@@ -182,11 +189,16 @@ function end(engine: Engine, subject: ProgramsSubject): BootEnding {
   const cluster = clusterOf(world);
   const listens = (id: number): boolean => Boolean(subject.installations[id]!.kernel?.sockets.ports.length);
   const listening = subject.servers.filter((id) => listens(id) && !cluster.isExcused(id));
-  if (cluster.recovers() && subject.phases.restart() && cluster.survives())
+  const names = new Set(cluster.nodes.map(({ name }) => name));
+  const lost = new Set<string>();
+  for (const id of subject.servers)
+    world.machines[id]!.disk.watchLosses(({ path, to = path }) => lost.add(kindOfFile(masked(to), names)));
+  // There is only one power loss, so no luck may keep what was not synced.
+  if (cluster.recovers() && subject.phases.restart([], { kind: 'all-lost' }) && cluster.survives())
     engine.advanceUntil(() => listening.every(listens), LOOK_US, world.nowUs + subject.restUsMax);
   const silent = world.machines[listening.find((id) => !listens(id)) ?? -1];
   const problem = engine.running ? silent && `${silent.name} listens on no TCP port` : failureOf(engine, subject);
-  return { restart: subject.lastRestart ?? null, problem: problem ?? '' };
+  return { restart: subject.lastRestart ?? null, problem: problem ?? '', lostFiles: [...lost].sort() };
 }
 
 function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us): Booted {
@@ -229,15 +241,24 @@ async function attempt(name: string, definition: SystemDefinition, forUs: Us, pr
   return booted!;
 }
 
-/** Many servers do not sync a file that they write only once. A further boot shows whether that is the whole problem. */
+/**
+ * Many servers do not sync a file that they write only once. That is the whole problem if further boots, which give the
+ * kernel time to write it back, no longer lose that file and all pass.
+ */
 async function withRemedy(name: string, definition: SystemDefinition, booted: Booted): Promise<Booted> {
   const { ending, atUs, isBadInput } = booted;
   const hasWaited = resolved(definition).bootMs >= WRITTEN_BACK_MS;
   if (!ending?.problem || ending.restart !== 'power loss' || isBadInput || hasWaited) return booted;
+  if (ending.lostFiles.length === 0) return booted;
   const bootMs = WRITTEN_BACK_MS + Math.floor(atUs / (5 * SECOND)) * 5_000;
   announceWait(`${name} fails after a power loss, and boots again to see whether bootMs: ${bootMs} helps`);
-  const later = await attempt(name, { ...definition, bootMs }, 0, () => {}).catch(ignoreUserError);
-  return later?.ending?.problem === '' ? { ...booted, ending: { ...ending, passesWithBootMs: bootMs } } : booted;
+  let firstBootFiles = ending.lostFiles;
+  for (const extraMs of FURTHER_BOOTS_MS) {
+    const later = await attempt(name, { ...definition, bootMs: bootMs + extraMs }, 0, () => {}).catch(ignoreUserError);
+    firstBootFiles = firstBootFiles.filter((file) => !later?.ending?.lostFiles.includes(file));
+    if (later?.ending?.problem !== '' || firstBootFiles.length === 0) return booted;
+  }
+  return { ...booted, ending: { ...ending, passesWithBootMs: bootMs, firstBootFiles } };
 }
 
 export async function bootOnce(name: string, given: SystemDefinition, forUs: Us, print: Print): Promise<Booted> {

@@ -28,6 +28,7 @@ import { FAULT_EPISODE } from '../../faults/rare-points.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { ChosenState } from '../../sim/disk/journal/chosen-state.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { StartupRun } from '../boot/startup.ts';
@@ -301,8 +302,11 @@ export class Phases {
     subject.judging = evidence.atEnd(definition.given, view);
   }
 
-  /** The hosts in `leftOff` are stopped like the others, but not started again. Returns whether the run goes on. */
-  restart(leftOff: readonly number[] = []): boolean {
+  /**
+   * The hosts in `leftOff` are stopped like the others, but not started again. Without a `state`, what was not synced
+   * survives at random. Returns whether the run goes on.
+   */
+  restart(leftOff: readonly number[] = [], state?: ChosenState): boolean {
     const { world, definition, servers } = this.subject;
     if (definition.finalRestart === false) return true;
     const losesPower = definition.faults.includes('host.power-loss');
@@ -311,7 +315,7 @@ export class Phases {
     for (const host of servers) {
       const machine = world.machines[host]!;
       if (!losesPower) machine.disk.syncAll();
-      machine.powerLoss('epilogue', 'mix');
+      machine.powerLoss('epilogue', 'mix', state);
       if (!leftOff.includes(host)) machine.powerOn(HEAD_START_US);
     }
     return this.awaitStart(servers.filter((host) => !leftOff.includes(host)));
