@@ -3,28 +3,42 @@
  * carries each former value that differs, in an argument that is never shown.
  */
 
-const PREFIX = 'was:';
+/** Each renaming has its own prefix, and the latest comes first. Its values are relative to the names that followed it. */
+const PREFIXES = { second: 'was2:', first: 'was:' } as const;
 
 type Args = Readonly<Record<string, number | string>>;
 type Texts = Readonly<Record<string, string | undefined>>;
 
-export const isFormerArg = (name: string): boolean => name.startsWith(PREFIX);
+export const isFormerArg = (name: string): boolean => Object.values(PREFIXES).some((each) => name.startsWith(each));
 
 /** The arguments that record what differs in `former`. The key `site` stands for the site of the finding. */
-export function formerArgs(present: Texts, former: Texts): Record<string, string> {
+export function formerArgs(
+  present: Texts,
+  former: Texts,
+  renaming: keyof typeof PREFIXES = 'first',
+): Record<string, string> {
   const changed = Object.keys({ ...present, ...former }).filter((name) => present[name] !== former[name]);
-  return Object.fromEntries(changed.map((name) => [PREFIX + name, former[name] ?? '']));
+  return Object.fromEntries(changed.map((name) => [PREFIXES[renaming] + name, former[name] ?? '']));
 }
 
-/** The finding as earlier versions reported it. Undefined if they did so in the same way. */
+/** The finding as it was before its latest renaming. Undefined if all versions have reported it in the same way. */
 export function formerFinding<Found extends { readonly site: string; readonly args: Args }>(
   finding: Found,
 ): Found | undefined {
-  const { former, present = [] } = Object.groupBy(Object.entries(finding.args), ([name]) =>
-    isFormerArg(name) ? 'former' : 'present',
+  const entries = Object.entries(finding.args);
+  const prefix = Object.values(PREFIXES).find((each) => entries.some(([name]) => name.startsWith(each)));
+  if (prefix === undefined) return undefined;
+  const { former = [], present = [] } = Object.groupBy(entries, ([name]) =>
+    name.startsWith(prefix) ? 'former' : 'present',
   );
-  if (former === undefined) return undefined;
-  const merged = new Map([...present, ...former.map(([name, value]) => [name.slice(PREFIX.length), value] as const)]);
-  const { site = finding.site, ...args } = Object.fromEntries([...merged].filter(([, value]) => value !== ''));
+  const merged = new Map([...present, ...former.map(([name, value]) => [name.slice(prefix.length), value] as const)]);
+  const kept = [...merged].filter(([name, value]) => value !== '' || isFormerArg(name));
+  const { site = finding.site, ...args } = Object.fromEntries(kept);
   return { ...finding, site: String(site), args };
+}
+
+/** The finding under each name that it has had, with the present one first. */
+export function allNamesOf<Found extends { readonly site: string; readonly args: Args }>(finding: Found): Found[] {
+  const former = formerFinding(finding);
+  return [finding, ...(former === undefined ? [] : allNamesOf(former))];
 }

@@ -20,7 +20,8 @@ export function bareSymptomOf({ plan, property, findings }: Failed): string {
   const { key } = failuresOf(system, { plan, property, findings: [finding] })[0]!;
   const [place, rest] = [
     [key.function, key.stack],
-    [key.circumstance, key.exit, key.message, key.detail],
+    // One handler may raise the same error for many causes.
+    [key.circumstance, key.exit, key.message, key.detail, ...(finding.args['causedBy'] ? [key.lines?.[0]] : [])],
   ];
   return `${JSON.stringify(place)}\n${JSON.stringify(rest)}`;
 }

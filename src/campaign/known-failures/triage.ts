@@ -2,7 +2,9 @@
  * Decides whether a failure is new. signature.ts names a failure, and waivers.ts tells failures with one name apart.
  * A failure can be known from an earlier campaign, from the accepted failures (accepted.ts) or from the corpus (corpus.ts).
  */
+
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import { allNamesOf } from '../../plan/former-finding.ts';
 import type { CampaignStore } from '../storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../storage/database/rows.ts';
 import type { Accepted } from './accepted.ts';
@@ -128,12 +130,11 @@ export class Triage {
     return this.store.failedWith(signature, this.id).filter(({ campaign }) => campaign === this.id);
   }
 
-  /** The signature, after the one under which earlier versions have stored the same failure, if that differs. */
+  /** The signature, after those under which earlier versions have stored the same failure. */
   private namesOf(signature: string): string[] {
     const [run] = this.hasKeys && this.earlier.size + this.entries.size > 0 ? this.ownRuns(signature) : [];
     const failure = run && this.openFailuresOf(run).find(({ finding }) => narrowSignatureAt(finding) === signature);
-    const former = failure?.former?.misplaced;
-    return former === undefined ? [signature] : [narrowSignatureAt(former.finding), signature];
+    return failure === undefined ? [signature] : allNamesOf(failure.finding).map(narrowSignatureAt).reverse();
   }
 
   private openFailuresOf({ campaign, index }: { campaign: number; index: number }): readonly KeyedFailure[] {

@@ -2,9 +2,10 @@
 import { fileOfOffset } from '../../plan/own-code.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { crashedFunction, firstStackIn, ownFunctions, printedFunctions } from './crashed-function.ts';
-import { type Crash, type CrashPlace, placeOf } from './last-words.ts';
-import { framesIn } from './runtimes.ts';
+import { type Crash, type CrashPlace, FRAMES_SHOWN, placeOf, reportStart } from './last-words.ts';
+import { framesIn, TRACEBACK } from './runtimes.ts';
 import type { CrashScene } from './surroundings.ts';
+import { javaStackAt, tracebacksAround } from './thrown-stacks.ts';
 
 /** Functions that only stop the program, and those of loggers. A package `log` may be the replicated log itself. */
 const WRAPPERS = [
@@ -24,6 +25,10 @@ const OFFSETS_OF_STATIC_ABORT = 6;
 export interface Place extends CrashPlace {
   /** A line of the source, or else an executable or library. It is '' for a crash of a script itself. */
   readonly site: string;
+  /** Of chained tracebacks, the error of the last one. */
+  readonly error?: string;
+  /** The kind of error and the function of the first one. */
+  readonly causedBy?: string;
 }
 
 const isWrapper = (name: string): boolean => WRAPPERS.some((pattern) => pattern.test(name.replace(GO_SUFFIX, '')));
@@ -63,4 +68,34 @@ export function ownPlaceOf(crash: Crash, own: CodeStack, scene: CrashScene | und
   const caller = behindWrappers(crash, own);
   const place = caller?.frames.length ? caller : crash;
   return { ...place, site: place.frames[0]! };
+}
+
+/** A Python function may have any name, so none is taken for a wrapper. */
+function ofTracebacks(lines: readonly string[], at: number): Place | undefined {
+  const chain = tracebacksAround(lines, at);
+  const last = chain.findLast(({ frames }) => frames.length > 0);
+  if (last === undefined) return undefined;
+  const [first] = chain;
+  const { frames, functions } = last;
+  const where = first!.functions.length > 0 ? ` in ${first!.functions[0]} (${first!.frames[0] ?? 'a package'})` : '';
+  return {
+    site: frames[0]!,
+    frames: frames.slice(0, FRAMES_SHOWN),
+    inFunction: crashedFunction(functions),
+    functions,
+    error: chain.at(-1)!.error,
+    ...(first !== last && { causedBy: first!.error.replace(/:.*/, '') + where }),
+  };
+}
+
+/** The JVM and Python print several stacks for one exception. Undefined for any other crash. */
+export function thrownPlaceOf(crash: Crash, lines: readonly string[]): Place | undefined {
+  const start = reportStart(lines);
+  const traceback = [start, start + 1].find((at) => TRACEBACK.test(lines[at] ?? ''));
+  if (traceback !== undefined) return ofTracebacks(lines, traceback);
+  const stackLines = lines[start]?.startsWith('Exception in thread ') ? javaStackAt(lines, start) : [];
+  const place = placeOf(stackLines, {});
+  if (place.frames.length === 0) return undefined;
+  const { frames, inFunction, functions, site } = ownPlaceOf({ ...crash, ...place, stackLines }, [], undefined, '');
+  return { frames, inFunction, functions, site };
 }

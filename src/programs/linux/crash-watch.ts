@@ -1,14 +1,13 @@
 import { formerArgs } from '../../plan/former-finding.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { ownPlaceOf, type Place } from './crash-place.ts';
+import { ownPlaceOf, type Place, thrownPlaceOf } from './crash-place.ts';
 import { crashedFunction, ownFunctions, printedFunctions } from './crashed-function.ts';
 import { lacksReason, linesAround, type PrintedLine } from './last-lines.ts';
 import {
   ACCIDENT,
   CRASH_SIGNALS,
   type Crash,
-  type CrashPlace,
   complaintIn,
   crashIn,
   type Exit,
@@ -17,6 +16,7 @@ import {
 } from './last-words.ts';
 import { REPORT, TRACEBACK } from './runtimes.ts';
 import type { CrashScene, Ending, Surroundings } from './surroundings.ts';
+import { javaStackAt } from './thrown-stacks.ts';
 
 /** What a program has printed, or has been refused, so shortly before its end may be the cause. */
 const RECENT_US = SECOND;
@@ -99,9 +99,11 @@ export class CrashWatch {
     return errorExit.code === code && errorExit.atUs >= this.crashedUs - RECENT_US ? errorExit.program : '';
   }
 
-  placeOf(crash: Crash): Place {
+  /** Earlier versions read all stacks of a report as one, and users have stored that place too. */
+  placesOf(crash: Crash): [present: Place, former: Place] {
     const own = this.recentStack.length > 0 ? this.stack!.frames : [];
-    return ownPlaceOf(crash, own, this.recentScene, CRASH_SIGNALS.test(crash.error) ? '' : this.programBehind());
+    const whole = ownPlaceOf(crash, own, this.recentScene, CRASH_SIGNALS.test(crash.error) ? '' : this.programBehind());
+    return [(whole.frames.length > 0 && thrownPlaceOf(crash, this.recentLines)) || whole, whole];
   }
 
   /** The running thread exits with an error code. A script that has started it may then do so too, without a stack. */
@@ -112,7 +114,8 @@ export class CrashWatch {
   }
 
   /** The arguments of a finding that tell this crash from others in the same function, or in a shared helper. */
-  originOfCrash({ code, error }: Crash, { frames, functions, inFunction }: CrashPlace): Record<string, string> {
+  originOfCrash({ code, error }: Crash, place: Omit<Place, 'site'>): Record<string, string> {
+    const { frames, functions, inFunction, causedBy } = place;
     const { printed, crashedUs } = this;
     const report = printed.findIndex(({ atUs, line }) => atUs >= crashedUs - RECENT_US && REPORT.test(line));
     const start = report >= 0 ? report : printed.findLastIndex(({ line }) => TRACEBACK.test(line));
@@ -124,17 +127,20 @@ export class CrashWatch {
     return {
       ...(inFunction && { function: inFunction }),
       ...originArgs(functions, lines, error),
+      ...(causedBy && { causedBy, linesAround: [`Caused by: ${causedBy}`, ...lines].join('\n') }),
       ...(crashLine && { crashLine }),
       ...(reporter.length > 0 && { reporterStack: reporter.slice(0, FUNCTIONS_MAX).join('\n') }),
     };
   }
 
   originOfExit(exit: Exit): Record<string, string> {
-    const former = this.originOfLine(exit.printed, this.printed);
-    if (exit.error === exit.printed) return former;
-    const end = this.printed.findLastIndex(({ line }) => line === exit.error) + 1;
-    const present = this.originOfLine(exit.error, this.printed.slice(0, end));
-    return { ...present, ...formerArgs(present, former) };
+    const lines = this.printed.map(({ line }) => line);
+    const at = lines.lastIndexOf(exit.error);
+    const first = this.originOfLine(exit.printed, this.printed);
+    const second = exit.error === exit.printed ? first : this.originOfLine(exit.error, this.printed.slice(0, at + 1));
+    const thrown = at < 0 ? [] : ownFunctions(printedFunctions(javaStackAt(lines, at)));
+    const present = { ...second, ...originArgs(thrown, [], exit.error) };
+    return { ...present, ...formerArgs(present, second, 'second'), ...formerArgs(second, first) };
   }
 
   onChildKilled(signal: string): void {

@@ -26,7 +26,7 @@ const FATAL =
 const LACK =
   /function not implemented|(operation|protocol|family|type) not supported|protocol not available|no locks available|\b(ENOSYS|ENOTSUP|EOPNOTSUPP)\b/i;
 const FALLS_BACK = /fall(ing|s)? ?back|instead|\bwarn|continuing|ignor|disabl|\busing\b/i;
-const FRAMES_SHOWN = 4;
+export const FRAMES_SHOWN = 4;
 const LAST_LINES = 10;
 
 export interface LastMoment extends Pick<Ending, 'code' | 'signal'>, Partial<Pick<Ending, 'signalOfChild'>> {
@@ -72,7 +72,7 @@ export interface Crash extends CrashPlace {
 }
 
 /** Where the first uncaught error begins, or -1. Later ones are mostly its consequences. */
-function reportStart(lines: readonly string[]): number {
+export function reportStart(lines: readonly string[]): number {
   const first = lines.findIndex((line) => REPORT.test(line));
   return first >= 0 ? first : lines.findLastIndex((line) => TRACEBACK.test(line));
 }

@@ -9,7 +9,7 @@ import type { Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Closable } from '../kernel/calls.ts';
 import { CrashWatch } from '../linux/crash-watch.ts';
-import { type Crash, hasOwnReason } from '../linux/last-words.ts';
+import { type Crash, type CrashPlace, hasOwnReason } from '../linux/last-words.ts';
 import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
@@ -212,22 +212,28 @@ export class LinuxProgram implements Running {
     const { around, machine } = this.host;
     const { error, code, wrapper } = crash;
     if (!around.crashes.isHarmless(error) && this.blamesRefusal(crash)) return;
-    const place = this.watch.placeOf(crash);
+    const [place, whole] = this.watch.placesOf(crash);
     const { site, frames, functions } = place;
     const stack = frames.length > 0 ? frames : functions.slice(0, FUNCTIONS_SHOWN);
-    this.note(`crashes: ${error}`, site, { type: 'crash' });
+    this.note(`crashes: ${place.error || error}`, site, { type: 'crash' });
     const conflict = conflictIn(crash.stackLines);
     if (conflict !== undefined) for (const text of conflictSentences(conflict)) this.note(text, '', { type: 'crash' });
     else if (stack.some((each) => each !== site))
       this.note(`crashes: in ${stack.join(', called from ')}`, '', { type: 'crash' });
     const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
-    const [origin, former] = [this.watch.originOfCrash(crash, place), this.watch.originOfCrash(crash, crash)];
-    const siteAt = (at = ''): string => `crash at ${at || this.unit.image.name}`;
+    const namesAt = (each: CrashPlace, at = '', said = error): Record<string, string> => ({
+      ...this.watch.originOfCrash(crash, each),
+      site: `crash at ${at || this.unit.image.name}`,
+      error: said,
+    });
+    const [present, second] = [namesAt(place, site, place.error || error), namesAt(whole, whole.site)];
+    const { site: _, ...origin } = present;
     around.crashed(machine.id, this.unit, error, cause, site, {
       ...origin,
       ...(conflict && conflictArgs(conflict)),
       ...(frames.length === 0 && site && { binary: site }),
-      ...formerArgs({ ...origin, site: siteAt(site) }, { ...former, site: siteAt(crash.frames[0]) }),
+      ...formerArgs(present, second, 'second'),
+      ...formerArgs(second, namesAt(crash, crash.frames[0])),
       ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
     });
   }

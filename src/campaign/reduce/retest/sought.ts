@@ -4,7 +4,7 @@ import { systemOf } from '../../../engine/systems/known.ts';
 import { faultKind } from '../../../faults/kinds.ts';
 import { FAULT_MARK } from '../../../faults/triggers.ts';
 import { readCircumstance, writeCircumstance } from '../../../plan/circumstance.ts';
-import { formerFinding } from '../../../plan/former-finding.ts';
+import { allNamesOf } from '../../../plan/former-finding.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { failureSignature } from '../../known-failures/signature.ts';
@@ -76,6 +76,6 @@ function isAlike(found: Sought, sought: Sought): boolean {
 }
 
 export function soughtFinding({ verdict, findings }: RunResult, sought: Sought): Finding | undefined {
-  const isSought = (finding?: Finding): boolean => finding !== undefined && isAlike(soughtOf(finding), sought);
-  return verdict === 'failed' ? findings.find((each) => isSought(each) || isSought(formerFinding(each))) : undefined;
+  const isSought = (finding: Finding): boolean => isAlike(soughtOf(finding), sought);
+  return verdict === 'failed' ? findings.find((each) => allNamesOf(each).some(isSought)) : undefined;
 }

@@ -121,8 +121,8 @@ function removalFacts(scene: Scene, { host, startedUs, toUs }: Exit): string[] {
   ];
 }
 
-function callerFacts(what: string, stack: string | number | undefined): string[] {
-  const callers = listIn(stack).filter((name) => !REPORTS.test(name));
+function callerFacts(what: string, stack: string | number | undefined, isWhole = false): string[] {
+  const callers = listIn(stack).filter((name) => isWhole || !REPORTS.test(name));
   return callers.length > 0 ? [`${what} in ${callers.slice(0, CALLERS_SHOWN).map(bareName).join(' < ')}.`] : [];
 }
 
@@ -160,7 +160,8 @@ export function ofExit(scene: Scene): Chain | undefined {
     ({ text }) => !words.includes(text.slice(1, -1)) && !text.includes(words),
   );
   const where = [
-    ...callerFacts('It failed', reporterStack ?? crashStack),
+    // A traceback has no functions of the runtime that only report the error.
+    ...callerFacts('It failed', reporterStack ?? crashStack, /\.py:\d+$/.test(scene.run.finding.site)),
     ...callerFacts('Just before, another of its processes had crashed', reporterStack && crashStack),
   ];
   const start = isLocal
