@@ -1,10 +1,15 @@
-/** What a finding of a workload says about the files that power losses have changed, and plans that spare some of them. */
+/** What a wrong answer or a broken invariant says about the files that power losses have changed, and plans that spare some of them. */
 
 import type { RunPlan } from './plan.ts';
 import type { Finding } from './result.ts';
 
 /** Stored entries have these words, so they must not change. */
 export const CLEAN_POWER_LOSS = 'a power loss that undoes nothing';
+export const A_RESTART = 'an earlier restart';
+export const A_POWER_LOSS = 'an earlier power loss';
+
+/** Whether firedrill puts `needs`, `causes` and `files` into such findings. Other checks may use those names freely. */
+export const hasNeeds = (property: string): boolean => property === 'INV-WORKLOAD' || property === INVARIANT;
 
 /** The possible causes of lost data, each as the `needs` of an accepted failure. */
 export interface Causes {
@@ -15,12 +20,12 @@ export interface Causes {
 }
 
 export function causesOf({ property, args }: Finding): Causes | undefined {
-  return property === 'INV-WORKLOAD' && args['causes'] !== undefined ? JSON.parse(`${args['causes']}`) : undefined;
+  return hasNeeds(property) && args['causes'] !== undefined ? JSON.parse(`${args['causes']}`) : undefined;
 }
 
 /** The kinds of files whose loss the failure needs, which may be none. Undefined if no run has tested that. */
 export function neededFilesOf({ property, args }: Finding): string[] | undefined {
-  return property === 'INV-WORKLOAD' && args['files'] !== undefined ? listIn(args['files']) : undefined;
+  return hasNeeds(property) && args['files'] !== undefined ? listIn(args['files']) : undefined;
 }
 
 /** Settings of a plan. Power losses leave these kinds of files whole, or keep as much of their data as the file system can. */

@@ -12,7 +12,14 @@ export interface Finding {
 }
 
 /** These only serve to match a finding of a workload with accepted failures. */
-const UNSHOWN_ARGS: readonly string[] = ['conditions', 'needs', 'causes', 'files', 'formerCircumstance'];
+const UNSHOWN_ARGS: readonly string[] = [
+  'conditions',
+  'earlierEvents',
+  'needs',
+  'causes',
+  'files',
+  'formerCircumstance',
+];
 /** The same for a crash, an exit or a stall. */
 const UNSHOWN_ORIGIN: readonly string[] = [
   'formerPrinted',
@@ -30,7 +37,7 @@ const UNSHOWN_ORIGIN: readonly string[] = [
 ];
 
 export function shownArgs(args: Finding['args']): [name: string, value: number | string][] {
-  const unshown = 'circumstance' in args ? UNSHOWN_ARGS : UNSHOWN_ORIGIN;
+  const unshown = 'circumstance' in args || 'earlierEvents' in args ? UNSHOWN_ARGS : UNSHOWN_ORIGIN;
   return Object.entries(args).filter(([name]) => !unshown.includes(name) && !isFormerArg(name));
 }
 

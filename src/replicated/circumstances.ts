@@ -2,6 +2,7 @@
 
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { type Circumstance, writeCircumstance } from '../plan/circumstance.ts';
+import { A_POWER_LOSS, A_RESTART, listIn } from '../plan/losses.ts';
 import type { Finding } from '../plan/result.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
@@ -88,6 +89,21 @@ export class Circumstances {
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
     return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations['circumstance']! };
+  }
+
+  /**
+   * A state may have gone wrong long before it shows, and because of another node. So all that has happened so far counts,
+   * and only further runs can tell which losses and crashes a broken invariant needs.
+   */
+  ofInvariant(): Finding['args'] {
+    const hasLostPower = this.endings.some(({ losesPower }) => losesPower);
+    const { needs, conditions, causes } = this.conditions.between({ callUs: 0, returnUs: null }, Infinity, []);
+    const restarts = [...(this.endings.length > 0 ? [A_RESTART] : []), ...(hasLostPower ? [A_POWER_LOSS] : [])];
+    return {
+      earlierEvents: [...restarts, ...listIn(conditions)].join('\n'),
+      ...(needs && { needs }),
+      ...(causes && { causes }),
+    };
   }
 
   /** The time of the first restart that lies among the operations of an anomaly. */

@@ -14,6 +14,7 @@ import { isSameLine, unformatted } from '../../plan/secrets/source-lines.ts';
 import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
+import { needsOf } from './identity/needs.ts';
 import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
 import { covers, failureSignature, signatureOf } from './signature.ts';
 
@@ -133,7 +134,7 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
   const isWhole = ofScript !== '' && (detail === said.message || OF_RUNTIME.test(detail));
   const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
-  const { needs, conditions }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
+  const { needs, conditions } = needsOf(finding);
   const key = {
     scenario: plan.scenario,
     signature: (inFunction === '' ? exact : exact.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1').trim(),
@@ -144,7 +145,7 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(detail && (isWhole || property !== 'INV-NO-EXCEPTION') && { detail }),
     ...(!isWhole && said),
     ...(circumstance && { circumstance }),
-    ...(needs !== undefined && { needs: `${needs}`.split('\n') }),
+    ...(needs.length > 0 && { needs }),
     ...(files.length > 0 && { files }),
   };
   return {
@@ -154,7 +155,7 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     origin,
     former: formerNamesOf(system, plan, finding),
     lacksSource: inFunction !== '' && code === '',
-    ...(conditions !== undefined && { conditions: `${conditions}`.split('\n') }),
+    ...(conditions.length > 0 && { conditions }),
   };
 }
 

@@ -6,7 +6,15 @@
  */
 import type { RunFeedback } from '../../engine/deriver.ts';
 import { findSystem } from '../../engine/systems/known.ts';
-import { INVARIANT, listIn, SPARES_CRASH, SPARES_DATA, SPARES_INVARIANTS, sparing } from '../../plan/losses.ts';
+import {
+  hasNeeds,
+  INVARIANT,
+  listIn,
+  SPARES_CRASH,
+  SPARES_DATA,
+  SPARES_INVARIANTS,
+  sparing,
+} from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { countsAsTried } from '../../plan/tried.ts';
@@ -42,9 +50,13 @@ export function sparedPlan(
   planOf: () => RunPlan,
 ): RunPlan | undefined {
   if (isAccepted && property === CRASH && !countsAsTried({ facts, isAccepted })) return goingOn(planOf());
-  if (isAccepted && property === INVARIANT && !countsAsTried({ facts, isAccepted }))
-    return behindInvariants(planOf(), findings);
-  if (!isAccepted || property !== 'INV-WORKLOAD') return undefined;
+  if (!isAccepted || !hasNeeds(property)) return undefined;
+  if (property === INVARIANT) {
+    const behind = countsAsTried({ facts, isAccepted }) ? undefined : behindInvariants(planOf(), findings);
+    // Another bug may break the same invariant in a run that has lost these files too.
+    const namesFiles = waivers.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
+    if (behind !== undefined || !namesFiles) return behind;
+  }
   const { endsEarly: _, ...plan } = planOf();
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));
   if (files.length > 0 && !plan.settings?.[SPARES_DATA]) return sparing(plan, [...new Set(files)], SPARES_DATA);

@@ -29,7 +29,7 @@ interface Chosen {
 }
 
 /** For these, a replay may show more than a bundle says. */
-const REPLAYED = /^INV-(WORKLOAD|NO-EXCEPTION|RECOVERS) /;
+const REPLAYED = /^INV-(WORKLOAD|ALWAYS|NO-EXCEPTION|RECOVERS|QUORUM-SERVES) /;
 
 /**
  * `explore` names the failure in its bundles, because the system of a test cannot be loaded by a command. Where a run has

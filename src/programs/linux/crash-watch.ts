@@ -127,7 +127,7 @@ export class CrashWatch {
     return {
       ...(inFunction && { function: inFunction }),
       ...originArgs(functions, lines, error),
-      ...(causedBy && { causedBy, linesAround: [`Caused by: ${causedBy}`, ...lines].join('\n') }),
+      ...(causedBy && { causedBy, linesAround: [`first error: ${causedBy}`, ...lines].join('\n') }),
       ...(crashLine && { crashLine }),
       ...(reporter.length > 0 && { reporterStack: reporter.slice(0, FUNCTIONS_MAX).join('\n') }),
     };

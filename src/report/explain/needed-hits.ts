@@ -1,7 +1,7 @@
 /** A long run hits crash points that have nothing to do with its failure. A further run shows whether those of a finding are such. */
 
 import { isAtSite, pointsOf } from '../../plan/crash-points.ts';
-import { listIn } from '../../plan/losses.ts';
+import { hasNeeds, listIn } from '../../plan/losses.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { findingAtCheck } from '../../plan/same-failure.ts';
@@ -16,7 +16,7 @@ const HIT = /^(?:a crash|an error) at the (.*)/;
 export async function withoutNeedlessHits(failed: RunResult, finding: Finding, run: Run): Promise<Finding> {
   const { needs, ...args } = finding.args;
   const places = listIn(needs).flatMap((need) => HIT.exec(need)?.[1] ?? []);
-  if (finding.property !== 'INV-WORKLOAD' || places.length === 0) return finding;
+  if (!hasNeeds(finding.property) || places.length === 0) return finding;
   const { plan } = failed;
   const { sites } = pointsOf(failed);
   // A need has only the innermost callers of its site.

@@ -1,14 +1,15 @@
-/** Says how much an entry covers. This decides no verdict: it serves `accept`, and the warnings of `lint` and the gate. */
+/** Says how much an entry covers. This decides no verdict: it serves `accept`, and the warnings of `lint`, the searches and the gate. */
 import { readCircumstance, readLostChange, readPrinted } from '../../../plan/circumstance.ts';
-import { CLEAN_POWER_LOSS } from '../../../plan/losses.ts';
+import { A_POWER_LOSS, A_RESTART, CLEAN_POWER_LOSS, hasNeeds, INVARIANT } from '../../../plan/losses.ts';
 import { saysWhy } from '../../../plan/messages.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { FailureKey } from '../waivers.ts';
 import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 
-/** Checks of ours that bugs of every kind fail. */
-const GENERAL_STALL =
-  /^(service-stays-down|client-does-not-end|no-progress|(quorum|connected-node)-makes-no-progress|healthy-node-does-not-serve|no-final-read|node-does-not-answer|nodes converge|committed entries are applied|voters agree|writes-stay-slow|not-healthy|\S+ exits with \d+)$/;
+/** Bugs of every kind fail any other check of recovery. These name their host, or are those of models and runbooks. */
+const NARROW_STALL = /^(endless-loop|not-converged|not-within-mttr|counterfactual)\b/;
+/** Many bugs come with these. */
+const WEAK_NEEDS = [CLEAN_POWER_LOSS, A_POWER_LOSS, A_RESTART];
 const GENERAL_ANOMALY = /^(not linearizable|lost|replicas differ)$/;
 
 export interface Width {
@@ -40,21 +41,36 @@ function ofCrash(key: FailureKey, site: string): Width | undefined {
 
 function ofStall(key: FailureKey, site: string): Width | undefined {
   const printed = readPrinted(key.circumstance) ?? '';
-  if (!GENERAL_STALL.test(site) || saysWhy(printed) || hasOrigin(key, true)) return undefined;
+  if (NARROW_STALL.test(site) || saysWhy(printed) || hasOrigin(key, true)) return undefined;
   return {
     covers: `every bug that fails the check "${site}"`,
     remedy: 'let the node print an error that says why it is stuck',
   };
 }
 
-function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site: string): Width | undefined {
-  const [name = '', circumstance = given] = site.split(': ');
-  if (files === undefined && needs.some((need) => readLostChange(need) !== undefined))
-    return {
-      covers: 'every run that loses these writes, and no run has shown that the failure needs them',
-      remedy: 'remove the entry, and accept a bundle of the failure again',
-    };
-  if (needs.some((need) => need !== CLEAN_POWER_LOSS) || /\bwatch\b/.test(name)) return undefined;
+const hasCause = ({ needs = [] }: FailureKey): boolean => needs.some((need) => !WEAK_NEEDS.includes(need));
+
+function ofUntestedLoss({ needs = [], files }: FailureKey): Width | undefined {
+  if (files !== undefined || needs.every((need) => readLostChange(need) === undefined)) return undefined;
+  return {
+    covers: 'every run that loses these writes, and no run has shown that the failure needs them',
+    remedy: 'remove the entry, and accept a bundle of the failure again',
+  };
+}
+
+/** The name of an invariant says what is wrong, and never why. Only a check that throws has a message. */
+function ofInvariant(key: FailureKey, name: string): Width | undefined {
+  if (hasCause(key) || hasOrigin(key, false)) return undefined;
+  return {
+    covers: `every bug that breaks "${name}"${key.needs?.length ? ` after ${key.needs[0]}` : ''}`,
+    remedy:
+      'accept a shrunk bundle in which a lost write or a crash point causes the failure, or let the node crash where the bug is',
+  };
+}
+
+function ofWorkload(key: FailureKey, site: string): Width | undefined {
+  const [name = '', circumstance = key.circumstance] = site.split(': ');
+  if (hasCause(key) || /\bwatch\b/.test(name)) return undefined;
   const read = readCircumstance(circumstance);
   const isGeneral = read && read.action === undefined && (read.restart !== 'none' || GENERAL_ANOMALY.test(name));
   if (circumstance !== undefined && !isGeneral) return undefined;
@@ -66,10 +82,16 @@ function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site
 
 /** Undefined unless the entry has nothing that tells its bug from others with the same symptom. */
 export function widthOf(key: FailureKey): Width | undefined {
-  const [property, site = ''] = key.signature.split(' @ ');
+  const [property = '', site = ''] = key.signature.split(' @ ');
   if (property === 'INV-NO-EXCEPTION') return ofCrash(key, site);
-  if (property === 'INV-RECOVERS') return ofStall(key, site);
-  return property === 'INV-WORKLOAD' ? ofWorkload(key, site) : undefined;
+  if (property === 'INV-RECOVERS' || property === 'INV-QUORUM-SERVES') return ofStall(key, site);
+  if (property === 'INV-WRITE-NEEDS-QUORUM')
+    return {
+      covers: 'every bug that acknowledges a write without a quorum',
+      remedy: 'let the node crash where the bug is',
+    };
+  if (!hasNeeds(property)) return undefined;
+  return ofUntestedLoss(key) ?? (property === INVARIANT ? ofInvariant(key, site) : ofWorkload(key, site));
 }
 
 /** What a failure must have to be covered, a line for each key. */
@@ -85,7 +107,7 @@ export function coverageLines(key: FailureKey): string[] {
     ...needs.map((need) => `comes with ${need}`),
   ].filter((each) => typeof each === 'string');
   const stripped = fileOfOffset(stack ?? '');
-  const isSymptom = signature.startsWith('INV-WORKLOAD @ ') && key.files === undefined;
+  const isSymptom = hasNeeds(signature.split(' @ ')[0]!) && key.files === undefined;
   return [
     `The entry covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
     ...conditions.map((each) => `  ${each}`),
@@ -93,7 +115,7 @@ export function coverageLines(key: FailureKey): string[] {
     ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),
     ...(isSymptom
       ? [
-          'The entry names no lost file, so it would also cover any other bug that shows in the same way. No run is repeated to look behind it.',
+          `The entry names no lost file, so it would also cover any other bug that shows in the same way.${signature.startsWith(INVARIANT) ? '' : ' No run is repeated to look behind it.'}`,
         ]
       : []),
   ];

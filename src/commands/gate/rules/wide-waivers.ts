@@ -13,7 +13,7 @@ export function wideWaivers(waivers: readonly Waiver[], runs: readonly GateRun[]
     if (!runs.some(({ scenario }) => scenario === waiver.scenario)) return [];
     const head = `the entry ${waiverText(withoutSourceLine(waiver))} is not specific: it covers`;
     const width = widthOf(waiver);
-    if (width !== undefined) return [`${head} ${width.covers}`];
+    if (width !== undefined) return [`${head} ${width.covers}; ${width.remedy}`];
     const kinds = [
       ...new Set(failures.filter((each) => waives(waiver, each)).map(({ key }) => keyText(withoutSourceLine(key)))),
     ];

@@ -93,10 +93,17 @@ function stateText(scene: Scene, host: number): string {
 const leaderAtEnd = (scene: Scene): number | undefined =>
   scene.all('election').findLast(({ host }) => scene.stateOf(host, Infinity)?.role === 'leader')?.host;
 
+/** A node that does not apply its entries has committed as many as the one that it is compared with. */
+function laggingHost(scene: Scene, commitOf: (host: number) => number): number | undefined {
+  const { site, args } = scene.run.finding;
+  if (site === READY.applied) return scene.hostOf(args['on']);
+  return namedHosts(scene.run).sort((one, other) => commitOf(one) - commitOf(other))[0];
+}
+
 export function ofLag(scene: Scene): Chain | undefined {
   const { property, site, atUs: toUs } = scene.run.finding;
   const commitOf = (host: number): number => scene.stateOf(host, toUs)?.commit ?? -1;
-  const [host] = namedHosts(scene.run).sort((one, other) => commitOf(one) - commitOf(other));
+  const host = laggingHost(scene, commitOf);
   if (property !== 'INV-RECOVERS' || site === 'needless-election' || host === undefined) return undefined;
   const leader = leaderAtEnd(scene) ?? host;
   const states = scene.on(host, 0, toUs, 'state');

@@ -1,10 +1,12 @@
 /** The chain of states that cannot be right, such as two leaders in one term. */
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { neededFilesOf } from '../../../plan/losses.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { READY } from '../../definition/cluster.ts';
 import { BALLOT_HINT, termText } from '../../definition/terms.ts';
+import { kindsOf } from '../losses.ts';
 import { callLink } from './calls.ts';
 import { electionLink, electionsUntil, voteLinks, wonUs } from './elections.ts';
 import { lossLinks, markedCalls } from './files.ts';
@@ -74,6 +76,18 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
   };
 }
 
+/** The losses that further runs have shown the failure to need, on the node itself if it has had any. */
+function lossesBehind(scene: Scene, host: number): Link[] {
+  const { run } = scene;
+  const needed = neededFilesOf(run.finding) ?? [];
+  const links = [host, ...scene.nodes].flatMap((node) => {
+    const lost = scene.on(node, 0, run.finding.atUs, 'loss').map(({ event: { undone } }) => undone.to ?? undone.path);
+    const paths = lost.filter((path) => kindsOf(run, path).some((kind) => needed.includes(kind)));
+    return lossLinks(scene, node, paths, 0, run.finding.atUs);
+  });
+  return links.slice(0, 1);
+}
+
 export function ofWrongState(scene: Scene): Chain | undefined {
   const { site, args, atUs } = scene.run.finding;
   const host = scene.hostOf(args['on']);
@@ -86,7 +100,12 @@ export function ofWrongState(scene: Scene): Chain | undefined {
   const { facts, links } = electionsUntil(scene, before.atUs, atUs);
   return {
     facts,
-    links: [before, ...links, ...unusualLines(scene, [now.host], before.atUs, atUs, 3)],
+    links: [
+      before,
+      ...links,
+      ...lossesBehind(scene, now.host),
+      ...unusualLines(scene, [now.host], before.atUs, atUs, 3),
+    ],
     end: { ...now, afterFaultOn: host },
     sinceUs: before.atUs,
     hosts: [now.host],

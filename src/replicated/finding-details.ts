@@ -1,0 +1,97 @@
+/** Adds to a finding of a cluster what tells its bug from others that fail the same check. Accepted failures are known by that. */
+import type { Engine } from '../engine/engine.ts';
+import { formerArgs } from '../plan/former-finding.ts';
+import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
+import { readableLine } from '../plan/log-line.ts';
+import { INVARIANT } from '../plan/losses.ts';
+import type { Finding } from '../plan/result.ts';
+import { maskedOutput } from '../plan/secrets/quotes.ts';
+import { TRACEBACK } from '../programs/linux/runtimes.ts';
+import { cut } from '../report/explain/words.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { ABOUT_PEERS } from '../system/explain/printed-words.ts';
+import type { Evidence } from '../system/run/evidence.ts';
+import type { Circumstances } from './circumstances.ts';
+
+type Args = Finding['args'];
+
+const STALLS = ['INV-RECOVERS', 'INV-QUORUM-SERVES'];
+/** A node has got over an older line. */
+const LAST_LINES = 10;
+const RECENT_LINES = 200;
+const LENGTH_MAX = 240;
+
+/** The line that ends the last traceback. Nothing else shows that it is an error, because an exception may have any name. */
+function tracebackEndIn(log: readonly string[]): number {
+  const start = log.findLastIndex((line) => TRACEBACK.test(line));
+  return start < 0 ? -1 : log.findIndex((line, at) => at > start && /^\S/.test(line));
+}
+
+const shown = (line: string): string => cut(maskedOutput(readableLine(line)), LENGTH_MAX);
+
+export class FindingDetails {
+  private readonly evidence: Pick<Evidence, 'logs'>;
+  private readonly nodes: readonly Machine[];
+  private readonly circumstances: Pick<Circumstances, 'ofInvariant'>;
+  /** The kinds of lines that the nodes had printed when they first served. */
+  private routine: ReadonlySet<string> | undefined;
+
+  constructor(
+    evidence: FindingDetails['evidence'],
+    nodes: readonly Machine[],
+    circumstances: FindingDetails['circumstances'],
+  ) {
+    this.evidence = evidence;
+    this.nodes = nodes;
+    this.circumstances = circumstances;
+  }
+
+  onAcknowledgement(): void {
+    const lines = (): string[] => this.nodes.flatMap(({ id }) => this.evidence.logs(id).slice(-RECENT_LINES));
+    this.routine ??= new Set(lines().map((line) => kindOfLine(shown(line))));
+  }
+
+  readonly of: NonNullable<Engine['detailsOf']> = (property, site, args) => {
+    if (property === INVARIANT) return this.circumstances.ofInvariant();
+    // A service that has ended is known by its last words.
+    const hasEnded = site === 'service-stays-down' || args['lastWords'] !== undefined;
+    return STALLS.includes(property) && !hasEnded ? this.ofStall(args) : {};
+  };
+
+  private ofStall({ on, printed }: Args): Args {
+    const own = this.nodes.filter(({ name }) => name === on);
+    const logs = (own.length > 0 ? own : this.nodes).map(({ id }) => this.evidence.logs(id).slice(-RECENT_LINES));
+    const hasError = levelOf(String(printed ?? '')) === 'error';
+    for (const log of logs) {
+      const end = tracebackEndIn(log);
+      if (end < 0 || this.isRoutine(log[end]!)) continue;
+      // The error that a logger prints before a traceback says less than that.
+      if (
+        hasError &&
+        !log
+          .slice(0, end + 1)
+          .map(shown)
+          .includes(`${printed}`)
+      )
+        continue;
+      const line = shown(log[end]!);
+      const former = formerArgs({ printed: line }, { printed: printed?.toString() }, 'second');
+      return { printed: line, ...former, ...(levelOf(line) !== 'error' && { linesAround: line }) };
+    }
+    const reason = hasError ? undefined : this.reasonIn(logs);
+    return reason === undefined ? {} : { linesAround: reason };
+  }
+
+  /** Any fault makes nodes complain about their peers, so that says nothing about a bug. */
+  private reasonIn(logs: readonly string[][]): string | undefined {
+    const lines = logs.flatMap((log) => log.filter((line) => /^\S/.test(line)).slice(-LAST_LINES)).map(shown);
+    const unusual = lines.filter((line) => !this.isRoutine(line) && !ABOUT_PEERS.test(line));
+    return (
+      unusual.findLast((line) => levelOf(line) === 'error') ?? unusual.findLast((line) => levelOf(line) === 'warning')
+    );
+  }
+
+  private isRoutine(line: string): boolean {
+    return this.routine?.has(kindOfLine(shown(line))) === true;
+  }
+}
