@@ -14,7 +14,7 @@ export function threadHolds({ faults, bootMs }: Resolved, baseline: Baseline): S
     const draw = stream(plan.seed, 'code');
     if (plan.faults.length === 0 || hosts.length === 0 || !draw.chance(1, 3)) return plan;
     // There are many holds, and the program must still get its work done.
-    const delayUsMax = Math.ceil(Math.min(256 * MS, untilUs / 8) / draw.pick([1, 8]));
+    const delayUsMax = Math.max(1, Math.ceil(Math.min(256 * MS, untilUs / 8) / draw.pick([1, 8])));
     // Threads also race while a program starts.
     const atUs = draw.pick([bootMs * MS, draw.int(fromUs, Math.floor((fromUs + untilUs) / 2))]);
     const host = draw.pick(hosts);
