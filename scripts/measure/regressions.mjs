@@ -2,12 +2,12 @@
 //
 //   node scripts/measure/regressions.mjs [BUG...] [--store raft|vsr] [--seed 1] [--runs 40] [--incidents LIST] [--without SOURCES]
 //                                        [--workload log|key-value] [--voters 3] [--strategy NAME] [--plans FOLDER] [--verbose]
-//                                        [--state adapter|memory] [--reach]
+//                                        [--state adapter|memory|hook] [--reach]
 //
 // BUGS.md in the store's folder lists the bugs. The default is all of them, and `none` is the correct store.
 // It prints the run of the first failure for each, and exits with 1 if the correct store fails.
 // --without leaves out sources of derived runs, and --plans keeps the plans of failed runs. It needs cc and a build.
-// With --reach, the search on the Raft store goes on after a failure, and counts the runs in which each faulty line has mattered.
+// With --reach, the search on the Raft store goes on after a failure, and counts the runs that fail, and those in which each faulty line has mattered.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -85,16 +85,19 @@ async function firstFailure(system, bug) {
   const search = new Search(new CampaignOrder([{}], firstSeed, Infinity), strategyOf(strategy, { system }), derivers);
   const probes = [];
   let failure;
+  let failures = 0;
   for (let run = 1; run <= runsMax && (options.reach || failure === undefined); run++) {
     const slot = search.next();
     const name = `run ${run} (${slot.derived?.kind ?? `seed, ${strategyOfSeed(system, strategy, slot.seed)}`})`;
     const result = await resultOf(search.planOf(slot), bug, name);
     if (result.verdict === 'failed') failure ??= `${name}: ${result.findings[0].site}`;
+    if (result.verdict === 'failed') failures++;
     probes.push(...new Set(result.facts?.logged?.flatMap(({ line }) => /probe (\S+)/.exec(line)?.[1] ?? [])));
     search.report(slot, result);
   }
   for (const [probe, { length }] of Map.groupBy(probes.sort(), (each) => each))
     console.log(`  ${probe} mattered in ${length} of ${runsMax} runs`);
+  if (options.reach) console.log(`  ${failures} of ${runsMax} runs failed`);
   return failure;
 }
 

@@ -1,5 +1,5 @@
 /** The shortest story of a cluster's failure, before `src/report/explain/brief.ts` adds the faults and cuts it to size. */
-import type { CodeStack, OperationEvent } from '../sim/events.ts';
+import type { CodeStack, LogsAround, OperationEvent } from '../sim/events.ts';
 
 /** Where there are too many steps, those of the lower ranks stay. Within a rank, those that are listed first do. */
 export const RANK = {
@@ -81,6 +81,8 @@ export interface Chain {
   /** A node has failed on its own files, so neither its peers nor the network have a part in it. */
   readonly isLocal?: boolean;
   readonly firstWrong?: FirstWrong;
+  /** Of a broken rule of the log. */
+  readonly logs?: LogsAround | undefined;
   readonly cause?: Cause | undefined;
   /** The acknowledged value that the failure lacks, because too few disks had it. */
   readonly lostValue?: string | undefined;

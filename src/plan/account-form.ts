@@ -9,12 +9,15 @@ const briefStep = step.omit({ details: true }).extend({
   plannedAs: z.string().optional(),
   isWhole: z.boolean().optional(),
 });
+const entry = z.object({ term: z.number().nullable(), isCommitted: z.boolean(), isUnsynced: z.boolean() });
+const logRow = z.object({ node: z.string(), entries: z.array(entry.nullable()), words: z.string() });
 const brief = z.object({
   symptom: z.string(),
   facts: lines,
   steps: z.array(briefStep),
   otherFaults: z.number(),
   faults: lines.optional(),
+  logs: z.object({ index: z.number(), from: z.number(), rows: z.array(logRow).min(1) }).optional(),
   unfitNotes: lines.optional(),
 });
 const tested = z.object({ faults: z.array(z.unknown()) });

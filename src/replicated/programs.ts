@@ -18,6 +18,7 @@ import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
 import { MemoryWatch } from './memory/watch.ts';
 import type { Result } from './messages.ts';
+import { StateHook } from './rules/hook.ts';
 import { SleepingNodes } from './sleeping-nodes.ts';
 import { askForStatus } from './status-requests.ts';
 import { isOfSystem, reportWrongAnswer } from './wrong-answers.ts';
@@ -32,7 +33,7 @@ export class ClusterPrograms {
   private readonly sleeping: SleepingNodes;
   /** By name: when each node was last asked for its state. */
   private readonly askedUs = new Map<string, Us>();
-  private readonly state: StatusRequest | StateInMemory | 'exposed' | 'adapter' | undefined;
+  private readonly state: StatusRequest | StateInMemory | 'exposed' | 'adapter' | 'hook' | undefined;
   private services: MaelstromServices | undefined;
 
   constructor(
@@ -58,6 +59,10 @@ export class ClusterPrograms {
     if (state === undefined) return;
     if (typeof state === 'object' && 'memory' in state) {
       new MemoryWatch(engine, cluster, definition, state).start(faults);
+      return;
+    }
+    if (state === 'hook') {
+      new StateHook(cluster).start(faults);
       return;
     }
     const { afterEvent, machines } = engine.world;

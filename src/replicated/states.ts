@@ -12,7 +12,9 @@ import { isSameTerm, standingOf, termText } from '../system/definition/terms.ts'
 import { noteElection, noteState } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
 import type { Membership } from './membership.ts';
+import { type Reading, RuleWatch } from './rules/watch.ts';
 import { StateInvariants } from './state-invariants.ts';
 import { MalformedState, readState, STATE } from './state-shape.ts';
 import { MissingSample } from './status-requests.ts';
@@ -29,6 +31,9 @@ export class NodeStates {
   /** The states are read so many times as often as usual. */
   haste = 1;
   readonly invariants: StateInvariants;
+  readonly rules: RuleWatch;
+  /** Of the nodes. */
+  readonly names: readonly string[];
   private readonly engine: Engine;
   private readonly evidence: Evidence;
   private readonly nodes: readonly Machine[];
@@ -42,7 +47,9 @@ export class NodeStates {
   /** Those that have led, the most recently elected first. */
   private elected: readonly Machine[] = [];
 
-  constructor(engine: Engine, evidence: Evidence, members: Membership, properties: NodeStates['properties']) {
+  constructor(run: ClusterRun, members: Membership) {
+    const { engine, evidence } = run;
+    const { properties = {} } = run.definition;
     this.engine = engine;
     this.evidence = evidence;
     this.nodes = members.quorumGroup;
@@ -53,6 +60,8 @@ export class NodeStates {
       if (isOfSystem(engine, false)) engine.giveUp(`${problem}; ${remedy}`);
       else evidence.abandon(new UserError(`state: ${problem}`, remedy, { code: 'wrong-answer' }));
     });
+    this.rules = new RuleWatch(run, members, this.invariants);
+    this.names = this.nodes.map(({ name }) => name);
   }
 
   /** The host that leads in the highest term, or -1. */
@@ -114,12 +123,19 @@ export class NodeStates {
       const problem = `${node.name} reported a wrong value between two good states: ${this.wrongValues.get(node)}`;
       reportWrongAnswer(this.engine, { op: 'state', problem });
     }
+    this.accept(node, life, state, { askedUs: this.askedUs.get(node.name) });
+  }
+
+  /** Checks a state that has the right shape, and makes it known. */
+  accept(node: Machine, life: number, state: NodeState, reading: Reading): void {
+    const latest = this.latest.get(node);
     const before = latest?.life === life ? latest.state : {};
     this.invariants.checkBound(node, state);
     this.invariants.checkRise(node, state, before);
     this.invariants.checkDigest(node, state, before);
     if (before.role !== 'leader' || !isSameTerm(before, state)) this.invariants.checkLeader(node, state);
     this.show(node, life, state);
+    this.rules.take(node, life, state, reading);
   }
 
   /** Makes a state known to the faults and the views, without checking it. */
@@ -147,7 +163,7 @@ export class NodeStates {
     if (voters === undefined || voters.length === 0 || node.id !== this.leader) return;
     const term = this.current.get(node.name)!.term ?? Infinity;
     if ([...this.invariants.leaders.values()].some((each) => each.term > term)) return;
-    const names = this.nodes.map(({ name }) => name);
+    const { names } = this;
     const unknown = voters.find((name) => !names.includes(name));
     if (unknown === undefined) this.members.onLists(voters, learners);
     else if (isOfSystem(this.engine, false))
@@ -185,6 +201,7 @@ export class NodeStates {
   forgetTerms(): void {
     this.invariants.leaders.clear();
     this.invariants.digests.clear();
+    this.rules.excuses.onRestore();
   }
 
   /** How a node shows that it follows the leader: it has got further than `committed`, or it only says so. */
@@ -247,7 +264,7 @@ export class NodeStates {
   /** What the user's function returns. A wrong shape is bad input only until a state has been read. */
   validated(node: Machine, read: () => unknown): NodeState | MissingSample | null {
     const { engine } = this;
-    const state = readState(read);
+    const state = readState(read, this.names);
     if (!(state instanceof MalformedState)) return state;
     const { message, remedy, cause } = state;
     if (cause === 'promise' || !isOfSystem(engine, this.latest.has(node) && cause !== 'name')) {

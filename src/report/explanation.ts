@@ -2,6 +2,7 @@ import type { Cause, FirstWrong } from '../engine/chain.ts';
 import type { LostFile } from '../engine/narrator.ts';
 import { countText } from '../plan/count-text.ts';
 import type { FaultPlan } from '../plan/plan.ts';
+import { type LogsAround, logsAroundLines } from './logs-around.ts';
 import { type Painter, painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
 
@@ -38,6 +39,8 @@ export interface Brief {
   readonly otherFaults: number;
   /** A sentence for each of the faults that remain or were last in force, where its kind describes itself. */
   readonly faults?: readonly string[];
+  /** Of a broken rule: the logs of the nodes around its entry. */
+  readonly logs?: LogsAround;
   /** In older files, the notes that are only about their other list of steps. */
   readonly unfitNotes?: readonly string[];
 }
@@ -195,6 +198,7 @@ export function explanationLines(explanation: Explanation, paint: Painter = pain
     ...[headline, ...facts].map(oneLine),
     '',
     ...compared,
+    ...(brief?.logs ? [...logsAroundLines(brief.logs).map((line) => `  ${oneLine(line)}`), ''] : []),
     ...lines,
     ...(notes.length === 0 ? [] : ['']),
     ...notes.map(oneLine),

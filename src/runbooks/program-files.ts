@@ -24,7 +24,7 @@ export function programFilesOf(installation: Installation, tools?: Image): Progr
     const { kernel } = installation;
     if (kernel === undefined) return action(() => 'ENOENT');
     const below = container?.filesOn(kernel) ?? image.project;
-    const files = new ProcessFiles(owner, kernel.files, new Overlay(below, kernel.files.files));
+    const files = new ProcessFiles(owner, kernel, new Overlay(below, kernel.files.files));
     const result = action((...call) => files.now(call));
     // A program that watches a file has to hear of the change.
     if (!kernel.machine.paused) kernel.machine.act(() => kernel.finishEvent());

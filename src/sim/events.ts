@@ -150,8 +150,50 @@ interface Interruption {
   readonly when: 'during' | 'just after';
 }
 
+/** One node's part of {@link LogsAround}. */
+export interface LogRow {
+  /** With a time, if this is not its present state. */
+  readonly node: string;
+  /** Null where its log has ended. The term is null if the node has not reported it, as for an entry in a snapshot. */
+  readonly entries: readonly ({
+    readonly term: number | null;
+    readonly isCommitted: boolean;
+    readonly isUnsynced: boolean;
+  } | null)[];
+  /** The rest of its state. */
+  readonly words: string;
+}
+
+/** The logs of the nodes around one index. The entries of each row begin at `from`. */
+export interface LogsAround {
+  readonly index: number;
+  readonly from: number;
+  readonly rows: readonly LogRow[];
+}
+
+/** A state that a node has reported. */
+interface SeenState {
+  readonly host: number;
+  readonly atUs: number;
+  readonly words: string;
+}
+
+/** The state `last` breaks a rule of the log, by itself or together with `earlier`. It is noted on the node that is blamed. */
+interface BrokenRule {
+  readonly type: 'broken-rule';
+  readonly rule: string;
+  readonly last: SeenState;
+  /** Of the thread that has reported `last`. */
+  readonly stack: CodeStack;
+  readonly earlier: SeenState | undefined;
+  /** The node that has relied on a message of the blamed one, and by when it had that message. */
+  readonly promise: { readonly to: number; readonly byUs: number } | undefined;
+  readonly logs: LogsAround | undefined;
+}
+
 /** What firedrill notes about a host for explanations. */
 export type NoteEvent =
+  | BrokenRule
   /** The node reports another state than before. */
   | {
       readonly type: 'state';

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inProcess } from '../support/in-process.ts';
@@ -76,6 +76,26 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     const cwd = storeWith(bug);
     const words = ['run', 'witnesses/w-commit-of-old-term.yaml', '--seed', '1', '--jobs', '1'];
     expect((await inProcess(cwd, ...words)).code).toBe(code);
+  });
+
+  it('breaks the rules of Raft through its hook in the first run, which the correct store passes', () => {
+    const bugs = 'leader-counts-unsynced vote-not-saved none';
+    expect(benchmark(`${bugs} --state hook --strategy storm --runs 1 --incidents=`).slice(0, 3)).toEqual([
+      expect.stringMatching(/: a commit is synced$/),
+      expect.stringMatching(/: a restart keeps the vote$/),
+      'none: no incident failed, and the search finds nothing in 1 run',
+    ]);
+  });
+
+  it('shows the line that answers before the sync, and the logs', async () => {
+    const cwd = storeWith('ack-before-sync');
+    vi.stubEnv('STATE', 'hook');
+    const line = readFileSync(join(STORE, 'store/raft.c'), 'utf8').split('"ack-before-sync"')[0]!.split('\n').length;
+    await inProcess(cwd, 'run', 'witnesses/w-ack-before-sync.yaml', '--seed', '1', '--jobs', '1');
+    const { out } = await inProcess(cwd, 'replay');
+    expect(out).toMatch(
+      new RegExp(`a match is synced.*sends to n., in end_turn\\(\\) +store/raft.c:${line}\n.*Logs +index`, 's'),
+    );
   });
 
   it('splits an even number of voters into halves', REPETITION, () => {

@@ -7,6 +7,7 @@ import { unwrittenAdapter } from '../../commands/init/languages.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { ruleLines } from '../../replicated/rules/listing.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { resolved } from '../../system/definition/defaults.ts';
@@ -170,6 +171,7 @@ function summaryLines(name: string, booted: Booted): string[] {
     ...(cost !== null && isShownUp(booted) ? costLines(cost) : []),
     ...shown.flatMap(hostLines),
     ...unknownNameLines(hosts),
+    ...(booted.rules !== null && isShownUp(booted) ? ruleLines(booted.rules) : []),
     ...(booted.unchecked !== '' && isShownUp(booted) ? [`Runs will leave out ${booted.unchecked}.`] : []),
     ...leaderLines(booted),
     ...(ending?.problem === '' ? [`The system came back${afterLastRestart(ending.restart!)}.`] : []),

@@ -12,6 +12,7 @@ import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts'
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
 import { clusterOf } from '../../replicated/cluster.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
+import { type RuleListing, ruleListing } from '../../replicated/rules/listing.ts';
 import { wholeParts } from '../../replicated/whole-parts.ts';
 import { cut } from '../../report/explain/words.ts';
 import { findingText } from '../../report/findings.ts';
@@ -79,6 +80,8 @@ export interface Booted {
   readonly ending: BootEnding | null;
   /** The invariants for which the nodes report too little, with the reason, or ''. */
   readonly unchecked: string;
+  /** The rules that runs check on the states. Null if no state was read. */
+  readonly rules: RuleListing | null;
   /** Only for a definition without `state`. */
   readonly leaderGauge: LeaderGauge | null;
 }
@@ -161,6 +164,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
   const laterUs = meter && workload ? Math.max(forUs, MEASURED_US) : forUs;
   if (isUp && engine.advance(atUs + laterUs)) clusterOf(world).clients?.check();
   const problem = engine.running ? (isUp ? subject.pending(subject.servers) : pending()) : failureOf(engine, subject);
+  const reported = subject.cluster?.states?.reported ?? [];
   const lines = [problem, ...world.machines.flatMap(({ id }) => subject.evidence.logs(id))];
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
   return {
@@ -168,7 +172,8 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
     isBadInput: subject.evidence.mistake?.diagnosis?.code === 'wrong-answer',
     atUs,
     operations: [...firstSuccesses(engine).values()],
-    unchecked: uncheckedInvariants(parts.definition, subject.cluster?.states?.reported),
+    unchecked: uncheckedInvariants(parts.definition, reported),
+    rules: reported.length === 0 ? null : ruleListing(parts.definition, reported),
     states: Object.fromEntries([...subject.evidence.nodes].sort()),
     unsupported: subject.uses.list,
     jvms: jvmNotesIn(factsIn(world)),

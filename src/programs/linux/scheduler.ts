@@ -26,6 +26,7 @@
 
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { STATE_PATH } from '../kernel/state-file.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
 import { describe } from './call-log.ts';
 import { NO_RESULT } from './calls/call.ts';
@@ -55,6 +56,8 @@ const SLOW_CALL_NS = 100_000;
 const READINGS = 500;
 /** At one in so many calls, a thread that could go on gives way to the others. */
 const PREEMPTS_ONE_IN = 16;
+/** So many calls in a row on the file of states take no time. A thread that makes more must not stop the world. */
+const FREE_CALLS_MAX = 1_000;
 const SYSCALL_BYTES = 2;
 
 /** Runs the threads of a host, one at a time. A thread runs until its next system call, and the seed chooses who follows. */
@@ -66,6 +69,7 @@ export class Scheduler {
   private readonly queue: Thread[] = [];
   private isDue = false;
   private busyCalls = 0;
+  private freeCalls = 0;
 
   constructor(surroundings: Surroundings, addon: Addon) {
     this.surroundings = surroundings;
@@ -113,6 +117,7 @@ export class Scheduler {
       if (!thread.isAtBreakpoint) deliverSignals(host, thread);
       if (!canRun(thread)) return;
       this.runToNextStop(thread);
+      if (this.freeCalls > 0) continue;
       if (thread.wait !== null) {
         if (nextSignal(thread) === undefined) return;
       } else if (
@@ -133,6 +138,12 @@ export class Scheduler {
     page[1] = clock.wallOffsetUs;
     page[2] = READINGS;
     const stop = resume(this.host, thread, this.spinning);
+    this.freeCalls = stop === STOP.atCall && this.isFreeCall(thread) ? this.freeCalls + 1 : 0;
+    if (this.freeCalls > 0) {
+      clock.nowNs = page[0];
+      this.beginCall(thread);
+      return;
+    }
     const costNs = ++this.busyCalls > BUSY_CALLS || page[2] < 0 ? SLOW_CALL_NS : CALL_NS;
     clock.nowNs = page[0] + costNs;
     thread.process.usedNs += costNs;
@@ -145,6 +156,13 @@ export class Scheduler {
     else if (stop === SIGNAL.SIGSYS) throw new LimitReached('makes a 32-bit system call, which is not simulated');
     else if (stop !== SIGNAL.SIGSEGV || !emulateInstruction(tracee, clock.nowNs, this.host))
       deliverFault(this.host, thread, stop);
+  }
+
+  /** A node that reports its state must run as one that does not, so such a call takes no time, and nothing comes between. */
+  private isFreeCall({ tracee, process }: Thread): boolean {
+    if (this.surroundings.conditions.onStateLine === undefined || this.freeCalls >= FREE_CALLS_MAX) return false;
+    const call = systemCall(tracee.getInt(REGISTER.call));
+    return call.takesDescriptor && process.descriptors.find(argumentOf(tracee, call, 0))?.name === STATE_PATH;
   }
 
   /** Keeps a thread at its breakpoint or in its loop, while the others go on. */
@@ -181,7 +199,7 @@ export class Scheduler {
     if (this.strace.isOn) this.strace.begin(thread, describeCall(thread, call));
     const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
     if (file instanceof Socket) this.host.busy.socketCalls++;
-    const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
+    const delayUs = this.freeCalls > 0 ? 0 : conditions.threadDelayUs(machine.id, file instanceof DiskFile);
     if (delayUs === 0) this.settle(thread, this.dispatch(thread, call));
     else {
       thread.process.job.steps?.isDelayed(thread.tid, call.name, file instanceof DiskFile ? file.name : '', delayUs);

@@ -125,9 +125,12 @@ export class Steps {
   private readonly sought = new Set<string>();
   /** Of the many messages to peers, only the first after a write is worth reading a stack. */
   private hasWritten = false;
+  /** Where the nodes report their states, any message may be the one that breaks a rule. */
+  private readonly readsAllStacks: boolean;
 
   /** `stack` reads that of the running thread. */
-  constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack) {
+  constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack, readsAllStacks = false) {
+    this.readsAllStacks = readsAllStacks;
     this.stack = stack;
     this.note = (event) =>
       note(OF_RUNNING_THREAD.has(event.type) && !('stack' in event) ? { ...event, stack: stack() } : event);
@@ -152,7 +155,8 @@ export class Steps {
   sends({ address, port }: Address, isAnswer: boolean, bytes: Uint8Array): void {
     const message = { address, port, bytes: bytes.length, excerpt: readable(bytes) };
     if (isAnswer) this.note({ type: 'answer', ...message });
-    else this.note({ type: 'send', ...message, ...(this.hasWritten && { stack: this.stack() }) });
+    else
+      this.note({ type: 'send', ...message, ...((this.hasWritten || this.readsAllStacks) && { stack: this.stack() }) });
     this.hasWritten &&= isAnswer;
   }
 

@@ -11,6 +11,7 @@ import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Names } from '../kernel/names.ts';
 import type { Project } from '../kernel/overlay.ts';
 import type { Sockets } from '../kernel/sockets.ts';
+import type { StateListener } from '../kernel/state-file.ts';
 import type { Tree } from './files/tree.ts';
 
 export interface Surroundings {
@@ -22,7 +23,7 @@ export interface Surroundings {
   readonly files: FileRequests;
   /** What is put here runs at the end of the current event. */
   readonly afterIo: (() => void)[];
-  readonly conditions: {
+  readonly conditions: StateListener & {
     readonly calls: CallWatcher;
     lookupFailsUs(host: number, named: number): Us;
     onLookup?: ((host: number, name: string, isKnown: boolean) => void) | undefined;

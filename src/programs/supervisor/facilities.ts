@@ -9,11 +9,12 @@ import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Names } from '../kernel/names.ts';
 import type { SendWatcher } from '../kernel/send-watcher.ts';
 import type { Sockets } from '../kernel/sockets.ts';
+import { STATE_PATH, STATE_VARIABLE, type StateListener } from '../kernel/state-file.ts';
 import type { Children } from './children.ts';
 import type { RunContext, Unit } from './unit.ts';
 
 /** What the run decides about a host's disk, name server and threads. */
-export interface Conditions {
+export interface Conditions extends StateListener {
   /** Whether unsynced changes reach the disk by themselves after about 30 s. */
   readonly writesBack: boolean;
   readonly calls: CallWatcher;
@@ -55,4 +56,10 @@ export interface Facilities {
   unixMs(): number;
   kill(pid: number, signal: string): boolean;
   ended(unit: Unit, code: number): void;
+}
+
+/** The environment of a program's next life. The hook is added here, because a new release replaces all other variables. */
+export function variablesOf({ around, conditions }: Facilities, { env, isService }: Unit): Unit['env'] {
+  const own = around.withSettings(env);
+  return isService && conditions.onStateLine !== undefined ? { ...own, [STATE_VARIABLE]: STATE_PATH } : own;
 }

@@ -16,7 +16,7 @@ import { refusalIn } from '../linux/usage-text.ts';
 import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
-import type { Facilities } from './facilities.ts';
+import { type Facilities, variablesOf } from './facilities.ts';
 import { withoutQuotedValues } from './quoted-data.ts';
 import type { Unit } from './unit.ts';
 
@@ -66,11 +66,11 @@ export class LinuxProgram implements Running {
   }
 
   begin(): void {
-    const { image, env, localhost, birth } = this.unit;
+    const { image, localhost, birth } = this.unit;
     const input = birth?.stdio[0];
     const started = image.commands!.start(this.host, {
       argv: this.argv,
-      env: this.host.around.withSettings(env),
+      env: variablesOf(this.host, this.unit),
       folder: birth?.folder ?? image.folder,
       localhost,
       hasInput: input instanceof End,

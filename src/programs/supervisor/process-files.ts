@@ -1,9 +1,12 @@
 import { posix } from 'node:path';
 import { type FileCall, type FileStatus, OPEN } from '../kernel/calls.ts';
-import type { FileRequests } from '../kernel/file-requests.ts';
+import { changesNames, type FileRequests } from '../kernel/file-requests.ts';
 import { newInode, statusOf } from '../kernel/inodes.ts';
+import { JsonLines } from '../kernel/json-lines.ts';
 import { type Overlay, PASSED } from '../kernel/overlay.ts';
 import type { Owner } from '../kernel/owner.ts';
+import { STATE_PATH } from '../kernel/state-file.ts';
+import type { Facilities } from './facilities.ts';
 
 /** Node holds the descriptors below this one when a program starts. */
 const FIRST_FD = 17;
@@ -24,11 +27,26 @@ export class ProcessFiles {
   private readonly overlay: Overlay;
   /** From {@link FIRST_FD} on: the host's number of an open file, or the path of a device. */
   private readonly descriptors: (number | string | undefined)[] = [];
+  private readonly devices: readonly unknown[];
+  private readonly writeState: (bytes: Uint8Array) => void;
 
-  constructor(owner: Owner & { random(): number }, requests: FileRequests, overlay: Overlay) {
+  constructor(owner: Owner & { random(): number }, { files, machine, conditions }: Facilities, overlay: Overlay) {
+    const lines = new JsonLines((line) => conditions.onStateLine!(machine.id, owner, line, () => []));
     this.owner = owner;
-    this.requests = requests;
+    this.requests = files;
     this.overlay = overlay;
+    this.devices = conditions.onStateLine === undefined ? DEVICES : [...DEVICES, STATE_PATH];
+    this.writeState = (bytes) => {
+      const excess = lines.write(bytes, STATE_PATH);
+      if (excess !== '') conditions.giveUp(`a program on ${machine.name} ${excess}`);
+    };
+  }
+
+  /** Whether a stall of the disk holds this call up. */
+  awaitsDisk(call: FileCall): boolean {
+    const [name, file] = call;
+    if ((typeof file === 'number' ? this.descriptors[file - FIRST_FD] : file) === STATE_PATH) return false;
+    return name === 'write' || name === 'fsync' || changesNames(call);
   }
 
   now(asked: FileCall): unknown {
@@ -101,7 +119,7 @@ export class ProcessFiles {
   }
 
   private answer(call: FileCall): unknown {
-    return DEVICES.includes(call[1] as string) ? this.device(call) : this.overlay.answer(call);
+    return this.devices.includes(call[1]) ? this.device(call) : this.overlay.answer(call);
   }
 
   private finish(asked: FileCall, call: FileCall, result: unknown): unknown {
@@ -112,7 +130,7 @@ export class ProcessFiles {
     if (asked[0] !== 'open') return result;
     const free = descriptors.indexOf(undefined);
     const at = free < 0 ? descriptors.length : free;
-    descriptors[at] = DEVICES.includes(call[1] as string) ? call[1] : (result as number);
+    descriptors[at] = this.devices.includes(call[1]) ? call[1] : (result as number);
     return FIRST_FD + at;
   }
 
@@ -120,11 +138,15 @@ export class ProcessFiles {
     const [name, path] = call;
     if (name === 'stat') return { ...statusOf(newInode(0, 'device', 0), 0), mode: 0o666 };
     if (name === 'open' || name === 'close') return undefined;
+    if (path === STATE_PATH && name === 'fsync') return undefined;
+    if (path === STATE_PATH && call[0] === 'write') this.writeState(call[2]);
     if (call[0] === 'write') return call[2].length;
     if (name === 'mkdir' || name === 'symlink') return 'EEXIST';
     if (name === 'scandir' || name === 'rmdir') return 'ENOTDIR';
     if (call[0] !== 'read') return ['fsync', 'ftruncate', 'readlink'].includes(name) ? 'EINVAL' : 'EACCES';
-    const bytes = new Uint8Array(path === '/dev/null' ? 0 : Math.min(call[2], DEVICE_READ_BYTES));
+    const bytes = new Uint8Array(
+      path === '/dev/null' || path === STATE_PATH ? 0 : Math.min(call[2], DEVICE_READ_BYTES),
+    );
     return path === '/dev/zero' ? bytes : bytes.map(() => this.owner.random());
   }
 }

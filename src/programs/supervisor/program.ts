@@ -5,7 +5,6 @@ import { DOMAIN, mix2, mix3, mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Address, Bound, Closable, FileCall, FileChange, StreamEnd, StreamEvents } from '../kernel/calls.ts';
-import { changesNames } from '../kernel/file-requests.ts';
 import { OutputMeter } from '../kernel/output-meter.ts';
 import { Overlay } from '../kernel/overlay.ts';
 import type { Owner } from '../kernel/owner.ts';
@@ -18,7 +17,7 @@ import type { Guest } from '../node/sqlite/process.ts';
 import type { Syscalls } from '../node/syscalls.ts';
 import { Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
 import { type Denial, Denials, problemOf } from './denials.ts';
-import type { Facilities } from './facilities.ts';
+import { type Facilities, variablesOf } from './facilities.ts';
 import { NodeExit } from './node-exit.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
@@ -77,7 +76,7 @@ export class Program implements Syscalls, Owner {
     this.hostname = host.around.hostnameOf?.(machine.id) ?? machine.name;
     this.address = addressOn(machine);
     this.pid = unit.birth ? index : 100 * unit.lives + index;
-    this.env = host.around.withSettings(unit.env);
+    this.env = variablesOf(host, unit);
     this.folder = unit.birth?.folder ?? unit.image.folder;
     this.argv = unit.birth?.argv ?? [unit.image.path, ...host.around.withSettings(unit.args)];
     this.processes = host.children.callsOf(this, unit);
@@ -85,7 +84,7 @@ export class Program implements Syscalls, Owner {
     this.followsPromises = this.isRecording && host.around.isAdapter?.(machine.id) !== true;
     this.locate = unit.image.locate;
     this.key = mix3(world.seed, DOMAIN.program, machine.id, index, unit.lives);
-    this.files = new ProcessFiles(this, host.files, new Overlay(unit.image.project, host.files.files));
+    this.files = new ProcessFiles(this, host, new Overlay(unit.image.project, host.files.files));
     this.pool = new Pool(machine, host.agenda, () => this.key ^ world.salt);
     this.boot = new Boot(world, (fromUs, untilUs) => host.around.hadFault(machine.id, fromUs, untilUs));
     this.realm = Realm.take(unit.image);
@@ -236,7 +235,7 @@ export class Program implements Syscalls, Owner {
     const aheadUs = clock.monotonicUs() - machine.monotonicUs();
     const stalledUs = machine.disk.queue.stallUntilUs - world.nowUs - aheadUs;
     // A synchronous call holds up the whole event loop while the disk stalls.
-    if (stalledUs > 0 && (call[0] === 'write' || call[0] === 'fsync' || changesNames(call))) clock.pass(stalledUs);
+    if (stalledUs > 0 && this.files.awaitsDisk(call)) clock.pass(stalledUs);
     return this.files.now(call);
   }
 

@@ -3,10 +3,9 @@
  * memory during a send proves nothing, because the message may be a keep-alive, or an older one while the ballot is being synced.
  * So a ballot is demanded only if the state of another node depends on it.
  */
-import type { Machine } from '../../sim/host/machine.ts';
+import type { Finding } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { type NodeState, READY } from '../../system/definition/cluster.ts';
-import type { StateInvariants } from '../state-invariants.ts';
 
 /** No batch of syncs takes so long. A node may still put off a sync until it has to say its term, so this is no proof. */
 const SUSPECT_US: Us = SECOND;
@@ -21,29 +20,29 @@ export interface Ballot {
 }
 
 /** One process has had a term, or a vote in a term. */
-interface Holding extends Omit<Ballot, 'role'> {
-  readonly node: Machine;
+interface Holding<Node> extends Omit<Ballot, 'role'> {
+  readonly node: Node;
   /** Its first message to a peer since then. The ballot may have waited in a queue, so later changes do not matter. */
   sentUs?: Us;
   /** What the node had after a restart that lost this. */
   lostTo?: Ballot;
 }
 
-interface Holder {
+interface Holder<Node> {
   /** Whether it has been a candidate or leader with the ballot, so that the ballot may have come from it. */
   readonly hasStood: boolean;
-  readonly latest: Holding;
-  readonly sent: Holding | undefined;
+  readonly latest: Holding<Node>;
+  readonly sent: Holding<Node> | undefined;
 }
 
-interface Voter {
+interface Voter<Node> {
   highestTerm: number;
   readonly firstLife: number;
   settled?: Ballot;
   /** Its last settled ballot that had a vote. */
   voted?: Ballot;
-  readonly unsent: Holding[];
-  readonly sent: Holding[];
+  readonly unsent: Holding<Node>[];
+  readonly sent: Holding<Node>[];
   /** The last ballot with which it went on sending for longer than any batch. */
   suspect?: Ballot;
 }
@@ -55,25 +54,30 @@ function lossOf(before: Omit<Ballot, 'role'>, now: Ballot): string | undefined {
   return before.vote !== '' && now.vote !== before.vote ? READY.keepsVote : undefined;
 }
 
-export class Ballots {
-  private readonly invariants: Pick<StateInvariants, 'fail' | 'isOn'>;
+interface Invariants<Node> {
+  fail(node: Node, property: string, args: Finding['args']): void;
+  isOn(property: string): boolean;
+}
+
+export class Ballots<Node> {
+  private readonly invariants: Invariants<Node>;
   /** Notes that a node has lost a ballot which it may have sent. */
   private readonly doubt: (property: string) => void;
-  private readonly mayForget: (node: Machine) => boolean;
-  private readonly voters = new Map<Machine, Voter>();
+  private readonly mayForget: (node: Node) => boolean;
+  private readonly voters = new Map<Node, Voter<Node>>();
   /** By term and vote. Under the vote '' are all that have had the term. */
-  private readonly holders = new Map<string, Map<Machine, Holder>>();
+  private readonly holders = new Map<string, Map<Node, Holder<Node>>>();
   /** In each list, at least one node has sent the ballot. So they must not all lose it. */
-  private readonly demands: (readonly Holding[])[] = [];
+  private readonly demands: (readonly Holding<Node>[])[] = [];
 
-  constructor(invariants: Ballots['invariants'], mayForget: Ballots['mayForget'], doubt: Ballots['doubt']) {
+  constructor(invariants: Invariants<Node>, mayForget: Ballots<Node>['mayForget'], doubt: Ballots<Node>['doubt']) {
     this.invariants = invariants;
     this.doubt = doubt;
     this.mayForget = mayForget;
   }
 
   /** For any reading, also one in the middle of an update. */
-  onSeen(node: Machine, { term, vote, role, life }: Ballot): void {
+  onSeen(node: Node, { term, vote, role, life }: Ballot): void {
     const voter = this.voters.get(node) ?? { highestTerm: term, firstLife: life, unsent: [], sent: [] };
     this.voters.set(node, voter);
     voter.highestTerm = Math.max(voter.highestTerm, term);
@@ -91,7 +95,7 @@ export class Ballots {
   }
 
   /** `storableUs` is the time for which the node could have stored its present ballot. */
-  onSend(node: Machine, ballot: Ballot, sentUs: Us, storableUs: Us): void {
+  onSend(node: Node, ballot: Ballot, sentUs: Us, storableUs: Us): void {
     const voter = this.voters.get(node)!;
     if (storableUs >= SUSPECT_US) voter.suspect = ballot;
     for (const holding of voter.unsent.splice(0)) {
@@ -101,7 +105,7 @@ export class Ballots {
     }
   }
 
-  onSettled(node: Machine, ballot: Ballot): void {
+  onSettled(node: Node, ballot: Ballot): void {
     const { term, vote, life } = ballot;
     // The node may not have loaded its state yet.
     if (term <= 0) return;
@@ -119,7 +123,7 @@ export class Ballots {
   }
 
   /** A leader has heard from a voter, and a voter from its candidate. */
-  private sendersOfVote(node: Machine, { term, vote, role }: Ballot): Holder[] {
+  private sendersOfVote(node: Node, { term, vote, role }: Ballot): Holder<Node>[] {
     if (role !== undefined && role !== 'leader') return this.candidatesBehind(node, term, vote);
     const holders = this.holdersOf(term, vote);
     // Without roles it is unknown which of them has heard from the other.
@@ -131,12 +135,12 @@ export class Ballots {
     return mayHaveMissed ? [] : [...holders].flatMap(([other, holder]) => (other === node ? [] : holder));
   }
 
-  private candidatesBehind(node: Machine, term: number, vote: string): Holder[] {
+  private candidatesBehind(node: Node, term: number, vote: string): Holder<Node>[] {
     const holders = this.holdersOf(term, vote);
     return holders.get(node)!.hasStood ? [] : [...holders.values()].filter(({ hasStood }) => hasStood);
   }
 
-  private demand(holders: readonly Holder[]): void {
+  private demand(holders: readonly Holder<Node>[]): void {
     const senders = holders.flatMap((holder) => lastSent(holder) ?? []);
     if (senders.length === 0) return;
     this.demands.push(senders);
@@ -144,7 +148,7 @@ export class Ballots {
     this.check(senders);
   }
 
-  private checkRestart(node: Machine, { sent, suspect }: Voter, now: Ballot): void {
+  private checkRestart(node: Node, { sent, suspect }: Voter<Node>, now: Ballot): void {
     if (this.mayForget(node)) return;
     const doubted = suspect && lossOf(suspect, now);
     if (doubted !== undefined && this.invariants.isOn(doubted)) this.doubt(doubted);
@@ -154,10 +158,10 @@ export class Ballots {
   }
 
   /** Fails the run if all of them have lost the ballot, and returns whether it has. */
-  private check(senders: readonly Holding[]): boolean {
+  private check(senders: readonly Holding<Node>[]): boolean {
     if (!senders.every(({ lostTo }) => lostTo !== undefined)) return false;
     const [holding] = senders;
-    const { node, term, vote, sentUs, lostTo } = holding as Required<Holding>;
+    const { node, term, vote, sentUs, lostTo } = holding as Required<Holding<Node>>;
     const property = lossOf(holding!, lostTo)!;
     const change =
       property === READY.keepsTerm ? { was: term, is: lostTo.term } : { term, was: vote, is: lostTo.vote || 'none' };
@@ -165,13 +169,13 @@ export class Ballots {
     return this.invariants.isOn(property);
   }
 
-  private holdersOf(term: number, vote: string): Map<Machine, Holder> {
+  private holdersOf(term: number, vote: string): Map<Node, Holder<Node>> {
     const key = `${term} ${vote}`;
     return this.holders.get(key) ?? this.holders.set(key, new Map()).get(key)!;
   }
 }
 
 /** Of the last process that has had the ballot and has sent anything. */
-function lastSent({ latest, sent }: Holder): Holding | undefined {
+function lastSent<Node>({ latest, sent }: Holder<Node>): Holding<Node> | undefined {
   return latest.sentUs === undefined ? sent : latest;
 }

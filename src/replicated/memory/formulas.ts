@@ -15,13 +15,13 @@ export interface Integer {
   exact(): bigint;
 }
 
-const NUMBERS = ['term', 'commit_number', 'op_number', 'applied_number'] as const;
+const NUMBERS = ['term', 'commit_number', 'op_number', 'applied_number', 'synced_number'] as const;
 
 const isPath = (word: string): boolean => !/^([+-]|\d+)$/.test(word);
 
 export function pathsIn(variables: StateVariables): string[] {
-  const { role, vote, term, ballot, commit_number, op_number, applied_number, digest, extra = {} } = variables;
-  const numbers = [term, ballot?.number, ballot?.node, commit_number, op_number, applied_number];
+  const { role, vote, term, ballot, digest, extra = {} } = variables;
+  const numbers = [term, ballot?.number, ballot?.node, ...NUMBERS.map((field) => variables[field])];
   const sums = [role, vote, ...numbers, digest, ...Object.values(extra)].flat();
   return [...new Set(sums.flatMap((sum) => sum?.split(' ').filter(isPath) ?? []))];
 }

@@ -19,7 +19,7 @@ export interface Reading {
   readonly variables: Preset;
   readonly source: StateInMemory;
   readonly states: NodeStates;
-  readonly ballots: Ballots;
+  readonly ballots: Ballots<Machine>;
   readonly votes: VoteReader;
 }
 
@@ -128,7 +128,10 @@ export class NodeReader {
       states.invariants.checkDigest(node, sample.state, this.settledLog);
       this.settledLog = sample.state;
     }
-    return this.whole.rest(forUs, updateUsMax);
+    if (!this.whole.rest(forUs, updateUsMax)) return false;
+    // Many states never settle, so those that do are like polled ones.
+    if (sample !== undefined) states.rules.take(node, this.life, sample.state, { askedUs: restsSinceUs });
+    return true;
   }
 
   /** Gives the faults and the views the latest state. */

@@ -16,6 +16,7 @@ import { CAUSE_WEIGHT, isFault } from './workload-faults.ts';
 /** The columns that the time and the node leave of 100, and those that stand before a source and a mark. */
 const [WIDTH, BEFORE_SOURCE, BEFORE_MARK] = [78, 2, 5];
 const FACTS_MAX = 3;
+const STEPS_BESIDE_LOGS_MIN = 4;
 const [ACTOR_MAX, TEXT_MAX] = [8, 280];
 
 type Candidate = Link & Partial<FaultLink> & Partial<Pick<BriefStep, 'actor' | 'kind'>>;
@@ -100,7 +101,7 @@ function stepOf({ records }: FailedRun, { place, atUs, host }: Link, brief: Brie
 }
 
 /** The links of each step in the order of time, and those for which there is no room. */
-function chosenLinks(run: FailedRun, all: readonly Candidate[], end: Link): [Candidate[][], Candidate[]] {
+function chosenLinks(run: FailedRun, all: readonly Candidate[], end: Link, most: number): [Candidate[][], Candidate[]] {
   const ranked = all.filter(({ atUs }) => atUs <= end.atUs).sort((one, other) => one.rank - other.rank);
   // Several rules may find one call, and several nodes may do the same at once.
   const distinct = ranked.filter(
@@ -108,7 +109,7 @@ function chosenLinks(run: FailedRun, all: readonly Candidate[], end: Link): [Can
   );
   const eligible = distinct.filter(({ rank }) => rank < RANK.aside);
   const shown = [...Map.groupBy(eligible, ({ atUs, text }) => `${secondsText(atUs)} ${text}`).values()]
-    .slice(0, STEPS_MAX - 1)
+    .slice(0, most - 1)
     .sort(([one], [other]) => one!.atUs - other!.atUs || one!.place - other!.place);
   return [[...shown, [end]], distinct.filter((link) => !shown.flat().includes(link))];
 }
@@ -126,7 +127,9 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
   const injected = moments.filter(isFault);
   const faults = injected.filter(isHarmful).map((each) => withAllHosts(run, each));
   const links = [...outsideLinks(run, moments), ...chain.links, ...faultLinks(run, chain, faults)];
-  const [shown, left] = chosenLinks(run, links, end);
+  // The logs take their lines of the screen from the steps.
+  const most = chain.logs ? Math.max(STEPS_BESIDE_LOGS_MIN, STEPS_MAX - 1 - chain.logs.rows.length) : STEPS_MAX;
+  const [shown, left] = chosenLinks(run, links, end, most);
   const round = injected.findLast(({ fault }) => fault.kind === ROUND);
   const caveats = caveatsOf(run);
   const hints = chain.hint === undefined ? [] : [`Hint: ${chain.hint}.`];
@@ -152,6 +155,7 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
       symptom: (chain.symptom ?? sentence).replace(/(?<![.?!])$/, '.'),
       facts: [...hints, ...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
       steps,
+      ...(chain.logs && { logs: chain.logs }),
       otherFaults: otherFaults.length,
       unfitNotes: [],
     },

@@ -36,6 +36,9 @@ export function violationOf(
   const { property, site, args } = finding;
   const [check = site] = site.split(':');
   const own = system.narrator?.violations ?? {};
+  // A broken rule of a log brings its own sentence.
+  if (property === 'INV-ALWAYS' && args['breach'] !== undefined)
+    return [`${args['breach']}`, factsOf({ hint: args['hint'] ?? '' })];
   const template = [own[`${property} ${check}`], own[property], COMMON[`${property} ${check}`], COMMON[property]].find(
     (each) => each !== undefined && namesIn(each).every((name) => name in args || name === 'site'),
   );

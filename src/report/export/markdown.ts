@@ -6,6 +6,7 @@ import { type BriefStep, comparisonLines, type Explanation, secondsText } from '
 import { type FailureDocument, failureOf, scenarioWords } from '../failure.ts';
 import { errorLines } from '../first-run.ts';
 import { headlineWithNode } from '../headline.ts';
+import { logsAroundLines } from '../logs-around.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 import { shortfallOf } from '../shortfall.ts';
@@ -171,7 +172,7 @@ function alsoPart({ detail, count }: ReportSignature): string {
 }
 
 /** The steps of the terminal's block, with their details folded below them. Where there is only that form, it is open. */
-function failureParts({ steps, faults = [], explanation }: FailureDocument): string[] {
+function failureParts({ steps, faults = [], logs, explanation }: FailureDocument): string[] {
   const whole = explanation === undefined ? [] : explanationParts(explanation);
   if (explanation?.brief === undefined) return whole;
   const items = steps.map(stepItem);
@@ -181,7 +182,8 @@ function failureParts({ steps, faults = [], explanation }: FailureDocument): str
     ...whole,
     '</details>',
   ];
-  return [items.join('\n'), ...faults.map((fault) => `Fault: ${safe(fault)}`), folded.join('\n\n')];
+  const drawn = logs ? ['The logs of the nodes:', verbatim(logsAroundLines(logs))] : [];
+  return [items.join('\n'), ...drawn, ...faults.map((fault) => `Fault: ${safe(fault)}`), folded.join('\n\n')];
 }
 
 function stepItem({ atUs, actor, text, source, mark, isWhole }: BriefStep, index: number): string {

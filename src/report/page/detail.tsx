@@ -7,6 +7,7 @@ import { Events } from './events.tsx';
 import { Facts } from './failures.tsx';
 import { History } from './history.tsx';
 import { Commands, Logs, States } from './logs.tsx';
+import { LogsAround } from './logs-around.tsx';
 import { Output } from './output.tsx';
 import { Figures, Section, ShellLine, Verdict, WithCode } from './parts.tsx';
 import { Source } from './source.tsx';
@@ -104,6 +105,7 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'fa
   const onStep = (step: number) => onChoose({ step, event: -1 });
   return (
     <>
+      {explanation?.brief?.logs && <LogsAround logs={explanation.brief.logs} />}
       {history === undefined ? null : <History {...{ detail, history, cursor, onStep }} />}
       {explanation?.comparison === undefined ? null : (
         <Comparison

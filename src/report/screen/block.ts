@@ -5,8 +5,9 @@ import { groupedByCause } from '../causes.ts';
 import { type BriefStep, explanationLines, secondsText, toneOf } from '../explanation.ts';
 import type { FailureDocument } from '../failure.ts';
 import { widthOf } from '../fitted-table.ts';
+import { logsAroundLines } from '../logs-around.ts';
 import type { Painter } from '../paint.ts';
-import { COLUMNS, clipped, GAP, type Part, row, shownText, within } from './parts.ts';
+import { COLUMNS, clipped, GAP, type Part, row, shownText, table, within } from './parts.ts';
 
 /** A failure, with what one command knows about it. */
 export interface ShownFailure {
@@ -97,13 +98,14 @@ export function blockParts(
   { label, document, remarks = [], plainRemarks = remarks }: ShownFailure,
   paint: Painter,
 ): Part[] {
-  const { symptom, facts, steps, faults = [], otherFaults, id, run } = document;
+  const { symptom, facts, steps, faults = [], logs, otherFaults, id, run } = document;
   const tone = label === 'EXPECTED' ? paint.doubtful : paint.bad;
   const others = otherFaults > 0 && `${countText(otherFaults, 'fault')} not shown`;
   return [
     ...row(label, [symptom], { rank: 'headline', most: Math.max(2, 4 - facts.length), tone }),
     ...facts.flatMap((fact) => row('', [fact], { rank: 'fact', least: 0, most: 2 })),
     ...(steps.length === 0 ? [] : [GAP, ...stepParts(steps.map(withParentheses), paint), GAP]),
+    ...(logs ? [table('Logs', logsAroundLines(logs))] : []),
     ...row('Faults', faults, { rank: 'fact', least: 0, most: 3 }),
     ...row('Run', [id === '' ? run : `${id} (${run})`, ...plainRemarks, others], { rank: 'limit' }),
   ];

@@ -92,6 +92,14 @@ export function row(label: string, list: readonly (string | false | undefined)[]
   return [{ rank, least, most: Math.min(most, heightOf(items.length)), lines }];
 }
 
+/** A label with lines whose columns must stay in place. */
+export function table(label: string, rows: readonly string[]): Part {
+  const lines = rows.map(
+    (text, index) => (index === 0 ? label : '').padEnd(LABEL_WIDTH) + clipped(shownText(text), COLUMNS - LABEL_WIDTH),
+  );
+  return { rank: 'fact', least: lines.length, most: lines.length, lines: () => lines };
+}
+
 /** A command is never cut. A long one goes on after a backslash, so that a shell reads the pasted lines as one. */
 export function command(label: string, text: string | undefined): Part[] {
   if (text === undefined) return [];

@@ -54,7 +54,7 @@ const orLiteral = (literals: readonly unknown[], form: z.ZodType): z.ZodType =>
   z.preprocess((value) => (literals.includes(value) ? undefined : value), form.optional());
 
 const REPORTED_STATE = orLiteral(
-  ['exposed', 'adapter'],
+  ['exposed', 'adapter', 'hook'],
   z
     .strictObject(
       {
@@ -66,7 +66,9 @@ const REPORTED_STATE = orLiteral(
       },
       {
         error: ({ code }) =>
-          code === 'invalid_type' ? "expected { port, path, read }, { memory }, 'adapter' or 'exposed'" : undefined,
+          code === 'invalid_type'
+            ? "expected { port, path, read }, { memory }, 'adapter', 'hook' or 'exposed'"
+            : undefined,
       },
     )
     .refine(({ path, body }) => path !== undefined || body !== undefined, 'expected a `path`, or a `body` to send'),
@@ -79,6 +81,7 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
   return {
     workload: workloadForm(adapter),
     state,
+    consensus: z.literal('raft'),
     properties: z.record(z.string(), orLiteral([false], property)),
     nodes: z.array(z.string()).min(1),
     passive: z.array(z.string()),
@@ -162,6 +165,7 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
     if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
     if (isOfPrograms && state === undefined) yield `properties: ${name} needs \`state\``;
   }
+  if (definition.consensus !== undefined && state === undefined) yield 'consensus needs `state`';
   for (const { host, after } of strikes) {
     const needsLeader = /^(leader|follower)$/.test(host) && !Object.hasOwn({ ...services, ...clients }, host);
     if (state === undefined && (needsLeader || after === 'election'))

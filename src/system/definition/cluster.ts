@@ -39,6 +39,17 @@ export interface NodeState {
   readonly digest?: string | number;
   /** The position of the last entry that `digest` covers. Report it if a node may apply an entry later than it commits it. */
   readonly applied_number?: number;
+  /**
+   * The terms in which its entries were made, up to `op_number`. A pair is the index and the term of the first entry of a
+   * run with one term. Entries before the first pair count as held, as in a snapshot.
+   */
+  readonly log_terms?: readonly (readonly [index: number, term: number])[];
+  /** The position of the last entry that it has synced, in its log or in a snapshot. */
+  readonly synced_number?: number;
+  /** The host name of the node to which it has granted its vote in its term, or null. */
+  readonly vote?: string | null;
+  /** Of a leader, by host name: the position up to which each peer has acknowledged its log. */
+  readonly matches?: Readonly<Record<string, number>>;
   /** Anything else that your own properties need. */
   readonly extra?: Readonly<Record<string, unknown>>;
 }
@@ -90,6 +101,7 @@ export interface StateVariables {
   /** An integer that holds a hash of the applied entries. */
   readonly digest?: string;
   readonly applied_number?: string | readonly string[];
+  readonly synced_number?: string | readonly string[];
   readonly extra?: Readonly<Record<string, string | readonly string[]>>;
   /** For how long a thread may wait in the middle of an update, apart from waits for the disk. The default is 100. */
   readonly updateMsMax?: number;
@@ -136,4 +148,17 @@ export const READY = {
   converge: 'nodes converge',
   applied: 'committed entries are applied',
   voters: 'voters agree',
+  committedAgree: 'committed entries agree',
+  logsMatch: 'logs match',
+  keepsCommitted: 'committed entries stay',
+  leaderComplete: 'a leader has all committed entries',
+  onlyAppends: 'a leader only appends',
+  ownTerm: 'a leader commits in its own term',
+  majority: 'a commit has a majority',
+  syncedMajority: 'a commit is synced',
+  matchHeld: 'a peer has its match',
+  keepsAcknowledged: 'a restart keeps acknowledged entries',
+  matchSynced: 'a match is synced',
+  elected: 'a leader has a majority of votes',
+  newerLog: 'votes go to newer logs',
 } as const;

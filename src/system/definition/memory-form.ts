@@ -32,6 +32,7 @@ const VARIABLES = z
     op_number: largest,
     digest: sum,
     applied_number: largest,
+    synced_number: largest,
     extra: z.record(z.string(), largest),
     updateMsMax: z.int().min(0).max(60_000),
   })

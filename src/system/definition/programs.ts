@@ -143,8 +143,8 @@ export interface SystemDefinition
   readonly jobs?: Readonly<Record<string, ImageProgram>>;
   /** The adapter is a JavaScript file or any Linux program, whatever the language of the services is. */
   readonly workload?: Workload<Entry | FileAdapter | CommandAdapter | ImageAdapter>;
-  /** A request for a node's status, its variables, `adapter` for the adapter's operation `state`, or `exposed` for Node programs that call `exposeState`. */
-  readonly state?: StatusRequest | StateInMemory | 'adapter' | 'exposed';
+  /** A request for a node's status, its variables, `adapter` for the adapter's operation `state`, `hook` for nodes that write it to `$FIREDRILL_STATE`, or `exposed` for Node programs that call `exposeState`. */
+  readonly state?: StatusRequest | StateInMemory | 'adapter' | 'hook' | 'exposed';
   readonly properties?: Readonly<Record<string, Property<NodeState> | false>>;
   /** `.http` files with requests that work. Several users play one of them in each run (docs/reference/journeys.md). */
   readonly journeys?: readonly Entry[];

@@ -40,6 +40,7 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   /** Only in a run with message points. */
   sends: (SendWatcher & { writtenInto(plan: RunPlan): RunPlan }) | undefined;
   onLookup: Conditions['onLookup'];
+  onStateLine: Conditions['onStateLine'];
   onMessage: ((host: number, peer: number, isSent: boolean) => void) | undefined;
 
   constructor(engine: Engine, definition: Resolved, writesBack: boolean) {

@@ -39,6 +39,14 @@ it.each([
   expect((await run(first, second)).findings[0]).toMatchObject({ site, args: { on: 'n1', ...args } });
 });
 
+it('the rules of a log see the settled states, with the fields that `read` makes', async () => {
+  const read = (state: NodeState): NodeState => ({ ...state, log_terms: [[1, state.term!]] });
+  const more = { state: { memory: { ...memory, synced_number: 'op' }, read }, finalRestart: false };
+  const first = 'term=1 op=1 commit=1';
+  expect((await run(first, 'term=2 op=1 commit=1', more)).findings[0]?.site).toBe('committed entries agree');
+  expect((await run(first, 'term=0 op=1 commit=1 send term=1', more)).verdict).toBe('passed');
+});
+
 describe('there is no verdict', () => {
   const once = { finalRestart: false };
   const holds = (_: unknown, { nodes }: { nodes: Map<string, NodeState> }) =>

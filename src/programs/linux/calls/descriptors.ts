@@ -2,8 +2,8 @@
 
 import { fail, ints, PAGE_BYTES, SIGNAL, unsupported } from '../abi.ts';
 import { constantName, flagNames } from '../constant-names.ts';
-import { AssertionFile, TERMINAL_QUESTIONS } from '../debugging/assertion-file.ts';
 import { EventFile } from '../files/counters.ts';
+import { LineFile, TERMINAL_QUESTIONS } from '../files/line-file.ts';
 import { FLAG, type OpenFile, SeekableFile } from '../files/open-file.ts';
 import { Pipe, PipeEnd } from '../files/pipe.ts';
 import { askInterfaces } from '../net/interfaces.ts';
@@ -100,7 +100,7 @@ function ioctl(caller: Caller, fd: number, request: number, at: number): number 
   if (request === FIONBIO) return setFlags(file, FLAG.O_NONBLOCK, memory.int(at) === 0 ? 0 : FLAG.O_NONBLOCK);
   if (request === FIOASYNC) return setFlags(file, FLAG.O_ASYNC, memory.int(at) === 0 ? 0 : FLAG.O_ASYNC);
   if (request === FIOCLEX || request === FIONCLEX) return setCloseOnExec(caller, fd, request === FIOCLEX);
-  if (file instanceof AssertionFile && TERMINAL_QUESTIONS.has(request))
+  if (file instanceof LineFile && TERMINAL_QUESTIONS.has(request))
     return memory.write(at, Buffer.alloc(TERMINAL_QUESTIONS.get(request)!));
   // These are Linux's own answers: ext4 cannot share blocks, and no other descriptor is a terminal.
   if (request === FICLONE) fail('EOPNOTSUPP');

@@ -2,8 +2,8 @@
 
 import { fail, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
-import { AssertionFile } from '../debugging/assertion-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
+import { LineFile } from '../files/line-file.ts';
 import { isKernelPath } from '../files/made-up.ts';
 import { mountOf } from '../files/mounts.ts';
 import { FLAG, SeekableFile } from '../files/open-file.ts';
@@ -32,7 +32,7 @@ export function fsync(caller: Caller, fd: number, isDataOnly: boolean): SyscallR
   const { storage } = caller.process.job;
   const file = caller.descriptors.get(fd);
   if (file instanceof DiskFile) return file.sync({ isDataOnly });
-  if (file instanceof AssertionFile) return 0;
+  if (file instanceof LineFile) return 0;
   if (!(file instanceof SeekableFile) || file.status().kind === 'device') fail('EINVAL');
   // A real folder moves to the disk when a name is made in it, which may have happened since it was opened.
   if (!storage.files.knows(file.name)) return 0;
@@ -62,7 +62,7 @@ function ftruncate(caller: Caller, fd: number, size: number): SyscallResult {
   if (size < 0) fail('EINVAL');
   const file = caller.descriptors.get(fd);
   // Some releases of Go's SDK for assertions fall silent if this fails.
-  if (file instanceof AssertionFile) return 0;
+  if (file instanceof LineFile) return 0;
   if (!(file instanceof DiskFile) || !file.isWritable) fail('EINVAL');
   if (size > file.status().size) checkFileSize(caller, size);
   return file.truncate(size);

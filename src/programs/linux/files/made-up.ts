@@ -1,16 +1,20 @@
 /** /proc, /sys, /dev and the files of /etc that describe a machine. They all come from the simulation. */
 
+import { JsonLines } from '../../kernel/json-lines.ts';
 import { addressOn } from '../../kernel/packet.ts';
+import { STATE_PATH } from '../../kernel/state-file.ts';
 import { USER_ID } from '../abi.ts';
 import { CONTROL_GROUP_FILES } from '../container/control-group.ts';
 import { answersTo, processesSeenBy } from '../container/pids.ts';
-import { ASSERTION_PATH, AssertionFile } from '../debugging/assertion-file.ts';
+import { ASSERTION_PATH } from '../debugging/assertion-file.ts';
+import { parseSdkJson } from '../debugging/sdk-json.ts';
 import { KERNEL_RELEASE, type LinuxHost, MEMORY_BYTES } from '../host.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
 import { BUFFER_BYTES_MAX } from '../net/options.ts';
 import { SOCKET_TABLES } from '../net/tables.ts';
 import { LAST_CAPABILITY } from '../tasks/credentials.ts';
 import { INIT_PID, type Process } from '../tasks/tasks.ts';
+import { LineFile } from './line-file.ts';
 import type { Entry, OpenFile } from './open-file.ts';
 import { DEVICES, Device } from './plain-files.ts';
 import { PROCESS_FILES, RESIDENT_BYTES } from './process-folder.ts';
@@ -101,6 +105,10 @@ const link = (path: string, target: string): Entry => ({
   status: madeUpStatus('link', path, 0o777, target.length),
   target,
 });
+const lineFile = (path: string, ...reading: ConstructorParameters<typeof JsonLines>): Entry => ({
+  status: madeUpStatus('device', path, 0o666),
+  open: () => new LineFile(path, new JsonLines(...reading)),
+});
 const folder = (path: string): Entry => ({ status: madeUpStatus('folder', path, 0o555) });
 
 /** Whether nothing can be created or changed at a path. */
@@ -145,11 +153,11 @@ export function madeUpEntry(viewer: Viewer, path: string): Entry | null {
   if (viewer.process.job.derivedFiles.has(path)) return viewer.process.job.derivedFiles.get(path)!;
   if (path === '/proc/self' || path === '/proc/thread-self') return link(path, `${viewer.process.pid}`);
   if (LINKS.has(path)) return link(path, LINKS.get(path)!);
-  if (path === ASSERTION_PATH)
-    return {
-      status: madeUpStatus('device', path, 0o666),
-      open: () => new AssertionFile((line) => viewer.process.job.launch.onAssertion?.(line)),
-    };
+  const { job } = viewer.process;
+  const { conditions, machine } = host.surroundings;
+  if (path === ASSERTION_PATH) return lineFile(path, (line) => job.launch.onAssertion?.(line), parseSdkJson);
+  if (path === STATE_PATH && conditions.onStateLine !== undefined)
+    return lineFile(path, (line) => conditions.onStateLine!(machine.id, job, line, host.runningStack));
   if (DEVICE_PATHS.includes(path))
     return {
       status: madeUpStatus('device', path, 0o666),

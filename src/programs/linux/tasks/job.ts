@@ -59,6 +59,7 @@ export class Job implements SocketOwner {
       ? new Steps(
           (event) => launch.note(sentenceOf(event), event),
           () => (shared.isInBackground ? [] : shared.runningStack()),
+          surroundings.conditions.onStateLine !== undefined,
         )
       : undefined;
     this.storage = new Storage(surroundings, this, shared);

@@ -1,6 +1,7 @@
 import { operationOf } from '../../clients/older-files.ts';
 import { type Explanation, type Step, secondsText, stepText, withOneList } from '../../explanation.ts';
-import { cellText, type Line, line, type Tone } from '../line.ts';
+import { type LogsAround, logsAroundLines } from '../../logs-around.ts';
+import { cellText, type Line, line, ruled, type Tone } from '../line.ts';
 import { contradictingRows } from '../recording/contradiction.ts';
 import type { Recording, RecordingFacts } from '../recording/recording.ts';
 import { failureRow } from '../seek.ts';
@@ -43,6 +44,7 @@ export function stepsLines(
       .flatMap((fact) => wrapped(cellText(fact), width))
       .map((text) => line(text)),
     line(''),
+    ...(brief?.logs ? logLines(brief.logs, width) : []),
   ];
   const foot = notes.flatMap((note) => wrapped(cellText(note), width)).map((text) => line(text, 'quiet'));
   const whole = steps.map((step, index) => linesOf(step, index, true));
@@ -60,6 +62,11 @@ export function stepsLines(
   const [before, own] = [blocks.slice(0, chosen).flat().length, blocks[chosen]?.length ?? 0];
   const hidden = Math.max(0, Math.min(before, head.length + before + own - height));
   return [...head, ...blocks.flat().slice(hidden), line(''), ...foot].slice(0, height);
+}
+
+function logLines(logs: LogsAround, width: number): Line[] {
+  const rows = logsAroundLines(logs).map((text, at) => line(` ${cellText(text)}`, at === 0 ? 'quiet' : 'plain'));
+  return [ruled(`the logs around entry ${logs.index}`, width), ...rows, ruled('steps', width)];
 }
 
 /** The row of a step in the recording; -1 where the recording has dropped it to stay within its bound. */

@@ -3,6 +3,7 @@ import type { FailedRun, Moment } from '../../../engine/narrator.ts';
 import { READY } from '../../definition/cluster.ts';
 import { exitsMeant } from '../exits-meant.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
+import { ofBrokenRule } from './broken-rule.ts';
 import { callLink } from './calls.ts';
 import { causeOf } from './cause.ts';
 import { memberLinks } from './elections.ts';
@@ -17,7 +18,7 @@ import { ofLag, ofOtherCheck, ofOutage } from './stalls.ts';
 import { ofWrongState } from './states.ts';
 
 /** The first rule that fits counts. A node that does not start also lags, and may cause an outage. */
-const RULES = [ofDigests, ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
+const RULES = [ofBrokenRule, ofDigests, ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
 const [SLEEPS_SHOWN, NOTES_SHOWN, TROUBLES_SHOWN] = [2, 2, 3];
 const OF_WORKLOAD = /^INV-(WORKLOAD|QUORUM-SERVES|WRITE-NEEDS-QUORUM)$/;
 const OF_RECOVERY =

@@ -1,0 +1,50 @@
+/** Raft's rules on the step in which a leader raises its commit number. */
+import { READY } from '../../system/definition/cluster.ts';
+import { entryText, termAt } from './log.ts';
+import { type Breach, type Context, isMajority, ledTerm, type Report } from './report.ts';
+
+export class RaftCommits {
+  /** By term and peer: the highest match. A leader may reset a match, or drop it in the step that removes the peer. */
+  private readonly matches = new Map<number, Map<string, number>>();
+  /** By node. A process may read its commit number from its disk, which is no decision. */
+  private readonly highestCommits = new Map<string, number>();
+
+  *take(report: Report, { before }: Context): Generator<Breach> {
+    const { node, log, state } = report;
+    const { commit_number: index = 0 } = state;
+    const highest = this.highestCommits.get(node) ?? 0;
+    this.highestCommits.set(node, Math.max(highest, index));
+    const term = ledTerm(report);
+    if (term === undefined) return;
+    const matches = this.matches.get(term) ?? new Map<string, number>();
+    this.matches.set(term, matches);
+    for (const [peer, match] of Object.entries(state.matches ?? {}))
+      if (peer !== node) matches.set(peer, Math.max(match, matches.get(peer) ?? 0));
+    // A new leader inherits its commit number.
+    if (before === undefined || ledTerm(before) !== term || index <= highest) return;
+    const ofEntry = log && termAt(log, index);
+    if (ofEntry === undefined) return;
+    if (ofEntry !== term) {
+      const sentence = `${node} has raised its commit number to ${entryText(index, ofEntry)} while it led term ${term}`;
+      yield { rule: READY.ownTerm, node, sentence, index };
+    } else if (report.askedUs === undefined) yield* checkCopies(report, index, matches);
+  }
+}
+
+/** A match may rise and be reset between two polls, so this is only for nodes that report each change. */
+function* checkCopies({ node, state }: Report, index: number, matches: ReadonlyMap<string, number>): Generator<Breach> {
+  const { voters = [], synced_number: synced = index } = state;
+  if (state.matches === undefined || voters.length === 0) return;
+  const peers = [...matches].flatMap(([peer, match]) => (match >= index ? peer : []));
+  const countOf = (nodes: readonly string[]): number => nodes.filter((each) => voters.includes(each)).length;
+  const copies = countOf([...peers, node]);
+  const committed = `${node} has committed entry ${index}`;
+  if (!isMajority(copies, voters.length)) {
+    const sentence = `${committed}, although by its matches only ${copies} of ${voters.length} voters had it`;
+    yield { rule: READY.majority, node, sentence, index, support: peers.length + 1 };
+  }
+  if (synced < index && isMajority(copies, voters.length) && !isMajority(countOf(peers), voters.length)) {
+    const sentence = `${committed} by counting its own copy, although it had synced only up to ${synced}`;
+    yield { rule: READY.syncedMajority, node, sentence, index, support: peers.length };
+  }
+}

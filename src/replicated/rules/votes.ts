@@ -1,0 +1,51 @@
+/**
+ * Applies the invariants on terms and votes to nodes that report each change. Any state may have been sent. A polled
+ * node may answer with a vote that it has not stored yet, and a poll may miss the node from which a term has come.
+ */
+import type { Finding } from '../../plan/result.ts';
+import { READY } from '../../system/definition/cluster.ts';
+import { Ballots } from '../memory/ballots.ts';
+import type { Breach, Context, Report } from './report.ts';
+
+function sentenceOf(node: string, rule: string, { term, was, is }: Finding['args']): string {
+  if (rule === READY.oneVote) return `${node} has voted for ${was} and for ${is} in term ${term}`;
+  const lost = rule === READY.keepsTerm ? `term ${was}` : `its vote for ${was} in term ${term}`;
+  const now = rule === READY.keepsTerm ? `it was in term ${is}` : `its vote was ${is}`;
+  return `another node's state rests on ${node} and ${lost}, but after a restart ${now}`;
+}
+
+export class Votes {
+  private readonly ballots: Ballots<string>;
+  private readonly found: Breach[] = [];
+  /** By node: the first report of each of its terms and votes. */
+  private readonly reports = new Map<string, Report[]>();
+
+  constructor() {
+    const invariants = { fail: this.fail.bind(this), isOn: (): boolean => false };
+    this.ballots = new Ballots<string>(
+      invariants,
+      () => false,
+      () => {},
+    );
+  }
+
+  take(report: Report, { before }: Context): Breach[] {
+    const { node, life, atUs, state } = report;
+    const { role, term, vote } = state;
+    if (report.askedUs !== undefined || term === undefined || vote === undefined || state.ballot) return [];
+    if (before?.state.role === role && before?.state.term === term && before.state.vote === vote) return [];
+    const ballot = { term, vote: vote ?? '', role, life };
+    this.reports.set(node, [...(this.reports.get(node) ?? []), report]);
+    this.ballots.onSeen(node, ballot);
+    this.ballots.onSend(node, ballot, atUs, 0);
+    this.ballots.onSettled(node, ballot);
+    return this.found.splice(0);
+  }
+
+  private fail(node: string, rule: string, args: Finding['args']): void {
+    const isLost = ({ state: { term, vote } }: Report): boolean =>
+      rule === READY.keepsTerm ? term === args['was'] : term === args['term'] && vote === args['was'];
+    const earlier = this.reports.get(node)!.find(isLost);
+    this.found.push({ rule, node, sentence: sentenceOf(node, rule, args), earlier, forgetful: [node] });
+  }
+}

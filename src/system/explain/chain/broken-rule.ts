@@ -1,0 +1,75 @@
+/** The chain of a broken rule of the log: the two states that contradict each other, and the message between them. */
+
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { frameText } from '../../../report/explain/words.ts';
+import type { CodeStack } from '../../../sim/events.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { STATE_RULES } from '../../definition/state-rules.ts';
+import { callLink } from './calls.ts';
+import { electionsUntil } from './elections.ts';
+import type { Scene } from './scene.ts';
+
+type Broken = Placed<EventOf<'broken-rule'>>;
+type Message = Placed<EventOf<'send' | 'answer'>>;
+
+const FRAMES_SHOWN = 3;
+
+/** The last message in which the blamed node can have made its promise, or else the last one that has reached the reporting node. */
+function messageOf(scene: Scene, { host, atUs, event: { promise, last } }: Broken): Message | undefined {
+  if (promise !== undefined)
+    return scene.messages(host, [promise.to], 0, promise.byUs).findLast(hasArrived(scene, promise.to, promise.byUs));
+  const sent = scene.nodes.flatMap((peer) =>
+    peer === last.host ? [] : scene.messages(peer, [last.host], atUs - SECOND, atUs),
+  );
+  return sent.sort((one, other) => one.place - other.place).findLast(hasArrived(scene, last.host, atUs));
+}
+
+function hasArrived(scene: Scene, receiver: number, byUs: number): (message: Message) => boolean {
+  return ({ host, atUs }) => scene.heardBy(receiver, atUs, byUs).includes(host);
+}
+
+/** All messages of a node may pass through the same helpers, and the first function that differs says more. */
+function messageLink(scene: Scene, message: Message): Link {
+  const stacks = scene
+    .messages(message.host, scene.nodes, 0, Infinity)
+    .flatMap(({ event }) => (event.stack?.length ? [event.stack] : []));
+  const isShared = (source: string): boolean => stacks.every((stack) => stack.some((frame) => frame.source === source));
+  const link = callLink(scene, message, RANK.evidence);
+  return { ...link, frame: link.stack?.find(({ source }) => !isShared(source)) ?? link.frame };
+}
+
+const stackText = (stack: CodeStack): string => stack.slice(0, FRAMES_SHOWN).map(frameText).join(', called from ');
+
+export function ofBrokenRule(scene: Scene): Chain | undefined {
+  const { site } = scene.run.finding;
+  const broken = scene.all('broken-rule').find(({ event }) => event.rule === site);
+  if (broken === undefined) return undefined;
+  const { last, earlier, logs, stack } = broken.event;
+  const linkOf = ({ atUs, host, words }: typeof last): Link => {
+    const link = scene.linkAt(atUs, host, `reports ${words}`, RANK.evidence);
+    return { ...link, place: scene.on(host, atUs, atUs, 'state').at(-1)?.place ?? link.place };
+  };
+  const message = messageOf(scene, broken);
+  const sent = message && messageLink(scene, message);
+  const sinceUs = Math.min(earlier?.atUs ?? Infinity, message?.atUs ?? Infinity, last.atUs);
+  const hosts = [...new Set([broken.host, last.host, earlier?.host ?? last.host])];
+  const { meaning } = STATE_RULES.find(({ name }) => name === site)!;
+  const { links: elections } = electionsUntil(scene, sinceUs - SECOND, last.atUs);
+  return {
+    facts: [
+      `This breaks the rule "${site}". ${meaning}`,
+      ...(sent?.stack?.length ? [`${scene.names(sent.host)} sent its message in ${stackText(sent.stack)}.`] : []),
+    ],
+    links: [
+      ...(earlier === undefined ? [] : [linkOf(earlier)]),
+      ...(sent === undefined ? [] : [sent]),
+      ...elections.map((link) => ({ ...link, rank: Math.max(link.rank, RANK.context) })),
+    ],
+    // The innermost function is the hook itself.
+    end: { ...linkOf(last), place: broken.place, stack, frame: stack[1] ?? stack[0], afterFaultOn: broken.host },
+    sinceUs,
+    hosts,
+    logs,
+  };
+}
