@@ -26,7 +26,6 @@ fn perform(request: &Value) -> Result<Option<Value>, Error> {
         Some("append" | "put") => json!({ "Append": request["value"] }),
         Some("read") => json!({ "Read": request["from"] }),
         Some("get") => json!("Last"),
-        Some("state") => json!("Status"),
         Some("action") => {
             // Most actions need the leader, so each node is asked in turn.
             let message = json!({ "Action": { "name": request["name"], "host": node } });

@@ -1,10 +1,10 @@
 //! The state machine. It lives in memory, and Raft rebuilds it from the snapshot and the journal.
 use crate::storage::replace_file;
-use crate::{Types, or_exit};
+use crate::{Types, hook, or_exit};
 use futures_util::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::type_config::alias::{LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf};
-use openraft::{EntryPayload, RaftSnapshotBuilder, StoredMembership};
+use openraft::{EntryPayload, LogIdOptionExt, RaftSnapshotBuilder, StoredMembership};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex};
 use std::{fs, io::Result};
@@ -44,6 +44,7 @@ impl Machine {
         if saved.as_ref().is_none_or(|old| old.meta.last_log_id < state.meta.last_log_id) {
             let bytes = serde_json::to_vec(state)?;
             or_exit(tokio::task::spawn_blocking(move || replace_file("snapshot", &bytes)).await?);
+            hook::has_synced(state.meta.last_log_id.next_index());
             *saved = Some(state.clone());
         }
         Ok(())

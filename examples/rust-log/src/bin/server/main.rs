@@ -1,13 +1,13 @@
 //! A node of a replicated log on openraft. Peers and clients reach it on port 7000.
+mod hook;
 mod machine;
 mod network;
 mod storage;
 
 use machine::{Machine, State};
-use openraft::async_runtime::WatchReceiver;
 use openraft::raft::{AppendEntriesRequest, StreamAppendError, TransferLeaderRequest, VoteRequest};
 use openraft::type_config::alias::VoteOf;
-use openraft::{BasicNode, ChangeMembers, Config, LogIdOptionExt, Raft, ReadPolicy};
+use openraft::{BasicNode, ChangeMembers, Config, Raft, ReadPolicy};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -31,7 +31,6 @@ enum Request {
     Append(String),
     Read(usize),
     Last,
-    Status,
     Action { name: String, host: String },
 }
 
@@ -60,21 +59,6 @@ impl Node {
                 self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await?;
                 json!(self.machine.state.lock().unwrap().values.last())
             }
-            Request::Status => {
-                let now = self.raft.metrics().borrow_watched().clone();
-                now.running_state.expect("openraft has stopped");
-                let role = format!("{:?}", now.state).to_lowercase();
-                // Without these lists, nobody could tell whether an addition that got no answer has taken effect.
-                let membership = now.membership_config.membership();
-                let host = |id| &self.members[&id].addr;
-                json!({
-                    "role": role,
-                    "term": now.current_term,
-                    "commit_number": now.last_applied.next_index(),
-                    "voters": membership.voter_ids().map(host).collect::<Vec<_>>(),
-                    "learners": membership.non_write_voter_ids().map(host).collect::<Vec<_>>(),
-                })
-            }
             Request::Action { name, host } => json!(self.act(&name, id_of(&self.members, &host)?).await?),
         })
     }
@@ -96,7 +80,12 @@ impl Node {
     async fn serve(self, stream: TcpStream) -> Result<(), Error> {
         let mut lines = BufReader::new(stream).lines();
         while let Some(line) = lines.next_line().await? {
-            let answer = self.answer(serde_json::from_str(&line)?).await.map_err(|error| error.to_string());
+            let request = serde_json::from_str(&line)?;
+            let is_of_leader = matches!(request, Request::Replicate(_) | Request::Install(..));
+            let answer = self.answer(request).await.map_err(|error| error.to_string());
+            if is_of_leader {
+                hook::report(&self).await;
+            }
             lines.get_mut().write_all(format!("{}\n", json!(answer)).as_bytes()).await?;
         }
         Ok(())
@@ -130,6 +119,7 @@ async fn main() -> Result<(), Error> {
         raft.initialize(members.clone()).await?;
     }
     let node = Node { raft, machine, members };
+    tokio::spawn(hook::report_changes(node.clone()));
     let listener = TcpListener::bind(format!("{host}:7000")).await?;
     loop {
         tokio::spawn(node.clone().serve(listener.accept().await?.0));

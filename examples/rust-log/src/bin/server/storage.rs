@@ -1,5 +1,5 @@
 //! Raft's log and vote, as a journal of JSON records. To keep this short, the file never shrinks.
-use crate::{Types, or_exit};
+use crate::{Types, hook, or_exit};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft::type_config::alias::{EntryOf, LogIdOf, VoteOf};
@@ -31,6 +31,10 @@ struct Contents {
 }
 
 impl Contents {
+    fn last(&self) -> Option<LogId> {
+        self.entries.last().map(|entry| entry.log_id).or(self.purged)
+    }
+
     fn apply(&mut self, record: Record) {
         match record {
             Record::Vote(vote) => self.vote = Some(vote),
@@ -75,11 +79,15 @@ impl Journal {
         }
         let file = Arc::new(replace_file("journal", &old[..records.byte_offset()])?);
         let (syncs, waiting) = mpsc::channel();
-        let journal = Self { file: file.clone(), contents: Arc::new(Mutex::new(contents)), syncs };
+        hook::has_synced(contents.last().next_index());
+        let contents = Arc::new(Mutex::new(contents));
+        let journal = Self { file: file.clone(), contents: contents.clone(), syncs };
         std::thread::spawn(move || {
             for first in &waiting {
                 let batch: Vec<_> = [first].into_iter().chain(waiting.try_iter()).collect();
+                let written = contents.lock().unwrap().last();
                 or_exit(file.sync_data());
+                hook::has_synced(written.next_index());
                 batch.into_iter().for_each(|flushed| flushed.io_completed(Ok(())));
             }
         });
@@ -116,8 +124,7 @@ impl RaftLogStorage<Types> for Journal {
 
     async fn get_log_state(&mut self) -> Result<LogState<Types>> {
         let contents = self.contents.lock().unwrap();
-        let last_log_id = contents.entries.last().map(|entry| entry.log_id).or(contents.purged);
-        Ok(LogState { last_purged_log_id: contents.purged, last_log_id })
+        Ok(LogState { last_purged_log_id: contents.purged, last_log_id: contents.last() })
     }
 
     async fn get_log_reader(&mut self) -> Self {
