@@ -10,6 +10,8 @@ from_debian() {
   need binutils command -v addr2line
   need g++ command -v c++
   need procps command -v ps
+  need iproute2 command -v ip
+  need e2fsprogs test -e /usr/sbin/mkfs.ext4
   need tmux command -v tmux
   need python3 test -e /usr/bin/python3
   need gdb command -v gdb

@@ -35,7 +35,7 @@ for (const file of typed) {
 }
 for (const file of globSync('dist/**/*.d.ts', { cwd: root })) if (!typed.has(join(root, file))) rmSync(root + file);
 // These are compiled or loaded on the user's machine, for the programs that are installed there.
-for (const file of globSync('{programs,system}/**/*.{c,h,lds,lua,java,py}', { cwd: `${root}src` })) {
+for (const file of globSync('{programs,replicated,system}/**/*.{c,h,lds,lua,java,py}', { cwd: `${root}src` })) {
   cpSync(`${root}src/${file}`, `${root}dist/${file}`);
 }
 const main = `${root}dist/cli/main.js`;

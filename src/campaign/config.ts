@@ -84,7 +84,7 @@ export async function needSystem(id: string): Promise<void> {
   await addSystems((await readConfig(file)).filter(({ name }) => name === id));
 }
 
-async function importConfig(file: string): Promise<Record<string, unknown>> {
+export async function importConfig(file: string): Promise<Record<string, unknown>> {
   let url: string;
   try {
     url = pathToFileURL(realpathSync(file)).href;

@@ -17,6 +17,8 @@ import type { BootOptions } from './boot/boot.ts';
 import { BOOT } from './boot/row.ts';
 import type { CheckHistoryOptions } from './check-history/check-history.ts';
 import { CHECK_HISTORY } from './check-history/row.ts';
+import type { ConfirmOptions } from './confirm/confirm.ts';
+import { CONFIRM } from './confirm/row.ts';
 import type { CorpusOptions } from './corpus/corpus.ts';
 import { CORPUS } from './corpus/row.ts';
 import type { DrillOptions } from './drill/drill.ts';
@@ -102,6 +104,7 @@ export type Command =
   | { readonly name: 'corpus'; readonly options: CorpusOptions }
   | { readonly name: 'bisect'; readonly options: BisectCommandOptions }
   | { readonly name: 'worker'; readonly options: WorkerCommandOptions }
+  | { readonly name: 'confirm'; readonly options: ConfirmOptions }
   | { readonly name: 'why'; readonly options: WhyOptions }
   | { readonly name: 'shrink'; readonly options: ShrinkCommandOptions };
 
@@ -384,7 +387,7 @@ function withConfig(row: CommandRow): CommandRow {
 /** The commands by the job that they do, in the order of the help. */
 export const COMMAND_GROUPS: readonly (readonly [job: string, rows: readonly CommandRow[]])[] = [
   ['Test your log, from the first run to a release gate', [INIT, BOOT, RUN, FUZZ, REPLAY, ACCEPT, CORPUS, GATE]],
-  ['Look closer at a failure', [TUI, DEBUG, SHRINK, WHY, REPORT, BISECT]],
+  ['Look closer at a failure', [TUI, DEBUG, SHRINK, WHY, CONFIRM, REPORT, BISECT]],
   ['Search in other ways', [EXPLORE, WORKER, RECORD, CHECK_HISTORY]],
   ['Read and write scenarios and runbooks', [LIST, EXPLAIN, RUNBOOK, DRILL, SHELL, LINT, REFERENCE]],
   ['Measure firedrill itself', [MUTANTS, BENCH]],

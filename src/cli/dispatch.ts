@@ -199,6 +199,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       return (await import('./reference/reference.ts')).reference(command.options, out);
     case 'why':
       return (await import('./why/why.ts')).why(command.options, out, engine);
+    case 'confirm':
+      return (await import('./confirm/confirm.ts')).confirm(command.options, out, engine);
     case 'shrink':
       return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, engine);
     case 'report':

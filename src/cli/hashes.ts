@@ -7,6 +7,7 @@ const BUNDLE_OPTIONS: { readonly [Each in Command as Each['name']]?: readonly (k
   debug: ['bundle'],
   shrink: ['bundle'],
   why: ['bundle'],
+  confirm: ['bundle'],
   accept: ['bundle'],
   corpus: ['bundle'],
   bisect: ['bundle'],

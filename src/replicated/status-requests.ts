@@ -42,7 +42,7 @@ export function answerOf(node: string, text: string): StatusAnswer {
   };
 }
 
-function requestBytes({ port, path, body }: StatusRequest, node: string): Buffer {
+export function requestBytes({ port, path, body }: StatusRequest, node: string): Buffer {
   if (path === undefined) return Buffer.from(body ?? '');
   return bytesOf({
     method: body === undefined ? 'GET' : 'POST',

@@ -89,6 +89,10 @@ const BEGINS = [
   'src/replicated/maelstrom/adapter.ts',
   'src/replicated/maelstrom/bridge.ts',
   'src/programs/servers/outside/unreachable.ts',
+  'src/replicated/confirm/play/main.ts',
+  'src/replicated/confirm/folder/run.ts',
+  'src/replicated/confirm/folder/library.ts',
+  'src/replicated/confirm/folder/node-hooks.ts',
 ];
 
 export function deadFiles(paths: readonly string[], imports: readonly Import[]): Finding[] {

@@ -152,6 +152,8 @@ export const LAYERS: readonly Row[] = [
   row('runbooks', [...SYSTEM, 'runbooks/oncall']),
   row('replicated', [...SYSTEM, 'runbooks', 'runbooks/oncall']),
 
+  row('replicated/confirm', [...SYSTEM, 'replicated']),
+
   row('web/sqlite', SYSTEM),
   row('web/databases', [...SYSTEM, 'web/sqlite']),
   row('web/checks', SYSTEM),
@@ -186,5 +188,5 @@ export const LAYERS: readonly Row[] = [
     ['engine/systems', 'system', 'replicated', 'web/databases', 'commands/assembly', 'commands/explore'],
     ['sim', 'engine/histories', 'programs/servers'],
   ),
-  row('cli', [...FOR_VERDICTS, 'commands/fuzz', 'commands/gate', 'library']),
+  row('cli', [...FOR_VERDICTS, 'commands/fuzz', 'commands/gate', 'library', 'replicated/confirm']),
 ];

@@ -42,7 +42,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   { name: /^node:(fs|module)$/, from: [/^src\/cluster\/infrastructure\/sql\/grammar/] },
   { name: /^yaml$/, from: [/^src\/platform\/host\/yaml-documents/] },
   { name: /^jmespath$/, from: [/^src\/platform\/host\//] },
-  { name: /^(esbuild)$/, from: [/^src\/programs\/node\//] },
+  { name: /^(esbuild)$/, from: [/^src\/(programs\/node\/|replicated\/confirm\/folder\/write)/] },
   {
     name: /^(acorn|bcryptjs|cjs-module-lexer|@noble\/hashes|oxc-(resolver|transform))$/,
     from: [/^src\/programs\/node\/loading\//],

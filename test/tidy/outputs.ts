@@ -53,6 +53,11 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'programs/node/',
     'scenarios/selection/prebuilt.ts',
   ],
+  'the disks of real runs, their outcome for the command, and a reproduction, which masks its schedule': [
+    'replicated/confirm/machine/',
+    'replicated/confirm/play/main.ts',
+    'replicated/confirm/folder/',
+  ],
   'programs that run on simulated hosts': ['commands/assembly/bench/buyer.ts', 'replicated/adapters/'],
 };
 

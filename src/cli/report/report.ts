@@ -84,8 +84,10 @@ async function modelText(
       return (await import('../../report/export/junit.ts')).junitReport(model);
     case 'markdown':
       return (await import('../../report/export/markdown.ts')).markdownReport(model);
-    case 'text':
-      return (await import('../../report/export/text.ts')).textReport(model);
+    case 'text': {
+      const { withConfirmation } = await import('../../replicated/confirm/saved.ts');
+      return (await import('../../report/export/text.ts')).textReport(withConfirmation(model));
+    }
     case 'github':
       return (await import('../../report/export/github.ts')).githubReport(model);
     default:

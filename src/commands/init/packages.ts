@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { basename, isAbsolute, join, relative } from 'node:path';
-import { SYSTEM_PATH } from '../../system/programs/commands.ts';
+import { SYSTEM_PATH } from '../../system/programs/locate.ts';
 import { isFile } from '../../web/init/project.ts';
 
 /** Steps of their own install these. */

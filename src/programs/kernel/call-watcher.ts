@@ -14,6 +14,8 @@ export interface CallInProgress {
   readonly name: string;
   readonly path: string;
   readonly journal: Journal;
+  /** Of a write. */
+  readonly bytes: Uint8Array | undefined;
   /** To how many pages it writes, and whether to several sectors of 512 bytes. */
   readonly pages: number;
   readonly spansSectors: boolean;

@@ -86,6 +86,7 @@ export class FileRequests {
       name,
       path,
       journal: files.journal,
+      bytes: write?.[2],
       pages: write === undefined ? 0 : 1 + this.boundariesIn(write, host.disk.options.sectorBytes),
       spansSectors: write !== undefined && this.boundariesIn(write, TEAR_UNIT_BYTES) > 0,
       isSync:

@@ -78,7 +78,7 @@ export function withChosenSettings(plan: RunPlan, definition: Definition<unknown
 export function withSettings<Texts extends object>(
   texts: Texts,
   definition: Definition<unknown>,
-  plan: RunPlan,
+  plan: Pick<RunPlan, 'settings'>,
 ): Texts {
   if (!('settings' in definition)) return texts;
   const values = { ...usualSettings(definition), ...plan.settings };

@@ -21,9 +21,10 @@ import type { Volume } from '../definition/image-programs.ts';
 import type { PodContext } from '../definition/pod-context.ts';
 import type { AnyProgram } from '../definition/programs.ts';
 import { declareSecretsAt } from '../definition/secrets.ts';
-import { machineOf, onHost, SYSTEM_PATH } from './commands.ts';
+import { machineOf, onHost } from './commands.ts';
 import { digestOf } from './digests.ts';
 import { givenFiles } from './files.ts';
+import { SYSTEM_PATH } from './locate.ts';
 import { asOnKubernetes } from './pod-mounts.ts';
 import { tracer } from './tracer.ts';
 

@@ -10,11 +10,11 @@ import { madeUpStatus } from './status.ts';
 import type { Tree } from './tree.ts';
 
 /** Installed software. The rest of the real machine holds state, on which a run must not depend. */
-const SYSTEM_FOLDERS = ['/bin', '/sbin', '/lib', '/lib64', '/usr', '/etc', '/opt', '/nix/store'];
-const EMPTY_FOLDERS =
+export const SYSTEM_FOLDERS = ['/bin', '/sbin', '/lib', '/lib64', '/usr', '/etc', '/opt', '/nix/store'];
+export const EMPTY_FOLDERS =
   '/tmp /var/tmp /var/lib /var/log /var/run /var/cache /run /mnt /srv /home/user /dev/shm /proc /sys';
 /** Settings and secrets of the real machine. */
-const HIDDEN = /^\/etc\/(localtime|ld\.so\.preload|g?shadow-?|ssh|ssl\/private|gai\.conf|host\.conf)(\/|$)/;
+export const HIDDEN = /^\/etc\/(localtime|ld\.so\.preload|g?shadow-?|ssh|ssl\/private|gai\.conf|host\.conf)(\/|$)/;
 /** The loader maps its whole cache, which grows with each installed library. So programs see its size rounded up. */
 export const LOADER_CACHE = '/etc/ld.so.cache';
 const LOADER_CACHE_UNIT = 1 << 20;

@@ -1,0 +1,127 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { variablesOf } from '../../campaign/project.ts';
+import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
+import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
+import { attempt } from '../../plan/attempt.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
+import { checkFolder, orCannotWrite, writeInReports, writeWhole } from '../../plan/input/write-file.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { compileForPrograms } from '../../programs/toolchain/compile.ts';
+import { isCheckable } from '../../replicated/confirm/expected.ts';
+import { nativeSources, writeReproduction } from '../../replicated/confirm/folder/write.ts';
+import type { DiskKind } from '../../replicated/confirm/outcome.ts';
+import { checkMachine, type Machine, requirePlatform } from '../../replicated/confirm/preflight.ts';
+import { requireSupported } from '../../replicated/confirm/recording/support.ts';
+import { savedPath, saveVerdict } from '../../replicated/confirm/saved.ts';
+import type { Schedule } from '../../replicated/confirm/schedule.ts';
+import { DEFAULTS, playSeries, type Run } from '../../replicated/confirm/series.ts';
+import { exitCodeOf, runLine, summaryLines, verdictOf } from '../../replicated/confirm/verdict.ts';
+import { cut } from '../../report/explain/words.ts';
+import { interruptOfProcess } from '../interrupt.ts';
+import { bundleOrNewest } from '../newest-bundle.ts';
+import type { CommandOutput } from '../terminal/output.ts';
+import { definitionNamed, replay } from './schedule.ts';
+
+export interface ConfirmOptions {
+  readonly bundle: string;
+  readonly runs: number | undefined;
+  readonly controls: number | undefined;
+  readonly disk: DiskKind | undefined;
+  readonly out: string | undefined;
+  readonly jobs: number | undefined;
+  readonly runMs: number | undefined;
+  readonly reports: string;
+  readonly json: boolean;
+}
+
+const LINE_LENGTH_MAX = 300;
+const INTERRUPTED = 130;
+
+/** Returns 1 if the failure came and no control had it, 2 otherwise, and 3 when a bundle of this build does not reproduce. */
+export async function confirm(options: ConfirmOptions, out: CommandOutput, engine: Engine): Promise<number> {
+  const path = bundleOrNewest(options.bundle, options.reports, out);
+  const bundle = readBundle(path);
+  const definition = requireSupported(await definitionNamed(bundle.plan.system), bundle.plan);
+  requirePlatform();
+  if (options.out !== undefined && attempt(() => readdirSync(options.out!), []).length > 0)
+    throw new UserError(`--out ${options.out} is not empty`, 'name a new folder');
+  const work = orCannotWrite(tmpdir(), 'set TMPDIR to another folder', () =>
+    mkdtempSync(join(tmpdir(), 'firedrill-confirm-')),
+  );
+  try {
+    const machine = checkMachine(compileForPrograms(nativeSources(), work, []), work, options.disk);
+    const replayed = await replay(path, bundle, definition);
+    if (replayed.parted.length > 0) {
+      out.stderr(
+        `firedrill confirm: the bundle does not reproduce (bundle and replay): ${replayed.parted.join('; ')}\n`,
+      );
+      if (!isOtherBuild(bundle, engine.versions)) return EXIT.nondeterminism;
+      out.stderr(`  ${changedSince(bundle, engine.versions)}; this result is about the run as it goes now\n`);
+    }
+    const schedule = replayed.schedule();
+    if (!isCheckable(schedule.expected, definition)) return tellUnchecked(path, schedule, options, out);
+    const folder = resolve(options.out ?? join(work, 'reproduction'));
+    checkFolder(folder);
+    await writeReproduction(folder, schedule, variablesOf());
+    const traceHash = replayed.parted.length === 0 ? bundle.expected.hash : undefined;
+    return await playAndTell({ path, traceHash, folder, schedule, machine }, options, out);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+function tellUnchecked(bundle: string, { expected }: Schedule, { json }: ConfirmOptions, out: CommandOutput): number {
+  const { site } = expected;
+  const words = `NOT CONFIRMED: a real run cannot make the check "${site}", so none was started.`;
+  out.stdout(`${json ? JSON.stringify({ bundle, isConfirmed: false, site, isCheckable: false }, null, 2) : words}\n`);
+  return EXIT.inconclusive;
+}
+
+interface Prepared {
+  readonly path: string;
+  /** Undefined if the replay was another run than that of the bundle. */
+  readonly traceHash: string | undefined;
+  readonly folder: string;
+  readonly schedule: Schedule;
+  readonly machine: Machine;
+}
+
+async function playAndTell(
+  { path, traceHash, ...prepared }: Prepared,
+  options: ConfirmOptions,
+  out: CommandOutput,
+): Promise<number> {
+  const { runs = DEFAULTS.runs, controls = DEFAULTS.controls, jobs = DEFAULTS.jobs, runMs, json } = options;
+  const logs = join(options.reports, 'confirm', basename(path, '.json'));
+  const logOf = ({ name }: Run): string => join(logs, `${name}.log`);
+  const onRun = (run: Run): void => {
+    writeInReports(logOf(run), () => writeWhole(logOf(run), `${run.outcome.log.join('\n')}\n`));
+    (json ? out.stderr : out.stdout)(`${cut(masked(runLine(run)), LINE_LENGTH_MAX)}\n`);
+  };
+  const { signal, release } = interruptOfProcess();
+  const seconds = runMs && Math.ceil(runMs / 1_000);
+  const made = await playSeries({ ...prepared, runs, controls, jobs, seconds, signal }, onRun).finally(release);
+  if (signal.aborted) return INTERRUPTED;
+  const verdict = verdictOf(prepared.schedule, prepared.machine.disk, made);
+  const reproduction = options.out ?? null;
+  try {
+    if (traceHash !== undefined) saveVerdict(path, traceHash, verdict, reproduction && basename(prepared.folder));
+  } catch (error) {
+    out.stderr(`firedrill confirm: cannot save the result in ${savedPath(path)}: ${systemReason(error)}\n`);
+  }
+  if (json) {
+    const details = made.map(({ outcome, ...run }) => ({ ...run, ...outcome, log: logOf({ ...run, outcome }) }));
+    out.stdout(`${JSON.stringify({ bundle: path, isCheckable: true, ...verdict, reproduction, details }, null, 2)}\n`);
+  } else {
+    const where = [
+      `The logs are in ${logs}.`,
+      ...(reproduction ? [`Without firedrill: node ${join(reproduction, 'run.mjs')}`] : []),
+    ];
+    out.stdout(`${['', ...where, ...summaryLines(verdict)].join('\n')}\n`);
+  }
+  return exitCodeOf(verdict);
+}

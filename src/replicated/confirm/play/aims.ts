@@ -1,0 +1,170 @@
+/**
+ * Lets faults hit the same file calls as in the simulation. At their simulated times they would nearly always miss.
+ * A node that has come to the call of a stop is held there until the schedule has come to that stop.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { kindOfFile } from '../../../system/faults/crash-points/sites.ts';
+import type { HeldCall } from '../machine/program.ts';
+import { type Aim, aimOf, callName, type Step, type StepOf } from '../schedule.ts';
+import type { Cluster } from './cluster.ts';
+import type { RealNode } from './node.ts';
+import { nowMs } from './notes.ts';
+import type { Roles } from './roles.ts';
+
+const SOON_MS = 300;
+const WRITE_MS = 500;
+const WRITE_PAUSE_MS = 40;
+const UNSYNCED_MAX = 200;
+
+type AimedStep = StepOf<'stop' | 'fail'>;
+
+interface Armed {
+  readonly aim: Aim;
+  /** The calls that have matched so far, or for a value the writes that have had it. */
+  count: number;
+  /** When its step is due, the next matching call is taken. If it is late, so is one that follows any other call. */
+  urgency: 'early' | 'due' | 'late';
+}
+
+/** What a node has done in its present life. */
+interface Life {
+  previous: string;
+  mayOnlyWrite: boolean;
+  /** By file: the recorded values that have been written since its last sync. */
+  readonly unsynced: Map<string, string[]>;
+}
+
+export class Aims {
+  /** The index of the step that is being played. */
+  position = 0;
+  private readonly cluster: Cluster;
+  private readonly roles: Roles;
+  private readonly steps: readonly Step[];
+  private readonly stops: readonly (readonly [index: number, step: StepOf<'stop'>])[];
+  private readonly hostNames: ReadonlySet<string>;
+  private readonly waiting: AimedStep[];
+  private readonly armed = new Map<AimedStep, Armed>();
+  private readonly fullDisks: StepOf<'fail'>[] = [];
+  private readonly lives = new Map<RealNode, Life>();
+
+  constructor(cluster: Cluster, roles: Roles, steps: readonly Step[]) {
+    const names = cluster.nodes.map(({ name }) => name);
+    this.cluster = cluster;
+    this.roles = roles;
+    this.steps = steps;
+    this.stops = steps.flatMap((step, at) => (step.do === 'stop' ? [[at, step] as const] : []));
+    this.hostNames = new Set(names.length > 1 ? names : []);
+    this.waiting = steps.filter((step): step is AimedStep => aimOf(step) !== undefined);
+    cluster.startListeners.push((node) => this.lives.delete(node));
+    cluster.onCall = (node, call) => this.onCall(node, call);
+  }
+
+  kindOf(path: string): string {
+    return path.endsWith(' (deleted)') ? 'a deleted file' : kindOfFile(path, this.hostNames);
+  }
+
+  nextStopOf(node: RealNode): StepOf<'stop'> | undefined {
+    return this.stops.find(([at, step]) => at >= this.position && this.roles.nodeOf(step.node) === node)?.[1];
+  }
+
+  /** To be called before the step at `position` is played, because that step may cause the call. */
+  arm(): void {
+    for (const step of this.waiting.filter(({ aim }) => aim!.fromStep <= this.position)) {
+      this.waiting.splice(this.waiting.indexOf(step), 1);
+      this.armed.set(step, { aim: step.aim!, count: 0, urgency: 'early' });
+    }
+  }
+
+  /** Waits for the call of a step. One that is late may need a longer log, so further writes go on meanwhile. */
+  async reach(step: AimedStep): Promise<void> {
+    const { clients, requests, notes, patienceMs } = this.cluster;
+    const [armed, node] = [this.armed.get(step), this.roles.nodeOf(step.node)];
+    const isOver = (): boolean => !this.armed.has(step) || node.isHeld || !node.isStarted;
+    if (armed === undefined) return;
+    const { aim } = armed;
+    const endMs = nowMs() + patienceMs;
+    armed.urgency = 'due';
+    await notes.until(isOver, SOON_MS);
+    for (let nth = 0; !isOver() && nowMs() < endMs; nth++) {
+      let isAnswered = false;
+      if (nowMs() > endMs - patienceMs / 3) armed.urgency = 'late';
+      notes.add('further writes, until a node came to the call of a fault');
+      const write = requests.write('value' in aim.by ? aim.by.value : undefined);
+      void clients.send(clients.names[0]!, this.cluster.anyNode(nth).name, write).then(async () => {
+        isAnswered = await sleep(WRITE_PAUSE_MS, true);
+      });
+      await notes.until(() => isOver() || isAnswered, WRITE_MS);
+    }
+    if (this.armed.delete(step) && !node.isHeld) notes.miss(`the moment ${aim.moment} the ${aim.call} on ${step.node}`);
+  }
+
+  private onCall(node: RealNode, call: HeldCall): void {
+    const life = this.lives.get(node) ?? { previous: '', mayOnlyWrite: false, unsynced: new Map() };
+    const [name, previous] = [callName(call.call, this.kindOf(call.path)), life.previous];
+    const values = call.values.map((value) => this.cluster.requests.originalOf(value));
+    const isOn = ({ node: part }: AimedStep): boolean => this.roles.nodeOf(part) === node;
+    this.lives.set(node, life);
+    life.previous = name;
+    if (call.call === 'fsync') node.syncedMs = nowMs();
+    if (node.isHeld) return;
+    const atUs = this.steps[this.position]?.atUs ?? Infinity;
+    const isFull = this.fullDisks.some((step) => isOn(step) && step.aim.call === name && step.untilUs >= atUs);
+    const [hit] =
+      [...this.armed].find(([step, armed]) => !isFull && isOn(step) && isHit(armed, name, previous, values)) ?? [];
+    if (hit !== undefined) this.armed.delete(hit);
+    if (isFull) call.fail('ENOSPC');
+    else if (hit?.do === 'fail') this.fail(node, call, hit);
+    else if (hit?.aim?.moment === 'before') this.hold(node, `before the ${name}`);
+    else if (hit?.aim?.moment === 'after') call.goAndHold(() => this.hold(node, `after the ${name}`));
+    else {
+      this.pass(node, life, call, values);
+      life.mayOnlyWrite ||= hit !== undefined;
+    }
+    if (hit !== undefined) this.cluster.notes.wake();
+  }
+
+  /** Lets a call happen, unless the simulated node was stopped before it came so far. */
+  private pass(node: RealNode, life: Life, call: HeldCall, values: readonly string[]): void {
+    const unsynced = [...(life.unsynced.get(call.path) ?? []), ...values].slice(-UNSYNCED_MAX);
+    const isSync = call.call === 'fsync';
+    if (life.mayOnlyWrite && call.call !== 'write') this.hold(node, `before its next ${call.call}`);
+    else if (isSync && this.nextStopOf(node)?.unsynced.some((value) => unsynced.includes(value)))
+      this.hold(node, 'before a sync that the simulated node did not make');
+    else {
+      life.unsynced.set(call.path, isSync ? [] : unsynced);
+      call.go();
+    }
+  }
+
+  private hold(node: RealNode, when: string): void {
+    const { notes } = this.cluster;
+    node.isHeld = true;
+    notes.log(node.name, `is held ${when}`);
+    notes.add(`a node was held ${when}, until it was stopped`);
+    notes.wake();
+  }
+
+  private fail(node: RealNode, call: HeldCall, step: StepOf<'fail'>): void {
+    const { notes, withDiskError } = this.cluster;
+    const { result, aim } = step;
+    withDiskError.add(node);
+    notes.log(node.name, `gets ${typeof result === 'number' ? 'a short write' : result} at the ${aim.call}`);
+    notes.add('errors of the disk were return values of calls, and the disk itself worked');
+    if (result === 'ENOSPC') this.fullDisks.push(step);
+    if (typeof result === 'string') call.fail(result);
+    else if (!call.shorten(result)) {
+      notes.miss(`a short ${aim.call} on ${step.node}`);
+      call.go();
+    }
+  }
+}
+
+function isHit(armed: Armed, name: string, previous: string, values: readonly string[]): boolean {
+  const { call, by } = armed.aim;
+  if ('value' in by) {
+    if (name === by.write && values.includes(by.value)) armed.count++;
+    return armed.count > 0 && name === call;
+  }
+  if (name !== call || (previous !== by.previous && armed.urgency !== 'late')) return false;
+  return ++armed.count >= by.nth || armed.urgency !== 'early';
+}

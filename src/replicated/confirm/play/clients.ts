@@ -1,0 +1,108 @@
+/** The user's unchanged adapter on each client's host, and the history of what it has done. */
+import { NEVER_RETURNED } from '../../../engine/histories/sequential-model.ts';
+import type { Attempt, WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
+import { checkData, checkWorkload, expectedOutput, hasOutput } from '../../../engine/histories/workloads/check.ts';
+import { furtherAnomalies, isAnomaly } from '../../../engine/histories/workloads/further.ts';
+import { attemptText } from '../../../engine/histories/workloads/words.ts';
+import type { ResolvedWorkload } from '../../../system/definition/defaults.ts';
+import { adapterName } from '../../../system/definition/hosts.ts';
+import { openBridge } from '../../adapters/bridge.ts';
+import type { Perform, Result } from '../../messages.ts';
+import { ownPart, recorded } from '../../workloads/outputs.ts';
+import { Values } from '../../workloads/values.ts';
+import type { Host } from '../machine/host.ts';
+import type { Schedule } from '../schedule.ts';
+import type { HostProgram } from './config.ts';
+import { type Notes, nowMs, RunProblem } from './notes.ts';
+
+/** An action or a `fill` may take so many times as long as one operation. */
+const LONG_TIMEOUTS = 4;
+
+export class Clients {
+  readonly history: Attempt[] = [];
+  readonly workload: ResolvedWorkload;
+  lastError = 'no operation has failed';
+  private readonly notes: Notes;
+  private readonly values: Values;
+  private readonly adapters = new Map<string, Perform>();
+  private sequence = 0;
+
+  constructor(workload: ResolvedWorkload, { seed, settings }: Schedule, notes: Notes) {
+    this.workload = workload;
+    this.notes = notes;
+    this.values = new Values(seed, Number(settings['valueBytes'] ?? 0));
+  }
+
+  /** The names of their hosts. */
+  get names(): string[] {
+    return [...this.adapters.keys()];
+  }
+
+  start(host: Host, { launch, defined }: HostProgram): void {
+    const bridge = openBridge(host.commandFor(launch, false), defined.command === undefined, (problem) =>
+      this.reject(problem),
+    );
+    this.adapters.set(host.name, bridge);
+  }
+
+  /** For what is no part of the history. */
+  async perform(client: string, operation: Parameters<Perform>[0]): Promise<Result> {
+    const result = await this.adapters.get(client)!(operation);
+    if (result.outcome === 'malformed') this.reject(result.error);
+    if (result.outcome === 'wrong') this.notes.fail('wrong answer', result.error);
+    return result;
+  }
+
+  async send(client: string, node: string, input: WorkloadInput): Promise<Attempt> {
+    const { workload, values, notes } = this;
+    const call = { client: this.names.indexOf(client), node, input, callSeq: this.sequence++, callUs: this.nowUs };
+    const attempt: Attempt = {
+      ...call,
+      outcome: 'unknown',
+      output: undefined,
+      returnSeq: NEVER_RETURNED,
+      returnUs: null,
+    };
+    if (input.op !== 'action') this.history.push(attempt);
+    const timeoutMs = workload.timeoutMs * (input.op === 'action' || input.op === 'fill' ? LONG_TIMEOUTS : 1);
+    const result = await this.perform(client, { node, input: values.sent(input), timeoutMs });
+    const output = result.outcome === 'ok' && hasOutput(workload, input) ? recorded(input, result.output) : null;
+    const expected = result.outcome === 'ok' ? expectedOutput(workload, input, output) : '';
+    if (expected !== '')
+      notes.fail('malformed answer', `${input.op} returned ${JSON.stringify(output)}; expected ${expected}`);
+    else if (result.outcome === 'ok' || result.outcome === 'not-done') {
+      attempt.outcome = result.outcome;
+      attempt.output = values.received(ownPart(workload, input, output));
+      attempt.returnSeq = this.sequence++;
+      attempt.returnUs = this.nowUs;
+    }
+    if ('error' in result) this.lastError = `${input.op} on ${node}: ${result.error}`;
+    notes.log(client, attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));
+    return attempt;
+  }
+
+  /** Whether the history would pass its checks if these reads had to lack nothing. */
+  passesAsFinal(reads: readonly Attempt[]): boolean {
+    const history = this.history.map((each) => (reads.includes(each) ? { ...each, isFinal: true } : each));
+    return !isAnomaly(checkData(this.workload, history));
+  }
+
+  /** Reports what is wrong with the history so far, and returns whether it is valid. */
+  check(): boolean {
+    const { workload, history, notes } = this;
+    const first = checkWorkload(workload, history);
+    if (first === 'too-large') throw new RunProblem('the history is too large to check');
+    if (first === null) return true;
+    for (const { name, text } of [first, ...furtherAnomalies(workload, history, first, undefined)])
+      notes.fail(name, text);
+    return false;
+  }
+
+  private get nowUs(): number {
+    return Math.round(nowMs() * 1_000);
+  }
+
+  private reject(problem: string): never {
+    throw new RunProblem(`${adapterName(this.workload)} ${problem}`);
+  }
+}

@@ -1,0 +1,138 @@
+/** A real node, with the supervisor that starts its programs again as the simulated one does. */
+import { readFileSync } from 'node:fs';
+import { attempt } from '../../../plan/attempt.ts';
+import { readableLine } from '../../../plan/log-line.ts';
+import type { Host } from '../machine/host.ts';
+import { type Ending, type HeldCall, RealProgram } from '../machine/program.ts';
+import type { HostProgram } from './config.ts';
+import { nowMs, RunProblem } from './notes.ts';
+
+const LINES_MAX = 400;
+/** After so many failures in a row, the pause before a restart is at least this long. Starts cost real CPU time. */
+const [FAILURES_MAX, SLOW_RESTART_MS] = [5, 1_000];
+const STEADY_MS = 15_000;
+
+export interface NodeListener {
+  onStart(node: RealNode): void;
+  onLine(node: RealNode, line: string): void;
+  onCall(node: RealNode, call: HeldCall): void;
+  /** A program has ended although nobody has told it to. `lines` are the last ones of this life. */
+  onExit(node: RealNode, ending: Ending, lines: readonly string[]): void;
+}
+
+export class RealNode {
+  readonly host: Host;
+  readonly name: string;
+  /** It grows whenever a program starts. */
+  life = 0;
+  startedMs = 0;
+  /** It is meant to run. */
+  isStarted = false;
+  isPaused = false;
+  hasPower = true;
+  /** It waits in a file call for its stop. */
+  isHeld = false;
+  syncedMs = 0;
+  /** Its programs have failed so often in a row. */
+  failures = 0;
+  /** A program has failed, and nothing restarts it. */
+  hasFailedForGood = false;
+  lastLine = '';
+  private readonly programs: readonly HostProgram[];
+  private readonly listener: NodeListener;
+  private readonly running = new Map<HostProgram, RealProgram>();
+  private readonly signalled = new Set<RealProgram>();
+  private readonly restarts = new Set<NodeJS.Timeout>();
+
+  constructor(host: Host, programs: readonly HostProgram[], listener: NodeListener) {
+    this.host = host;
+    this.name = host.name;
+    this.programs = programs;
+    this.listener = listener;
+  }
+
+  get isRunning(): boolean {
+    return this.isStarted && this.running.size > 0;
+  }
+
+  listensOn(port: number): boolean {
+    const [program] = this.running.values();
+    const tables = ['tcp', 'tcp6'].map((name) =>
+      attempt(() => readFileSync(`/proc/${program?.pid}/net/${name}`, 'utf8'), ''),
+    );
+    // A line has the local address, the remote one, and the state, of which 0A is LISTEN.
+    return new RegExp(`:${port.toString(16).padStart(4, '0')} \\w+:0000 0A `, 'i').test(tables.join(''));
+  }
+
+  start(): void {
+    if (this.isStarted) return;
+    this.isStarted = true;
+    this.hasFailedForGood = false;
+    for (const program of this.programs) this.launch(program);
+  }
+
+  /** Stops or continues all its processes. */
+  signalAll(name: 'SIGSTOP' | 'SIGCONT'): void {
+    for (const program of this.running.values()) program.signal(name, 'all');
+  }
+
+  /** A program that ends after this starts again, whatever its `restart` says. */
+  signal(name: string): void {
+    for (const program of this.running.values()) {
+      this.signalled.add(program);
+      program.signal(name, 'main');
+    }
+  }
+
+  /** Nothing of it runs from now on, but its files and connections are still open. */
+  freeze(): void {
+    this.isStarted = false;
+    for (const timer of this.restarts) clearTimeout(timer);
+    this.restarts.clear();
+    for (const program of this.running.values()) program.isCutOff = true;
+    this.signalAll('SIGSTOP');
+  }
+
+  async kill(): Promise<void> {
+    this.freeze();
+    const programs = [...this.running.values()];
+    for (const program of programs) program.signal('SIGKILL', 'all');
+    await Promise.all(programs.map(({ ended }) => ended));
+    this.isHeld = this.isPaused = false;
+  }
+
+  private launch(program: HostProgram): void {
+    const { listener } = this;
+    const lines: string[] = [];
+    const onLine = (line: string): void => {
+      if (lines.push(readableLine(line)) > 2 * LINES_MAX) lines.splice(0, LINES_MAX);
+      if (/^\S/.test(line)) this.lastLine = lines.at(-1)!;
+      listener.onLine(this, line);
+    };
+    const command = this.host.commandFor(program.launch, true);
+    const real = new RealProgram(command, this.host.disk, { onLine, onCall: (call) => listener.onCall(this, call) });
+    this.running.set(program, real);
+    this.life++;
+    this.startedMs = nowMs();
+    listener.onStart(this);
+    void real.ended.then((ending) => {
+      this.running.delete(program);
+      if (real.isCutOff) return;
+      if (ending === undefined) throw new RunProblem(`the host ${this.name} could not be set up: ${this.lastLine}`);
+      const wasSignalled = this.signalled.delete(real);
+      // Many programs pass the signal on in their exit code.
+      if (!wasSignalled || !/^(0|137|143)$/.test(`${ending.code}`)) listener.onExit(this, ending, lines);
+      this.restart(program, ending.code !== 0 && !wasSignalled, wasSignalled);
+    });
+  }
+
+  private restart(program: HostProgram, hasFailed: boolean, wasSignalled: boolean): void {
+    const { restart = 'on-failure', restartMs = 100 } = program.defined;
+    this.failures = hasFailed ? (nowMs() - this.startedMs < STEADY_MS ? this.failures + 1 : 1) : 0;
+    this.isHeld = false;
+    this.hasFailedForGood ||= hasFailed && restart === 'no';
+    if (!wasSignalled && restart !== 'always' && !(restart === 'on-failure' && hasFailed)) return;
+    const pauseMs = this.failures > FAILURES_MAX ? Math.max(restartMs, SLOW_RESTART_MS) : restartMs;
+    this.restarts.add(setTimeout(() => this.launch(program), pauseMs));
+  }
+}

@@ -1,0 +1,133 @@
+/** Makes the schedule of a run that has been listened to. */
+import { existsSync, readdirSync } from 'node:fs';
+import { posix, relative } from 'node:path';
+import { attempt } from '../../../plan/attempt.ts';
+import type { Finding } from '../../../plan/result.ts';
+import { HOME } from '../../../programs/kernel/calls.ts';
+import { addressOn } from '../../../programs/kernel/packet.ts';
+import type { Project } from '../../../programs/node/loading/project.ts';
+import type { Unit } from '../../../programs/supervisor/unit.ts';
+import { MS, SECOND } from '../../../sim/time.ts';
+import { workloadHostsOf } from '../../../system/definition/hosts.ts';
+import type { SystemDefinition } from '../../../system/definition/programs.ts';
+import { programsOf } from '../../../system/definition/programs-form.ts';
+import { CHOSEN } from '../../../system/definition/settings.ts';
+import { SETUP_HOST, stepsOf } from '../../../system/definition/startup.ts';
+import { expectedOf, hasReadableStates } from '../expected.ts';
+import { aimOf, isFault, type Placement, type Schedule, type ScheduledHost, type Step } from '../schedule.ts';
+import type { Listener } from './listener.ts';
+
+/** The programs of each host as they are before the first event, when the host `setup` still has its own. */
+export function hostsOf({ subject }: Listener, definition: SystemDefinition): ScheduledHost[] {
+  const adapters = workloadHostsOf(definition);
+  const names = [
+    ...Object.keys(definition.services),
+    ...adapters,
+    ...(stepsOf(definition).length > 0 ? [SETUP_HOST] : []),
+  ];
+  const placementOf = ({ image, args }: Unit, isAdapter: boolean): Placement => {
+    const root = relative('.', image.project.mounts.real(HOME)!) || '.';
+    // The program of an adapter's host is a driver, whose first argument is the adapter.
+    if (isAdapter) return programsOf(definition.workload!.adapter)[0]!.command ? { root } : { root, entry: args[0]! };
+    return image.commands?.argv ? { root } : { root, entry: image.path };
+  };
+  return subject.world.machines
+    .filter(({ name }) => names.includes(name))
+    .map((machine) => ({
+      name: machine.name,
+      address: addressOn(machine),
+      programs: subject.installations[machine.id]!.units.map((unit) =>
+        placementOf(unit, adapters.includes(machine.name)),
+      ),
+    }));
+}
+
+/** What follows the last fault may be only the simulation's own waiting, for which a real run has its last checks. */
+function withoutWaiting(steps: readonly Step[], { property, atUs }: Finding, timeoutMs: number): Step[] {
+  const isAction = (step: Step): boolean => step.do === 'send' && step.input.op === 'action';
+  const last = steps.findLast((step) => isFault(step) || isAction(step)) ?? steps.find((step) => step.do === 'answer');
+  const lastUs = last?.do === 'fail' ? last.untilUs : (last?.atUs ?? 0);
+  const isCut = (steps.findLast((step) => step.do === 'cut')?.links.length ?? 0) > 0;
+  const hasWaited = property === 'INV-RECOVERS' || (atUs - lastUs >= timeoutMs * MS && !isCut);
+  return steps.filter((step) => step.atUs <= (hasWaited ? lastUs + SECOND : atUs));
+}
+
+/** A real boot takes its own time. So the steps begin with the first request that succeeds, unless a fault comes before. */
+function withoutBoot(steps: readonly Step[], isRestored: boolean): Pick<Schedule, 'boot' | 'leader' | 'steps'> {
+  const first = steps.findIndex((step) => isFault(step) || (step.do === 'send' && step.isAnswered));
+  if (first < 0 || isFault(steps[first]!)) return { boot: 'steps', steps };
+  // A node that has just been elected may answer before its state is read.
+  const election =
+    steps.slice(0, first).findLast((step) => step.do === 'elect') ?? steps.find((step) => step.do === 'elect');
+  const isFirstLeader = election?.do === 'elect' && !steps.slice(0, steps.indexOf(election)).some(isFault);
+  return {
+    boot: isRestored ? 'from-saved-disks' : 'awaited',
+    ...(isFirstLeader && { leader: election.node }),
+    steps: steps.slice(first).map((step) => {
+      const aim = aimOf(step);
+      return aim === undefined ? step : { ...step, aim: { ...aim, fromStep: aim.fromStep - first } };
+    }),
+  };
+}
+
+/** The folders that programs write to are rebuilt on their real disks, which must then lack what the simulation hides. */
+function filesOf(written: ReadonlySet<string>, projects: readonly Project[]): Pick<Schedule, 'written' | 'hidden'> {
+  const folders = new Set([HOME, ...[...written].map((path) => posix.dirname(path))]);
+  const isInProject = (path: string): boolean => projects.some(({ mounts }) => existsSync(mounts.real(path) ?? ''));
+  const hiddenIn = (project: Project, folder: string): string[] =>
+    attempt(() => readdirSync(project.mounts.real(folder)!), [])
+      .map((name) => posix.join(folder, name))
+      .filter((path) => project.at(path) === null);
+  const hidden = new Set(projects.flatMap((project) => [...folders].flatMap((folder) => hiddenIn(project, folder))));
+  const files = [...written].filter(isInProject);
+  return {
+    written: [...new Set([...folders, ...files])].filter((path) => path.startsWith('/')).sort(),
+    hidden: [...hidden],
+  };
+}
+
+function lacksOf({ subject }: Listener, definition: SystemDefinition): string[] {
+  const { state, clients, auditors, services } = definition;
+  const programs = Object.values(services).flatMap(programsOf);
+  const lacks: [boolean, string][] = [
+    [state !== undefined && !hasReadableStates(definition), "the reading of the nodes' states from memory"],
+    [Object.keys({ ...clients, ...auditors }).length > 0, 'the programs under `clients` and `auditors`'],
+    [programs.some(({ disks }) => disks !== undefined), 'separate `disks`'],
+    [(subject.engine.plan.operator?.steps.length ?? 0) > 0, "the operator's commands, apart from stops and starts"],
+  ];
+  return lacks.flatMap(([isLacking, words]) => (isLacking ? words : []));
+}
+
+export interface Recorded {
+  readonly listener: Listener;
+  readonly hosts: readonly ScheduledHost[];
+  readonly finding: Finding;
+}
+
+export function scheduleOf(
+  { listener, hosts, finding }: Recorded,
+  definition: SystemDefinition,
+  config: string,
+): Schedule {
+  const { engine, installations, startup, definition: resolved } = listener.subject;
+  const { system, seed, settings = {} } = engine.plan;
+  const projects = new Set(installations.flatMap(({ units }) => units.map(({ image }) => image.project)));
+  const isKnown = (name: string): boolean => hosts.some((host) => host.name === name);
+  // A scenario has further hosts, such as that of its operator.
+  const steps = listener.steps.map((step) =>
+    step.do === 'cut' ? { ...step, links: step.links.filter((link) => link.every(isKnown)) } : step,
+  );
+  return {
+    system,
+    config: relative('.', config),
+    seed,
+    settings: Object.fromEntries(
+      Object.entries(settings).filter(([name]) => name.startsWith(CHOSEN) || name === 'valueBytes'),
+    ),
+    expected: expectedOf(finding, Object.keys(definition.services)),
+    hosts,
+    ...filesOf(listener.written, [...projects]),
+    notPlayed: [...listener.notPlayed, ...lacksOf(listener, definition)],
+    ...withoutBoot(withoutWaiting(steps, finding, resolved.timeoutMs), startup?.isRestored === true),
+  };
+}
