@@ -1,6 +1,6 @@
 /** Nodes that have applied the same entries must have the same digest of them, whenever each of them gets there. */
 import type { Finding } from '../plan/result.ts';
-import { masked } from '../plan/secrets/masking.ts';
+import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { World } from '../sim/world.ts';
@@ -11,7 +11,7 @@ const SHOWN_MAX = 64;
 export const LAG_HINT =
   'if a node may apply an entry later than it commits it, report applied_number beside the digest';
 
-export const shownDigest = (digest: string): string => cut(masked(digest), SHOWN_MAX);
+export const shownDigest = (digest: string): string => cut(maskedOutput(digest), SHOWN_MAX);
 
 /** Whether a process may only have gone on applying entries that it had already committed. */
 export const mayBeApplying = (state: NodeState, before: NodeState): boolean =>

@@ -76,3 +76,44 @@ describe.each(['node', 'linux'] as const)('with a %s program', (runtime) => {
     expect(await reportIn(bare)).toContain('This report has no command lines and settings');
   });
 });
+
+const STORE = `import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+  import { createServer } from 'node:http';
+  const tenant = /= (.*)/.exec(readFileSync('store.conf', 'utf8'))[1];
+  const [hasRun, values] = [existsSync('ran'), []];
+  writeFileSync('ran', '', { flush: true });
+  createServer(({ url }, response) => {
+    if (url !== '/') values.push(url.slice(1));
+    else if (hasRun) return ANSWER;
+    response.end(JSON.stringify(values));
+  }).listen(8000);`;
+
+it.each([
+  ['an error', "response.writeHead(403).end('not a member of ' + tenant)"],
+  ['a value', 'response.end(JSON.stringify([tenant]))'],
+])('a setting that comes back as %s of an operation is masked', { timeout: 300_000 }, async (_, answer) => {
+  const cwd = userProject({
+    'store.js': STORE.replace('ANSWER', answer),
+    'adapter.js': `async function call({ node, signal }, path) {
+        const response = await fetch('http://' + node + ':8000/' + path, { signal });
+        if (!response.ok) throw new Error(await response.text());
+        return response.json();
+      }
+      export const add = async (request) => void (await call(request, request.value));
+      export const list = (request) => call(request, '');`,
+    'firedrill.gate.yaml': 'version: 1\nname: g\nrandom: { runs: 1 }\n',
+    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+      const files = { 'store.conf': 'tenant = zq7hk29-madeup-xw41pp83' };
+      export default defineSystem({
+        services: { n1: { entry: new URL('./store.js', import.meta.url), files } },
+        workload: { kind: 'set', burstMax: 2, everyMs: 300, adapter: new URL('./adapter.js', import.meta.url) },
+        faults: ['process.crash'], episodes: 1, durationMs: 1_000, faultMsMax: 500, timeoutMs: 2_000,
+      });`,
+  });
+  const { code, out, err } = await inProcess(cwd, 'gate', '--commit', 'a', '--jobs', '1');
+  expect(code, out + err).toBe(1);
+  const written = globSync('reports/**', { cwd }).filter((name) => statSync(join(cwd, name)).isFile());
+  const texts = [out, ...written.map((name) => unpacked(readFileSync(join(cwd, name))))];
+  expect(texts.join().match(TEXT)).toBeNull();
+  expect(texts.join()).toContain('<secret:store.conf>');
+});

@@ -8,7 +8,7 @@ import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runTitle } from '../../plan/run-name.ts';
-import { maskedData } from '../../plan/secrets/masking.ts';
+import { maskedOutputs } from '../../plan/secrets/quotes.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
 import { isAccount } from '../../report/account.ts';
@@ -91,7 +91,7 @@ export async function bundleModel(
       : checkedDetail(traced, run, context.engine);
   const model = withExcerpts(await assembly.model(parts, detailOf), systemOf(bundle.plan.system));
   const explanation = model.signatures[0]?.detail?.explanation;
-  const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation));
+  const listings = maskedOutputs(listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation));
   return { ...model, ...(listings && { listings }) };
 }
 
@@ -149,7 +149,7 @@ export async function keptModel(
   return {
     ...model,
     made: { ...model.made, firedrill: writer, node },
-    ...(listings && { listings: maskedData(listings) }),
+    ...(listings && { listings: maskedOutputs(listings) }),
   };
 }
 

@@ -160,15 +160,24 @@ export const maskedNumber = (value: number): number | string =>
 /** Masks every text in plain data. */
 export const maskedData = <Value>(value: Value): Value => maskedExcept(value, () => false);
 
-export function maskedExcept<Value>(value: Value, stays: (part: unknown, key: string) => boolean, name = ''): Value {
-  if (!hasSecrets() || stays(value, name)) return value;
-  if (typeof value === 'string') return masked(value) as Value;
-  if (Array.isArray(value)) return value.map((each) => maskedExcept(each, stays)) as Value;
+export const maskedExcept = <Value>(value: Value, stays: (part: unknown, key: string) => boolean): Value =>
+  hasSecrets() ? withChangedTexts(value, masked, stays) : value;
+
+/** Changes every text in plain data, apart from those in the parts that stay. */
+export function withChangedTexts<Value>(
+  value: Value,
+  change: (text: string) => string,
+  stays: (part: unknown, key: string) => boolean,
+  name = '',
+): Value {
+  if (stays(value, name)) return value;
+  if (typeof value === 'string') return change(value) as Value;
+  if (Array.isArray(value)) return value.map((each) => withChangedTexts(each, change, stays)) as Value;
   if (Object.prototype.toString.call(value) !== '[object Object]') return value;
   // A key of small letters alone is a field of our own formats.
   const keyOf = (key: string): string => (/^[a-z]{1,16}$/.test(key) ? key : masked(key));
   return Object.fromEntries(
-    Object.entries(value!).map(([key, each]) => [keyOf(key), maskedExcept(each, stays, key)]),
+    Object.entries(value!).map(([key, each]) => [keyOf(key), withChangedTexts(each, change, stays, key)]),
   ) as Value;
 }
 

@@ -3,7 +3,7 @@
  * does not matter what a value looks like or of which pieces it consists.
  */
 import { isHarmless, LEFT_OUT, VALUE_LENGTH_MIN } from './harmless.ts';
-import { labelOf, MASK, masked } from './masking.ts';
+import { labelOf, MASK, masked, maskedData, withChangedTexts } from './masking.ts';
 import { isScript } from './settings.ts';
 import { hasHarmlessValue, statementsIn } from './statements.ts';
 
@@ -170,12 +170,24 @@ function withoutSettings(text: string): string {
   return result + text.slice(from);
 }
 
-/** For what a program has printed. Many servers log their settings, and errors quote the one that they reject. */
+/** For what a program has printed or answered. Many servers log their settings, and errors quote the one that they reject. */
 export const maskedOutput = (text: string): string =>
-  allValues().size === 0 ? masked(text) : besideMasks(masked(text), withoutSettings);
+  allValues().size === 0 || text.length < PRINTED_LENGTH_MIN
+    ? masked(text)
+    : besideMasks(masked(text), withoutSettings);
 
-/** The fields of events and the arguments of findings that have a program's own words, also under their former names. */
-const PRINTED_FIELD = /(^|:)(detail|error|lastWords|line|linesAround|message|nearbyLine|printed|formerPrinted)$/;
+/** Failures, faults and files are found again by these fields, also under their former names. A setting may be a part of such a name. */
+const NAMING_FIELD =
+  /(^|:)((former|wrapper|crash)?([sS]ite|[fF]unction|[sS]tack|[cC]ircumstance)|at|causes|conditions|crashLine|earlierEvents|faults|files?|needed|needs|on|path|plannedAs|property|signature)$/;
+
+/** For all that is said about a run. A program's words can reach any of it through an answer, an error or a state. */
+export function maskedOutputs<Value>(value: Value): Value {
+  const safe = maskedData(value);
+  return allValues().size === 0 ? safe : withChangedTexts(safe, maskedOutput, (_, key) => NAMING_FIELD.test(key));
+}
+
+/** The fields of events that have a program's own words. Explanations compare the others with each other. */
+const PRINTED_FIELD = /^(detail|error|lastWords|line|message|printed)$/;
 
 export function withoutPrintedValues<Fields extends object>(fields: Fields): Fields {
   const safe = (name: string, value: unknown): unknown =>

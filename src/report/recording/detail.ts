@@ -3,6 +3,7 @@
 import { systemOf } from '../../engine/systems/known.ts';
 import type { Finding } from '../../plan/result.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
+import { maskedOutputs } from '../../plan/secrets/quotes.ts';
 import { type ClientOperation, isContradicting, numberedText } from '../clients/history.ts';
 import type { Explanation } from '../explanation.ts';
 import { findingText } from '../findings.ts';
@@ -34,7 +35,7 @@ export function detailWithoutRun(
   const lines = [...operations.filter(isContradicting).map(lineOf), ...output].sort(
     (one, other) => one.atUs - other.atUs,
   );
-  return {
+  return maskedOutputs({
     ...(explanation === null ? {} : { explanation }),
     excerpts: [],
     statements: statementsOf(recorded.records, timesUs),
@@ -53,7 +54,7 @@ export function detailWithoutRun(
     alerts: result.alerts,
     commands: result.commands,
     logs: applied.logs(serverHosts(result.plan), numberOf(reported, 'op'), atUs),
-  };
+  });
 }
 
 function lineOf(operation: ClientOperation): OutputLine {

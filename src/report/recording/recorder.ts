@@ -1,8 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
 import type { CommandRecord } from '../../plan/result.ts';
-import { masked } from '../../plan/secrets/masking.ts';
-import { withoutFileValues } from '../../plan/secrets/quotes.ts';
+import { maskedOutput, withoutFileValues } from '../../plan/secrets/quotes.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';
@@ -148,7 +147,7 @@ export class Recorder implements Watcher {
       const { length } = world.trace.records;
       if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(...all);
       const words = event?.type === 'print' ? printedRow(text.slice(0, text.indexOf(': ')), event.line) : text;
-      this.record(atUs, kind, host, a, c, masked(words), kind === RECORD.log ? flagOf(event) : 0);
+      this.record(atUs, kind, host, a, c, maskedOutput(words), kind === RECORD.log ? flagOf(event) : 0);
       if (event?.type === 'suppression') this.faultRefused(event.label);
     };
     const step = world.step.bind(world);
