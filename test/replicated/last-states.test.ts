@@ -72,6 +72,13 @@ it.each<[string, Applied, string]>([
   expect(await endingOf(applying(FORMS.both, applied))).toBe(ending);
 });
 
+it.each<[string, Applied, string]>([
+  ['one node claims entries that nobody has committed', (all, { node }) => (node === 'n3' ? 65_536 : all), NAME],
+  ['all nodes count in other units', (all) => all * 100, 'passed'],
+])('an applied_number above the commit number is checked if %s', async (_, applied, ending) => {
+  expect(await endingOf(applying(FORMS.both, applied))).toBe(ending);
+});
+
 it('a digest of data that comes back is no lag', async () => {
   const cyclic = (applied: number): NodeState => ({ digest: applied % 2 });
   expect(await endingOf(applying(cyclic, (committed) => committed))).toBe('passed');

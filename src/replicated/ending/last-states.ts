@@ -55,7 +55,8 @@ export class LastStates {
   check(): void {
     if (!this.cluster.demands.wait(() => this.omission() === undefined)) this.leaveUndecided(...this.omission()!);
     if (!this.run.engine.running || !this.states.invariants.isOn(READY.applied)) return;
-    this.demandAppliedNumbers();
+    this.demandFurthestPosition();
+    if (this.run.engine.running) this.demandAppliedNumbers();
     if (this.states.invariants.isOn(READY.digest)) this.demandDigests();
   }
 
@@ -79,6 +80,24 @@ export class LastStates {
       if (silent !== undefined) return [silent.node, `${silent.node.name} no longer reports its ${field}`];
     }
     return undefined;
+  }
+
+  /**
+   * A digest is compared only when another node reaches its position. A node that claims to have applied more than it has
+   * committed may count in other units, but then the others must get as far.
+   */
+  private demandFurthestPosition(): void {
+    const [ahead] = this.reports
+      .filter(({ applied_number = -Infinity, commit_number = Infinity }) => applied_number > commit_number)
+      .sort((one, other) => other.applied_number! - one.applied_number!);
+    if (ahead === undefined) return;
+    const behind = (): Report | undefined =>
+      this.reports.find(({ applied_number = Infinity }) => applied_number < ahead.applied_number!);
+    if (this.cluster.demands.wait(() => behind() === undefined)) return;
+    const { node, applied_number } = behind()!;
+    const claim = `${ahead.node.name} has applied_number ${ahead.applied_number} above its commit_number ${ahead.commit_number}`;
+    const pending = `${claim}, and ${node.name} stays at applied_number ${applied_number}`;
+    this.cluster.demands.stall(READY.applied, { on: ahead.node.name, pending, ...propertyHint(READY.applied) });
   }
 
   /**
