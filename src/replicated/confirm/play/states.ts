@@ -156,6 +156,7 @@ export class States {
 
   private async read(node: RealNode, route: { viaLoopback: boolean }): Promise<NodeState | undefined> {
     const { name, host } = node;
+    const names = Object.keys(this.definition.services ?? {});
     const valid = (state: ReturnType<typeof readState>): NodeState | undefined =>
       state === null || state instanceof Error ? undefined : state;
     if (this.definition.state === 'adapter') {
@@ -164,7 +165,7 @@ export class States {
         input: { op: 'state' },
         timeoutMs: STATE_TIMEOUT_MS,
       });
-      return result.outcome === 'ok' ? valid(readState(() => result.output)) : undefined;
+      return result.outcome === 'ok' ? valid(readState(() => result.output, names)) : undefined;
     }
     const request = this.definition.state as StatusRequest;
     const text = await (route.viaLoopback
@@ -172,7 +173,7 @@ export class States {
       : askAt(host.address, name, request));
     // A node may listen on only one of its two addresses.
     if (text === undefined) route.viaLoopback = !route.viaLoopback && node.listensOn(request.port);
-    return text === undefined ? undefined : valid(readState(() => request.read(answerOf(name, text))));
+    return text === undefined ? undefined : valid(readState(() => request.read(answerOf(name, text)), names));
   }
 
   private take(node: RealNode, state: NodeState, before: NodeState | undefined): void {
