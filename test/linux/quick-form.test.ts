@@ -69,6 +69,6 @@ it('a fixed bug gets a quick form, which fails when the bug is back', { timeout:
   expect((await run('corpus run other --quick --junit out/junit.xml')).code).toBe(1);
   expect(junit()).toMatch(/<testcase classname="corpus" name="other.json".*<failure message="it still fails.*replay/s);
   const [{ screen }] = JSON.parse((await run('corpus run other --quick --screens --json')).out).entries;
-  expect(screen).toMatch(/^other.json: must pass.*restarts.*\nFAILED .*n1 crashed.*exactly reproduced/s);
+  expect(screen).toMatch(/^other.json: must pass.*restarts.*\nFAILED .*n1 crashed.* s +n1 +exits/s);
   expect(nodeTest()).toMatchObject({ status: 1, stdout: expect.stringContaining('other.json: it still fails') });
 });

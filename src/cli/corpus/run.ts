@@ -15,8 +15,8 @@ import { junitOfCases } from '../../report/export/junit.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
-import { screenOf } from '../replayed-screen.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { screenOf } from './screens.ts';
 
 export interface CorpusRunOptions {
   readonly folder: string;
@@ -83,7 +83,7 @@ export async function runEntries(
   const hooks = { save, onProof, hear: (verdict: CorpusVerdict) => heard.push(verdict) };
   const verdicts = await reportingOnInterrupt(out, soFar, () => runCorpus(kept, runner, hooks, options.quick));
   if (verdicts.some(({ retest }) => retest?.quick)) runner.say?.(NO_FULL_RETEST);
-  const shown = options.screens ? await withScreens(verdicts, kept, out, engine) : verdicts;
+  const shown = options.screens ? await withScreens(verdicts, kept, engine) : verdicts;
   if (options.json) out.stdout(`${JSON.stringify({ entries: shown }, null, 2)}\n`);
   else out.stdout(`${verdictLines(shown, kept).join('\n')}\n`);
   if (options.junit !== undefined) writeJunit(options.junit, verdicts, kept);
@@ -111,13 +111,12 @@ function problemLines(verdict: CorpusVerdict, kept: readonly KeptEntry[]): strin
 async function withScreens(
   verdicts: readonly CorpusVerdict[],
   kept: readonly KeptEntry[],
-  out: CommandOutput,
   engine: Engine,
 ): Promise<Shown[]> {
   const shown: Shown[] = [];
   for (const verdict of verdicts) {
     const { outcome, bundle } = verdict;
-    const steps = outcome === 'broken' && bundle !== undefined ? await screenOf(bundle, out, engine) : [];
+    const steps = outcome === 'broken' && bundle !== undefined ? await screenOf(bundle, engine) : [];
     const screen = [...problemLines(verdict, kept), ...steps].map(plainText).join('\n');
     shown.push(outcome === 'kept' ? verdict : { ...verdict, screen });
   }
