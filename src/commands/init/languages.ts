@@ -72,6 +72,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
     built: 'classes',
     adapter: ['java', '-cp', `${FOLDER}/classes:${FOLDER}/lib/*`, 'Adapter'],
     server: ['java', '-jar', 'YOUR-SERVER.jar'],
+    library: 'org.apache.ratis',
   },
   cpp: {
     files: ['adapter.cpp', 'lines.hpp'],

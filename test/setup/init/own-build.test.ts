@@ -31,6 +31,7 @@ it.each([
   const { missing } = writeTemplates(language, undefined, {} as InitOptions);
   const [config, script] = [read(CONFIG), read('firedrill.build.sh')];
   expect(config).toContain(`'java', '-cp', '${jars}', 'YOUR-SERVER-CLASS'`);
+  expect(config).toMatch(/packages: \['org.apache.ratis'\].*'thread.sleep'/s);
   expect(config.includes(`firedrill-adapter/classes:${jars}`)).toBe(language === 'java');
   expect(script.match(new RegExp(line, 'gm'))).toHaveLength(1);
   expect(config + script + missing.join()).not.toMatch(/hashicorp|\$LIBRARY|FILL IN: copy|must run/);
