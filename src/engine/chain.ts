@@ -1,5 +1,6 @@
 /** The shortest story of a cluster's failure, before `src/report/explain/brief.ts` adds the faults and cuts it to size. */
 import type { CodeStack, LogsAround, OperationEvent } from '../sim/events.ts';
+import type { Placed } from './recorded-events.ts';
 
 /** Where there are too many steps, those of the lower ranks stay. Within a rank, those that are listed first do. */
 export const RANK = {
@@ -23,7 +24,11 @@ export interface Blame {
   readonly isError?: true;
 }
 
+declare const RECORDED: unique symbol;
+
+/** Only {@link linkTo} makes one, so that each step rests on one recorded event, and has the host and the time of that event. */
 export interface Link {
+  readonly [RECORDED]: true;
   readonly atUs: number;
   /** Orders the links of one instant. */
   readonly place: number;
@@ -48,10 +53,14 @@ export interface Link {
   readonly isWhole?: boolean;
 }
 
+export function linkTo({ atUs, place, host }: Placed<object>, text: string, rank: number): Link {
+  return { atUs, place, host, text, rank } as Link;
+}
+
 /** The moment from which a node was wrong, which may lie long before the symptom. */
 export interface FirstWrong {
   /**
-   * What the node did last before its data first differed: it restarted, took a `snapshot` from a peer, cut its log, or
+   * What the node did last before its data first differed: it restarted, stored a `snapshot` that may be a peer's, cut its log, or
    * wrote entries. With `unknown` the run shows none of these. The other two kinds are numbers that a restart has lowered.
    */
   readonly kind: 'restart' | 'snapshot' | 'truncation' | 'write' | 'unknown' | 'lowered-term' | 'lowered-commit';
@@ -68,7 +77,7 @@ export interface Chain {
   readonly opening?: string | undefined;
   /** Sentences that this one run proves, the most important one first. */
   readonly facts: readonly string[];
-  /** What to change in the config if the failure is a false alarm. It comes before the facts, so that no screen cuts it. */
+  /** What to change in the config if the failure is a false alarm. It comes before the facts, so that no screen cuts it. With '', the run speaks against the finding's hint. */
   readonly hint?: string;
   readonly links: readonly Link[];
   /** The last step. Later links are left out. */
@@ -81,6 +90,8 @@ export interface Chain {
   /** A node has failed on its own files, so neither its peers nor the network have a part in it. */
   readonly isLocal?: boolean;
   readonly firstWrong?: FirstWrong;
+  /** The places of the requests for actions that belong to the story, also if they are long over. */
+  readonly actions?: readonly number[];
   /** Of a broken rule of the log. */
   readonly logs?: LogsAround | undefined;
   readonly cause?: Cause | undefined;

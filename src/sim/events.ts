@@ -232,6 +232,8 @@ export type NoteEvent =
   /** An exit, a crash or a fatal line that nothing excuses. */
   | { readonly type: 'fatal'; readonly line: string }
   | { readonly type: 'split-read' }
+  /** A program has mapped this file, and can store into it without a call. */
+  | { readonly type: 'mapping'; readonly file: string }
   /** Files that have ended with their container or pod. */
   | { readonly type: 'discard'; readonly paths: readonly string[] }
   /** The times of the plan count from here. */

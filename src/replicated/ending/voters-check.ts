@@ -1,6 +1,7 @@
 /** A node with a wrong list of voters serves like any other, until it counts a wrong quorum in an election. */
 import type { Machine } from '../../sim/host/machine.ts';
 import { type NodeState, READY } from '../../system/definition/cluster.ts';
+import { inOnlyOne } from '../../system/definition/hosts.ts';
 import type { Listing } from '../member-changes.ts';
 import type { NodeStates } from '../states.ts';
 import { propertyHint } from '../switches.ts';
@@ -35,7 +36,10 @@ function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefine
   if (first === undefined) return undefined;
   const says = `${first.name} reports the voters ${listOf(first)}`;
   const other = others.find((each) => listOf(each) !== listOf(first));
-  if (other !== undefined) return { on: other.name, pending: `${says}, but ${other.name} reports ${listOf(other)}` };
+  if (other !== undefined) {
+    const disputed = inOnlyOne(first.voters, other.voters).join(', ');
+    return { on: other.name, pending: `${says}, but ${other.name} reports ${listOf(other)}`, disputed };
+  }
   const listingsOf = (node: Machine): Listing[] => {
     if (first.voters.includes(node.name)) return ['voter'];
     if (first.learners !== undefined) return [first.learners.includes(node.name) ? 'learner' : 'outside'];
@@ -47,7 +51,7 @@ function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefine
     const reasons = listings.map((listing) => members.objection(node, listing));
     if (reasons.includes(undefined)) continue;
     const place = listings.includes('outside') ? 'no voter' : `a ${listings[0]}`;
-    return { pending: `${says}, and ${node.name} is ${place}, although ${reasons[0]}` };
+    return { pending: `${says}, and ${node.name} is ${place}, although ${reasons[0]}`, disputed: node.name };
   }
   return undefined;
 }

@@ -1,6 +1,6 @@
 /** The faults that belong to the chain of a failure, in a few words each. */
 
-import { type Chain, type Link, RANK } from '../../engine/chain.ts';
+import { type Chain, type Link, linkTo, RANK } from '../../engine/chain.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
 import { isOfType } from '../../engine/recorded-events.ts';
 import { partOf } from '../../faults/kind.ts';
@@ -55,7 +55,7 @@ function textOf(nameOf: FailedRun['nameOf'], fault: FaultMoment, atUs: number, s
   return `${words}; ${listText(down)} ${down.length > 1 ? 'stay' : 'stays'} down`;
 }
 
-/** The effects of disk errors are steps of their own, and clocks and slow disks seldom matter. */
+/** The effects of disk errors are steps of their own, and slow disks seldom matter. No event shows that a node has used its clock, so only a further run can make that a step. */
 function isStrong({ traits }: FaultMoment, { isLocal }: Chain): boolean {
   if (traits.stops || traits.restarts) return true;
   return !isLocal && !traits.isMild && traits.disturbs !== undefined && traits.disturbs !== 'clock';
@@ -97,17 +97,16 @@ export function faultLinks(
     faults.findLast(({ traits, endUs }) => traits.ordinary === 'action' && endUs >= chain.sinceUs - AFTERMATH_US),
     RANK.detail,
   );
-  if (chain.hosts.length === 1 && !chain.isLocal)
+  for (const each of faults) if (chain.actions?.includes(each.place)) add(each, RANK.evidence);
+  if ([...ranks.values()].every((rank) => rank === RANK.aside))
     add(
-      faults.findLast(
-        (each) => each.traits.disturbs === 'clock' && isNear({ ...each, endUs: each.endUs + AFTERMATH_US }),
-      ),
+      faults.findLast((each) => isNear(each) && each.traits.disturbs !== 'clock'),
       RANK.detail,
     );
-  if ([...ranks.values()].every((rank) => rank === RANK.aside)) add(faults.findLast(isNear), RANK.detail);
   return [...ranks].map(([fault, rank]) => {
     const [{ place, host }, atUs] = [fault, timeOf(fault)];
     const mark = needed?.has(fault.fault.label) ? 'needed' : undefined;
-    return { atUs, place, host, text: textOf(nameOf, fault, atUs, chain.end.atUs), rank, mark, fault };
+    const text = textOf(nameOf, fault, atUs, chain.end.atUs);
+    return { ...linkTo({ atUs, place, host, event: records[place]! }, text, rank), mark, fault };
   });
 }

@@ -1,6 +1,6 @@
 /** Makes the steps that all views show, from the chain of a failure and its faults. */
 
-import { type Chain, type Link, RANK } from '../../engine/chain.ts';
+import { type Chain, type Link, linkTo, RANK } from '../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
@@ -24,20 +24,16 @@ type Candidate = Link & Partial<FaultLink> & Partial<Pick<BriefStep, 'actor' | '
 /** What the operator and firedrill did, and what a further run has shown to be needed. */
 function outsideLinks(run: FailedRun, moments: readonly Moment[]): Candidate[] {
   const linkOf = ({ place, host, text, kind }: Moment, rank: number): Candidate => ({
-    atUs: run.records[place]!.atUs,
-    place,
-    host,
-    text,
+    ...linkTo({ atUs: run.records[place]!.atUs, place, host, event: run.records[place]! }, text, rank),
     kind,
-    rank,
   });
   const commands = moments.filter(({ kind, cause }) => kind === 'command' && cause).slice(-2);
   const reads = moments.filter(
     ({ place, weight }) => weight === CAUSE_WEIGHT && run.records[place]?.event?.type === 'split-read',
   );
-  const restarts = eventsOf(run, 'last-restart').map(({ event, ...at }): Candidate => {
-    const text = `${event.losesPower ? 'power loss' : 'killed'} and restart, as at the end of every run`;
-    return { ...at, text, actor: 'all', kind: 'fault', rank: RANK.evidence };
+  const restarts = eventsOf(run, 'last-restart').map((each): Candidate => {
+    const text = `${each.event.losesPower ? 'power loss' : 'killed'} and restart, as at the end of every run`;
+    return { ...linkTo(each, text, RANK.evidence), actor: 'all', kind: 'fault' };
   });
   return [
     ...restarts,
@@ -132,7 +128,7 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
   const [shown, left] = chosenLinks(run, links, end, most);
   const round = injected.findLast(({ fault }) => fault.kind === ROUND);
   const caveats = caveatsOf(run);
-  const hints = chain.hint === undefined ? [] : [`Hint: ${chain.hint}.`];
+  const hints = chain.hint ? [`Hint: ${chain.hint}.`] : [];
   const proved = moments.flatMap(({ loss, cause }) =>
     loss && cause ? `The failure went away in a run whose power losses spared ${loss.kind}.` : [],
   );

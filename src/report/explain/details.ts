@@ -1,5 +1,5 @@
 /** What stands below the steps of a chain in the views that have room for it. */
-import { type Link, RANK } from '../../engine/chain.ts';
+import { type Link, linkTo, RANK } from '../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { type Step, secondsText } from '../explanation.ts';
 import type { FaultLink } from './brief-faults.ts';
@@ -13,9 +13,10 @@ const [AT_STEP_WEIGHT, ALONE_WEIGHT] = [6, 12];
 const [ALONE_MAX, LENGTH_MAX] = [10, 280];
 
 function extraOf({ records }: FailedRun, moment: Moment): Link {
-  const { place, atUs } = moment;
+  const { place, atUs, host, text } = moment;
   // A moment with a time of its own has no record.
-  return { ...moment, atUs: atUs ?? records[place]!.atUs, place: atUs ? records.length : place, rank: RANK.aside };
+  const at = { atUs: atUs ?? records[place]!.atUs, place: atUs ? records.length : place, host, event: moment };
+  return { ...moment, ...linkTo(at, text, RANK.aside) };
 }
 
 /** `steps` have the links of each step. The links that are `left` and the weighty moments follow the last step before them. */

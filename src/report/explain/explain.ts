@@ -137,7 +137,13 @@ export function explain(
   const needsProof = system.hasWorkload || check?.needed !== undefined;
   const faults = needsProof ? neededPhrases(run, moments, check?.needed) : leading;
   const hasCause = faults.length > 0 || chosen.some(({ moment }) => moment.kind === 'check' && moment.cause);
-  const [sentence, facts] = violationOf(system, withoutOldError(run, chain?.sinceUs), run.nameOf);
+  const current = withoutOldError(run, chain?.sinceUs);
+  const { hint: _ruledOut, ...unhinted } = current.args;
+  const [sentence, facts] = violationOf(
+    system,
+    chain?.hint === '' ? { ...current, args: unhinted } : current,
+    run.nameOf,
+  );
   const violation = violationStep(system, run, sentence, facts);
   const told = chain && toldChain(run, chain, moments, sentence);
   const steps = told

@@ -30,6 +30,10 @@ export function adapterName({ adapter }: Workload<unknown>): string {
 
 export const changesMembers = (action: string): boolean => [ADD, PROMOTE, REMOVE].includes(action);
 
+/** The names about which two lists of members disagree. */
+export const inOnlyOne = (one: readonly string[], other: readonly string[]): string[] =>
+  [...one, ...other].filter((name) => one.includes(name) !== other.includes(name));
+
 /** The faults of a definition that run actions. */
 export function actionFaultsOf({ faults = [], strikes = [] }: Definition<unknown>): string[] {
   return [...new Set([...faults, ...strikes.map(({ fault }) => fault)])].filter((kind) => kind.startsWith(ACTION));

@@ -86,7 +86,8 @@ export function noteState({ trace, nowUs }: World, host: number, state: NodeStat
   if (!trace.recording) return;
   const { role, commit_number: commit, op_number: op, voters } = state;
   const text = stateText(state);
-  if (text !== stateText(before))
+  // A change of voters needs a note of its own, or a step would have the time of the next other change.
+  if (text !== stateText(before) || `${voters?.toSorted()}` !== `${before.voters?.toSorted()}`)
     trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, ...standingOf(state), commit, op, voters });
 }
 

@@ -27,6 +27,11 @@ const SYSTEM_CALLS: Readonly<Record<string, string>> = {
   utime: 'utimensat',
 };
 
+/** The other calls take a path, and strace compares that as a text. */
+const OF_DESCRIPTORS = ['read', 'write', 'fsync', 'ftruncate', 'fallocate'];
+const SPELLING =
+  'Spell FILE as the program passes it, such as with a leading ./, or strace does nothing and gives no warning. strace -f -p $PID -e trace=%file shows that.';
+
 const KILL = 'kill -9 $PID';
 const WHICH_CALL = 'N counts these calls on the file in each thread, from when strace attaches. Try 1, 2, 3 and so on.';
 const UNKNOWN: Recipe = { commands: [], note: 'firedrill knows no standard tool for this fault.' };
@@ -38,13 +43,14 @@ const POWER_LOSS: Recipe = {
 function injected(call: Params[string] | undefined, effect: string, note: string, ...after: string[]): Recipe {
   const calls = SYSTEM_CALLS[call ?? 'write'];
   if (calls === undefined) return UNKNOWN;
-  return { commands: [`strace -f -p $PID -P "$FILE" -e "inject=${calls}:${effect}"`, ...after], note };
+  const commands = [`strace -f -p $PID -P "$FILE" -e "inject=${calls}:${effect}"`, ...after];
+  return { commands, note: OF_DESCRIPTORS.includes(`${call ?? 'write'}`) ? note : `${note} ${SPELLING}` };
 }
 
 function killAtCall({ call, when = 'before' }: Params): Recipe {
   if (when === 'before') return injected(call, 'signal=KILL:when=$N', WHICH_CALL);
   if (when !== 'after') return { commands: [], note: 'No standard tool stops a process in the middle of a call.' };
-  const note = `Kill the process from a second shell while strace holds the call. ${WHICH_CALL}`;
+  const note = `Kill the process from a second shell while strace holds the call. Then stop strace, or the killed process keeps its ports. ${WHICH_CALL}`;
   return injected(call, 'delay_exit=60s:when=$N', note, KILL);
 }
 
@@ -75,7 +81,7 @@ function cutLinks({ direction = 'both', shape }: Params): Recipe {
       ...(way === 'in' ? [] : drop('output', 'daddr')),
       'nft delete table inet fault  # ends the fault',
     ],
-    note: 'Run this on the host of the node, with rules for each address PEER from which it is cut off.',
+    note: 'Run this on the host of the node, with rules for each address PEER from which it is cut off. With the rule for output, a UDP send fails with EPERM, which it does not in a real partition.',
   };
 }
 
@@ -90,8 +96,10 @@ function badLinks({ lossPer65536 = 0, latencyUsMean = 0 }: Params): Recipe {
   };
 }
 
-const wrongClock = ({ ms = 0 }: Params): Recipe => ({
-  commands: [`date -s 'now ${Number(ms) < 0 ? '' : '+'}${Number(ms) / 1_000} seconds'`],
+const setClock = (ms: number): string => `date -s 'now ${ms < 0 ? '' : '+'}${ms / 1_000} seconds'`;
+
+const wrongClock = ({ ms = 0 }: Params, ends: boolean): Recipe => ({
+  commands: [setClock(Number(ms)), ...(ends ? [`${setClock(-Number(ms))}  # ends the fault`] : [])],
   note: 'This sets the clock of the whole machine, so give the node a virtual machine of its own.',
 });
 
@@ -120,8 +128,8 @@ const RECIPES: Readonly<Record<string, (params: Params) => Recipe>> = {
   'net.partition': cutLinks,
   'net.flap': cutLinks,
   'net.degrade': badLinks,
-  'clock.step': wrongClock,
-  'clock.skew': wrongClock,
+  'clock.step': (params) => wrongClock(params, false),
+  'clock.skew': (params) => wrongClock(params, true),
 };
 
 export const recipeOf = ({ kind, params }: Pick<FaultPlan, 'kind' | 'params'>): Recipe =>

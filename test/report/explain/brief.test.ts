@@ -358,11 +358,18 @@ it('a crash has the tail that its node has put into a snapshot before any newer 
   expect(crashAfter(...rows)).not.toContain('alone');
 });
 
-it('a received snapshot is a step with its function, and one that the node has taken itself is not', () => {
+it('a snapshot with a value that is new to its node is a step with its function, and any other is not', () => {
   const stored = (value: string): Row => writes(8_000, N2, value, [at('put', 3), at('handle_snapshot', 9)]);
-  const rows = [writes(100, N2, 'v100'), writes(200, N1, 'v101')];
-  expect(crashAfter(...rows, stored('v101'))).toContain('n2: receives a snapshot, in handle_snapshot  store.c:9');
-  expect(crashAfter(...rows, stored('v100'))).not.toContain('receives');
+  const rows = [
+    writes(100, N2, 'v100'),
+    writes(200, N1, 'v101'),
+    outcome(210, 'v100', true),
+    outcome(220, 'v101', true),
+  ];
+  expect(crashAfter(...rows, stored('v101'))).toContain(
+    'n2: writes a snapshot, in handle_snapshot  store.c:9  <- its first write of v101',
+  );
+  expect(crashAfter(...rows, stored('v100'))).not.toContain('snapshot');
 });
 
 it('the first new line is neither about a peer nor one that the cluster has got over before', () => {

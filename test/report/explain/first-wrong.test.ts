@@ -42,7 +42,15 @@ const AGREED = digests(1_000, 5, 'a', 'a', 'a');
 it.each<[string, Row[], string | undefined]>([
   ['restart', [restart(2_000, N1)], undefined],
   ['snapshot', [restart(1_500, N1), write(2_000, N1, '/d/tmp', [], 'put', 'install_snapshot')], 'install_snapshot'],
-  ['snapshot', [write(1_200, N2, '/d/log', ['v101'], 'add'), write(2_000, N1, '/d/7.snap', ['v101'], 'put')], 'put'],
+  [
+    'snapshot',
+    [
+      [1_300, 3, { type: 'outcome', value: 'v101' }],
+      write(1_200, N2, '/d/log', ['v101'], 'add'),
+      write(2_000, N1, '/d/7.snap', ['v101'], 'put'),
+    ],
+    'put',
+  ],
   ['snapshot', [[2_000, N1, { type: 'print', line: 'received a snapshot' }]], undefined],
   [
     'truncation',

@@ -5,6 +5,7 @@ import { explain, type FaultCheck } from '../../../src/report/explain/explain.ts
 import type { Explanation } from '../../../src/report/explanation.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 import { narratorWith } from '../../../src/system/explain/narrator.ts';
+import { unfoundedSteps } from '../../support/true-steps.ts';
 
 export type Row = [ms: number, host: number, event: { type: string; [field: string]: unknown }];
 
@@ -35,7 +36,17 @@ export function explanationOf(
     .toSorted(([one], [other]) => one - other)
     .map(([ms, host, event], index) => {
       const kind = KINDS[event.type] ?? RECORD.log;
-      return { index, atUs: ms * 1_000, kind, host, a: event['from'] ?? 0, b: 0, c: 0, text: 'store: ', event };
+      return {
+        index,
+        atUs: ms * 1_000,
+        kind,
+        host,
+        a: event['from'] ?? 0,
+        b: 0,
+        c: 0,
+        text: `store: ${event['text'] ?? ''}`,
+        event,
+      };
     });
   // The plan has none of the faults, like that of a round.
   const plan = {
@@ -48,7 +59,10 @@ export function explanationOf(
   };
   const findings = [{ property, site, args, atUs: records.at(-1)!.atUs }];
   const result = { plan, findings, property, verdict: 'failed', commands: [], alerts: [] };
-  return explain(system as never, { result, records } as never, findings[0] as never, undefined, check);
+  const explanation = explain(system as never, { result, records } as never, findings[0] as never, undefined, check);
+  const nameOf = (host: number): string => system.hosts()[host]!.name;
+  if (explanation.brief) expect(unfoundedSteps(explanation, { records, nameOf } as never)).toEqual([]);
+  return explanation;
 }
 
 export function explained(...args: Parameters<typeof explanationOf>): string {
@@ -99,6 +113,7 @@ export const outcome = (ms: number, value: string, isOk: boolean): Row => [
   {
     type: 'outcome',
     op: 'put',
+    node: 'n1',
     value,
     isOk,
     isProgress: isOk,

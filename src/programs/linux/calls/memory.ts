@@ -58,6 +58,7 @@ function mmap(
     (flags & MAP.SHARED) !== 0 && opened.isWritable && (rights === PROT.NONE || (rights & PROT.WRITE) !== 0);
   const real = host.mapped.map(file.handle, isWritable);
   const address = mapReal(real, isWritable ? FLAG.O_RDWR : FLAG.O_RDONLY);
+  if (address >= 0 && isWritable) process.job.storage.notesMapping(file.handle);
   // Programs on the JVM unpack their native libraries to the disk.
   if (address >= 0 && isCode) hideProcessor(host, thread, { path: file.name, real, address, length, offset });
   return address;

@@ -48,6 +48,13 @@ export class Storage {
     if (this.owner.steps !== undefined && this.files.inodes.used.has(path)) this.owner.steps.looksFor(path);
   }
 
+  /** A store through a mapping is no call. So explanations must know that the recorded writes are not all that there were. */
+  notesMapping(handle: number): void {
+    const { world, machine } = this.host;
+    const file = this.pathOf(handle);
+    world.trace.note(world.nowUs, machine.id, `maps ${file} for writing`, { type: 'mapping', file });
+  }
+
   /** A call that the page cache answers at once. */
   now(call: FileCall): unknown {
     if (call[0] === 'read' && this.watches.all.size > 0) this.watches.used(call, this.pathOf(call[1]));

@@ -6,7 +6,7 @@ import { countText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import type { OperationEvent } from '../../../sim/events.ts';
 import { termText } from '../../definition/terms.ts';
-import { contradictionOf, courseMoments, notesOfFinding } from '../notes.ts';
+import { contradictionOf, notesOfFinding } from '../notes.ts';
 import { hasValue } from '../story.ts';
 import { namedHosts } from '../suspect-times.ts';
 import { callLink, holds, writeLink } from './calls.ts';
@@ -120,7 +120,10 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const operations = contradictionOf(run).toSorted((one, other) => endOf(one) - endOf(other));
   const wrong = operations.pop();
   if (wrong === undefined || run.finding.property !== 'INV-WORKLOAD') return undefined;
-  const linkOf = (each: OperationEvent): Link => scene.linkAt(endOf(each), each.client, each.words, RANK.evidence);
+  // These notes are left at the end of the run, and have the time of their operation in them.
+  const notes = notesOfFinding(run, 'operation');
+  const linkOf = (each: OperationEvent): Link =>
+    scene.linkAfter({ ...notes.find(({ event }) => event === each)!, atUs: endOf(each) }, each.words, RANK.evidence);
   const life = isDuplicate(scene) ? undefined : lifeIn(scene);
   const fate = life && fateOf(scene, life, endOf(wrong));
   if (life && fate?.isLost) return { ...ofLoss(scene, fate, life.write.callUs, linkOf(wrong)), lostValue: life.value };
@@ -154,8 +157,8 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
 
 /** Dumps show a difference only at the end, so the chain has what the two nodes did since they were last known to agree. */
 export function ofDifference(scene: Scene): Chain | undefined {
-  const [shown, ...earlier] = courseMoments(scene.run).map(({ atUs, text }) =>
-    scene.linkAt(atUs!, -1, text, RANK.evidence),
+  const [shown, ...earlier] = notesOfFinding(scene.run, 'course').map((note) =>
+    scene.linkAfter({ ...note, atUs: note.event.atUs }, note.event.words, RANK.evidence),
   );
   if (shown === undefined) return undefined;
   const hosts = namedHosts(scene.run);

@@ -47,7 +47,7 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
   if (broken === undefined) return undefined;
   const { last, earlier, logs, stack } = broken.event;
   const linkOf = ({ atUs, host, words }: typeof last): Link => {
-    const link = scene.linkAt(atUs, host, `reports ${words}`, RANK.evidence);
+    const link = scene.linkAfter({ ...broken, atUs, host }, `reports ${words}`, RANK.evidence);
     return { ...link, place: scene.on(host, atUs, atUs, 'state').at(-1)?.place ?? link.place };
   };
   const message = messageOf(scene, broken);

@@ -5,13 +5,14 @@ import { type EventOf, isOfType, type Placed } from '../../../engine/recorded-ev
 import { addressOf } from '../../../programs/kernel/packet.ts';
 import { sentenceOf } from '../../../programs/linux/steps.ts';
 import { durationText } from '../../../report/duration.ts';
+import { cut } from '../../../report/explain/words.ts';
 import type { CodeStack, TraceEvent } from '../../../sim/events.ts';
 import { hasValue } from '../story.ts';
 import type { Scene } from './scene.ts';
 
 type Call = Placed<TraceEvent>;
 
-const NAME_MAX = 22;
+const [NAME_MAX, ERROR_MAX] = [22, 140];
 
 /** The same for all segments of a log. */
 export function kindOfName(path: string): string {
@@ -64,6 +65,19 @@ export function callLink(scene: Scene, call: Call, rank: number, otherwise?: str
     call;
   const text = wordsOf(scene, call) ?? otherwise ?? scene.run.records[place]!.text.replace(/^.*?: /, '');
   return { ...scene.linkOf(call, text, rank), stack: stackOf(begun), frame: tellingFrame(scene, begun) };
+}
+
+/** Only the text of an outcome has the adapter's error, after the words of its label. */
+export function errorIn({ run }: Scene, { place, event }: Placed<EventOf<'outcome'>>): string {
+  const ending = `${event.label[1]}: `;
+  return run.records[place]!.text.split(ending).slice(1).join(ending);
+}
+
+/** The end of a client's operation, with the adapter's error if there was one. */
+export function answerLink(scene: Scene, outcome: Placed<EventOf<'outcome'>>, rank: number): Link {
+  const [request, ending] = outcome.event.label;
+  const error = errorIn(scene, outcome);
+  return scene.linkOf(outcome, `${request}: ${ending}${error && `, "${cut(error, ERROR_MAX)}"`}`, rank);
 }
 
 export function writeLink(scene: Scene, write: Placed<EventOf<'write'>>, what: string, mark?: string): Link {

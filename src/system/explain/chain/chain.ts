@@ -6,13 +6,14 @@ import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { ofBrokenRule } from './broken-rule.ts';
 import { callLink } from './calls.ts';
 import { causeOf } from './cause.ts';
-import { memberLinks } from './elections.ts';
 import { withEvidence } from './evidence.ts';
 import { ofExit } from './exits.ts';
-import { markedCalls } from './files.ts';
+import { markedCalls, withLosses } from './files.ts';
 import { installs } from './first-wrong/acts.ts';
 import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
+import { withMembers } from './members.ts';
 import { messageIn, printLink, withOwnWords } from './printed.ts';
+import { refusalLinks } from './refusals.ts';
 import { Scene } from './scene.ts';
 import { ofLag, ofOtherCheck, ofOutage } from './stalls.ts';
 import { ofWrongState } from './states.ts';
@@ -65,7 +66,7 @@ function noteLinks(scene: Scene, { end }: Chain): Link[] {
     .map((note) => ({ ...scene.linkOf(note, note.event.words, RANK.detail), isWhole: true }));
 }
 
-/** A snapshot replaces all that a node has, so the last one that the nodes concerned have received is always shown. */
+/** A peer's snapshot replaces all that a node has, so the last one of the nodes concerned that may be such is always shown. */
 function installLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
   const all = hosts.flatMap((host) => installs(scene, host)).filter(({ atUs }) => atUs <= end.atUs);
   const last = all.sort((one, other) => one.place - other.place).slice(-1);
@@ -94,15 +95,15 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       .slice(0, 1);
     const links = [
       ...threadLinks(scene, chain),
-      ...fatal.map(({ atUs, host, event }) =>
-        scene.linkAt(atUs, host, `fails: "${messageIn(event.line)}"`, RANK.evidence),
-      ),
-      ...(chain.isLocal ? [] : [...memberLinks(scene, chain.end.atUs), ...installLinks(scene, chain)]),
+      ...fatal.map((each) => scene.linkAfter(each, `fails: "${messageIn(each.event.line)}"`, RANK.evidence)),
+      ...(chain.isLocal ? [] : installLinks(scene, chain)),
       ...chain.links,
+      ...refusalLinks(scene, chain),
       ...noteLinks(scene, chain),
       ...asides(scene, chain),
     ];
-    const whole = withFirstWrong(scene, withEvidence(scene, withOwnWords(scene, { ...chain, links })));
+    const told = withOwnWords(scene, withMembers(scene, { ...chain, links }));
+    const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
     return { ...whole, cause: causeOf(scene, whole) };
   }
   return undefined;

@@ -6,7 +6,7 @@ import { SECOND } from '../../../sim/time.ts';
 import { termText } from '../../definition/terms.ts';
 import { BECOMES_LEADER, COUNTS_VOTES, GRANTS_VOTE } from '../printed-words.ts';
 import { holds } from './calls.ts';
-import { installs } from './first-wrong/acts.ts';
+import { installs, mayMapLog } from './first-wrong/acts.ts';
 import { messageIn, printLink } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
@@ -25,7 +25,6 @@ export const wonUs = (scene: Scene, election: Election): number => (announcement
 
 export function electionLink(scene: Scene, election: Election, rank: number): Link {
   const { host, event } = election;
-  const { atUs, place } = announcementOf(scene, election) ?? election;
   const { op, commit, voters } = scene.stateOf(host, election.atUs) ?? {};
   // The first leader of a cluster whose members join one by one may be alone, so only its own list counts.
   const knowsVoters = !!voters?.length || election.place > scene.all('election')[0]!.place;
@@ -36,7 +35,7 @@ export function electionLink(scene: Scene, election: Election, rank: number): Li
   ];
   const text = `leads${termText(event, ' in ')}${numbers.length > 0 ? ` (${numbers.join(', ')})` : ''}`;
   const afterFaultOn = scene.all('election').findLast((each) => each.place < election.place)?.host;
-  return { atUs, place, host, text, rank, afterFaultOn };
+  return { ...scene.linkOf(announcementOf(scene, election) ?? election, text, rank), afterFaultOn };
 }
 
 /** The last vote that another node has printed before an election, or else the winner's count. */
@@ -66,7 +65,7 @@ function missedValue(scene: Scene, election: Election): Flaw | undefined {
   const value = scene.all('outcome').findLast((each) => each.atUs < atUs && each.event.isProgress && each.event.value)
     ?.event.value;
   const writes = scene.all('write').filter((write) => value && write.atUs <= election.atUs && holds(write, value));
-  if (writes.length === 0 || writes.some((write) => write.host === host)) return undefined;
+  if (writes.length === 0 || writes.some((write) => write.host === host) || mayMapLog(scene, host)) return undefined;
   // A snapshot may hold the value in a form that cannot be recognised.
   if (installs(scene, host).some((each) => each.atUs > writes[0]!.atUs && each.atUs < atUs)) return undefined;
   return {
@@ -141,15 +140,4 @@ export function electionsUntil(scene: Scene, fromUs: number, toUs: number, shows
       ...links,
     ],
   };
-}
-
-/** The last change in the leaders' lists of voters. */
-export function memberLinks(scene: Scene, toUs: number): Link[] {
-  const lists = scene
-    .all('state')
-    .filter(({ atUs, event }) => atUs <= toUs && event.role === 'leader' && event.voters?.length);
-  const words = lists.map(({ event }) => event.voters!.toSorted().join(' '));
-  const at = words.findLastIndex((each) => each !== words.at(-1));
-  if (at < 0) return [];
-  return [scene.linkOf(lists[at + 1]!, `has the voters ${words[at + 1]} (before: ${words[at]})`, RANK.context)];
 }

@@ -142,6 +142,13 @@ function exitOf(scene: Scene, first: Placed<unknown> | undefined): Exit | undefi
   return { host, startedUs, toUs, words, isLocal: isSilent && startedUs > 0 && toUs - startedUs < START_US_MAX };
 }
 
+/** Without an event of the node at that time, only the check says that it has failed. */
+function failureLink(scene: Scene, { host, toUs, words }: Exit): Link {
+  const text = words ? `fails: "${words}"` : 'fails';
+  const event = scene.on(host, toUs, toUs, 'exit', 'error-exit', 'crash', 'fatal', 'print', 'stop').at(-1);
+  return event ? scene.linkAfter(event, text, RANK.symptom) : scene.checkLink(`${scene.names(host)} ${text}`);
+}
+
 export function ofExit(scene: Scene): Chain | undefined {
   const [first, ...later] = exitsMeant(scene.run);
   const exit = exitOf(scene, first);
@@ -186,7 +193,7 @@ export function ofExit(scene: Scene): Chain | undefined {
       ...(isLocal ? [] : markedCalls(scene, [host], RANK.detail)),
     ],
     end: {
-      ...scene.linkAt(toUs, host, words ? `fails: "${words}"` : 'fails', RANK.symptom),
+      ...failureLink(scene, exit),
       afterFaultOn: isLocal && lead.links.length > 0 ? undefined : host,
       frame: at ? { name: '', source: String(at) } : undefined,
       details,

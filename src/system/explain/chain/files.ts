@@ -1,16 +1,20 @@
 /** What has harmed the files of a node. */
 
 import { posix } from 'node:path';
-import { type Link, RANK } from '../../../engine/chain.ts';
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { type EventOf, isOfType, type Placed } from '../../../engine/recorded-events.ts';
 import { bareName } from '../../../plan/site-words.ts';
 import { undoneText } from '../../../sim/disk/undone.ts';
+import { lossesOf } from '../losses.ts';
+import { programLines } from '../story.ts';
 import { callLink, fileName } from './calls.ts';
 import type { Scene } from './scene.ts';
 
 const CALLERS_SHOWN = 5;
 /** A full disk may fail thousands of calls. */
 const ERRORS_MAX = 10;
+const LOSSES_SHOWN = 2;
+const AFTER_RESTART: readonly string[] = ['restart', 'lowered-term', 'lowered-commit'];
 
 /** The calls that src/system/explain/suspect-calls.ts has found. */
 export function markedCalls(scene: Scene, hosts: readonly number[], rank: number): Link[] {
@@ -73,8 +77,49 @@ export function lossLinks(scene: Scene, host: number, paths: readonly string[], 
   const loss = scene
     .on(host, fromUs, toUs, 'loss')
     .findLast(({ event: { undone } }) => paths.includes(undone.to ?? undone.path));
-  if (loss === undefined) return [];
+  return loss === undefined ? [] : [lossLink(scene, loss)];
+}
+
+function lossLink(scene: Scene, loss: Placed<EventOf<'loss'>>): Link {
   const { undone } = loss.event;
   const what = undoneText({ ...undone, path: fileName(undone.path), ...(undone.to && { to: fileName(undone.to) }) });
-  return [{ ...scene.linkAt(loss.atUs, host, `loses ${what}`, RANK.evidence), afterFaultOn: host }];
+  const text = undone.change === 'rename' ? `the power loss undoes ${what}` : `loses ${what}`;
+  return { ...scene.linkAfter(loss, text, RANK.evidence), afterFaultOn: loss.host };
+}
+
+/** What the last power loss of a node between two times has taken. The files that it then looked for come first. */
+function lostBy(scene: Scene, host: number, fromUs: number, toUs: number): Link[] {
+  const notes = scene.on(host, fromUs, toUs, 'loss');
+  if (notes.length === 0) return [];
+  const ranked = lossesOf(scene.run, programLines(scene.run.records)).filter(
+    (loss) => loss.host === host && loss.atUs === notes.at(-1)!.atUs,
+  );
+  const sought = ranked.filter(({ lookup }) => lookup !== undefined);
+  const files = Map.groupBy(sought.length > 0 ? sought : ranked, ({ file }) => file);
+  return [...files.values()]
+    .slice(0, LOSSES_SHOWN)
+    .map(([first]) => lossLink(scene, notes.find(({ place }) => place === first!.place)!));
+}
+
+/** A node whose state or data is wrong after a power loss gets what that has taken. A suspect rename gets its undoing. */
+export function withLosses(scene: Scene, chain: Chain): Chain {
+  const { firstWrong, links, end } = chain;
+  const { property, args } = scene.run.finding;
+  const restarted = firstWrong && AFTER_RESTART.includes(firstWrong.kind) ? firstWrong : undefined;
+  const wrong = restarted ?? (property === 'INV-ALWAYS' ? { node: args['on'], atUs: end.atUs } : undefined);
+  const host = scene.hostOf(wrong?.node) ?? -1;
+  // Only the last stop can have brought about the state of the present process.
+  const stoppedUs = scene.on(host, 0, wrong?.atUs ?? 0, 'stop').at(-1)?.atUs ?? Infinity;
+  // Where the disks already say why a value was lost, the loss itself is no news.
+  const own = chain.lostValue === undefined ? lostBy(scene, host, stoppedUs, stoppedUs) : [];
+  const renames = links.flatMap(({ place, host, atUs, rank, blame }) => {
+    const { event } = scene.run.records[place] ?? {};
+    if (event?.type !== 'rename' || blame === undefined || rank > RANK.context) return [];
+    const losses = scene.on(host, atUs, end.atUs, 'loss');
+    const loss = losses.find(({ event: { undone } }) => undone.path === event.path && undone.to === event.to);
+    return loss === undefined ? [] : lossLink(scene, loss);
+  });
+  const isNew = (link: Link): boolean =>
+    !links.some(({ host, atUs, text }) => host === link.host && atUs === link.atUs && text === link.text);
+  return { ...chain, links: [...links, ...[...renames, ...own].filter(isNew)] };
 }

@@ -11,6 +11,7 @@ import { contradictionOf } from '../notes.ts';
 import { programLines } from '../story.ts';
 import { callLink, callLinks, fileName, holds, writeLink } from './calls.ts';
 import { wonUs } from './elections.ts';
+import { lossLinks } from './files.ts';
 import type { Part, Scene } from './scene.ts';
 import { loneLink, tailsOf } from './stale-tail.ts';
 
@@ -25,6 +26,9 @@ interface Life {
   readonly value: string;
   readonly write: Pick<OperationEvent, 'client' | 'node' | 'callUs' | 'returnUs'>;
   readonly copies: readonly DurableCopy[];
+  /** The note that has these copies, and the end of the write as its client saw it. */
+  readonly note: Placed<object>;
+  readonly outcome: Placed<object>;
 }
 
 /** Of the last acknowledged write that a later operation contradicts. One that the finding names is preferred. */
@@ -33,12 +37,14 @@ export function lifeIn(scene: Scene): Life | undefined {
   const earlier = contradictionOf(scene.run).slice(0, -1);
   const written = earlier.flatMap(({ isWrite, value }) => (isWrite && value) || []);
   const value = written.findLast((each) => named.includes(each)) ?? written.at(-1) ?? named[0];
-  const life = scene.all('value-life').find(({ event }) => event.value === value)?.event;
+  const note = scene.all('value-life').find(({ event }) => event.value === value);
   const outcome = scene.all('outcome').find(({ event }) => event.isOk && event.value === value);
-  if (life === undefined || outcome === undefined) return undefined;
+  if (note === undefined || outcome === undefined) return undefined;
   return {
-    ...life,
-    write: { client: outcome.host, node: life.node, callUs: outcome.event.callUs, returnUs: outcome.atUs },
+    ...note.event,
+    note,
+    outcome,
+    write: { client: outcome.host, node: note.event.node, callUs: outcome.event.callUs, returnUs: outcome.atUs },
   };
 }
 
@@ -122,8 +128,23 @@ function unwrittenOn(scene: Scene, hosts: readonly number[], { value, write }: L
   const stoppedUs = scene.on(host, answeredUs, Infinity, 'stop')[0]?.atUs ?? Infinity;
   const late = scene.on(host, answeredUs, stoppedUs, 'write').find((each) => holds(each, value));
   const name = scene.names(host);
-  const blame = { mark: `${value} not written`, values: [value] };
+  const mapped = scene.mappedBy(host, answeredUs);
+  const writes = scene.on(host, 0, Infinity, 'write');
+  // A node whose writes show no value at all may split or encode them.
+  const mayHaveIt =
+    mapped.length > 0 ||
+    (writes.some(({ atUs }) => atUs >= write.callUs && atUs <= answeredUs) &&
+      writes.every(({ event }) => event.values.length === 0));
+  const blame = { mark: `${value} not ${mayHaveIt ? 'durable' : 'written'}`, values: [value] };
   const links: Link[] = [{ ...callLink(scene, sent, RANK.evidence), blame, beforeStop: true }];
+  if (mayHaveIt) {
+    const how = mapped.length > 0 ? 'through a mapping' : 'in a form that its writes do not show';
+    const files = mapped.length > 0 ? mapped : writes.map(({ event }) => event.path);
+    return {
+      facts: [`${name} sent to a peer meanwhile. It may have stored ${value} ${how}, but no synced file had it.`],
+      links: [...links, ...lossLinks(scene, host, files, answeredUs, stoppedUs)],
+    };
+  }
   if (late !== undefined) {
     links.push(writeLink(scene, late, value));
     return { facts: [`${name} sent to a peer meanwhile, and wrote it only after the acknowledgement.`], links };
@@ -147,11 +168,11 @@ function ofNodePrograms(scene: Scene, { value, write }: Life, lacking: readonly 
     const own = writes.find(({ event }) => event.quoted!.includes(value));
     const call = own ?? writes.at(-1);
     if (call === undefined) return [];
-    const { atUs, place, event } = call;
+    const { place, event } = call;
     const frame = { name: '', source: programLines([scene.run.records[place]!])[0]!.site };
     const text = `writes ${own ? `${value} ` : ''}to ${fileName(event.file)}`;
     const blame = own && { mark: 'not durable in time', values: [value] };
-    return [{ atUs, place, host, text, frame, rank: RANK.evidence, blame, beforeStop: true }];
+    return [{ ...scene.linkOf(call, text, RANK.evidence), frame, blame, beforeStop: true }];
   });
   return { facts: [], links: links.slice(0, 2) };
 }
@@ -183,7 +204,9 @@ function endOfCopy(scene: Scene, life: Life, failedUs: number): Link[] {
   );
   if (first === undefined) return [];
   const { host, path, untilUs = 0 } = first;
-  const link = endingCall(scene, first) ?? scene.linkAt(untilUs, host, `${fileName(path)} changes`, RANK.evidence);
+  const link =
+    endingCall(scene, first) ??
+    scene.linkAfter({ ...life.note, host, atUs: untilUs }, `${fileName(path)} changes`, RANK.evidence);
   return [{ ...link, mark: `drops ${life.value}` }];
 }
 
@@ -197,7 +220,10 @@ export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
     holdersAt(scene, life, atUs).filter((node) => voters.includes(node)),
   );
   const share = `${holders.length} of ${countText(voters.length, 'disk')}`;
-  const link = answer ? callLink(scene, answer, RANK.evidence) : scene.linkAt(answeredUs, host, '', RANK.evidence);
+  // Where messages are not recorded, the client's outcome is the record of that node's answer.
+  const link = answer
+    ? callLink(scene, answer, RANK.evidence)
+    : scene.linkAfter({ ...life.outcome, host }, '', RANK.evidence);
   const own = contradictionOf(scene.run).find((each) => each.isWrite && each.value === value);
   const acknowledged = {
     ...link,

@@ -1,4 +1,4 @@
-import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { type Chain, type Link, linkTo, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../../plan/line-kinds.ts';
 import { withoutColours } from '../../../plan/log-line.ts';
@@ -23,8 +23,8 @@ export function messageIn(line: string): string {
   return message.replace(ID, '').replace(PADDING, '').replace(/\s+/g, ' ').trim();
 }
 
-export function printLink({ atUs, place, host, event }: Print, rank: number): Link {
-  return { atUs, place, host, rank, text: `"${messageIn(event.line)}"` };
+export function printLink(line: Print, rank: number): Link {
+  return linkTo(line, `"${messageIn(line.event.line)}"`, rank);
 }
 
 const kindOf = ({ event }: Print): string => kindOfLine(event.line);

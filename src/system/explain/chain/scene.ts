@@ -1,4 +1,4 @@
-import type { Chain, Link } from '../../../engine/chain.ts';
+import { type Chain, type Link, linkTo, RANK } from '../../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../../engine/recorded-events.ts';
 import { addressOf, isRebuff } from '../../../programs/kernel/packet.ts';
@@ -57,10 +57,10 @@ export class Scene {
     return this.all('election').findLast((each) => each.atUs <= atUs)?.host;
   }
 
-  /** By the last list of a leader, or else by what firedrill knew at the last election. */
+  /** By the last list of the newest leader, or else by what firedrill knew at the last election. */
   votersAt(atUs: number): readonly number[] {
-    const listed = this.all('state').findLast((each) => each.atUs <= atUs && each.event.role === 'leader')?.event
-      .voters;
+    const states = this.on(this.leaderAt(atUs) ?? -1, 0, atUs, 'state');
+    const listed = states.findLast(({ event }) => event.role === 'leader')?.event.voters;
     if (listed?.length) return listed.flatMap((name) => this.hostOf(name) ?? []);
     return this.all('election').findLast((each) => each.atUs <= atUs)?.event.voters ?? this.nodes;
   }
@@ -91,12 +91,23 @@ export class Scene {
     return this.nodes.filter((node) => node !== host && senders.has(node));
   }
 
-  linkOf({ atUs, place, host }: Omit<Placed<unknown>, 'event'>, text: string, rank: number): Link {
-    return { atUs, place, host, text, rank };
+  /** The files that a node has mapped for writing. What it stores there is in no recorded write, so nothing can be said to be unwritten. */
+  mappedBy(host: number, untilUs = Infinity): string[] {
+    return [...new Set(this.on(host, 0, untilUs, 'mapping').map(({ event }) => event.file))];
   }
 
-  /** A link that has no record of its own. It comes last in its instant. */
-  linkAt(atUs: number, host: number, text: string, rank: number): Link {
-    return { atUs, place: this.run.records.length, host, text, rank };
+  linkOf(event: Placed<object>, text: string, rank: number): Link {
+    return linkTo(event, text, rank);
+  }
+
+  /** For what follows from the other events of its instant. It comes after them. */
+  linkAfter(event: Placed<object>, text: string, rank: number): Link {
+    return linkTo({ ...event, place: this.run.records.length }, text, rank);
+  }
+
+  /** What the check itself finds. It names no node. */
+  checkLink(text: string): Link {
+    const { finding } = this.run;
+    return this.linkAfter({ atUs: finding.atUs, place: -1, host: -1, event: finding }, text, RANK.symptom);
   }
 }

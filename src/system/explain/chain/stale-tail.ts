@@ -6,7 +6,7 @@ import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { termText } from '../../definition/terms.ts';
 import { fileName, kindOfName, writeLink } from './calls.ts';
-import { isOfSnapshot } from './first-wrong/acts.ts';
+import { isOfSnapshot, mayMapLog } from './first-wrong/acts.ts';
 import { lastTransfer, printLink } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
@@ -25,6 +25,7 @@ interface Tail {
 
 /** For each term in which one of these nodes has led, the unacknowledged values that it alone has written. */
 export function tailsOf(scene: Scene, hosts: readonly number[], toUs: number): Tail[] {
+  if (scene.nodes.some((host) => mayMapLog(scene, host))) return [];
   const outcomes = Map.groupBy(scene.all('outcome'), ({ event }) => event.value);
   const writesOf = new Map<string, Write[]>();
   for (const write of scene.all('write').filter(({ atUs }) => atUs <= toUs)) {

@@ -13,6 +13,7 @@ import { firstRefusedWrite, namedHosts, outageBegin, suspectFromUs } from '../su
 import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
+import { mayMapLog } from './first-wrong/acts.ts';
 import { lastError, lastTransfer, printLink, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
@@ -47,9 +48,10 @@ function trafficFacts(scene: Scene, leader: number, host: number, calmUs: number
     return [`${scene.names(...peers)} last reported commit ${own} too, so of the voters only ${from} differs.`];
   if (!scene.seesMessages) return [];
   const writes = scene.on(host, calmUs, Infinity, 'write').length;
+  const written = `, and made ${writes === 0 ? 'no write' : countText(writes, 'write')} to its files`;
   return [
     `From ${secondsText(calmUs)} on, ${from} sent to ${to} ${trafficText(scene, leader, host, calmUs)}.`,
-    `${to} sent back ${trafficText(scene, host, leader, calmUs)}, and made ${writes === 0 ? 'no write' : countText(writes, 'write')} to its files.`,
+    `${to} sent back ${trafficText(scene, host, leader, calmUs)}${mayMapLog(scene, host) ? '' : written}.`,
     ...(peer === undefined
       ? []
       : [`Meanwhile ${from} sent to ${scene.names(peer)} ${trafficText(scene, leader, peer, calmUs)}.`]),
@@ -74,7 +76,7 @@ function brokenTransfer(scene: Scene, leader: number, host: number, fromUs: numb
 
 /** Where programs log nothing, this shows how far the node has come, such as to the middle of a snapshot. */
 function lastWrite(scene: Scene, host: number, fromUs: number): Link[] {
-  const last = scene.on(host, fromUs, Infinity, 'write').slice(-1);
+  const last = mayMapLog(scene, host) ? [] : scene.on(host, fromUs, Infinity, 'write').slice(-1);
   return last.map((write) => ({ ...callLink(scene, write, RANK.context), mark: 'its last write', beforeStop: true }));
 }
 
@@ -88,6 +90,16 @@ function stateText(scene: Scene, host: number): string {
   const numbers = Object.entries({ 'log up to': op, commit }).filter(([, value]) => value !== undefined);
   const parts = [role, termText({ term, ballot }), ...numbers.map((pair) => pair.join(' '))];
   return parts.filter(Boolean).join(', ') || 'no state';
+}
+
+/** It stands at the time of the check, and says itself that it looks back. */
+function lastReport(scene: Scene, host: number): Link {
+  const { atUs } = scene.run.finding;
+  const last = scene.on(host, 0, atUs, 'state', 'stop').at(-1);
+  const link = last
+    ? scene.linkAfter({ ...last, atUs }, `has last reported: ${stateText(scene, host)}`, RANK.symptom)
+    : scene.checkLink(`has no state of ${scene.names(host)}`);
+  return { ...link, afterFaultOn: host };
 }
 
 const leaderAtEnd = (scene: Scene): number | undefined =>
@@ -107,8 +119,8 @@ export function ofLag(scene: Scene): Chain | undefined {
   if (property !== 'INV-RECOVERS' || site === 'needless-election' || host === undefined) return undefined;
   const leader = leaderAtEnd(scene) ?? host;
   const states = scene.on(host, 0, toUs, 'state');
-  const stuckUs =
-    states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1]?.atUs ?? 0;
+  const stuck = states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1];
+  const stuckUs = stuck?.atUs ?? 0;
   const isBehind = site !== READY.voters && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
   const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
   // A node that was down reports its last commit number only afterwards, so the story then begins at its stop.
@@ -123,8 +135,8 @@ export function ofLag(scene: Scene): Chain | undefined {
   const elections = electionsUntil(scene, sinceUs, toUs);
   const before = reported?.event.commit ?? 0;
   const move = before > commitOf(host) ? `falls from commit ${before} to` : 'reaches commit';
-  const stops = {
-    ...scene.linkAt(stuckUs, host, `${move} ${commitOf(host)}`, RANK.evidence),
+  const stops = stuck && {
+    ...scene.linkAfter(stuck, `${move} ${commitOf(host)}`, RANK.evidence),
     mark: 'and gets no further',
     afterFaultOn: host,
   };
@@ -142,7 +154,7 @@ export function ofLag(scene: Scene): Chain | undefined {
     }),
     facts: [...elections.facts, ...(isBehind ? [...transfer.facts, ...trafficFacts(scene, leader, host, calmUs)] : [])],
     links: [
-      ...(isBehind ? [stops, ...transfer.links] : []),
+      ...(isBehind ? [stops!, ...transfer.links] : []),
       ...lockLinks(scene, hosts),
       ...lastDiskError(scene, [host], sinceUs),
       // Once a transfer of this leader has failed, its predecessors say nothing.
@@ -151,10 +163,7 @@ export function ofLag(scene: Scene): Chain | undefined {
       ...(isBehind ? lastWrite(scene, host, ledUs) : []),
       ...hosts.flatMap((each) => unusualLines(scene, [each], each === leader ? ledUs : calmUs, toUs, 2)),
     ],
-    end: {
-      ...scene.linkAt(toUs, host, `has last reported: ${stateText(scene, host)}`, RANK.symptom),
-      afterFaultOn: host,
-    },
+    end: lastReport(scene, host),
     sinceUs,
     hosts,
   };
@@ -183,7 +192,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
   const failed = scene.all('outcome').filter(({ place, event }) => place > last.place && !event.isOk);
   const failures = countText(failed.length, 'operation');
   const acknowledged = {
-    ...scene.linkAt(last.atUs, last.host, last.event.label.join(': '), RANK.evidence),
+    ...scene.linkAfter(last, last.event.label.join(': '), RANK.evidence),
     mark: 'the last write',
   };
   const said = unusualLines(scene, voters, scene.all('fault', 'fault-end').at(-1)?.atUs ?? last.atUs, toUs, 2);
@@ -204,7 +213,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
       ...markedCalls(scene, voters, RANK.detail).filter(({ atUs }) => atUs >= last.atUs),
     ],
     end: {
-      ...scene.linkAt(toUs, last.host, `${failures} failed since the last write`, RANK.symptom),
+      ...scene.linkAfter({ ...last, atUs: toUs }, `${failures} failed since the last write`, RANK.symptom),
       details: failed.slice(-1).map((each) => `such as: ${callLink(scene, each, RANK.aside).text}`),
     },
     sinceUs: last.atUs,
@@ -226,7 +235,7 @@ export function ofOtherCheck(scene: Scene): Chain {
     links: [...links, ...markedCalls(scene, nodes, RANK.context), ...unusualLines(scene, nodes, sinceUs, toUs, 2)],
     end: first
       ? { ...first, text: `the first write fails, like all after it: ${first.text}` }
-      : scene.linkAt(toUs, -1, 'notices the failure', RANK.symptom),
+      : scene.checkLink('notices the failure'),
     sinceUs,
     hosts: nodes,
   };

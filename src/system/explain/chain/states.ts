@@ -10,6 +10,7 @@ import { kindsOf } from '../losses.ts';
 import { callLink } from './calls.ts';
 import { electionLink, electionsUntil, voteLinks, wonUs } from './elections.ts';
 import { lossLinks, markedCalls } from './files.ts';
+import { fallsBelow } from './first-wrong/lowered.ts';
 import { unusualLines } from './printed.ts';
 import type { Scene } from './scene.ts';
 
@@ -57,6 +58,9 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
     return `${scene.names(each.host)} had ${countText(voters.length, 'voter')}, and in the 500 ms before its election got packets from ${scene.names(...heard) || 'no peer'}.`;
   });
   const [first, second] = both.map((each) => electionLink(scene, each, RANK.evidence));
+  const falls = fallsBelow(scene, both[0]!.event.term ?? 0, both[1]!.atUs)
+    .filter(({ atUs }) => atUs >= sinceUs)
+    .sort((one, other) => Number(other.host === leaders[1]) - Number(one.host === leaders[1]));
   const lead =
     voter === undefined
       ? both.flatMap((each) => voteLinks(scene, each, RANK.evidence, 'count'))
@@ -67,9 +71,10 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
         ];
   return {
     symptom: `${scene.names(...leaders)} both led in ${termText(both[0]!.event)}`,
-    ...(ballot === undefined && { hint: BALLOT_HINT }),
+    // A node that has restarted may have forgotten its term or its vote, and ballots would hide that.
+    hint: ballot === undefined && restarted.length + falls.length === 0 ? BALLOT_HINT : '',
     facts: [`${scene.names(...restarted) || 'No node'} stopped during the two elections.`, ...reaches],
-    links: [{ ...first!, afterFaultOn: undefined }, ...lead],
+    links: [{ ...first!, afterFaultOn: undefined }, ...falls.slice(0, ACTS_SHOWN), ...lead],
     end: { ...second!, mark: 'the second leader' },
     sinceUs,
     hosts: scene.nodes,
@@ -95,7 +100,7 @@ export function ofWrongState(scene: Scene): Chain | undefined {
   const [before, now] = scene
     .on(host ?? -1, 0, atUs, 'state')
     .slice(-2)
-    .map((each) => scene.linkAt(each.atUs, each.host, scene.run.records[each.place]!.text, RANK.evidence));
+    .map((each) => scene.linkAfter(each, scene.run.records[each.place]!.text, RANK.evidence));
   if (!Object.values<string>(READY).includes(site) || before === undefined || now === undefined) return undefined;
   const { facts, links } = electionsUntil(scene, before.atUs, atUs);
   return {

@@ -12,6 +12,7 @@ export interface Act extends Link {
 
 type FileCall = Placed<EventOf<'write' | 'rename'>>;
 
+const VALUE_LENGTH_MIN = 'v100'.length;
 const SNAPSHOT = /snap/i;
 /** In the name of a function, or in a printed line. */
 const INSTALLS = /(install|receiv|recv).{0,30}snap|snap.{0,30}(install|receiv|recv)/i;
@@ -19,28 +20,53 @@ const INSTALLS = /(install|receiv|recv).{0,30}snap|snap.{0,30}(install|receiv|re
 export const isOfSnapshot = ({ event }: FileCall): boolean =>
   SNAPSHOT.test(event.path) || (event.stack ?? []).some(({ name }) => SNAPSHOT.test(name));
 
+/** Whether a node may keep its log in a mapped file. Its writes then say nothing about the values that it has. */
+export const mayMapLog = (scene: Scene, host: number): boolean =>
+  scene.mappedBy(host).length > 0 &&
+  scene.on(host, 0, Infinity, 'write').every((write) => write.event.values.length === 0 || isOfSnapshot(write));
+
 /** The outermost function that is about snapshots says whether one is taken or received. */
 function snapshotLink(scene: Scene, call: FileCall): Link {
   const link = callLink(scene, call, RANK.evidence);
   return { ...link, frame: link.stack?.findLast(({ name }) => SNAPSHOT.test(name)) ?? link.frame };
 }
 
-/** A snapshot has come from a peer if the node says so, or if it holds values that the node has never written. */
-export function installs(scene: Scene, host: number): Act[] {
-  const written = new Set<string>();
+/** The bytes after a value may happen to be digits, so what was found may be any of these. */
+const readingsOf = (found: string): string[] =>
+  Array.from({ length: found.length - VALUE_LENGTH_MIN + 1 }, (_, at) => found.slice(0, VALUE_LENGTH_MIN + at));
+
+/** By their places, the writes to a snapshot with a value that was in no earlier write of the node. */
+function newInSnapshots(scene: Scene, host: number): Map<number, string> {
+  const news = new Map<number, string>();
   const areLogsPlain = scene.all('write').some((write) => write.event.values.length > 0 && !isOfSnapshot(write));
-  const calls = scene.on(host, 0, Infinity, 'write', 'rename').filter((call) => {
-    const values = call.event.type === 'write' ? call.event.values : [];
-    // The byte after a value may happen to be a digit.
-    const hasNew = values.some((value) => !written.has(value) && !written.has(value.slice(0, -1)));
-    for (const value of values) written.add(value);
-    return (hasNew && areLogsPlain && isOfSnapshot(call)) || call.event.stack?.some(({ name }) => INSTALLS.test(name));
-  });
+  if (!areLogsPlain || scene.mappedBy(host).length > 0) return news;
+  const sent = new Set(scene.all('outcome').map(({ event }) => event.value));
+  const written = new Set<string>();
+  for (const write of scene.on(host, 0, Infinity, 'write')) {
+    const found = write.event.values.map((each) => readingsOf(each).filter((value) => sent.has(value)));
+    const fresh = found.find((values) => values.length > 0 && !values.some((value) => written.has(value)));
+    if (fresh !== undefined && isOfSnapshot(write)) news.set(write.place, fresh[0]!);
+    for (const value of found.flat()) written.add(value);
+  }
+  return news;
+}
+
+/**
+ * The snapshots that may have come from a peer: by the names of their functions, by their values, or by what the node
+ * prints. No recorded event proves that, as a compaction can look the same. So the steps say only what was seen.
+ */
+export function installs(scene: Scene, host: number): Act[] {
+  const news = newInSnapshots(scene, host);
+  const calls = scene
+    .on(host, 0, Infinity, 'write', 'rename')
+    .filter(({ place, event }) => news.has(place) || event.stack?.some(({ name }) => INSTALLS.test(name)));
   const lines = scene.on(host, 0, Infinity, 'print').filter(({ event }) => INSTALLS.test(event.line));
-  const links =
-    calls.length > 0
-      ? calls.map((call) => ({ ...snapshotLink(scene, call), text: 'receives a snapshot' }))
-      : lines.map((line) => printLink(line, RANK.evidence));
+  const linkOf = (call: FileCall): Link => {
+    const value = news.get(call.place);
+    const link = snapshotLink(scene, call);
+    return value === undefined ? link : { ...link, text: 'writes a snapshot', mark: `its first write of ${value}` };
+  };
+  const links = calls.length > 0 ? calls.map(linkOf) : lines.map((line) => printLink(line, RANK.evidence));
   return links
     .filter(({ atUs }, at) => at === 0 || atUs > links[at - 1]!.atUs + SECOND / 2)
     .map((link) => ({ ...link, kind: 'snapshot' }));

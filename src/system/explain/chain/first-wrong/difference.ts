@@ -1,13 +1,11 @@
 /** Compares what nodes held at the same position of the log. A node that merely lags is at another position. */
 
+import type { Placed } from '../../../../engine/recorded-events.ts';
 import type { Scene } from '../scene.ts';
 import { type Act, actsOf } from './acts.ts';
 
 /** A node's digest, or its data as a probe has read it. */
-interface Reading {
-  readonly host: number;
-  readonly atUs: number;
-  readonly place: number;
+interface Reading extends Placed<object> {
   readonly position: number;
   /** Readings with the same key must have the same data. */
   readonly key: string;
@@ -25,13 +23,17 @@ export interface Difference {
 }
 
 function readingsIn(scene: Scene): Reading[] {
-  const digests = scene
-    .all('digest')
-    .map(({ event: { position, digest }, ...at }) => ({ ...at, position, key: `${position}`, data: digest }));
+  const digests = scene.all('digest').map((each) => ({
+    ...each,
+    position: each.event.position,
+    key: `${each.event.position}`,
+    data: each.event.digest,
+  }));
   const probed = (scene.run.probes ?? []).flatMap(({ atUs, copies }) =>
-    copies.map(({ host, position, items }) => {
+    copies.map((event) => {
+      const { host, position, items } = event;
       const [key, data] = [`${position} ${atUs}`, JSON.stringify(items)];
-      return { host, atUs, place: scene.run.records.length, position, key, data, items: new Map(items) };
+      return { host, atUs, event, place: scene.run.records.length, position, key, data, items: new Map(items) };
     }),
   );
   return [...digests, ...probed].sort((one, other) => one.atUs - other.atUs);

@@ -15,7 +15,7 @@ const ACTS_SHOWN = 2;
 const ITEM_MAX = 16;
 const DEEDS: Partial<Record<Act['kind'], string>> = {
   restart: 'restarted',
-  snapshot: 'received a snapshot',
+  snapshot: 'written a snapshot',
   truncation: 'cut entries off a file',
 };
 
@@ -34,7 +34,7 @@ function differenceLink(scene: Scene, difference: Difference): Link {
     name === undefined
       ? `has another digest up to ${own.position} than ${peer}`
       : `item ${name} is ${here}, and ${there} ${peer}`;
-  return { atUs: own.atUs, place: own.place, host: own.host, text, rank: RANK.evidence, mark: 'first difference' };
+  return { ...scene.linkOf(own, text, RANK.evidence), mark: 'first difference' };
 }
 
 /** Without any other act: the last write of the value that differs, or else of any entries since the node agreed. */
@@ -50,7 +50,9 @@ function writeBefore(scene: Scene, difference: Difference): Act[] {
   return write === undefined ? [] : [{ ...callLink(scene, write, RANK.evidence), kind: 'write' }];
 }
 
-function factsOf(scene: Scene, { own, other, agreed }: Difference, { kind, frame }: Act): string[] {
+function factsOf(scene: Scene, { own, other, agreed }: Difference, { kind, frame, place }: Act): string[] {
+  const isQuoted = scene.run.records[place]?.event?.type === 'print';
+  const deed = isQuoted ? 'printed a line about a snapshot' : DEEDS[kind];
   const name = scene.names(own.host);
   const peer = other.host === own.host ? 'its own earlier data' : scene.names(other.host);
   const since = agreed ? `still agreed with a peer at ${secondsText(agreed.atUs)}, and ` : '';
@@ -58,7 +60,7 @@ function factsOf(scene: Scene, { own, other, agreed }: Difference, { kind, frame
   const where = frame?.name ? inFunction(frame.name) : '';
   return [
     `${name} ${since}differed from ${peer} at ${secondsText(own.atUs)}, ${why}.`,
-    ...(kind in DEEDS ? [`${agreed ? 'In between' : 'Before that'} ${name} had ${DEEDS[kind]}${where}.`] : []),
+    ...(deed ? [`${agreed ? 'In between' : 'Before that'} ${name} had ${deed}${where}.`] : []),
   ];
 }
 
@@ -94,7 +96,7 @@ export function ofDigests(scene: Scene): Chain | undefined {
   const report = scene.on(host ?? -1, atUs, atUs, 'digest').at(-1);
   if (site !== READY.digest || report === undefined) return undefined;
   const text = `has another digest up to ${args['position']} than ${args['other']} had`;
-  const end = { atUs, place: report.place, host: report.host, text, rank: RANK.evidence };
+  const end = scene.linkOf(report, text, RANK.evidence);
   const sinceUs = firstDifference(scene)?.agreed?.atUs ?? 0;
   return { facts: [], links: [], end, sinceUs, hosts: [report.host, scene.hostOf(args['other'])!] };
 }

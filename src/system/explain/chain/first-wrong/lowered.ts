@@ -1,12 +1,33 @@
 /** A node that comes back from a restart with less than it had reported. */
 
 import type { Chain } from '../../../../engine/chain.ts';
-import { RANK } from '../../../../engine/chain.ts';
+import { linkTo, RANK } from '../../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../../engine/recorded-events.ts';
+import { termText } from '../../../definition/terms.ts';
 import type { Scene } from '../scene.ts';
 import { type Act, restartsOf } from './acts.ts';
 
 type State = Placed<EventOf<'state'>>;
+
+function lowered(state: State, kind: Act['kind'], is: string, was: string): Act {
+  const link = linkTo(state, `reports ${is} after a restart`, RANK.evidence);
+  return { ...link, kind, mark: `${was} before`, afterFaultOn: state.host };
+}
+
+/** The first reports after a restart in which a node that had reached `term` is below it. Here even a report of 0 matters. */
+export function fallsBelow(scene: Scene, term: number, toUs: number): Act[] {
+  return scene.nodes.flatMap((host) =>
+    scene.on(host, 0, toUs, 'stop').flatMap(({ place }) => {
+      const states = scene.on(host, 0, toUs, 'state');
+      const [before, after] = [
+        states.findLast((each) => each.place < place),
+        states.find((each) => each.place > place),
+      ];
+      const hasFallen = (before?.event.term ?? -1) >= term && (after?.event.term ?? term) < term;
+      return hasFallen ? lowered(after!, 'lowered-term', termText(after!.event), termText(before!.event)) : [];
+    }),
+  );
+}
 
 /** `life` has the states of one process up to the symptom, and `before` is the last one of the process before it. */
 function loweredIn(before: State, life: readonly State[], isServing: boolean): Act | undefined {
@@ -14,11 +35,8 @@ function loweredIn(before: State, life: readonly State[], isServing: boolean): A
   // A node that is still loading may report 0.
   const first = life.find(({ event }) => event.term !== 0 && event.op !== 0) ?? (isServing ? life[0] : undefined);
   if (first === undefined) return undefined;
-  const { atUs, place, host, event } = first;
-  const act = (kind: Act['kind'], is: string, was: string): Act => {
-    const text = `reports ${is} after a restart`;
-    return { atUs, place, host, kind, text, rank: RANK.evidence, mark: `${was} before`, afterFaultOn: host };
-  };
+  const { event } = first;
+  const act = (kind: Act['kind'], is: string, was: string): Act => lowered(first, kind, is, was);
   if ((event.term ?? term) < term) return act('lowered-term', `term ${event.term}`, `term ${term}`);
   if ((event.op ?? commit) < commit) return act('lowered-commit', `a log up to ${event.op}`, `commit ${commit}`);
   // Most logs learn their commit number again, so a lower one counts only if the node has answered with it.

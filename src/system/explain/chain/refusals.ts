@@ -1,0 +1,27 @@
+/** The errors that clients got from nodes which do not serve. They often name the cause. */
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { answerLink, errorIn } from './calls.ts';
+import type { Scene } from './scene.ts';
+
+const NODES_SHOWN = 5;
+/** These checks fail because a node does not serve, while the cluster may. */
+const OF_NODES = /^(no-final-read|node-does-not-answer|healthy-node-does-not-serve|connected-node-makes-no-progress)/;
+const OF_CLUSTER = /no-progress$|^not-healthy$/;
+const READS = /^(get|read|list|dump|committed|transact)$/;
+
+/** The last error from each node that has not answered such a request since. An outage has many steps, and gets only the last error. */
+export function refusalLinks(scene: Scene, { end }: Chain): Link[] {
+  const { property, site, args } = scene.run.finding;
+  const isOutage = property === 'INV-QUORUM-SERVES' || OF_CLUSTER.test(site);
+  if (!isOutage && !OF_NODES.test(site)) return [];
+  const isMeant = (op: string, node: string | undefined): boolean =>
+    op !== 'action' && (site === 'no-final-read' ? READS.test(op) : node === (args['on'] ?? node));
+  const asked = scene.all('outcome').filter(({ atUs, event }) => atUs <= end.atUs && isMeant(event.op, event.node));
+  const last = [...new Map(asked.map((each) => [`${each.event.node} ${each.event.op}`, each])).values()];
+  const failed = last
+    .filter((each) => !each.event.isOk && errorIn(scene, each) !== '')
+    .sort((one, other) => one.place - other.place);
+  if (!OF_NODES.test(site)) return failed.slice(-1).map((each) => answerLink(scene, each, RANK.detail));
+  const ofEach = [...new Map(failed.map((each) => [each.event.node, each])).values()];
+  return ofEach.slice(-NODES_SHOWN).map((each) => ({ ...answerLink(scene, each, RANK.evidence), isWhole: true }));
+}
