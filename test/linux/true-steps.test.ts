@@ -8,6 +8,10 @@ import { register } from '../../src/engine/systems/known.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { explainRun, failedRun } from '../../src/report/explain/explain.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+// @ts-expect-error The fixture has no types.
+import { definitionOf as raftDefinition } from '../fixtures/linux/regressions/definition.mjs';
+// @ts-expect-error The fixture has no types.
+import { definitionOf as vsrDefinition } from '../fixtures/linux/vsr-regressions/definition.mjs';
 import { scratch } from '../support/scratch.ts';
 import { sweep } from '../support/sweep.ts';
 import { unfoundedSteps } from '../support/true-steps.ts';
@@ -31,7 +35,7 @@ it.for(sweep([['raft', 'sync-error-ignored', '--runs 0 --seed 3 --incidents disk
   async ([store, bug, words], { skip }) => {
     const [root, plans] = [rootOf(store), scratch()];
     execFileSync(process.execPath, [SCRIPT, bug, '--store', store, '--plans', plans, ...words.split(' ')]);
-    const { definitionOf } = await import(join(root, 'definition.mjs'));
+    const definitionOf = store === 'raft' ? raftDefinition : vsrDefinition;
     const system = await systemOf(defineSystem(definitionOf({ bug, root, faults: [...USUAL_FAULTS, ...DISK_ERRORS] })));
     register(system);
     let failures = 0;
