@@ -5,8 +5,9 @@ import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate, rulesOutHidden } from './chance.ts';
+import { HiddenNearby, type NearbyPlan } from './hidden-nearby.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
-import { type Neighbour, Neighbours } from './neighbours.ts';
+import { Neighbours, wasHit } from './neighbours.ts';
 import { Outline } from './outline.ts';
 import type { Runner } from './runner.ts';
 import { plannedAtSites } from './site-candidates.ts';
@@ -37,7 +38,8 @@ export interface Experiment {
   /** That of the variation. The stored plan has the number 0. */
   readonly number: number;
   readonly plan: RunPlan;
-  readonly neighbour?: Neighbour;
+  /** For a run of the neighbourhood, the plan of which it is a variation. */
+  readonly nearby?: NearbyPlan;
 }
 
 export interface Counts {
@@ -49,6 +51,8 @@ export interface Counts {
   readonly before: Rate | undefined;
   /** The variations that an accepted failure has ended before they could show the stored one. */
   readonly hidden: number;
+  /** The same for the runs of the neighbourhood. */
+  readonly hiddenNearby: number;
   /** The words of the places that stand in for stored ones which are gone. */
   readonly movedTo: readonly string[];
   /** The words of a place that may have the bug now, and was not tested enough. */
@@ -92,12 +96,13 @@ export class Experiments {
   private readonly neighbours: Neighbours;
   /** The plans whose variations take turns, and the numbers of the variations that are left. */
   private readonly stems: readonly RunPlan[];
-  private readonly numbers: number[];
+  private numbers: number[];
   /** An edit may have made the measured plan a poor one, so each of these gets a run too. */
   private readonly otherPlans: RunPlan[];
   private readonly passes: Pass[] = [];
   private hidden = 0;
-  private readonly runs = { usual: 0, nearby: 0 };
+  private readonly hiddenNearby: HiddenNearby;
+  private readonly runs = { usual: 0, nearby: 0, extra: 0 };
   private nearbyPassed = 0;
 
   constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, release }: Runner) {
@@ -105,6 +110,7 @@ export class Experiments {
     this.stored = stored;
     this.runsMax = runsMax ?? Infinity;
     this.mayExceedRuns = mayExceedRuns;
+    this.hiddenNearby = new HiddenNearby(measured);
     // Without a measurement nobody knows which rewrite helps, so they take turns.
     this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
     const otherPlans = measured ? rewritten(measured.plan, sought) : [];
@@ -140,11 +146,11 @@ export class Experiments {
     return next;
   }
 
-  add({ number, neighbour }: Experiment, result: RunResult, isHidden: boolean): void {
+  add({ number, nearby }: Experiment, result: RunResult, isHidden: boolean): void {
     const hasPassed = result.verdict === 'passed';
     const isUncut = number === 0 && this.stored.measured !== undefined;
     this.neighbours.observe(result, isUncut || number >= FIRST_NEARBY);
-    if (number < FIRST_NEARBY) {
+    if (nearby === undefined) {
       this.runs.usual++;
       this.numbers.shift();
       if (isHidden) this.hidden++;
@@ -153,18 +159,31 @@ export class Experiments {
     }
     this.runs.nearby++;
     if (hasPassed) this.nearbyPassed++;
-    if (neighbour === undefined) this.otherPlans.shift();
-    else this.neighbours.add(neighbour, result);
+    const { neighbour, isRepeated } = nearby;
+    if (neighbour !== undefined) this.neighbours.add(neighbour, result);
+    else if (!isRepeated) this.otherPlans.shift();
+    const isClean = hasPassed && (neighbour === undefined || wasHit(neighbour, result));
+    this.hiddenNearby.add(nearby, isHidden ? 'hidden' : isClean ? 'passed' : 'other');
+  }
+
+  /** For a run that a single job would not have made, and in which something was in question. */
+  addExtra({ number, nearby }: Experiment, isHidden: boolean): void {
+    this.runs.extra++;
+    this.numbers = this.numbers.filter((each) => each !== number);
+    if (!isHidden) return;
+    if (nearby === undefined) this.hidden++;
+    else this.hiddenNearby.add(nearby, 'hidden');
   }
 
   get counts(): Counts {
-    const { movedTo, unchecked, doubt } = this.neighbours;
+    const { movedTo, unchecked = this.hiddenNearby.unchecked, doubt } = this.neighbours;
     return {
-      runs: this.runs.usual + this.runs.nearby,
+      runs: this.runs.usual + this.runs.nearby + this.runs.extra,
       passed: this.reached.length,
       nearby: this.nearbyPassed,
       before: this.stored.measured,
       hidden: this.hidden,
+      hiddenNearby: this.hiddenNearby.count,
       movedTo,
       unchecked,
       doubt,
@@ -223,13 +242,14 @@ export class Experiments {
 
   private nearby(count: number, onlyNeeded = false): Experiment[] {
     const { neighbours } = this;
-    const all = [
+    const all: NearbyPlan[] = [
       ...neighbours.next(count, onlyNeeded).map((neighbour) => ({ neighbour, plan: neighbour.plan })),
       ...(onlyNeeded ? [] : this.otherPlans).map((plan) => ({ plan: neighbours.atMovedPlaces(plan) })),
+      ...this.hiddenNearby.repeated,
     ];
     return all.slice(0, count).map((each, at) => {
       const number = FIRST_NEARBY + this.runs.nearby + at;
-      return { ...each, number, plan: variationOf(each.plan, number) };
+      return { nearby: each, number, plan: variationOf(each.plan, number) };
     });
   }
 }

@@ -18,7 +18,7 @@ const ATTEMPTS_MAX = 6;
 /** A place counts as unreached after so many runs that have missed it, half of which have waited for an early pass. */
 const MISSES_MAX = 6;
 
-export interface Neighbour extends Pick<Candidate, 'id' | 'place' | 'labels'> {
+export interface Neighbour extends Pick<Candidate, 'id' | 'place' | 'labels' | 'words'> {
   readonly plan: RunPlan;
 }
 
@@ -27,6 +27,9 @@ type Attempt = 'passed' | 'missed' | 'failed';
 
 const countOf = (attempts: readonly Attempt[], wanted: Attempt): number =>
   attempts.filter((each) => each === wanted).length;
+
+export const wasHit = ({ labels }: Neighbour, { faultsFired }: RunResult): boolean =>
+  labels.every((own) => own.some((label) => faultsFired.includes(label)));
 
 export class Neighbours {
   private readonly sites: SiteCandidates;
@@ -49,10 +52,11 @@ export class Neighbours {
     for (const source of this.sources) source.observe(result, hasOtherFaults);
   }
 
-  add({ id, place, labels }: Neighbour, { verdict, faultsFired }: RunResult): void {
-    const wasHit = labels.every((own) => own.some((label) => faultsFired.includes(label)));
+  add(neighbour: Neighbour, result: RunResult): void {
+    const { id, place } = neighbour;
+    const { verdict } = result;
     const ofHit = verdict === 'passed' ? verdict : 'failed';
-    const attempt = wasHit || verdict === 'failed' ? ofHit : 'missed';
+    const attempt = wasHit(neighbour, result) || verdict === 'failed' ? ofHit : 'missed';
     this.attempts.set(id, [...(this.attempts.get(id) ?? []), attempt]);
     this.atPlaces.set(place, [...(this.atPlaces.get(place) ?? []), attempt]);
   }
@@ -77,10 +81,10 @@ export class Neighbours {
   /** The first of those that still need a run. The places take turns. */
   next(count: number, onlyNeeded: boolean): Neighbour[] {
     const open = this.open.filter(({ isNeeded }) => isNeeded || !onlyNeeded);
-    return open.slice(0, count).map(({ id, place, labels, rank, plan }) => {
+    return open.slice(0, count).map(({ id, place, labels, words, rank, plan }) => {
       // A place that has been split is passed less often than before.
       const early = this.attempts.get(id)?.includes('missed') ? 1 + (rank % EARLY_PASSES) : undefined;
-      return { id, place, labels, plan: this.atMovedPlaces(plan(early)) };
+      return { id, place, labels, words, plan: this.atMovedPlaces(plan(early)) };
     });
   }
 

@@ -1,7 +1,7 @@
 /** The outcomes of a retest's runs. Each plan counts once, by the worst of its run and the runs behind its accepted failure. */
 
 import type { EndedRun } from '../../../plan/outcome.ts';
-import { isInQuestion, type Objection, OutcomeTally } from '../../../plan/outcome.ts';
+import { isInQuestion, type Objection, OutcomeTally, outcomeOf } from '../../../plan/outcome.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { countsAsTried } from '../../../plan/tried.ts';
 import { decidingRun, endedRun, type Settled } from '../../settle/settle.ts';
@@ -30,6 +30,8 @@ export function isHidden(settled: Settled, { property }: Sought): boolean {
   if (!isAccepted) return false;
   return !countsAsTried({ ...result, isAccepted }) || (property === ANOMALY && result.property === ANOMALY);
 }
+
+export const standsAgainstPass = (settled: Settled): boolean => isInQuestion(outcomeOf(endedRun(decidingRun(settled))));
 
 export class RetestTally {
   /** How many runs stand against a pass. */

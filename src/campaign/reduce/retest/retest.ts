@@ -18,10 +18,10 @@
  *     whose faults came, or the end of the time (retest-tally.ts). It is also `unsure` if a needed place is untried, or
  *     if the measured rate makes a miss too likely.
  *   - An accepted failure gets the run behind it, as in a search. If that cannot show the stored failure either, the
- *     variation counts as one that may have had it.
+ *     run counts as one that may have had it, also in the neighbourhood (hidden-nearby.ts).
  *   - Without a measurement the runs can still pass, and the text then says that the rate is unknown.
- *   - Unless the time ends, the answer does not depend on the number of workers, because results are taken in the order
- *     of a single one.
+ *   - Results are taken in the order of a single job (batches.ts). Several jobs may make further runs. Those count
+ *     last, and are set aside only if nothing was in question in them.
  *
  * The quick form of a corpus entry is the exception. It runs only a few stored variations, tries no neighbourhood, and
  * says that it is no full retest.
@@ -30,22 +30,23 @@
  * numbers of runs and the rules for places that have moved.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
+import { isInQuestion } from '../../../plan/outcome.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { activeConfig } from '../../active-config.ts';
 import { Accepted } from '../../known-failures/accepted.ts';
 import { signatureOf } from '../../known-failures/signature.ts';
 import type { Waiver } from '../../known-failures/waivers.ts';
-import { type Settled, settle } from '../../settle/settle.ts';
+import { outcomeAlone, type Settled, settle } from '../../settle/settle.ts';
 import { SPARED } from '../../settle/spared-runs.ts';
+import { Batches } from './batches.ts';
 import { MISS_CHANCE_MAX, missChance, rulesOutHidden } from './chance.ts';
 import { type Counts, Experiments, type StoredFailure } from './experiments.ts';
 import { hasWorkload } from './measure.ts';
-import { isHidden, RetestTally, type Tallied } from './retest-tally.ts';
-import { endOf, type Runner, resultsOf } from './runner.ts';
+import { isHidden, RetestTally, standsAgainstPass, type Tallied } from './retest-tally.ts';
+import { endOf, type Runner } from './runner.ts';
 import { soughtFinding } from './sought.ts';
 
 /** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
@@ -63,25 +64,6 @@ export interface Retest extends Counts, Tallied {
 export function isRetested(plan: RunPlan): boolean {
   const isPlain = plan.trial === undefined && plan.expectedFailure === null && plan.mutant === null;
   return isPlain && (systemOf(plan.system).environment !== undefined || hasWorkload(plan));
-}
-
-/** The caller adds each run to `experiments` before it asks for the next. */
-async function* runsOf(experiments: Experiments, runner: Runner, endsAtMs: number, own: RunResult | undefined) {
-  if (own !== undefined) yield [experiments.next(1)[0]!, own] as const;
-  let hasSaid = false;
-  while (Date.now() < endsAtMs) {
-    const batch = experiments.next(runner.width);
-    if (batch.length === 0) return;
-    if (batch[0]!.number > 0 && !hasSaid && !experiments.counts.isQuick) {
-      runner.say?.('the plan itself does not have the failure; trying variations of it');
-      hasSaid = true;
-    }
-    for await (const run of resultsOf(batch, ({ plan }) => plan, runner, endsAtMs)) {
-      // An earlier run of the batch has changed what comes next. The answer must not depend on the jobs.
-      if (!isDeepStrictEqual([run[0]], experiments.next(1))) break;
-      yield run;
-    }
-  }
 }
 
 /** Makes the runs behind an accepted failure of this one. */
@@ -107,18 +89,27 @@ export async function retest(stored: StoredFailure, runner: Runner, own?: RunRes
   const hasFailure = (result: RunResult): boolean => soughtFinding(result, sought) !== undefined;
   const experiments = new Experiments(stored, runner);
   const tally = new RetestTally();
-  for await (const [experiment, result] of runsOf(experiments, runner, endsAtMs, own)) {
+  const batches = new Batches(experiments, runner, endsAtMs, own);
+  let failure: Retest['failure'];
+  let mayRun = true;
+  for (let run = await batches.next(mayRun); run !== undefined; run = await batches.next(mayRun)) {
+    const { experiment, result, isExtra } = run;
+    // Once the answer is known, the runs that are left can only add another failure to it.
+    if (failure !== undefined && (hasFailure(result) || !isInQuestion(outcomeAlone(result, waivers)))) continue;
     const settled = await settleRun(result, hasFailure(result) ? [] : waivers, runner, endsAtMs);
     const failed = settled.map(({ run }) => run.result).find(hasFailure);
-    experiments.add(experiment, result, isHidden(settled, sought));
-    if (failed !== undefined) {
-      const failure = { number: experiment.number, result: failed };
-      return { ...experiments.counts, ...tally.result(), answer: 'fails', failure };
-    }
-    tally.add(settled);
-    if (isLost(result) || (stored.measured !== undefined && tally.inQuestion >= IN_QUESTION_MAX)) break;
+    const mayHide = isHidden(settled, sought);
+    if (!isExtra) experiments.add(experiment, result, mayHide);
+    else if (failed !== undefined || mayHide || standsAgainstPass(settled)) experiments.addExtra(experiment, mayHide);
+    else continue;
+    if (failed === undefined) tally.add(settled);
+    else failure ??= { number: experiment.number, result: failed };
+    if (failed || isLost(result) || (stored.measured && tally.inQuestion >= IN_QUESTION_MAX)) mayRun = false;
+    if (mayRun && experiment.number === 0 && experiments.next(1).length > 0)
+      runner.say?.('the plan itself does not have the failure; trying variations of it');
   }
   const counts = { ...experiments.counts, ...tally.result() };
+  if (failure !== undefined) return { ...counts, answer: 'fails', failure };
   // A slow machine must not make a pass of fewer runs.
   if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true };
   return { ...counts, answer: answerOf(counts) };
@@ -145,7 +136,9 @@ function answerOf({
 }
 
 /** The runs that have not passed with the failure's faults. With those that have, they add up to all. */
-function otherRunsTexts({ runs, passed, nearby, others, open, undecided, doubts, behind, hidden }: Retest): string[] {
+function otherRunsTexts(tested: Retest): string[] {
+  const { runs, passed, nearby, others, open, undecided, doubts, behind } = tested;
+  const hidden = tested.hidden + tested.hiddenNearby;
   const example =
     open === undefined
       ? others[0] && `the first with ${signatureOf(others[0])}`
