@@ -133,6 +133,7 @@ function verdictLine(name: string, booted: Booted): string {
   const time = `${seconds(booted.atUs)} s of simulated time`;
   if (booted.problem !== '') return `${name} did not come up: ${booted.problem}`;
   if (booted.ending?.problem) return `${name} came up after ${time}, ${failedEndingText(booted.ending)}`;
+  if (booted.doubt !== '') return `${name} came up after ${time}, but its checks are inconclusive: ${booted.doubt}`;
   if (isShownUp(booted)) return `${name} is up after ${time}.`;
   return `Nothing shows that ${name} works: after ${time}, no service listens on a TCP port, and no operation was tried.`;
 }
@@ -210,5 +211,5 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
     out.stderr(`${template} is still as init wrote it, so it may not reach your nodes. Fill it in, and boot again.\n`);
   if (booted.isBadInput) return EXIT.usage;
   if (booted.problem !== '' || booted.ending?.problem) return EXIT.unexpected;
-  return up ? EXIT.expected : EXIT.inconclusive;
+  return up && booted.doubt === '' ? EXIT.expected : EXIT.inconclusive;
 }

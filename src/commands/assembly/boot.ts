@@ -7,6 +7,7 @@ import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
@@ -64,6 +65,8 @@ export interface BootEnding {
 export interface Booted {
   /** Why the system has not come up; '' if it has. */
   readonly problem: string;
+  /** What the checks could not decide, or ''. */
+  readonly doubt: string;
   /** The problem is an answer of the wrong form, or an adapter that has ended. */
   readonly isBadInput: boolean;
   readonly atUs: Us;
@@ -76,7 +79,7 @@ export interface Booted {
   readonly jvms: readonly string[];
   /** Null unless a system of Linux programs has come up. */
   readonly cost: Cost | null;
-  /** Null unless the system has come up, and with `finalRestart: false`. */
+  /** Null unless the system has come up, and for one that passes with `finalRestart: false`. */
   readonly ending: BootEnding | null;
   /** The invariants for which the nodes report too little, with the reason, or ''. */
   readonly unchecked: string;
@@ -89,7 +92,7 @@ export interface Booted {
 /** The first reads find nothing, which does not show that the adapter can read. */
 function exampleOf(attempts: readonly Attempt[]): string {
   const withData = attempts.find(({ output }) => (Array.isArray(output) ? output.length > 0 : output != null));
-  return cut(masked(attemptText(withData ?? attempts[0]!)), OPERATION_LENGTH_MAX);
+  return cut(maskedOutput(attemptText(withData ?? attempts[0]!)), OPERATION_LENGTH_MAX);
 }
 
 function firstSuccesses({ world }: Engine): Map<string, string> {
@@ -169,6 +172,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
   return {
     problem: problem && [problem, cause?.message ?? [], obstaclesIn(factsIn(world))].flat().join('\n'),
+    doubt: '',
     isBadInput: subject.evidence.mistake?.diagnosis?.code === 'wrong-answer',
     atUs,
     operations: [...firstSuccesses(engine).values()],
@@ -201,17 +205,23 @@ function end(engine: Engine, subject: ProgramsSubject): BootEnding {
   // There is only one power loss, so no luck may keep what was not synced.
   if (cluster.recovers() && subject.phases.restart([], { kind: 'all-lost' }) && cluster.survives())
     engine.advanceUntil(() => listening.every(listens), LOOK_US, world.nowUs + subject.restUsMax);
+  if (engine.running) subject.evidence.exits.report();
   const silent = world.machines[listening.find((id) => !listens(id)) ?? -1];
   const problem = engine.running ? silent && `${silent.name} listens on no TCP port` : failureOf(engine, subject);
   return { restart: subject.lastRestart ?? null, problem: problem ?? '', lostFiles: [...lost].sort() };
 }
 
+/** Null unless a program has ended in a way that fails every run. */
+const endWithoutRestart = (engine: Engine, subject: ProgramsSubject): BootEnding | null =>
+  subject.evidence.exits.report() ? null : { restart: null, problem: failureOf(engine, subject), lostFiles: [] };
+
 function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us): Booted {
   const { finalRestart, state } = parts.definition;
   const diagnose = watchHosts(subject);
-  const booted = { ...comeUp(engine, subject, parts, forUs), hosts: diagnose() };
-  if (!isShownUp(booted)) return booted;
-  const ending = finalRestart === false ? null : end(engine, subject);
+  const started = { ...comeUp(engine, subject, parts, forUs), hosts: diagnose() };
+  if (!isShownUp(started)) return started;
+  const ending = finalRestart === false ? endWithoutRestart(engine, subject) : end(engine, subject);
+  const booted = { ...started, doubt: engine.doubt };
   if (ending?.problem) return { ...booted, ending, hosts: diagnose(), isBadInput: subject.evidence.mistake !== null };
   // A node's complaints about these requests would only confuse.
   subject.evidence.onPrint = () => {};
