@@ -147,6 +147,7 @@ export class LinuxProgram implements Running {
     lines[0] = stream.rest + lines[0];
     stream.rest = lines.pop()!;
     for (const line of lines) this.print(line);
+    this.host.around.crashes.printedPart(this.host.machine.id, stream, stream.rest);
   }
 
   private print(line: string): void {
@@ -167,7 +168,10 @@ export class LinuxProgram implements Running {
   private end(ending: Ending): void {
     const { host, unit } = this;
     const { code, signal } = ending;
-    for (const { rest } of this.streams) if (rest !== '') this.print(rest);
+    for (const stream of this.streams) {
+      if (stream.rest !== '') this.print(stream.rest);
+      host.around.crashes.printedPart(host.machine.id, stream, '');
+    }
     // The death of a child is for its parent to handle.
     if (unit.birth === undefined) this.explain(ending);
     if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed) this.leftOthers(ending);

@@ -16,12 +16,26 @@ export class NodeExit {
   isCrash = false;
   wasSignalled = false;
   private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
+  private unfinishedLine = '';
   private readonly host: Facilities;
   private readonly startedUs: Us;
 
   constructor(host: Facilities) {
     this.host = host;
     this.startedUs = host.world.nowUs;
+  }
+
+  /** The program's realm joins the pieces to lines, but keeps the last one if it is killed. */
+  hear(piece: string): void {
+    const from = piece.lastIndexOf('\n') + 1;
+    this.unfinishedLine = (from === 0 ? this.unfinishedLine : '') + piece.slice(from);
+    this.host.around.crashes.printedPart(this.host.machine.id, this, this.unfinishedLine);
+  }
+
+  /** The `code` by which an error is judged. */
+  causeOf(code: string, error: string, boot: Boot): string {
+    const credible = this.host.around.crashes.credibleInNode(this.host.machine.id, code, error, this.startedUs);
+    return boot.lacksPeer && !FROM_FAULTS.test(credible) ? LACKS_PEER : credible;
   }
 
   print(line: string): void {
@@ -36,7 +50,7 @@ export class NodeExit {
     const exit = exitIn(lines, { code, signal: '', diskError: '' });
     const errno = lines.flatMap((line) => line.split(/\W+/)).findLast((word) => FROM_FAULTS.test(word));
     const isAccident = PROGRAMMING_ERROR.test(exit.error);
-    const excuse = isAccident && !boot.lacksPeer ? ACCIDENT : (errno ?? (boot.lacksPeer ? LACKS_PEER : ''));
+    const excuse = isAccident && !boot.lacksPeer ? ACCIDENT : this.causeOf(errno ?? '', exit.error, boot);
     const error = exit.error || (isAbort ? 'process.abort()' : '');
     const isFatal = exit.isFatal || isAbort || isAccident;
     around.crashes.exitedInNode(machine.id, unit, { ...exit, error, excuse, isFatal }, this.startedUs, isAbort);

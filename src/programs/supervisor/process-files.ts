@@ -29,12 +29,18 @@ export class ProcessFiles {
   private readonly descriptors: (number | string | undefined)[] = [];
   private readonly devices: readonly unknown[];
   private readonly writeState: (bytes: Uint8Array) => void;
+  private readonly onDiskError: () => void;
 
-  constructor(owner: Owner & { random(): number }, { files, machine, conditions }: Facilities, overlay: Overlay) {
+  constructor(
+    owner: Owner & { random(): number },
+    { files, machine, conditions, around }: Facilities,
+    overlay: Overlay,
+  ) {
     const lines = new JsonLines((line) => conditions.onStateLine!(machine.id, owner, line, () => []));
     this.owner = owner;
     this.requests = files;
     this.overlay = overlay;
+    this.onDiskError = () => around.crashes.diskFailed(machine.id);
     this.devices = conditions.onStateLine === undefined ? DEVICES : [...DEVICES, STATE_PATH];
     this.writeState = (bytes) => {
       const excess = lines.write(bytes, STATE_PATH);
@@ -123,6 +129,7 @@ export class ProcessFiles {
   }
 
   private finish(asked: FileCall, call: FileCall, result: unknown): unknown {
+    if (result === 'EIO' || result === 'ENOSPC') this.onDiskError();
     if (typeof result === 'string') return result;
     const { descriptors } = this;
     if (asked[0] === 'realpath') return { path: call[1] };

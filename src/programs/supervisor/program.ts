@@ -15,7 +15,7 @@ import type { Image } from '../node/realm/image.ts';
 import { Realm } from '../node/realm/realm.ts';
 import type { Guest } from '../node/sqlite/process.ts';
 import type { Syscalls } from '../node/syscalls.ts';
-import { Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
+import { Boot } from './boot.ts';
 import { type Denial, Denials, problemOf } from './denials.ts';
 import { type Facilities, variablesOf } from './facilities.ts';
 import { NodeExit } from './node-exit.ts';
@@ -267,6 +267,7 @@ export class Program implements Syscalls, Owner {
     const excess = this.meter.add(text.length, text.lastIndexOf('\n'));
     if (excess !== '' && this.isAlive)
       this.host.conditions.giveUp(`${this.name} on ${this.host.machine.name} ${excess}`);
+    if (excess === '' && this.isAlive) this.ending.hear(text);
     return excess === '';
   }
 
@@ -325,7 +326,7 @@ export class Program implements Syscalls, Owner {
     const text = error.replace(/[\s\p{Cc}]+/gu, ' ').trim();
     this.blame(this.denials.behindCrash(text, site, this.host.world.nowUs), site || this.name);
     this.note(`crashes: ${text}`, site, { type: 'crash' });
-    const cause = this.boot.lacksPeer && !FROM_FAULTS.test(code) ? LACKS_PEER : code;
+    const cause = this.ending.causeOf(code, text, this.boot);
     // The workers of a cluster are the service. The death of any other child is for its parent to handle.
     const counts = this.unit.birth === undefined || CLUSTER_ID in this.env;
     if (this.isAlive && counts) this.host.around.crashed(this.host.machine.id, this.unit, text, cause, site);

@@ -36,6 +36,12 @@ export interface CrashJudge {
   signalled(host: number): void;
   /** The errno that a program gives as the reason for its end, or '' if nothing that happened to its host can have caused that. */
   credible(host: number, code: string, error: string, startedUs: Us): string;
+  /** The same for a Node program, which can give any `code` to an error of its own. */
+  credibleInNode(host: number, code: string, error: string, startedUs: Us): string;
+  /** A file call of a Node program has failed with EIO or ENOSPC. */
+  diskFailed(host: number): void;
+  /** What a stream has had since its last newline. */
+  printedPart(host: number, stream: object, text: string): void;
   /** A service has exited with an error code, without a crash and without being told to. */
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: Readonly<Record<string, string>>): void;
   exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void;

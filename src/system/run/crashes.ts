@@ -16,6 +16,7 @@ import type { Evidence } from './evidence.ts';
 import type { Excuses } from './excuses.ts';
 import { type Absence, type End, type Exits, ON_EXCUSED_NODE } from './exits.ts';
 import { LoggedErrors } from './logged-errors.ts';
+import type { Crash } from './put-off-crashes.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
 const COMES_BACK_US = 60 * SECOND;
@@ -97,6 +98,20 @@ export class Crashes implements CrashJudge {
     return fact && GAVE_UP + fact;
   }
 
+  /** A web service may pass on the error of a server on another host, so only a cluster needs the evidence. */
+  credibleInNode(host: number, code: string, error: string, startedUs: Us): string {
+    const { disturbances } = this;
+    if (!this.hasWorkload) return code;
+    if (code === 'EIO' || code === 'ENOSPC' || FROM_DISK.test(error))
+      return (disturbances.diskErrorUs[host] ?? -1) >= startedUs ? 'EIO' : '';
+    if (code === 'ECONNREFUSED') return disturbances.wasRefused(host, startedUs) ? code : '';
+    return !FROM_FAULTS.test(code) || disturbances.explainsNetworkError(host, startedUs, true) ? code : '';
+  }
+
+  diskFailed(host: number): void {
+    this.disturbances.diskErrorUs[host] = this.engine.world.nowUs;
+  }
+
   /** Whether the incident or the operator may have broken this program, as a bad release or a wrong setting does. */
   isPartOfIncident(host: number, unit: Unit): boolean {
     // A Node service may throw an error of its own for any failed request, so only its recovery is judged.
@@ -110,8 +125,8 @@ export class Crashes implements CrashJudge {
     if (this.failOnCrash !== 'unexpected') return this.failOnCrash === 'none' ? 'by failOnCrash' : '';
     if (code === ACCIDENT) return '';
     if (code.startsWith(GAVE_UP)) return code.slice(GAVE_UP.length);
-    // The code of a Linux service already says whether one of its calls has failed, so its words alone do not count.
-    const isWatched = unit.isService && unit.image.commands?.argv !== undefined;
+    // The code of a Linux service or of a cluster's node already says whether a call has failed, so its words do not count.
+    const isWatched = this.hasWorkload || (unit.isService && unit.image.commands?.argv !== undefined);
     if (code === 'EIO' || code === 'ENOSPC' || (!isWatched && FROM_DISK.test(error))) return 'after a disk error';
     if (FROM_FAULTS.test(code)) return 'after a network error';
     const { disturbedUs, world } = this.engine;
@@ -149,10 +164,21 @@ export class Crashes implements CrashJudge {
     const [plain, error] = [withoutColours(line), readableLine(line)];
     if (firstMatch(this.logLines.restart, plain) ?? firstMatch(this.logLines.restart, error))
       kernel?.restartSoon(() => this.excuse(host, 'by logLines.restart', error));
-    const pattern = firstMatch(this.logLines.fatal, plain) ?? firstMatch(this.logLines.fatal, error);
-    if (pattern === undefined || this.isHarmless(plain) || this.isHarmless(error)) return;
+    const crash = this.fatalLineIn(host, line);
+    if (crash !== undefined) this.exits.addCrash(crash);
+  }
+
+  printedPart(host: number, stream: object, text: string): void {
+    if (this.logLines?.fatal === undefined || !this.engine.subject.servers.includes(host)) return;
+    this.exits.setUnfinished(stream, text === '' ? undefined : this.fatalLineIn(host, text));
+  }
+
+  private fatalLineIn(host: number, line: string): Crash | undefined {
+    const [plain, error] = [withoutColours(line), readableLine(line)];
+    const pattern = firstMatch(this.logLines?.fatal, plain) ?? firstMatch(this.logLines?.fatal, error);
+    if (pattern === undefined || this.isHarmless(plain) || this.isHarmless(error)) return undefined;
     const on = this.engine.world.machines[host]!.name;
-    this.exits.addCrash({ host, site: `fatal-line: ${pattern.source}`, args: { on, line: error } });
+    return { host, site: `fatal-line: ${pattern.source}`, args: { on, line: error } };
   }
 
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args'] = {}): void {

@@ -63,6 +63,8 @@ export class Disturbances {
   /** By host: when one of its programs last ended, or was asked to. */
   private readonly stoppedUs: Us[] = [];
   private readonly signalledUs: Us[] = [];
+  /** By host: when a file call of a Node program last failed. */
+  readonly diskErrorUs: Us[] = [];
   /** Whether something other than a fault has stopped a program, such as an upgrade or the last restart. */
   wasInterrupted = false;
 
@@ -134,6 +136,14 @@ export class Disturbances {
     if (contacts.some((peer) => this.hasLost(life, peer) || wasClosed(peer))) return true;
     return (
       contacts.length > 0 && (this.factOf({ host, startedUs }) !== '' || (isTimeout && this.lacksPeerAtStart(life)))
+    );
+  }
+
+  /** Whether another host has lately refused a connection of this program. */
+  wasRefused(host: number, startedUs: Us): boolean {
+    const life: Life = { host, startedUs, patienceUs: TIMEOUT_US };
+    return this.engine.world.machines.some(({ id }) =>
+      this.follows(life, instant(this.resetUs[this.pairOf(host, id)])),
     );
   }
 

@@ -47,6 +47,8 @@ export class Exits {
   private readonly unexplained = new Map<string, Pick<Finding, 'site' | 'args'>>();
   /** The hosts and kinds of the ends that an absence has excused. */
   private readonly whileAbsent = new Set<string>();
+  /** By stream: a fatal line that no newline has ended. */
+  private readonly unfinished = new Map<object, Crash>();
   /** The decisions that wait until the run has learned what it can about an absence. */
   private readonly deferred: (() => void)[] = [];
 
@@ -66,6 +68,12 @@ export class Exits {
     this.noteFatal(args);
     const kind = kindOfEnd({ site, args });
     if (!this.unexplained.has(kind)) this.unexplained.set(kind, { site, args });
+  }
+
+  /** The rest of such a line may still make it harmless, so it is reported only at the end. */
+  setUnfinished(stream: object, crash: Crash | undefined): void {
+    if (crash === undefined) this.unfinished.delete(stream);
+    else this.unfinished.set(stream, crash);
   }
 
   /** Reports a crash or a fatal line. That ends the run, unless its plan is made to see what such a failure hides. */
@@ -122,6 +130,8 @@ export class Exits {
   report(): boolean {
     const { engine } = this;
     for (const decide of this.deferred.splice(0)) decide();
+    for (const crash of this.unfinished.values()) this.addCrash(crash);
+    this.unfinished.clear();
     this.putOff.report();
     const told = engine.findings
       .filter(({ property }) => property === 'INV-RECOVERS')
