@@ -72,6 +72,23 @@ it.each([
   expect(maskedOutput(line)).toBe(shown);
 });
 
+const VALUE = 'zq7hk29madeup83';
+
+it.each<[string | Buffer, string?]>([
+  [`tenant = ${VALUE} # from the billing page`],
+  ["words: 'made up lemon tiger' ; a comment", 'made up lemon tiger'],
+  [`billing: {account: ${VALUE}, plan: 2}`],
+  ['words: [made up lemon tiger, other]', 'made up lemon tiger'],
+  ['<site>\n<realm>made up lemon tiger</realm>\n</site>', 'made up lemon tiger'],
+  [`tenant: &anchor ${VALUE}`],
+  [`alice,${VALUE},admin`],
+  [Buffer.from(`\ufefftenant = ${VALUE}`, 'utf16le')],
+  [`unlock = hvs.CAES${VALUE}`, `hvs.CAES${VALUE}`],
+])('a printed value of %j is masked', (text, value = VALUE) => {
+  declareFile('/app/kv.conf', Buffer.from(text));
+  expect(maskedOutput(`cannot use ${value} here`)).toBe('cannot use <secret:kv.conf> here');
+});
+
 it('an accepted failure whose message quotes a setting is still accepted', () => {
   const line = 'cannot parse "made up lemon tiger cabin" here';
   const stored = messageOf(line);

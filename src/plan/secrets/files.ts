@@ -21,13 +21,16 @@ const DISTRIBUTED = [
   /^\/etc\/(passwd|group|services|protocols|login\.defs|pam\.d\/.*|java-.*)$/,
 ];
 
+const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+
 export const mayHoldSecrets = (path: string, size: number): boolean =>
   size <= SETTINGS_LENGTH_MAX && !CODE.test(path) && !DISTRIBUTED.some((pattern) => pattern.test(path));
 
 /** `path` is that of the simulation. */
 export function declareFile(path: string, bytes: Uint8Array): void {
   if (!mayHoldSecrets(path, bytes.length)) return;
-  if (!bytes.includes(0)) declareText(path, new TextDecoder().decode(bytes).trim());
+  const encoding = BYTE_ORDER_MARKS[Buffer.from(bytes.subarray(0, 2)).toString('hex')];
+  if (encoding !== undefined || !bytes.includes(0)) declareText(path, new TextDecoder(encoding).decode(bytes).trim());
   declareSecretFile(path, bytes);
 }
 

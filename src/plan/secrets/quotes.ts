@@ -21,6 +21,18 @@ const NO_LETTER = /\\[nrt]|[^\p{L}\d]/gu;
 const NAMED_ANYWAY =
   /^["'\s]*((file:)?\.{0,2}\/[\w./-]*|[\w/-]+(\.[A-Za-z][\w$-]*)+(:\d+)?|[A-Za-z][a-z]{0,14})["'\s,;}]*$/;
 
+/** So long a run of letters and digits is no name, even between dots or slashes. */
+const TOKEN = /(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[a-z\d]{16,}/i;
+/** Where a value may stand within a line: before a comment, between quotes or tags, in a list, or as a word with a digit. */
+const INNER_VALUES = [
+  /^.+?(?=\s+(#|;|\/\/))/gm,
+  /(?<=")[^"\n]+(?=")/g,
+  /(?<=')[^'\n]+(?=')/g,
+  /(?<=>)[^<>]+(?=<)/g,
+  /(?<=^|[,[{]|: )[^,[\]{}:\n]+(?=[,\]}]|$)/gm,
+  /(?<![\w+/.-])(?=[a-z_+/.-]*\d)[\w+/.-]+/gi,
+];
+
 interface Known {
   /** Most processes quote nothing, so a text is indexed only when that is needed. */
   readonly unread: Record<'pieces' | 'values', [path: string, text: string][]>;
@@ -69,12 +81,16 @@ function allPieces(): ReadonlySet<string> {
   return known.pieces;
 }
 
+/** Formats nest, and firedrill does not know which part of a line the program takes. */
+const valuesIn = (value: string): Set<string> =>
+  new Set([value, ...value.split('\n'), ...INNER_VALUES.flatMap((pattern) => value.match(pattern) ?? [])]);
+
 function allValues(): Known['values'] {
   for (const [path, whole] of known.unread.values.splice(0))
     for (const { name, value } of statementsIn(whole))
-      for (const text of new Set([value, ...value.split('\n'), ...(value.match(/(?<=")[^"\n]+(?=")/g) ?? [])])) {
+      for (const text of valuesIn(value)) {
         const letters = text.replace(NO_LETTER, '');
-        if (letters.length < PRINTED_LENGTH_MIN || NAMED_ANYWAY.test(text)) continue;
+        if (letters.length < PRINTED_LENGTH_MIN || (NAMED_ANYWAY.test(text) && !TOKEN.test(text))) continue;
         if (hasHarmlessValue({ name, head: '', value: text })) continue;
         const start = letters.slice(0, PRINTED_LENGTH_MIN);
         if (!known.values.has(start)) known.values.set(start, []);
