@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
-function boot(bug: string, more = '') {
-  const cwd = userProject({
+function project(bug: string, more = '') {
+  return userProject({
     'store.js': `import fs from 'node:fs';
       import { createServer } from 'node:http';
       import { exposeState } from 'firedrill/probes';
@@ -36,8 +36,9 @@ function boot(bug: string, more = '') {
         faults: ['process.crash'], timeoutMs: 3_000, ${more}
       });`,
   });
-  return inProcess(cwd, 'boot', '--quiet');
 }
+
+const boot = (bug: string, more = '') => inProcess(project(bug, more), 'boot', '--quiet');
 
 const thrown = (code: string) => `throw Object.assign(new Error('checksum mismatch'), { code: '${code}' });`;
 const FATAL = 'logLines: { fatal: [/mismatch/], harmless: [/repaired/] }';
@@ -67,4 +68,17 @@ it('boot is inconclusive if its checks have a doubt', async () => {
   const { code, out, err } = await boot('term = undefined;');
   expect(code, out + err).toBe(2);
   expect(out).toContain('n1 no longer reports its term');
+});
+
+it('a doubt in the run without faults is counted beside those of the seeds', async () => {
+  const { code, out, err } = await inProcess(
+    project('term = undefined;', 'episodes: 1'),
+    'explore',
+    '--seeds',
+    '1',
+    '--jobs',
+    '1',
+  );
+  expect(code, out + err).toBe(2);
+  expect((out + err).replace(/\s+/g, ' ')).toMatch(/the run without faults proves nothing|\(and 1 more run\)/);
 });

@@ -2,6 +2,7 @@
 
 import type { FirstRun } from '../../engine/first-run.ts';
 import { readableLine } from '../../plan/log-line.ts';
+import { isInQuestion, outcomeOf } from '../../plan/outcome.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { cut } from '../../report/explain/words.ts';
@@ -74,7 +75,8 @@ export function judgedFirstRun(
     isFutile: lack !== undefined && (result.verdict !== 'failed' || (lack.isSetUp && !isOfService)),
     hasFailed: result.verdict === 'failed',
     when,
-    failedPlans: result.verdict === 'failed' ? [result.plan] : [],
+    failedPlans:
+      isInQuestion(outcomeOf({ ...result, expected: true })) || result.verdict === 'failed' ? [result.plan] : [],
     ...(result.verdict === 'failed' && { failure: result }),
     errors: [...errors, ...ending],
     findings: result.findings,
