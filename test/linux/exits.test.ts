@@ -149,3 +149,21 @@ it('process.terminate reaches every host of its target', async () => {
   const { logs } = await replay(defined, 1);
   expect(['a', 'b', 'c'].map((host) => logs(host).length).sort()).toEqual([1, 2, 2]);
 });
+
+it.runIf(needs('/usr/bin/python3')).each([
+  ['a server', 'listener = socket.create_server(("", 7));', 'failed'],
+  ['a client', '', 'passed'],
+])('the fatal exit of %s under a script that goes on', async (_, listen, verdict) => {
+  const script = `/usr/bin/python3 -Sc 'import socket, sys; ${listen} sys.exit("FATAL checksum mismatch")'`;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: once(script) },
+    faults: [],
+    durationMs: 1_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const outcome = await replay(defined, 1);
+  expect(outcome.logs('db').join()).toContain('FATAL checksum mismatch');
+  expect(outcome.verdict, outcome.reason).toBe(verdict);
+});

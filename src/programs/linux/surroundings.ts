@@ -101,8 +101,12 @@ export interface Launch {
   onCrashSignal?(pid: number): void;
   /** The same for any thread, and also for a signal that was sent. `read` works only during this call. */
   onCrashScene?(read: () => CrashScene): void;
-  /** The running thread is about to end its process with an error code. `program` is '' for a part of a script. */
-  onErrorExit?(program: string, code: number): void;
+  /**
+   * The running thread is about to end its process with an error code. `program` is '' for a part of a script.
+   * `isChild` holds if another process has started that program, and not for a mere fork.
+   */
+  onErrorExit?(program: string, code: number, isChild: boolean): void;
+  onListen?(program: string): void;
   onEnd(ending: Ending): void;
 }
 

@@ -41,6 +41,8 @@ export class LinuxProgram implements Running {
   private started: Started | undefined;
   private unread = { bytes: 0, sinceUs: 0 };
   private hasEnded = false;
+  /** The fatal error of a child that has been judged already. */
+  private judgedError: string | undefined;
   private wasSignalled = false;
 
   /** `index` is the place of the unit on its host, or the pid of a child. */
@@ -82,7 +84,8 @@ export class LinuxProgram implements Running {
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: (pid) => this.watch.keepStack(pid),
       onCrashScene: (read) => this.watch.keepScene(read),
-      onErrorExit: (program, code) => this.watch.keepExit(program, code),
+      onErrorExit: (program, code, isChild) => this.exitsWithError(program, code, isChild),
+      onListen: (program) => void (this.unit.servers ??= new Set()).add(program),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
@@ -163,6 +166,22 @@ export class LinuxProgram implements Running {
       this.host.around.unsupported(what, caller);
       this.note(`is denied ${what}`, '', { type: 'denial' });
     }
+  }
+
+  /**
+   * A script may start the server again, so that the service itself never exits. Its other children are left alone,
+   * because a script that waits for a server often calls a client which prints a fatal error.
+   */
+  private exitsWithError(program: string, code: number, isChild: boolean): void {
+    const { watch, unit } = this;
+    const { around, machine } = this.host;
+    watch.keepExit(program, code);
+    if (!isChild || program === '' || !unit.isService || !unit.servers?.has(program)) return;
+    if (!around.crashes.hasStartedWell(unit) || watch.crashAt() !== undefined || watch.blamed(undefined)) return;
+    const exit = watch.exitAt({ code, signal: '', signalOfChild: '', leavesOthers: true });
+    if (!hasOwnReason(exit)) return;
+    this.judgedError = exit.error;
+    around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
   }
 
   private end(ending: Ending): void {
@@ -252,6 +271,7 @@ export class LinuxProgram implements Running {
     // A crash that the user accepts must not hide a fatal error after it.
     if (crash !== undefined && !(isSeparate && around.crashes.isHarmless(crash.error))) return;
     if (ending.code === 0 || (ending.signal === '' && this.blamesRefusal())) return;
+    if (exit.error === this.judgedError) return;
     const mayBeWrong = this.isUndisturbed && !around.crashes.hasStartedWell(unit);
     const refusal = mayBeWrong ? refusalIn(watch.recentLines, ending, unit.isService === true) : undefined;
     if (refusal !== undefined)

@@ -23,6 +23,8 @@ export interface Unit {
   readonly birth?: Birth;
   /** Its first start waits for other services. */
   isHeld?: boolean;
+  /** The names of its Linux processes that have listened on a socket, in any life. */
+  servers?: Set<string>;
   lives: number;
   /** Of its latest life; null while that lasts, or has not begun. */
   exitCode: number | null;

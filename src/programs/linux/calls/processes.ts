@@ -155,7 +155,13 @@ function setsid({ process }: Caller): number {
 
 function exit_group(caller: Caller, code: number): ReturnType<typeof exit> {
   reportExitInHandler(caller.thread);
-  if (code !== 0) caller.process.job.launch.onErrorExit?.(programOf(caller.process), code & 0xff);
+  const { job, pid } = caller.process;
+  if (code !== 0)
+    job.launch.onErrorExit?.(
+      programOf(caller.process),
+      code & 0xff,
+      pid !== job.firstPid && caller.process.hasExecuted,
+    );
   return exit(caller, code, true);
 }
 
