@@ -98,6 +98,13 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     );
   });
 
+  it('shows the failed sync behind an acknowledged entry that a restart has lost', REPETITION, async () => {
+    const cwd = storeWith('sync-error-ignored');
+    vi.stubEnv('STATE', 'hook');
+    const { out } = await inProcess(cwd, 'run', 'witnesses/w-sync-error-ignored.yaml', '--seed', '2', '--jobs', '1');
+    expect(out).toMatch(/a restart keeps acknowledged entries.*fsync of \S+ fails: EIO/s);
+  });
+
   it('splits an even number of voters into halves', REPETITION, () => {
     expect(benchmark('half-is-a-quorum --store vsr --strategy members --runs 3 --incidents=')[1]).toContain(
       '1 were stopped',

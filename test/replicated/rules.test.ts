@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { ruleLines, ruleListing } from '../../src/replicated/rules/listing.ts';
 import { logOf } from '../../src/replicated/rules/log.ts';
 import { LogRules } from '../../src/replicated/rules/rules.ts';
+import { logsAround } from '../../src/replicated/rules/side-by-side.ts';
+import { logsAroundLines } from '../../src/report/logs-around.ts';
 import { type NodeState, READY } from '../../src/system/definition/cluster.ts';
 import { STATE_RULES } from '../../src/system/definition/state-rules.ts';
 import { uncheckedInvariants } from '../../src/system/definition/unchecked.ts';
@@ -218,6 +220,18 @@ it('positions may be far apart, as byte offsets are', () => {
       { isRaft: false },
     ),
   ).toEqual([READY.committedAgree]);
+});
+
+it('a narrow drawing of the logs keeps the entry and the whole states', () => {
+  const state = leader(2, '..1111222', 5, counting(5, 4, { synced_number: 8 }));
+  const logs = logsAround(
+    [{ node: 'a', life: 0, atUs: 0, askedUs: undefined, state, log: logOf(state) }],
+    5,
+    () => true,
+  )!;
+  const words = 'leader in term 2, commit 5, synced 8, match b=5 c=4';
+  expect(logsAroundLines(logs)[1]).toBe(`a      ? 1 1 [1] 1 2 2  ${words}`);
+  expect(logsAroundLines(logs, 60)[1]).toBe(`a      1 [1] 1  ${words}`);
 });
 
 describe('what boot says', () => {

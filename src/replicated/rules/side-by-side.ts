@@ -4,8 +4,8 @@ import type { LogRow, LogsAround } from '../../sim/events.ts';
 import { termAt } from './log.ts';
 import type { Report } from './report.ts';
 
-/** Longer numbers leave room for fewer entries on a screen. */
-const [RADIUS, RADIUS_OF_LONG, SHORT_INDEX_MAX] = [3, 1, 9_999];
+/** So many entries are kept on each side. */
+const RADIUS = 3;
 
 export function standingText({ node, state }: Report): string {
   const { role, term, vote, commit_number: commit, synced_number: synced, matches = {} } = state;
@@ -27,12 +27,11 @@ export function logsAround(
   index: number,
   isPresent: (report: Report) => boolean,
 ): LogsAround | undefined {
-  const radius = index > SHORT_INDEX_MAX ? RADIUS_OF_LONG : RADIUS;
-  const from = Math.max(Math.min(1, index), index - radius);
+  const from = Math.max(Math.min(1, index), index - RADIUS);
   const rows = reports.flatMap((report): LogRow[] => {
     const { node, log, state, atUs } = report;
     if (log === undefined) return [];
-    const entries = Array.from({ length: 2 * radius + 1 }, (_, at) =>
+    const entries = Array.from({ length: 2 * RADIUS + 1 }, (_, at) =>
       from + at > log.last
         ? null
         : {

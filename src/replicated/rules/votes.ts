@@ -9,9 +9,9 @@ import type { Breach, Context, Report } from './report.ts';
 
 function sentenceOf(node: string, rule: string, { term, was, is }: Finding['args']): string {
   if (rule === READY.oneVote) return `${node} has voted for ${was} and for ${is} in term ${term}`;
-  const lost = rule === READY.keepsTerm ? `term ${was}` : `its vote for ${was} in term ${term}`;
-  const now = rule === READY.keepsTerm ? `it was in term ${is}` : `its vote was ${is}`;
-  return `another node's state rests on ${node} and ${lost}, but after a restart ${now}`;
+  const loss =
+    rule === READY.keepsTerm ? `went from term ${was} back to term ${is}` : `lost its vote for ${was} in term ${term}`;
+  return `${node} ${loss} in a restart, although the state of another node rests on it`;
 }
 
 export class Votes {

@@ -105,7 +105,7 @@ export function blockParts(
     ...row(label, [symptom], { rank: 'headline', most: Math.max(2, 4 - facts.length), tone }),
     ...facts.flatMap((fact) => row('', [fact], { rank: 'fact', least: 0, most: 2 })),
     ...(steps.length === 0 ? [] : [GAP, ...stepParts(steps.map(withParentheses), paint), GAP]),
-    ...(logs ? [table('Logs', logsAroundLines(logs))] : []),
+    ...(logs ? [table('Logs', (width) => logsAroundLines(logs, width))] : []),
     ...row('Faults', faults, { rank: 'fact', least: 0, most: 3 }),
     ...row('Run', [id === '' ? run : `${id} (${run})`, ...plainRemarks, others], { rank: 'limit' }),
   ];

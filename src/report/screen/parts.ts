@@ -93,8 +93,8 @@ export function row(label: string, list: readonly (string | false | undefined)[]
 }
 
 /** A label with lines whose columns must stay in place. */
-export function table(label: string, rows: readonly string[]): Part {
-  const lines = rows.map(
+export function table(label: string, rowsIn: (width: number) => readonly string[]): Part {
+  const lines = rowsIn(COLUMNS - LABEL_WIDTH).map(
     (text, index) => (index === 0 ? label : '').padEnd(LABEL_WIDTH) + clipped(shownText(text), COLUMNS - LABEL_WIDTH),
   );
   return { rank: 'fact', least: lines.length, most: lines.length, lines: () => lines };

@@ -107,7 +107,7 @@ const OF_RAFT: readonly StateRule[] = [
   {
     name: READY.keepsAcknowledged,
     fields: MATCHES,
-    meaning: 'The same holds after the peer has restarted.',
+    meaning: 'A peer still has the entries up to its match after a restart.',
     hint: 'a node must report its log only when it has recovered it',
   },
   {

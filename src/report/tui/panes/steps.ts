@@ -65,7 +65,9 @@ export function stepsLines(
 }
 
 function logLines(logs: LogsAround, width: number): Line[] {
-  const rows = logsAroundLines(logs).map((text, at) => line(` ${cellText(text)}`, at === 0 ? 'quiet' : 'plain'));
+  const rows = logsAroundLines(logs, width - 1).map((text, at) =>
+    line(` ${cellText(text)}`, at === 0 ? 'quiet' : 'plain'),
+  );
   return [ruled(`the logs around entry ${logs.index}`, width), ...rows, ruled('steps', width)];
 }
 

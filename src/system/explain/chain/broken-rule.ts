@@ -9,6 +9,7 @@ import { STATE_RULES } from '../../definition/state-rules.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil } from './elections.ts';
 import type { Scene } from './scene.ts';
+import { lossesBehind } from './states.ts';
 
 type Broken = Placed<EventOf<'broken-rule'>>;
 type Message = Placed<EventOf<'send' | 'answer'>>;
@@ -55,15 +56,20 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
   const sinceUs = Math.min(earlier?.atUs ?? Infinity, message?.atUs ?? Infinity, last.atUs);
   const hosts = [...new Set([broken.host, last.host, earlier?.host ?? last.host])];
   const { meaning } = STATE_RULES.find(({ name }) => name === site)!;
+  const failed = scene.on(broken.host, sinceUs - SECOND, last.atUs, 'failure', 'short-write').slice(-1);
   const { links: elections } = electionsUntil(scene, sinceUs - SECOND, last.atUs);
   return {
     facts: [
       `This breaks the rule "${site}". ${meaning}`,
-      ...(sent?.stack?.length ? [`${scene.names(sent.host)} sent its message in ${stackText(sent.stack)}.`] : []),
+      ...(sent?.stack?.length
+        ? [`The message of ${scene.names(sent.host)} was sent in ${stackText(sent.stack)}.`]
+        : []),
     ],
     links: [
       ...(earlier === undefined ? [] : [linkOf(earlier)]),
       ...(sent === undefined ? [] : [sent]),
+      ...lossesBehind(scene, broken.host),
+      ...failed.map((call) => callLink(scene, call, RANK.context)),
       ...elections.map((link) => ({ ...link, rank: Math.max(link.rank, RANK.context) })),
     ],
     // The innermost function is the hook itself.

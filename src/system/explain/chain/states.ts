@@ -82,7 +82,7 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
 }
 
 /** The losses that further runs have shown the failure to need, on the node itself if it has had any. */
-function lossesBehind(scene: Scene, host: number): Link[] {
+export function lossesBehind(scene: Scene, host: number): Link[] {
   const { run } = scene;
   const needed = neededFilesOf(run.finding) ?? [];
   const links = [host, ...scene.nodes].flatMap((node) => {
