@@ -43,7 +43,7 @@ class Running {
 describe('with Linux programs', () => {
   needs('gdb');
 
-  it('bad input is rejected with a remedy, and the JVM by name', TIME, async () => {
+  it('bad input is rejected with a remedy, and so is a `java` that is no JVM', TIME, async () => {
     const folder = projectFailingBy('db', { services: { db: IDLE, jvm: { command: ['./java', '999'] } }, ...CRASH });
     copyFileSync(program('sleep'), join(folder, 'java'));
     await failureIn(folder);
@@ -53,7 +53,7 @@ describe('with Linux programs', () => {
     for (const [words, problem] of [
       ['', /needs a host.*one of db, jvm/s],
       ['--node n9', /no such host/],
-      ['--node jvm', /jvm uses the JVM, which firedrill debug does not support/],
+      ['--node jvm', /no JVM runs on jvm/],
       ['--node db --from 1h', /after the end of the run/],
       ['--node db --program nap', /no such executable runs on db.*name one of sleep/s],
       ['--node db --port 1 -- -batch', /--port starts no gdb/],

@@ -5,10 +5,13 @@ import { defineSystem } from '../../../src/library/node.ts';
 import type { FaultPlan } from '../../../src/plan/plan.ts';
 import { sleepMistakes } from '../../../src/plan/sleeps.ts';
 import { MS } from '../../../src/sim/time.ts';
+import { sweep } from '../../support/sweep.ts';
 import { lineOf } from '../code/kit.ts';
 import { JDKS, type Jdk, javaFolder, toolOf } from './kit.ts';
 
 const root = javaFolder('Lease.java');
+/** It takes seconds to find out that a thread spins. */
+const SPIN = sweep([], ['spin']);
 const TIME = { timeout: 600_000 };
 /** The comment of its line, its function, its place, and what the program prints after a sleep there. */
 const PLACES = [
@@ -23,7 +26,7 @@ const systemFor = (jdk: Jdk): Promise<System> =>
   systemOf(
     defineSystem({
       root,
-      services: { db: { command: [toolOf(jdk), '-Xmx16m', '-cp', 'classes', 'org.acme.Lease'] } },
+      services: { db: { command: [toolOf(jdk), '-Xmx16m', '-cp', 'classes', 'org.acme.Lease', ...SPIN] } },
       faults: ['process.pause', 'thread.sleep'],
       durationMs: 1_800,
       finalRestart: false,
@@ -41,9 +44,9 @@ const sleeper = (label: string, params: FaultPlan['params']): FaultPlan => ({
 });
 
 async function run(system: System, faults: FaultPlan[]) {
-  const { result, records, subject } = await runHere(system, { ...system.draw(1), faults }, true);
+  const { result, records, subject, calls } = await runHere(system, { ...system.draw(1), faults }, true);
   const sleeps = records.flatMap(({ event }) => (event?.type === 'sleep' ? [event.stack![0]!] : []));
-  return { result, sleeps, logs: subject.evidence.logs(0).toSorted() };
+  return { result, sleeps, calls: calls!.results.rows, logs: subject.evidence.logs(0).toSorted() };
 }
 
 describe.each(JDKS)('in Java $release', (jdk) => {
@@ -62,11 +65,11 @@ describe.each(JDKS)('in Java $release', (jdk) => {
   });
 
   it('a fault that waits in vain leaves no trace in the calls of the program', TIME, async () => {
-    const [waiting, without] = [
-      await run(await system(), [sleeper('never', { function: 'unused' })]),
-      await run(await system(), [sleeper('never', { place: 'none' })]),
-    ];
-    expect([waiting.logs, waiting.result.traceHash]).toEqual([['no stall'], without.result.traceHash]);
+    const never = sleeper('never', { function: 'unused' });
+    const waiting = await run(await system(), [never]);
+    const without = await run(await system(), [{ ...never, trigger: { kind: 'at', atUs: 1_700 * MS } }]);
+    expect(waiting.logs).toEqual(['no stall']);
+    expect(waiting.calls).toEqual(without.calls);
   });
 
   it('a run chooses places, and its plan repeats them', TIME, async () => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { UserError } from '../../../plan/user-error.ts';
-import type { Wire } from '../../../programs/linux/debugging/gdb/packets.ts';
+import type { PolledWire } from '../../../programs/linux/debugging/jdwp/wire.ts';
 
 export const LOOPBACK = '127.0.0.1';
 /** The places in the memory that both threads share. */
@@ -46,9 +46,10 @@ const SOURCE = `
     child.on('error', () => post({ kind: 'exited', text: '127' }));
     child.on('exit', (code, signal) => child.stdio[3].end('\\n', () => post({ kind: 'exited', text: String(code ?? signal) })));
   }
-  port.on('message', ({ text, address, words, stdout }) => {
+  port.on('message', ({ text, address, words, stdout, hangsUp }) => {
     if (address) listen(address);
     else if (words) start(words, stdout);
+    else if (hangsUp) socket.end();
     else socket.write(text, 'latin1');
   });`;
 
@@ -57,7 +58,7 @@ interface News {
   readonly text?: string;
 }
 
-export class Client implements Wire {
+export class Client implements PolledWire {
   readonly online: Promise<unknown>;
   /** The exit code or the signal of the debugger, once it has ended. */
   ending: string | undefined;
@@ -67,6 +68,7 @@ export class Client implements Wire {
   private readonly stdout: number;
   private isStarted = false;
   private isConnected = false;
+  private received = 0;
   /** Ctrl-C reaches both processes, and is meant for the debugger. */
   private readonly ignoreInterrupt = (): void => {};
 
@@ -116,8 +118,17 @@ export class Client implements Wire {
     return undefined;
   }
 
+  hasNews(): boolean {
+    return Atomics.load(this.shared, POSTED) > this.received;
+  }
+
   write(text: string): void {
     if (this.isConnected) this.port.postMessage({ text });
+  }
+
+  /** A Java debugger ends only when its connection does. */
+  hangUp(): void {
+    if (this.isConnected) this.port.postMessage({ hangsUp: true });
   }
 
   /** Whether the client has asked for a stop since the last call. */
@@ -151,8 +162,11 @@ export class Client implements Wire {
       const news: News | undefined = receiveMessageOnPort(this.port)?.message;
       if (news?.kind === 'connected' || news?.kind === 'closed') this.isConnected = news.kind === 'connected';
       if (news?.kind === 'exited') this.ending = news.text;
-      if (news !== undefined) return news;
-      Atomics.wait(this.shared, POSTED, posted);
+      if (news === undefined) Atomics.wait(this.shared, POSTED, posted);
+      else {
+        this.received++;
+        return news;
+      }
     }
   }
 }

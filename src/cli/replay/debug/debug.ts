@@ -24,8 +24,9 @@ import { Client } from './client.ts';
 import { type Destination, type Failure, runWatched, timeText, toStep, toTime } from './failure.ts';
 import { GDB, GdbSession } from './gdb-session.ts';
 import { runInspected } from './inspector-session.ts';
+import { JavaSession } from './java-session.ts';
 import type { DebugOptions } from './options.ts';
-import { candidatesAmong, type Executable, noteExecutables } from './programs.ts';
+import { candidatesAmong, type Executable, noteExecutables, wantsJava } from './programs.ts';
 
 const [STDOUT, STDERR] = [1, 2];
 
@@ -64,7 +65,7 @@ export async function debug(options: DebugOptions, out: CommandOutput, engine: E
   const document = {
     bundle: path,
     node: failure.name,
-    debugger: executables ? 'gdb' : 'inspector',
+    debugger: !executables ? 'inspector' : wantsJava(executables, options.program) ? 'jdb' : 'gdb',
     fromUs: start.atUs,
     reproduced: differs.length === 0 && changes.length === 0,
     changedByDebugger: changes,
@@ -132,9 +133,10 @@ async function runWithDebugger(
   options: DebugOptions,
   out: CommandOutput,
 ): Promise<{ result: RunResult; hasChanged: boolean }> {
-  const { port, program, gdbArguments, json } = options;
-  const candidates = executables && candidatesAmong(executables, failure.name, program);
-  if (!candidates && (program !== undefined || gdbArguments.length > 0))
+  const { port, program, debuggerArguments, json } = options;
+  const isJava = executables !== undefined && wantsJava(executables, program);
+  const candidates = executables && !isJava ? candidatesAmong(executables, failure.name, program) : undefined;
+  if (!executables && (program !== undefined || debuggerArguments.length > 0))
     throw new UserError(
       `${failure.name} runs in Node, so it gets Node's inspector and not gdb`,
       'leave out --program and the words after --',
@@ -149,6 +151,7 @@ async function runWithDebugger(
   const client = new Client(json ? STDERR : STDOUT);
   try {
     await client.online;
+    if (isJava) return { result: await new JavaSession(failure, start, options, client, out).run(), hasChanged: false };
     if (!candidates) return { result: await runInspected(failure, start, port, client, out), hasChanged: false };
     const session = new GdbSession(failure, candidates, options, client, out);
     return { result: await session.run(start), hasChanged: session.course.hasChanged };

@@ -167,7 +167,7 @@ export class GdbSession implements Director {
   /** Returns whether a debugger is there. An error must not pass through the run, which would blame the system for it. */
   private connect({ process }: Thread, notice: string, { engine }: DebuggedRun): boolean {
     const { client, out } = this;
-    const { port, gdbArguments } = this.options;
+    const { port, debuggerArguments } = this.options;
     const executable = process.code.find(({ path }) => path === process.executable)!.real;
     this.file = fileOf(process);
     out.stderr(`${notice}\nThe debugger sees the program's memory, in which secrets are not masked.\n`);
@@ -182,7 +182,8 @@ export class GdbSession implements Director {
       // gdb prints a line for each file that it reads through the connection, and does so again at each restart.
       const sysroot = this.candidates.get(this.file)!.hasLocalLibraries ? ['-iex', 'set sysroot /'] : [];
       const gdb = [GDB, '-q', executable, ...sysroot, ...goSupportFor(executable)];
-      if (client.startConnected((socket) => [...gdb, '-ex', `target remote ${socket}`, ...gdbArguments])) return true;
+      if (client.startConnected((socket) => [...gdb, '-ex', `target remote ${socket}`, ...debuggerArguments]))
+        return true;
       throw new UserError(`gdb has ended with ${client.ending} before it connected`, 'check the words after --');
     } catch (error) {
       if (!isUserError(error)) throw error;

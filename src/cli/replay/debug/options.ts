@@ -9,6 +9,6 @@ export interface DebugOptions {
   readonly port: number | undefined;
   /** True runs only the programs of the pack, and false only those of this machine. */
   readonly pack?: boolean;
-  readonly gdbArguments: readonly string[];
+  readonly debuggerArguments: readonly string[];
   readonly json: boolean;
 }

@@ -41,6 +41,15 @@ export function noteExecutables(engine: Engine, node: number, executables: Map<s
   };
 }
 
+const isJava = ({ names }: Executable): boolean => names.includes('java');
+
+/** A node with a JVM gets a Java debugger, unless the user has chosen another of its executables. */
+export function wantsJava(executables: ReadonlyMap<string, Executable>, wanted: string | undefined): boolean {
+  return [...executables.values()].some(
+    (each) => isJava(each) && (wanted === undefined || each.names.includes(posix.basename(wanted))),
+  );
+}
+
 /** The files that may be the node's server. Those with symbols go before the tools that a start script calls. */
 export function candidatesAmong(
   executables: ReadonlyMap<string, Executable>,
@@ -56,11 +65,6 @@ export function candidatesAmong(
     throw new UserError(
       `--program ${wanted}: no such executable runs on ${node}`,
       `name one of ${[...new Set(all.map(({ names }) => names[0]))].join(', ')}`,
-    );
-  if ((wanted === undefined ? all : all.filter(test)).some(({ names }) => names.includes('java')))
-    throw new UserError(
-      `${node} uses the JVM, which firedrill debug does not support`,
-      'a Java debugger needs threads and sockets inside the program, which would change the run; use replay with --logs, --strace or --exec',
     );
   return new Map([...executables].filter(([, each]) => test(each)));
 }

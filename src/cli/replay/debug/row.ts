@@ -19,20 +19,20 @@ export const DEBUG: Row<{ readonly name: 'debug'; readonly options: DebugOptions
   ],
   examples: [
     ['$0 debug --node n2', 'the newest failure, with gdb on n2'],
-    ["$0 debug aa6d6e0d --node n2 --from 1.5s -- -ex 'break append'", 'the words after -- go to gdb'],
+    ["$0 debug aa6d6e0d --node n2 --from 1.5s -- -ex 'break append'", 'the words after -- go to the debugger'],
     ['$0 debug --node n2 --port 1234', 'wait for an editor'],
   ],
   notes: [
-    "Linux programs get gdb, and Node programs and models get Node's inspector. The whole cluster waits while the node is",
+    "Linux programs get gdb, a JVM gets jdb, and Node programs and models get Node's inspector. The whole cluster waits while the node is",
     'stopped, and the run keeps its hash. The exit code is 0 if it has, and 3 if not. docs/guides/debugging.md is the guide.',
   ].join(' '),
   read: (values) => ({ name: 'debug', options: readDebug(values) }),
 };
 
 function readDebug(values: Record<string, unknown>): DebugOptions {
-  const [port, gdbArguments] = [text(values, 'port'), list(values, '_').slice(1)];
-  if (port !== undefined && gdbArguments.length > 0)
-    throw new UserError('--port starts no gdb, so the words after -- would be lost', 'leave out one of them');
+  const [port, debuggerArguments] = [text(values, 'port'), list(values, '_').slice(1)];
+  if (port !== undefined && debuggerArguments.length > 0)
+    throw new UserError('--port starts no gdb or jdb, so the words after -- would be lost', 'leave out one of them');
   return {
     bundle: text(values, 'bundle') ?? '',
     node: readNode(text(values, 'node')),
@@ -40,7 +40,7 @@ function readDebug(values: Record<string, unknown>): DebugOptions {
     program: text(values, 'program'),
     port: port === undefined ? undefined : readInteger('--port', port, 0, 65_535),
     ...((isSet(values, 'pack') || isSet(values, 'no-pack')) && { pack: isSet(values, 'pack') }),
-    gdbArguments,
+    debuggerArguments,
     json: isSet(values, 'json'),
   };
 }

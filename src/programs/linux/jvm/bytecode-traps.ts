@@ -16,7 +16,16 @@ import type { Thread } from '../tasks/tasks.ts';
 import { FILTER_AT } from '../tracing/space.ts';
 import { REGISTER } from '../tracing/tracee.ts';
 import type { JavaClass } from './classes.ts';
-import { FILTER_BYTES, filterCode, HOME_SLOTS, lowestFrameOf, SET_SLOTS, setOf, TABLE_COPY_AT } from './filter-code.ts';
+import {
+  FILTER_BYTES,
+  filterCode,
+  HOME_SLOTS,
+  lowestFrameOf,
+  SET_SLOTS,
+  setOf,
+  TABLE_COPY_AT,
+  tableCopy,
+} from './filter-code.ts';
 import { SLOT } from './frames.ts';
 import { Interpreter, TABLE_BYTES } from './interpreter.ts';
 import type { Jvm } from './jvm.ts';
@@ -37,7 +46,6 @@ class Filter {
   readonly interpreter: Interpreter;
   readonly traps: readonly number[];
   private readonly vm: Vm;
-  private readonly entries: readonly number[];
   private readonly original: Buffer;
   private readonly users = new Set<object>();
 
@@ -45,15 +53,14 @@ class Filter {
     this.vm = vm;
     this.interpreter = new Interpreter(vm, code);
     const { tables } = this.interpreter;
-    const { bytes, entries, traps } = filterCode(tables);
-    this.entries = entries;
+    const { bytes, traps } = filterCode();
     this.traps = traps;
     this.original = vm.bytes(tables[0], TABLE_BYTES);
     const [rights, flags] = [PROT.READ | PROT.WRITE | PROT.EXEC, MAP.PRIVATE | MAP.ANONYMOUS | MAP.FIXED];
     if (vm.tracee.perform('mmap', FILTER_AT, FILTER_BYTES, rights, flags, -1, 0) !== FILTER_AT)
       throw new LimitReached('could not get real memory for the traps in its Java code');
     write(vm, FILTER_AT, bytes);
-    write(vm, TABLE_COPY_AT, this.original);
+    write(vm, TABLE_COPY_AT, tableCopy(this.original, tables[0]));
   }
 
   /** The filter makes the interpreter slower, so it is in the tables only while it has a user. */
@@ -62,8 +69,7 @@ class Filter {
     if (isUsed) this.users.add(user);
     else this.users.delete(user);
     if (wasUsed === this.users.size > 0) return;
-    for (const [index, table] of this.interpreter.tables.entries())
-      write(this.vm, table, wasUsed ? this.original : Buffer.alloc(TABLE_BYTES, longBytes(this.entries[index]!)));
+    for (const table of this.interpreter.tables) write(this.vm, table, wasUsed ? this.original : filterCode().table);
   }
 }
 
@@ -105,6 +111,11 @@ export class BytecodeTraps {
     this.add(cache);
     this.jvm.refresh();
     return classes.methodAt(vm.long(frame + SLOT.method)).holder;
+  }
+
+  /** For a thread at the trap: where it lets a garbage collection happen, and then comes to the trap again. */
+  detourOf({ tracee }: Thread): number {
+    return this.interpreter.safepointEntry(tracee.get(REGISTER.r10) - TABLE_COPY_AT);
   }
 
   add(address: number): void {

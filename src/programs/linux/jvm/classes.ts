@@ -1,4 +1,5 @@
 /** Reads the classes and methods that a JVM has loaded. */
+import { ifReadable } from './tables.ts';
 import type { Vm } from './vm.ts';
 
 /** The flags of classes, methods and fields, as in a class file. */
@@ -71,6 +72,39 @@ export class Classes {
   methodsOf({ address, pool }: JavaClass): JavaMethod[] {
     const { vm } = this;
     return pool === 0 ? [] : vm.pointers(vm.follow(address, 'InstanceKlass._methods')).map((at) => this.methodAt(at));
+  }
+
+  flagsOf({ address }: JavaClass): number {
+    return this.vm.u16(address + this.vm.tables.of('Klass._access_flags'));
+  }
+
+  /** The class itself comes first. */
+  withSuperclasses(first: JavaClass): JavaClass[] {
+    const above = this.vm.follow(first.address, 'Klass._super');
+    return [first, ...(above === 0 ? [] : this.withSuperclasses(this.classAt(above)))];
+  }
+
+  /** Those that the class itself names. */
+  interfacesOf({ address, pool }: JavaClass): JavaClass[] {
+    const { vm } = this;
+    const addresses = pool === 0 ? [] : vm.pointers(vm.follow(address, 'InstanceKlass._local_interfaces'));
+    return addresses.map((each) => this.classAt(each));
+  }
+
+  /** All classes that are ready to run, and those of arrays. */
+  linked(): JavaClass[] {
+    const { vm } = this;
+    const isLinked = ({ address, pool }: JavaClass): boolean =>
+      pool === 0 || vm.u8(address + vm.tables.of('InstanceKlass._init_state')) >= vm.tables.of('InstanceKlass::linked');
+    const found: JavaClass[] = [];
+    const first = vm.long(vm.static('ClassLoaderDataGraph._head'));
+    for (let loader = first; loader !== 0; loader = vm.follow(loader, 'ClassLoaderData._next'))
+      for (let at = vm.follow(loader, 'ClassLoaderData._klasses'); at !== 0; at = vm.follow(at, 'Klass._next_link')) {
+        // A class that is being parsed has no constants yet.
+        const each = ifReadable(() => this.classAt(at));
+        if (each !== undefined && isLinked(each)) found.push(each);
+      }
+    return found;
   }
 
   /** The address of an entry of a constant pool. */

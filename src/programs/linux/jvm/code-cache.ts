@@ -1,7 +1,7 @@
 /** Finds the generated code around an address, and the Java frames for which a call in compiled code stands. */
 import { readLong } from '../struct.ts';
 import { ACCESS, type Classes, type JavaMethod } from './classes.ts';
-import { UnreadableJvm } from './tables.ts';
+import { ifReadable, UnreadableJvm } from './tables.ts';
 import type { Vm } from './vm.ts';
 
 /** The mark of a free segment in the map of a heap. */
@@ -16,6 +16,7 @@ export interface Scope {
 
 /** The machine code of one method, which HotSpot calls an nmethod. */
 export interface Compiled {
+  readonly address: number;
   readonly id: number;
   readonly methodAt: number;
   /** A frame whose code was thrown away returns to one of these, and has its true address at `originalPcAt`. */
@@ -24,7 +25,9 @@ export interface Compiled {
   /** By the return address of a call: where its innermost scope begins. */
   readonly calls: ReadonlyMap<number, number>;
   readonly scopes: Buffer;
+  /** Where it has the addresses of the methods and classes that it refers to. */
   readonly metadataAt: number;
+  readonly metadataEnd: number;
 }
 
 export interface Blob {
@@ -110,6 +113,38 @@ export class CodeCache {
     throw new UnreadableJvm('a compiled frame is at no known call');
   }
 
+  /** The addresses of the method and of those that it may have inlined, among others. */
+  methodsIn({ methodAt, metadataAt, metadataEnd }: Compiled): number[] {
+    return [methodAt, ...this.vm.longs(metadataAt, (metadataEnd - metadataAt) >> 3)];
+  }
+
+  stillHas({ address, id }: Compiled): boolean {
+    return this.vm.int(address + this.vm.tables.of('nmethod._compile_id')) === id;
+  }
+
+  /** The compiled methods that `seen` does not have yet. It gets their ids, by their addresses. */
+  newMethods(seen: Map<number, number>): Compiled[] {
+    const { vm } = this;
+    const { tables } = vm;
+    const [usedAt, headerBytes] = [tables.of('HeapBlock::Header._used'), tables.of('HeapBlock')];
+    const [idAt, stateAt] = [tables.of('nmethod._compile_id'), tables.of('nmethod._state')];
+    const found: Compiled[] = [];
+    for (const { from, space, segmentBytes } of this.heaps) {
+      const heap = vm.bytes(from, vm.follow(space, 'VirtualSpace._high') - from);
+      const end = heap.length - headerBytes - tables.of('nmethod');
+      for (let block = 0; block < end && heap.readInt32LE(block) > 0; block += heap.readInt32LE(block) * segmentBytes) {
+        const at = block + headerBytes;
+        const id = heap.readInt32LE(at + idAt);
+        // The state is negative while a compiler installs the code.
+        if (!heap[block + usedAt] || seen.get(from + at) === id || heap.readInt8(at + stateAt) < 0) continue;
+        const blob = ifReadable(() => this.blobFrom(from + at));
+        if (blob !== undefined) seen.set(from + at, id);
+        if (blob?.compiled !== undefined) found.push(blob.compiled);
+      }
+    }
+    return found;
+  }
+
   private blobFrom(address: number): Blob {
     const { vm } = this;
     const known = this.blobs.get(address);
@@ -125,7 +160,7 @@ export class CodeCache {
   private isCurrent(address: number, { name, compiled }: Blob): boolean {
     const { vm } = this;
     if (compiled === undefined) return vm.text(vm.follow(address, 'CodeBlob._name')) === name;
-    return vm.int(address + vm.tables.of('nmethod._compile_id')) === compiled.id;
+    return this.stillHas(compiled);
   }
 
   private readCompiled(address: number): Compiled {
@@ -145,11 +180,12 @@ export class CodeCache {
       if (scope !== 0) calls.set(codeAt + rows.readInt32LE(at + pcAt), scope);
     }
     const scopes = vm.bytes(scopesAt, calls.size === 0 ? 0 : scopesEnd - scopesAt);
-    return { ...rest, id: int('nmethod._compile_id'), originalPcAt: int('nmethod._orig_pc_offset'), calls, scopes };
+    const [id, originalPcAt] = [int('nmethod._compile_id'), int('nmethod._orig_pc_offset')];
+    return { ...rest, address, id, originalPcAt, calls, scopes };
   }
 }
 
-type Parts = Pick<Compiled, 'methodAt' | 'handlers' | 'metadataAt'> &
+type Parts = Pick<Compiled, 'methodAt' | 'handlers' | 'metadataAt' | 'metadataEnd'> &
   Readonly<Record<'codeAt' | 'callsAt' | 'callsEnd' | 'scopesAt' | 'scopesEnd', number>>;
 type Field = (name: string) => number;
 
@@ -160,6 +196,7 @@ function partsWithin(address: number, int: Field, long: Field): Parts {
     methodAt: long('CompiledMethod._method'),
     handlers: [long('CompiledMethod._deopt_handler_begin'), long('CompiledMethod._deopt_mh_handler_begin')],
     metadataAt: address + int('nmethod._metadata_offset'),
+    metadataEnd: long('CompiledMethod._scopes_data_begin'),
     codeAt: long('CodeBlob._code_begin'),
     callsAt,
     callsEnd: address + int('nmethod._dependencies_offset'),
@@ -176,6 +213,7 @@ function partsApart(address: number, int: Field, long: Field): Parts {
     methodAt: long('nmethod._method'),
     handlers: [address + int('nmethod._deopt_handler_offset'), address + int('nmethod._deopt_mh_handler_offset')],
     metadataAt: long('CodeBlob._mutable_data') + int('CodeBlob._relocation_size'),
+    metadataEnd: long('CodeBlob._mutable_data') + int('CodeBlob._mutable_data_size'),
     codeAt: address + int('CodeBlob._code_offset'),
     callsAt: data + int('nmethod._scopes_pcs_offset'),
     callsEnd: scopesAt,

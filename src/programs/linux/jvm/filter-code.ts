@@ -1,21 +1,22 @@
 /** The machine code of the filter that bytecode-traps.ts describes, and the layout of its memory. */
 import { longBytes, PAGE_BYTES } from '../abi.ts';
-import { FILTER_AT } from '../tracing/space.ts';
+import { FILTER_AT, FILTER_CODE_BYTES } from '../tracing/space.ts';
 import { SLOT } from './frames.ts';
-import { type Interpreter, TABLE_BYTES } from './interpreter.ts';
+import { ROW_BYTES, TABLE_BYTES } from './interpreter.ts';
 
 /** A set of addresses is a hash table. An address begins its search at its lower 16 bits, and no search wraps around. */
 export const [HOME_SLOTS, SET_SLOTS] = [1 << 16, (1 << 16) + (1 << 14)];
 export const STAGES = 2;
 
 /** The variables have a page of their own, because a write near running code is very slow. */
-const VARIABLES_AT = FILTER_AT + PAGE_BYTES;
+const VARIABLES_AT = FILTER_AT + FILTER_CODE_BYTES;
 const SAVED_RCX = VARIABLES_AT;
 const SAVED_R11 = VARIABLES_AT + 8;
 const SCRATCH = VARIABLES_AT + 16;
 const LOWEST_FRAMES = VARIABLES_AT + 24;
-export const TABLE_COPY_AT = FILTER_AT + 2 * PAGE_BYTES;
-const SETS_AT = TABLE_COPY_AT + TABLE_BYTES;
+/** The interpreter's table as it was, followed by the address of the row of each of its entries. */
+export const TABLE_COPY_AT = VARIABLES_AT + PAGE_BYTES;
+const SETS_AT = TABLE_COPY_AT + 2 * TABLE_BYTES;
 export const FILTER_BYTES = SETS_AT + STAGES * 8 * SET_SLOTS - FILTER_AT;
 
 export const setOf = (stage: number): number => SETS_AT + stage * 8 * SET_SLOTS;
@@ -107,31 +108,48 @@ function addStage(code: Assembler, stage: number): void {
 
 export interface FilterCode {
   readonly bytes: Buffer;
-  /** Where the active and the normal table of the interpreter must lead. */
-  readonly entries: readonly number[];
+  /** What the interpreter's tables must have for the filter to run. */
+  readonly table: Buffer;
   /** By stage, the address of a `nop` that a thread passes only if it is to be trapped. */
   readonly traps: readonly number[];
 }
 
-/** The interpreter jumps here with the row of its table in r10, the bytecode in rbx, and its address in r13. */
-export function filterCode([active, normal]: Interpreter['tables']): FilterCode {
+const OFFSETS = Array.from({ length: TABLE_BYTES / 8 }, (_, index) => 8 * index);
+
+/** What belongs at TABLE_COPY_AT, for a table at this address. */
+export function tableCopy(table: Buffer, address: number): Buffer {
+  return Buffer.concat([table, ...OFFSETS.map((offset) => longBytes(address + offset - (offset % ROW_BYTES)))]);
+}
+
+/**
+ * Each entry of the table leads to a stub that puts the address of its copy into r10. The interpreter usually comes with
+ * the row in r10 and the bytecode in rbx, but not on its way to the handler of an exception.
+ */
+function assemble(): FilterCode {
   const code = new Assembler();
   const stages = Array.from({ length: STAGES }, (_, stage) => stage);
-  code.label('normal');
-  code.add(`4d8d92${longBytes(active - normal).toString('hex', 0, 4)}`); // lea r10, [r10 + DISTANCE]
-  code.label('active');
+  code.label('filter');
   save(code);
   for (const stage of stages) addStage(code, stage);
-  code.add(`49bb${longBytes(TABLE_COPY_AT - active).toString('hex')}`); // mov r11, DISTANCE
-  code.add('4f8d1c13'); // lea r11, [r11 + r10]
-  code.add('4d8b1cdb'); // mov r11, [r11 + 8 * rbx]
+  code.add('4d8b1a'); // mov r11, [r10]
   code.add('4c891d', SCRATCH); // mov [SCRATCH], r11
+  code.add(`4d8b92${longBytes(TABLE_BYTES).toString('hex', 0, 4)}`); // mov r10, [r10 + TABLE_BYTES]
   restore(code);
   code.add('ff25', SCRATCH); // jmp [SCRATCH]
+  for (const offset of OFFSETS) {
+    code.label(`stub ${offset}`);
+    code.add('4c8d15', TABLE_COPY_AT + offset); // lea r10, [COPY]
+    code.add('e9', 'filter'); // jmp FILTER
+  }
   const addressOf = (label: string): number => code.labels.get(label)!;
   return {
     bytes: code.finish(),
-    entries: ['active', 'normal'].map(addressOf),
+    table: Buffer.concat(OFFSETS.map((offset) => longBytes(addressOf(`stub ${offset}`)))),
     traps: stages.map((stage) => addressOf(`trap ${stage}`)),
   };
 }
+
+let known: FilterCode | undefined;
+
+/** It is the same for every JVM. */
+export const filterCode = (): FilterCode => (known ??= assemble());

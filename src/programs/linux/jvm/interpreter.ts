@@ -6,7 +6,7 @@ import type { Vm } from './vm.ts';
 
 /** A table has a row for each type that the top operand can have in a register. The last row is for none. */
 const [STATES, OBJECT_STATE, NO_OPERAND_STATE] = [10, 8, 9];
-const ROW_BYTES = 8 * 256;
+export const ROW_BYTES = 8 * 256;
 export const TABLE_BYTES = STATES * ROW_BYTES;
 
 /** `mov r10, ROW` and `jmp [r10 + 8 * rbx]` end every bytecode. */
@@ -52,11 +52,10 @@ export class Interpreter {
   }
 
   /**
-   * The code that lets a pending garbage collection happen, and then begins the same bytecode again. `row` is the one of
-   * the active table that the thread was about to use. Without it, all operands must be on the stack.
+   * The code that lets a pending garbage collection happen, and then begins the same bytecode again. `offset` is that of the
+   * entry of a table which the thread was about to use. Without it, all operands must be on the stack.
    */
-  safepointEntry(row?: number): number {
-    const offset = row === undefined ? NO_OPERAND_STATE * ROW_BYTES : row - this.tables[0];
+  safepointEntry(offset = NO_OPERAND_STATE * ROW_BYTES): number {
     return this.vm.long(this.safepointTable + offset);
   }
 

@@ -102,7 +102,7 @@ function open(process: Process, library: CodeMapping): Jvm | string | undefined 
 }
 
 /** Undefined for another program, and for a JVM that is still starting. A text says why a JVM cannot be read. */
-function jvmOrObstacleOf(process: Process): Jvm | string | undefined {
+export function jvmOrObstacleOf(process: Process): Jvm | string | undefined {
   const library = libraryOf(process);
   // The library has filled its tables before the JVM gets a thread of its own. The child of a fork has only one.
   if (library === undefined || process.threads.size <= THREADS_WHEN_READY) return undefined;

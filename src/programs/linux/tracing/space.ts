@@ -4,9 +4,10 @@ import type { RealThread } from './real-thread.ts';
 export const MAPPINGS_TOP = 0x7fff_f7ff_f000;
 /** Kernels differ in how many pages of their own they put below that. So the rest of this range is filled. */
 export const KERNEL_PAGES_AT = 0x7fff_f7e0_0000;
-/** A part of that filling may get the code that filters the bytecodes of a JVM (jvm/bytecode-traps.ts). It takes one page. */
+/** A part of that filling may get the code that filters the bytecodes of a JVM (jvm/bytecode-traps.ts). */
 export const FILTER_AT = KERNEL_PAGES_AT + 0x1_0000;
-export const isInFilter = (address: number): boolean => address >= FILTER_AT && address < FILTER_AT + 0x1000;
+export const FILTER_CODE_BYTES = 0x8000;
+export const isInFilter = (address: number): boolean => address >= FILTER_AT && address < FILTER_AT + FILTER_CODE_BYTES;
 export const [STACK_TOP, STACK_BYTES] = [0x7fff_ffff_f000, 8 << 20];
 /** A JVM asks about the processor in the first code that it generates, and has done so after a fraction of these. */
 const CHANGES_MAX = 256;

@@ -148,7 +148,7 @@ export class WatchedJvm {
     thread.nextHoldNs = () => {
       thread.nextHoldNs = undefined;
       thread.isAtBreakpoint = false;
-      tracee.set(REGISTER.rip, this.traps.interpreter.safepointEntry(tracee.get(REGISTER.r10)));
+      tracee.set(REGISTER.rip, this.traps.detourOf(thread));
       return 0;
     };
     return ns;
