@@ -12,7 +12,7 @@ const TAG = { class: 1, interface: 2, array: 3 };
 /** The id of a method or a field has that of its class, and its own number in these lower bits. */
 const MEMBERS_MAX = 2 ** 17;
 
-export interface MethodOfType extends Pick<JavaMethod, 'name' | 'signature' | 'flags' | 'codeBytes' | 'lines'> {
+interface MethodOfType extends Pick<JavaMethod, 'name' | 'signature' | 'flags' | 'codeBytes' | 'lines'> {
   readonly argumentSlots: number;
   readonly variables: readonly Variable[] | undefined;
 }
