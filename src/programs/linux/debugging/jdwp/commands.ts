@@ -11,6 +11,8 @@ import { byte, type Command, type Data, id, int, joined, list, refuse, text } fr
 /** Newer versions of the protocol add virtual threads, which are shown here as the threads that carry them. */
 const PROTOCOL_VERSION = 17;
 const [OLD_CAPABILITIES, CAPABILITIES] = [7, 32];
+/** The only capability that is given. The debug server of VS Code does not attach without it. */
+const REPORTS_DEATH = 13;
 const ID_BYTES = 8;
 /** A class is verified, prepared and initialised. */
 const READY = 7;
@@ -144,7 +146,7 @@ const OF_MACHINE: Readonly<Record<string, Handler>> = {
   '1.14': nothing,
   '1.15': nothing,
   '1.16': nothing,
-  '1.17': () => Buffer.alloc(CAPABILITIES),
+  '1.17': () => Buffer.alloc(CAPABILITIES).fill(1, REPORTS_DEATH, REPORTS_DEATH + 1),
   '1.20': allClasses(NO_GENERIC),
 };
 
