@@ -1,4 +1,7 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
 import { runHere, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
 import { ACCESS, lineAt } from '../../../src/programs/linux/jvm/classes.ts';
@@ -11,10 +14,11 @@ import { JavaStacks } from '../../../src/system/code/java/java-stacks.ts';
 import { OwnClasses } from '../../../src/system/code/java/own-classes.ts';
 import type { SystemDefinition } from '../../../src/system/definition/programs.ts';
 import { REPETITION, sweep } from '../../support/sweep.ts';
-import { lineOf } from '../code/kit.ts';
+import { FIXTURES, lineOf } from '../code/kit.ts';
+import { lightKvStore } from '../kv-store.ts';
 import { JDKS, javaFolder, toolOf } from './kit.ts';
 
-const root = javaFolder('Truth.java', 'Snapshots.java', 'Files.java');
+const root = javaFolder('Truth.java', 'Snapshots.java', 'Files.java', 'Rewriter.java');
 const TIME = { timeout: 600_000 };
 const HIDDEN_FRAMES = ['-XX:+UnlockDiagnosticVMOptions', '-XX:+ShowHiddenFrames'];
 const COMPILERS = {
@@ -139,6 +143,43 @@ describe('the methods of a store', () => {
     expect(run.result.facts!.caveats).toMatchObject([{ sentence: expect.stringContaining('because it is Java 99') }]);
     expect(wordsOf(run)).toEqual(['write of snapshot.*, after the open of snapshot.*']);
   });
+});
+
+it('a failure that was accepted by a site without methods stays accepted', TIME, async () => {
+  execFileSync('cc', ['-w', '-o', join(root, 'adapter'), join(FIXTURES, 'c/kv-adapter.c')]);
+  const store = lightKvStore(root, '');
+  const system = await systemOf(
+    defineSystem({
+      ...store,
+      services: { n1: { command: [toolOf(JDKS[0]!), '-Xmx32m', '-cp', 'classes', 'Rewriter'] } },
+      workload: { ...store.workload, everyMs: 50 },
+      faults: ['process.crash'],
+      finalRestart: false,
+    }),
+  );
+  const drawn = system.draw(1);
+  const failureWith = async (javaSites: number) => {
+    const settings = { ...drawn.settings, javaSites };
+    const { facts } = (await runHere(system, { ...drawn, settings, faults: [] }, false)).result;
+    const site = facts!.sites!.find(({ words }) => words.startsWith('write'))!.id;
+    const crash = {
+      label: 'crash',
+      kind: 'process.crash-in-call',
+      trigger: { kind: 'at', atUs: 0 },
+      target: { kind: 'hosts', hosts: [0] },
+      durationUs: 0,
+      params: { site, nth: 3 },
+    } as const;
+    const { result } = await runHere(system, { ...drawn, settings, faults: [crash] }, false);
+    return failuresOf(system, result)[0]!;
+  };
+  const [before, now] = [await failureWith(0), await failureWith(1)];
+  expect([before.key.needs, now.key.needs]).toEqual([
+    ['a crash at the write of store, after the open of store'],
+    ['a crash at the write of store in Rewriter.save < answer < serve'],
+  ]);
+  expect(waives(before.key, now)).toBe(true);
+  expect(waives({ ...before.key, needs: ['a crash at the write of store, after the fsync of store'] }, now)).toBe(false);
 });
 
 describe('the own classes', () => {
