@@ -19,7 +19,7 @@ import type { Image } from '../../programs/node/realm/image.ts';
 import type { Definition } from '../definition/definition.ts';
 import { calleesIn, callersIn } from './callees.ts';
 import { classesOf } from './jacoco.ts';
-import { withJavaPlaces } from './java/class-path.ts';
+import { noteJvmOf, withJavaPlaces } from './java/class-path.ts';
 import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
 const LIBRARY = /\.so[.\d]*$/;
@@ -166,11 +166,14 @@ export function binariesFor(
   { services, strikes = [] }: Definition<unknown>,
   hosts: readonly (readonly { readonly image: Image; readonly upgrade: Image | null }[])[],
   hasRun: boolean,
+  mainClasses: Readonly<Record<number, string>> = {},
 ): () => UserBinary[] {
   const names = Object.keys(services);
   const images = names.map((_, host) =>
     hosts[host]!.flatMap(({ image, upgrade }) => (upgrade ? [image, upgrade] : [image])),
   );
+  for (const [host, main] of Object.entries(mainClasses))
+    for (const program of images[Number(host)]!.flatMap(({ commands }) => commands ?? [])) noteJvmOf(program, main);
   // Without a first run it is unknown what a script starts. Another process has checked the names then.
   for (const { call, host } of hasRun ? strikes : []) {
     const [mistake] = call === undefined ? [] : callMistakes(call, binariesOf(images[names.indexOf(host)]!));

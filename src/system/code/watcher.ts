@@ -8,6 +8,7 @@ import { watchCoverage } from './coverage.ts';
 import { Failpoints } from './failpoints.ts';
 import { Holds } from './holds.ts';
 import { watchJacoco } from './jacoco.ts';
+import { ownClassesOf } from './java/own-classes.ts';
 import { type OwnBinary, ownBinaryIn } from './own-binary.ts';
 import { Sleeps } from './sleeps/sleeps.ts';
 import { Stacks } from './stacks.ts';
@@ -17,8 +18,8 @@ export class CodeWatcher {
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
   readonly sleeps: Sleeps;
-  /** Whether a service has started a JVM whose stacks can be read. */
-  hasJvm = false;
+  /** By service, the main class of its latest JVM that can be read, or ''. A script often runs a tool before its server. */
+  readonly mainClasses: Record<number, string> = {};
   onOwnCode: ((host: number, thread: Thread, code: CodeMapping, own: OwnBinary) => void) | undefined;
   onHost: ((host: number, linux: LinuxHost) => void) | undefined;
   onEnd: (() => void) | undefined;
@@ -46,7 +47,7 @@ export class CodeWatcher {
     host.crashStack = () => (host.running?.hasEnded === false ? this.stacks.crashStackOf(host.running) : []);
     if (id >= this.engine.plan.cluster.replicaCount) return;
     host.onCode.push((thread, code) => this.onCode(id, thread, code));
-    host.onThread.push((thread) => this.onThread(thread));
+    host.onThread.push((thread) => this.onThread(id, thread));
   }
 
   /** The thread that is making this call. Undefined for a Node program, and for a request of io_uring. */
@@ -87,10 +88,10 @@ export class CodeWatcher {
   }
 
   /** A JVM starts several threads between the moment at which it can be read and the user's first code. */
-  private onThread({ process }: Thread): void {
+  private onThread(host: number, { process }: Thread): void {
     const jvm = jvmOf(process);
     if (jvm === undefined) return;
-    this.hasJvm = true;
+    this.mainClasses[host] = ownClassesOf(process).main ?? '';
     this.sleeps.onJvm(jvm);
   }
 

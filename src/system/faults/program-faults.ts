@@ -62,8 +62,8 @@ export class ProgramFaults implements Conditions, ProgramHosts {
     return exposed;
   }
 
-  get hasJvm(): boolean {
-    return this.code.hasJvm;
+  get mainClasses(): Readonly<Record<number, string>> {
+    return this.code.mainClasses;
   }
 
   /** The plan with the crash points, sleeps and message points that its run has chosen. */

@@ -65,9 +65,10 @@ export class CrashPlans {
 
   /** Lets a run count the crash points that it passes, and says how it names their sites and those of its messages. */
   readonly counting: Step = (plan) => {
+    const hasJvm = Object.keys(this.ground.baseline.mainClasses ?? {}).length > 0;
     const settings = {
       ...(this.areWanted && { [POINTS_FROM]: this.fromUs(plan), [INLINED_SITES]: 1 }),
-      ...(this.ground.baseline.hasJvm && { [JAVA_SITES]: 1 }),
+      ...(hasJvm && { [JAVA_SITES]: 1 }),
     };
     if (plan.faults.length === 0 || Object.keys(settings).length === 0) return plan;
     return { ...plan, settings: { ...plan.settings, ...settings } };

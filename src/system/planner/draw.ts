@@ -35,8 +35,8 @@ export interface Baseline {
   readonly calls?: { readonly starts: number; readonly work: number } | undefined;
   /** The services with a Go program whose cores the definition leaves open. */
   readonly goHosts?: readonly number[];
-  /** Whether a service runs on a JVM whose stacks can be read. */
-  readonly hasJvm?: boolean;
+  /** For the services with a JVM that can be read: its main class, or '' if that is unknown. */
+  readonly mainClasses?: Readonly<Record<number, string>>;
   /** For the faults of Node programs, the hosts on which each found something to hit. Absent for other systems. */
   readonly exposed?: Readonly<Record<string, readonly number[]>>;
 }

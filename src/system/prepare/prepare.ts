@@ -149,7 +149,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
       scope: scopeOf(definition, learned.baseline.exposed, learned.reported),
-      binaries: binariesFor(definition, hosts, system.firstRun !== undefined),
+      binaries: binariesFor(definition, hosts, system.firstRun !== undefined, learned.baseline.mainClasses),
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: {
         ...system.settings,

@@ -7,7 +7,7 @@ import type { PlaceName, UserBinary } from '../../../plan/own-code.ts';
 import { ClassFile } from '../../../programs/linux/jvm/class-file.ts';
 import type { Commands } from '../../../programs/linux/surroundings.ts';
 import { placesIn } from './java-places.ts';
-import { type OwnClasses, ownClassesOfProgram } from './own-classes.ts';
+import { OwnClasses } from './own-classes.ts';
 
 const ENDING = '.class';
 /** Spring Boot and JAR files for several releases have their classes below these folders. */
@@ -49,14 +49,21 @@ function placesAmong(members: readonly Member[], own: OwnClasses): PlaceName[] {
   });
 }
 
+const ofPrograms = new WeakMap<Commands, OwnClasses>();
+
+/** The run without faults shows the main class, which is '' if it is unknown. That run may have been made by another process. */
+export function noteJvmOf(program: Commands, main: string): void {
+  ofPrograms.set(program, new OwnClasses(main || undefined, program.code()[0]?.packages));
+}
+
 /** By the own classes and the files of a JVM. */
 const known = new Map<string, readonly PlaceName[]>();
 
 function placesOf(programs: readonly Commands[]): PlaceName[] {
-  const started = programs.filter(({ opened }) => ownClassesOfProgram(opened) !== undefined);
-  const byOwn = Map.groupBy(started, ({ opened }) => ownClassesOfProgram(opened)!.key);
+  const started = programs.filter((program) => ofPrograms.has(program));
+  const byOwn = Map.groupBy(started, (program) => ofPrograms.get(program)!.key);
   return [...byOwn.values()].flatMap((alike) => {
-    const own = ownClassesOfProgram(alike[0]!.opened)!;
+    const own = ofPrograms.get(alike[0]!)!;
     const files = [...new Set(alike.flatMap(({ opened }) => [...opened.values()]))];
     const key = JSON.stringify([own.key, files.map((file) => [file, attempt(() => statSync(file).ctimeMs, 0)])]);
     if (!known.has(key)) known.set(key, placesAmong(membersOf(files), own));

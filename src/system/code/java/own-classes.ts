@@ -1,5 +1,4 @@
 /** Which classes of a JVM are the user's own: those in the project of its main class, and those of its `packages`. */
-import type { Commands } from '../../../programs/linux/surroundings.ts';
 import type { Process } from '../../../programs/linux/tasks/tasks.ts';
 
 /** A reversed domain, with the project where many share that domain; or else the first name of a package. */
@@ -16,7 +15,7 @@ export type Origin = 'own' | 'library' | 'plumbing' | 'runtime';
 export class OwnClasses {
   /** It is equal for JVMs with the same own classes. */
   readonly key: string;
-  private readonly main: string | undefined;
+  readonly main: string | undefined;
   private readonly prefixes: readonly string[];
 
   /** If the main class is unknown, all classes but those of runtimes and plumbing count as own. */
@@ -39,18 +38,11 @@ export class OwnClasses {
 }
 
 const ofProcesses = new WeakMap<Process, OwnClasses>();
-/** Those of the latest JVM that each program has started. A script often runs a tool before its server. */
-const ofPrograms = new WeakMap<Commands['opened'], OwnClasses>();
 
 /** To be called when a process starts the `java` command. */
 export function noteMainClass(process: Process, main: string | undefined): void {
-  const { launch, tree } = process.job;
-  const own = new OwnClasses(main, launch.packages);
-  ofProcesses.set(process, own);
-  ofPrograms.set(tree.opened, own);
+  ofProcesses.set(process, new OwnClasses(main, process.job.launch.packages));
 }
-
-export const ownClassesOfProgram = (opened: Commands['opened']): OwnClasses | undefined => ofPrograms.get(opened);
 
 export function ownClassesOf(process: Process): OwnClasses {
   if (!ofProcesses.has(process)) noteMainClass(process, undefined);
