@@ -179,7 +179,9 @@ it('a failure that was accepted by a site without methods stays accepted', TIME,
     ['a crash at the write of store in Rewriter.save < answer < serve'],
   ]);
   expect(waives(before.key, now)).toBe(true);
-  expect(waives({ ...before.key, needs: ['a crash at the write of store, after the fsync of store'] }, now)).toBe(false);
+  expect(waives({ ...before.key, needs: ['a crash at the write of store, after the fsync of store'] }, now)).toBe(
+    false,
+  );
 });
 
 describe('the own classes', () => {
