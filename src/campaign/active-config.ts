@@ -1,8 +1,12 @@
+import type { ConfigFiles } from './config-files.ts';
+
 /** The config that the running command uses. */
 export interface ActiveConfig {
   readonly file: string;
   /** It was found in the project, and not given with `--config`. */
   readonly isFound: boolean;
+  /** As they were just before it was loaded. */
+  readonly files?: ConfigFiles;
   /** Why it cannot be used. A command that turns out to need it throws this. */
   readonly problem?: Error;
 }

@@ -1,5 +1,5 @@
 /** What somebody needs beside a bundle to get the user's system as it was: the commit, and the variables of the config. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isHarmless, LEFT_OUT } from '../plan/secrets/harmless.ts';
 import { masked } from '../plan/secrets/masking.ts';
@@ -7,6 +7,7 @@ import { isSecretSetting, secretsWithin } from '../plan/secrets/names.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { activeConfig } from './active-config.ts';
 import { type Commit, commitAround } from './commit.ts';
+import { type ConfigFiles, configFilesOf, sourcesOfConfig } from './config-files.ts';
 
 /** A value that is left out is null. */
 type Variables = Readonly<Record<string, string | null>>;
@@ -15,14 +16,17 @@ export interface Project extends Commit {
   readonly variables: Readonly<Record<string, string>>;
   /** The names of further variables that were set, whose values are left out. */
   readonly hiddenVariables?: readonly string[];
+  /** The beginnings of their digests. Only in a bundle, and not in those of earlier releases. */
+  readonly configFiles?: ConfigFiles;
 }
 
 /** `env.NAME`, a name in quotes as in `env['NAME']` or `setting('NAME')`, and `{ NAME } = process.env`. */
 const READS = /\benv\??\.(\w+)|['"`]([A-Z_][A-Z\d_]*)['"`](?!:)|\{((?:[^{}]|\{[^{}]*\})*)\}\s*=\s*(?:process\.)?env\b/g;
-const OWN_IMPORTS = /\b(?:from|import|require)\s*\(?['"](\.\.?\/[^'"]+)['"]/g;
 /** These describe the machine or firedrill's own work, so another user must keep their own values. */
 const AMBIENT = /^(PATH|HOME|USER|PWD|SHELL|TERM|LANG|TMPDIR|HOSTNAME|NODE|_|JAVA_HOME|XDG_\w+|npm_\w+|FIREDRILL_\w+)$/;
 const VALUE_LENGTH_MAX = 200;
+/** A file may hold a password, which its whole digest would let anybody guess. */
+const SHORT_DIGEST = 'sha256:'.length + 4;
 
 const namesByConfig = new Map<string, readonly string[]>();
 const commits = new Map<string, Commit>();
@@ -30,20 +34,9 @@ const commits = new Map<string, Commit>();
 /** The names come from the text, because a config may copy all of `process.env`, or be loaded by a test runner. */
 function namesReadBy(config: string): string[] {
   const names = new Set<string>();
-  const files = new Set([config]);
-  for (const file of files) {
-    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) continue;
-    const text = readFileSync(file, 'utf8');
+  for (const text of sourcesOfConfig(config).values())
     for (const [, field, quoted, pattern] of text.matchAll(READS))
       for (const name of (field ?? quoted ?? pattern!).match(/\w+/g) ?? []) names.add(name);
-    for (const [, specifier] of text.matchAll(OWN_IMPORTS)) {
-      const path = resolve(dirname(file), specifier!);
-      files
-        .add(path)
-        .add(`${path}.js`)
-        .add(`${path.replace(/\.js$/, '')}.ts`);
-    }
-  }
   return [...names].filter((name) => !AMBIENT.test(name)).sort();
 }
 
@@ -73,6 +66,13 @@ export function projectOf(config = activeConfig()?.file): Project {
   const variables = Object.fromEntries(all.flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
   const hiddenVariables = all.flatMap(([name, value]) => (value === null ? name : []));
   return { ...commits.get(folder)!, variables, ...(hiddenVariables.length > 0 && { hiddenVariables }) };
+}
+
+/** With the digests by which a view of a recording notices another config. */
+export function projectOfBundle(config = activeConfig()?.file): Project {
+  const files = activeConfig()?.files ?? (config === undefined ? {} : configFilesOf(config));
+  const short = Object.entries(files).map(([name, digest]) => [name, digest.slice(0, SHORT_DIGEST)]);
+  return { ...projectOf(config), ...(short.length > 0 && { configFiles: Object.fromEntries(short) }) };
 }
 
 /** The variables with which a stored run was made; undefined if they were not stored. */
@@ -108,10 +108,10 @@ function isUnchanged(name: string, stored: string | null | undefined): boolean {
 }
 
 /** Says how the config's variables differ from those with which a bundle was written; undefined if they do not. */
-export function variablesChange(project: Project | undefined): string | undefined {
+export function variablesChange(project: Project | undefined, config = activeConfig()?.file): string | undefined {
   const stored = storedVariables(project);
-  if (stored === undefined || activeConfig() === undefined) return undefined;
-  const present = variablesOf();
+  if (stored === undefined || config === undefined) return undefined;
+  const present = variablesOf(config);
   const changed = Object.keys({ ...stored, ...present }).filter((name) => !isUnchanged(name, stored[name]));
   if (changed.length === 0) return undefined;
   const listed = (variables: Variables): string => assignments(variables, () => LEFT_OUT).join(' ') || 'no variable';

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { type ActiveConfig, activeConfig, setActiveConfig } from '../campaign/active-config.ts';
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
+import { configFilesOf } from '../campaign/config-files.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
@@ -23,7 +24,7 @@ const OTHER_COPY =
 
 const CI_BINARIES = 'reports/binaries.tar.gz';
 
-/** A gate vouches for a build, so it trusts nothing that an earlier process has left. */
+/** A gate vouches for a build, so it makes the run without faults itself. */
 const BASELINE_USE: Readonly<Record<string, BaselineUse>> = {
   list: 'none',
   lint: 'none',
@@ -47,7 +48,7 @@ export async function loadConfig(
   if (places.noConfig === true || (isFound && namesOnlyBuiltIn(places))) return;
   const file = places.config ?? findConfig();
   if (file === undefined) return;
-  const config: ActiveConfig = { file, isFound };
+  const config: ActiveConfig = { file, isFound, files: configFilesOf(file) };
   let canDoWithout = isFound;
   try {
     const systems = await readConfig(file);

@@ -52,7 +52,9 @@ it('a summary has the commit, the headline, what is new and a command that works
   shell(FUZZ);
 
   const path = `reports/runs/${readdirSync(join(cwd, 'reports/runs'))[0]}`;
-  const { project, account } = JSON.parse(read(path));
+  const { project: stored, account } = JSON.parse(read(path));
+  const { configFiles, ...project } = stored;
+  expect(configFiles['firedrill.config.mjs']).toMatch(/^sha256:\w{4}$/);
   expect(project).toEqual({ commit, dirty: false, variables: { BUG: 'a b' }, hiddenVariables: ['API_KEY'] });
   expect(account.output.n1.join()).toMatch(/started with <secret:API_KEY>.*stale lock/);
 

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -105,13 +105,26 @@ describe.skipIf(!needs())('a pack', () => {
     const folder = elsewhere();
     buildLibrary(folder, 0);
     const both = await replayIn(folder, '--runs', '2');
-    expect(both.out).toMatch(/^reproduced with the bundle's own programs.*: passed\n.*THIS BUILD GIVES ANOTHER RUN/s);
+    expect(both.out).toMatch(/^[^\n]*: passed\n.*THIS BUILD GIVES ANOTHER RUN.*on the programs of the bundle's pack/s);
+    expect(both.err).toMatch(/With --pack it runs.*the first run here .* has passed.*the retest needs about 2 runs/s);
     expect(both.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
     const packed = JSON.parse((await replayIn(folder, '--pack', '--json')).out);
     expect(packed).toMatchObject({ reproduced: true, fromPack: ['/app/libanswer.so'] });
     const own = JSON.parse((await replayIn(folder, '--no-pack', '--json', '--runs', '2')).out);
     const single = JSON.parse((await replayIn(folder, '--json', '--runs', '1')).out);
     for (const { verdict, onPack } of [own, single]) expect([verdict, onPack]).toEqual(['passed', undefined]);
+  });
+
+  it('lets corpus add measure a bug that is fixed already', async () => {
+    const folder = elsewhere();
+    buildLibrary(folder, 0);
+    const words = ['--corpus', join(folder, 'corpus'), '--runs', '2', '--jobs', '1', ...configIn(folder)];
+    const { code, out, err } = await firedrill('corpus', 'add', bundleIn(folder), '--note', 'n', ...words);
+    expect([code, out], err).toEqual([
+      0,
+      expect.stringContaining("2 of 2 variations fail on the programs of the bundle's pack"),
+    ]);
+    expect(err).toContain('Replaying a pack runs its programs');
   });
 
   it('is refused when a file in it is damaged', async () => {
@@ -137,6 +150,12 @@ describe.skipIf(!needs())('a pack', () => {
     expect((await replayIn(folder, '--logs')).out).not.toContain('another build');
     buildLibrary(folder, 0);
     expect((await replayIn(folder, '--logs')).out).toMatch(/another build: \S+libanswer\.so has changed since\.\n/);
+  });
+
+  it('has a recording that says when the config has changed', async () => {
+    const folder = elsewhere();
+    appendFileSync(join(folder, 'firedrill.config.mjs'), '// louder');
+    expect((await replayIn(folder, '--logs')).out).toMatch(/another build: \S+config\.mjs has changed since\.\n/);
   });
 
   it('names the file that it lacks as the cause of another run', async () => {

@@ -203,7 +203,10 @@ describe('a time limit', () => {
     const { runPlan, endings, plan } = await timed(() => false);
     const tested = await retest({ plan, sought }, { ...oneByOne(runPlan), forMs: 2_500 });
     expect(endings).toEqual(['passed', 'passed', 'out-of-budget']);
-    expect([tested.answer, retestText(tested)]).toEqual(['unsure', expect.stringMatching(/time limit .* 2 runs/)]);
+    expect([tested.answer, retestText(tested)]).toEqual([
+      'unsure',
+      expect.stringMatching(/time limit .* 2 of about 30 runs/),
+    ]);
   });
 
   it('leaves a measurement the runs that have ended', async () => {

@@ -1,8 +1,9 @@
 import { formerFinding } from '../../plan/former-finding.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
+import type { RetestRunner } from '../reduce/retest/progress.ts';
 import { isRetested, retest, retestDocument } from '../reduce/retest/retest.ts';
-import type { Execute, Runner } from '../reduce/retest/runner.ts';
+import type { Execute } from '../reduce/retest/runner.ts';
 import { entrySignature, type KeptEntry, storedFailure } from './corpus.ts';
 import { covers, signatureOf } from './signature.ts';
 
@@ -31,7 +32,7 @@ interface Hooks {
 /** Retests the entries that call for it, and replays the others once. With `isQuick`, a quick form replaces the retest. */
 export async function runCorpus(
   kept: readonly KeptEntry[],
-  runner: Runner,
+  runner: RetestRunner,
   { save, hear, onProof }: Hooks,
   isQuick = false,
 ): Promise<CorpusVerdict[]> {

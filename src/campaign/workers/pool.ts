@@ -70,6 +70,7 @@ export class Pool {
     plans: readonly RunPlan[],
     endsAtMs?: number,
     heard?: (run: PoolRun, index: number) => void,
+    filesOf?: string,
   ): Promise<PoolRun[]> {
     const { coverage = false, stopAt, onRun } = this.options;
     this.release ??= killOnSignals(this.workers);
@@ -78,7 +79,7 @@ export class Pool {
     const running = [...plans.entries()]
       .sort(([, one], [, other]) => order(one, other))
       .map(async ([index, plan]) => {
-        runs[index] = await this.runOne(plan, { coverage, stopAt: stopAt?.(plan), endsAtMs });
+        runs[index] = await this.runOne(plan, { coverage, stopAt: stopAt?.(plan), endsAtMs, filesOf });
         heard?.(runs[index], index);
         onRun?.(runs[index]);
       });
@@ -187,10 +188,14 @@ export async function runPool(
 
 /** The record of a run that gave no result. It is no verdict about the system. */
 function lostResult(plan: RunPlan, reason: 'crashed' | 'hung', pending: string): RunResult {
+  return { ...emptyResult(plan), reason, pending: masked(pending) };
+}
+
+export function emptyResult(plan: RunPlan): RunResult {
   return {
     plan,
     verdict: 'inconclusive',
-    reason,
+    reason: '',
     property: '',
     findings: [],
     traceHash: '',
@@ -206,7 +211,7 @@ function lostResult(plan: RunPlan, reason: 'crashed' | 'hung', pending: string):
     commands: [],
     certificates: [],
     alertToRecoveryUs: -1,
-    pending: masked(pending),
+    pending: '',
   };
 }
 

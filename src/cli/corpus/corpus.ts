@@ -14,14 +14,14 @@ import { siteOf } from '../../campaign/known-failures/signature.ts';
 import { plannedRuns } from '../../campaign/reduce/retest/experiments.ts';
 import { measure } from '../../campaign/reduce/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
-import { endOf, type Limits, type Runner } from '../../campaign/reduce/retest/runner.ts';
-import { soughtIn } from '../../campaign/reduce/retest/sought.ts';
+import { endOf, type Limits, oneByOne, type Runner } from '../../campaign/reduce/retest/runner.ts';
+import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts';
 import { type BundleContent, readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
-import { Pool } from '../../campaign/workers/pool.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
+import { withWorkers } from '../../commands/runner/retest-workers.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -29,6 +29,7 @@ import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { faultsInAccount } from '../../report/account.ts';
+import { plainText } from '../../report/plain-text.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type CorpusRunOptions, runEntries } from './run.ts';
 
@@ -49,20 +50,27 @@ export interface CorpusOptions extends Limits, CorpusRunOptions {
  */
 export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Engine): Promise<number> {
   if (options.action === 'list') return list(options, out);
-  const width = options.jobs ?? defaultJobs();
-  const pool = new Pool({ jobs: width, worker: engine.worker, watchdogMs: engine.watchdogMs });
-  const runner: Runner = {
-    execute: async (plans, endsAtMs) => (await pool.run(plans, endsAtMs)).map(({ result }) => result),
-    width,
-    runs: options.runs,
-    forMs: options.forMs,
-    say: (text) => out.stderr(`corpus: ${text}\n`),
-  };
-  try {
-    return await (options.action === 'add' ? add(options, out, runner) : runEntries(options, out, runner, engine));
-  } finally {
-    pool.close();
-  }
+  const { jobs, runs, forMs } = options;
+  const setting = { width: jobs ?? defaultJobs(), runs, forMs, say: (text: string) => out.stderr(`corpus: ${text}\n`) };
+  return withWorkers(setting, engine, ({ keeping, ...runner }) =>
+    options.action === 'add'
+      ? add(options, out, runner, engine)
+      : runEntries(options, out, { ...runner, keeping }, engine),
+  );
+}
+
+/** For a bug that is fixed already. Returns undefined unless the bundle's pack has other programs, and the plan fails on them. */
+async function entryFromPack(bundle: BundleContent, options: CorpusOptions, runner: Runner, engine: Engine) {
+  const { onProgramsOfPack } = await import('../../commands/runner/pack-programs.ts');
+  const tell = (text: string): void => runner.say?.(plainText(text));
+  return onProgramsOfPack(options.bundle!, bundle, tell, async () => {
+    // Workers would load the programs of this machine.
+    const onPack = { ...runner, ...oneByOne(await engine.runPlan()) };
+    const result = (await onPack.execute([bundle.plan]))[0]!;
+    if (soughtFinding(result, soughtIn(bundle))) return measuredEntry(bundle, result, options, onPack);
+    tell('the plan does not have the failure on the programs of the pack either');
+    return undefined;
+  });
 }
 
 /** The entry of a bundle, with a measurement if this build has the failure. */
@@ -104,17 +112,29 @@ function stateLines(entry: CorpusEntry, { verdict, reason }: RunResult): string[
   return [`it proves nothing (${reason}), so firedrill corpus run may reject it: keep a plan that passes`];
 }
 
+function packLines(entry: CorpusEntry): string[] {
+  if (entry.measured === undefined) return [];
+  const { failing, runs } = entry.measured;
+  return [
+    `${failing.length} of ${countText(runs, 'variation')} fail on the programs of the bundle's pack`,
+    ...(failing.length === 0 ? [TOO_RARE] : costLines(entry)),
+    'one run of this build does not show a fix: firedrill corpus run retests it',
+  ];
+}
+
 /** Such a retest of a cluster comes near its limit of time. */
 const LONG_RETEST_RUNS = 60;
 
 const TOO_RARE =
   'so a pass in another build will be inconclusive: delete the entry, and add a shrunk bundle or raise --runs';
 
-async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): Promise<number> {
+async function add(options: CorpusOptions, out: CommandOutput, runner: Runner, engine: Engine): Promise<number> {
   const bundle = readBundle(options.bundle!);
   refusePlanted(bundle.plan, options.bundle!);
   const result = (await runner.execute([bundle.plan]))[0]!;
-  const entry = await measuredEntry(bundle, result, options, runner);
+  const mayBeFixed = result.verdict !== 'failed' && bundle.files !== undefined && isRetested(bundle.plan);
+  const fromPack = mayBeFixed ? await entryFromPack(bundle, options, runner, engine) : undefined;
+  const entry = fromPack ?? (await measuredEntry(bundle, result, options, runner));
   if (options.database !== null) markKnown(options.database, entry);
   const { name, isNew } = keepEntry(options.folder, entry);
   const path = join(options.folder, name);
@@ -129,6 +149,7 @@ async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): 
       needs,
       verdict: result.verdict,
       measured: rateOf(measured),
+      ...(fromPack?.measured && { measuredOnPack: true }),
     };
     out.stdout(`${JSON.stringify(document, null, 2)}\n`);
     return EXIT.expected;
@@ -136,7 +157,7 @@ async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): 
   out.stdout(
     `${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (${expect === 'passes' ? 'a regression test for' : 'must fail by'} ${entrySignature(entry)})\n`,
   );
-  for (const line of stateLines(entry, result)) out.stdout(`${line}\n`);
+  for (const line of fromPack ? packLines(entry) : stateLines(entry, result)) out.stdout(`${line}\n`);
   if (!isNew) out.stdout('To keep a new measurement, delete that file and add the bundle again.\n');
   return EXIT.expected;
 }

@@ -2,7 +2,7 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { type KeptEntry, keepQuickForm, readCorpus } from '../../campaign/known-failures/corpus.ts';
 import { type CorpusVerdict, runCorpus } from '../../campaign/known-failures/corpus-replay.ts';
-import type { Runner } from '../../campaign/reduce/retest/runner.ts';
+import { type Progress, progressLines, type RetestRunner } from '../../campaign/reduce/retest/progress.ts';
 import { saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
@@ -63,13 +63,19 @@ function chosenEntries({ folder, entries }: CorpusRunOptions): KeptEntry[] {
 export async function runEntries(
   options: CorpusRunOptions,
   out: CommandOutput,
-  runner: Runner,
+  given: RetestRunner,
   engine: Engine,
 ): Promise<number> {
   const kept = chosenEntries(options);
   const heard: CorpusVerdict[] = [];
+  let progress: Progress | undefined;
+  const runner = { ...given, onProgress: (now: Progress) => (progress = now) };
   const soFar = (): FoundSoFar => ({
-    lines: [...verdictLines(heard, kept), `${kept.length - heard.length} more were not tested to their end`],
+    lines: [
+      ...verdictLines(heard, kept),
+      `${kept.length - heard.length} more were not tested to their end`,
+      ...progressLines(progress),
+    ],
     isUnexpected: heard.some(({ outcome }) => outcome === 'broken'),
   });
   // A file that cannot be written must not cost the verdict.

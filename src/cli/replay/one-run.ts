@@ -85,9 +85,11 @@ async function compared(systems: readonly Defined[], named: string, choice: Pack
 
 export function adderFor(options: ReplayOptions): typeof addSystems {
   preparation = undefined;
-  // Somebody who looks into a run with a new build of their program wants to see that build. So does one who allows one run.
-  const { record, logs, strace, raw, runs, untilUs } = options;
-  const prefersOwn = !record && Boolean(needsRun(options) || logs || strace || raw || untilUs !== null || runs === 1);
+  // Somebody who looks into a run with a new build of their program wants to see that build. So does one who waits for an
+  // answer. Only the whole document of `--json` has a place for the pack's run.
+  const { record, logs, strace, raw, runs, untilUs, json } = options;
+  const looksIn = needsRun(options) || logs || strace || raw || untilUs !== null;
+  const prefersOwn = !record && Boolean(looksIn || runs === 1 || !json);
   return async (systems) => add(await compared(systems, options.bundle, { pack: options.pack, prefersOwn }));
 }
 

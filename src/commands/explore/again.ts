@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { findConfig } from '../../campaign/config.ts';
 import { type FailureKey, failuresOf, keyText } from '../../campaign/known-failures/waivers.ts';
-import { firedrill, projectOf, variablesOf } from '../../campaign/project.ts';
+import { firedrill, projectOfBundle, variablesOf } from '../../campaign/project.ts';
 import {
   type BundleContent,
   bundleContent,
@@ -62,7 +62,7 @@ export class SavedFailure {
     try {
       writeBundle(this.path, this.system, result, {
         failure: withoutSourceLine(isNarrower ? same!.key : this.key),
-        project: projectOf(this.origin.config),
+        project: projectOfBundle(this.origin.config),
         account,
       });
       this.bundle = this.path;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { findConfig } from '../../campaign/config.ts';
-import { projectOf } from '../../campaign/project.ts';
+import { projectOf, variablesChange } from '../../campaign/project.ts';
 import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
@@ -29,7 +29,12 @@ function changedIn({ root, files, commands, image }: SeenTree, folder: string): 
 
 function changesOfProject({ files = [], project }: BundleContent, config: string): string[] {
   const trees = attempt(() => seenTreesOf(files, ''), []);
-  const changed = [...new Set(trees.flatMap((tree) => changedIn(tree, dirname(config))))];
+  const ofConfig = Object.entries(project?.configFiles ?? {}).flatMap(([name, digest]) => {
+    const path = join(dirname(config), name);
+    const now = attempt(() => digestOf(path), 'missing');
+    return now === 'missing' || now.startsWith(digest) ? [] : [path];
+  });
+  const changed = [...new Set([...trees.flatMap((tree) => changedIn(tree, dirname(config))), ...ofConfig])];
   const more = changed.length > NAMED_MAX ? ` and ${changed.length - NAMED_MAX} more` : '';
   if (changed.length > 0)
     return [`${changed.slice(0, NAMED_MAX).join(', ')}${more} ${changed.length > 1 ? 'have' : 'has'} changed since`];
@@ -42,6 +47,8 @@ function changesOfProject({ files = [], project }: BundleContent, config: string
 export function otherBuildOf(bundle: BundleContent, versions: Versions): string | undefined {
   const config = activeConfig()?.file ?? attempt(() => findConfig(), undefined);
   const changes = config === undefined ? [] : changesOfProject(bundle, config);
+  const variables = variablesChange(bundle.project, config);
+  if (variables !== undefined) changes.push(variables);
   if (!bundle.firedrill.startsWith(builtBy(versions, '')))
     changes.push(`firedrill ${bundle.firedrill.replace(/(\+\w+)\..*/, '$1')} made it, which is not this one`);
   return changes.length === 0 ? undefined : `This recording is of another build: ${changes.join('; ')}.`;

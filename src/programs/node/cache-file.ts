@@ -28,7 +28,7 @@ export function readCached<Value>(kind: string, key: string): Value | undefined 
   }
 }
 
-export function writeCached(kind: string, key: string, value: unknown): void {
+export function writeCached(kind: string, key: string, value: unknown, filesMax = FILES_MAX): void {
   const folder = cacheFolder();
   if (folder === null) return;
   const path = join(folder, kind, nameOf(key));
@@ -40,7 +40,7 @@ export function writeCached(kind: string, key: string, value: unknown): void {
     renameSync(`${path}.${process.pid}`, path);
     const files = readdirSync(join(folder, kind)).map((name) => join(folder, kind, name));
     const dated = files.map((file) => ({ file, ms: statSync(file).mtimeMs })).sort((one, other) => other.ms - one.ms);
-    for (const { file } of dated.slice(FILES_MAX)) rmSync(file);
+    for (const { file } of dated.slice(filesMax)) rmSync(file);
   } catch {
     // A cache that cannot be written only costs time.
   }

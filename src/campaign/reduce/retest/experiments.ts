@@ -192,6 +192,27 @@ export class Experiments {
     };
   }
 
+  /** About how many runs a pass takes, with those that are made. Each run may show further places to try. */
+  get needed(): number {
+    const { stored, runs, runsMax } = this;
+    const made = runs.usual + runs.nearby + runs.extra;
+    if (stored.quick) return made + this.quickRunsLeft(stored.quick);
+    if (made === 0) return Math.min(runsMax, plannedRuns(stored));
+    const nearby = this.neighbours.left + this.otherPlans.length + this.hiddenNearby.repeated.length;
+    const left = Math.max(this.variationsLeft + nearby, PASSES_MIN - this.reached.length - this.nearbyPassed);
+    return Math.max(made, Math.min(runsMax, made + left));
+  }
+
+  /** If all of them pass. */
+  private get variationsLeft(): number {
+    const { measured } = this.stored;
+    if (measured === undefined) return this.numbers.length;
+    const passed = this.passedVariations.length;
+    let left = 0;
+    while (left < this.numbers.length && missChance(measured, passed + left, this.hidden) > MISS_CHANCE_WANTED) left++;
+    return left;
+  }
+
   /** The passes with the trigger. If a stored site turns up after all, the passes at the one that took its place no longer count. */
   private get reached(): Pass[] {
     const moved = this.neighbours.movedSites;

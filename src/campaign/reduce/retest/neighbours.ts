@@ -88,6 +88,11 @@ export class Neighbours {
     });
   }
 
+  /** How many still need a run. */
+  get left(): number {
+    return this.open.length;
+  }
+
   /** A place that has not had the runs that it needs, or at one of whose passes most runs have failed in another way. */
   get unchecked(): string | undefined {
     const isHidden = (candidates: readonly Candidate[]): boolean => {

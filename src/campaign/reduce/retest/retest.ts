@@ -23,6 +23,8 @@
  *   - Results are taken in the order of a single job (batches.ts). Several jobs may make further runs. Those count
  *     last, and are set aside only if nothing was in question in them.
  *
+ * A command may keep the runs in which nothing was in question, so that the next one goes on from there (progress.ts).
+ *
  * The quick form of a corpus entry is the exception. It runs only a few stored variations, tries no neighbourhood, and
  * says that it is no full retest.
  *
@@ -45,8 +47,9 @@ import { Batches } from './batches.ts';
 import { MISS_CHANCE_MAX, missChance, rulesOutHidden } from './chance.ts';
 import { type Counts, Experiments, type StoredFailure } from './experiments.ts';
 import { hasWorkload } from './measure.ts';
+import { costText, goingOnText, type KeptRuns, type Progress, type RetestRunner, shareText } from './progress.ts';
 import { isHidden, RetestTally, standsAgainstPass, type Tallied } from './retest-tally.ts';
-import { endOf, type Runner } from './runner.ts';
+import { type Execute, endOf, type Runner } from './runner.ts';
 import { soughtFinding } from './sought.ts';
 
 /** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
@@ -58,6 +61,10 @@ export interface Retest extends Counts, Tallied {
   /** The run that has the failure. The stored plan has the number 0. */
   readonly failure?: { readonly number: number; readonly result: RunResult };
   readonly isOutOfTime?: boolean;
+  /** How far it had come when the time ended. */
+  readonly progress?: Progress;
+  /** How many results were those of an earlier retest of this build. */
+  readonly keptRuns: number;
 }
 
 /** The built-in models and Node web services run a stored plan once. */
@@ -81,15 +88,38 @@ function settleRun(
   });
 }
 
+/** What the stored plan's run has cost is the best guess for the others, unless earlier ones are kept. */
+function tellCost(
+  progress: Progress,
+  kept: KeptRuns | undefined,
+  runner: RetestRunner,
+  ownMs: number,
+  endsAtMs: number,
+) {
+  const times = kept?.wallTimesMs ?? [];
+  const runMs = times.length === 0 ? ownMs : times.reduce((sum, ms) => sum + ms) / times.length;
+  const cost = costText(progress, kept?.unused ?? 0, { runMs, width: runner.width, leftMs: endsAtMs - Date.now() });
+  runner.say?.(`the plan itself does not have the failure, so variations of it run: ${cost}`);
+}
+
 /** `own` is the result of the stored plan in this build, if it has run already. */
-export async function retest(stored: StoredFailure, runner: Runner, own?: RunResult): Promise<Retest> {
-  const endsAtMs = endOf(runner);
-  const waivers = runner.waivers ?? (await Accepted.read(activeConfig()?.file)).inForce;
+export async function retest(stored: StoredFailure, given: RetestRunner, own?: RunResult): Promise<Retest> {
+  const [beganMs, endsAtMs] = [Date.now(), endOf(given)];
+  const waivers = given.waivers ?? (await Accepted.read(activeConfig()?.file)).inForce;
+  const kept = given.keeping?.(stored.measured?.plan ?? stored.plan, waivers);
+  const execute: Execute = (plans, atMs) => Promise.all(plans.map((plan) => kept!.resultOf(plan, atMs)));
+  const runner = kept === undefined ? given : { ...given, execute };
   const sought = stored.measured?.sought ?? stored.sought;
   const hasFailure = (result: RunResult): boolean => soughtFinding(result, sought) !== undefined;
   const experiments = new Experiments(stored, runner);
   const tally = new RetestTally();
   const batches = new Batches(experiments, runner, endsAtMs, own);
+  const progress = (): Progress => ({
+    runs: experiments.counts.runs,
+    needed: experiments.needed,
+    canGoOn: Boolean(kept?.wallTimesMs.length),
+  });
+  runner.onProgress?.(progress());
   let failure: Retest['failure'];
   let mayRun = true;
   for (let run = await batches.next(mayRun); run !== undefined; run = await batches.next(mayRun)) {
@@ -106,12 +136,13 @@ export async function retest(stored: StoredFailure, runner: Runner, own?: RunRes
     else failure ??= { number: experiment.number, result: failed };
     if (failed || isLost(result) || (stored.measured && tally.inQuestion >= IN_QUESTION_MAX)) mayRun = false;
     if (mayRun && experiment.number === 0 && experiments.next(1).length > 0)
-      runner.say?.('the plan itself does not have the failure; trying variations of it');
+      tellCost(progress(), kept, runner, runner.ownMs ?? Date.now() - beganMs, endsAtMs);
+    if (failure === undefined) runner.onProgress?.(progress());
   }
-  const counts = { ...experiments.counts, ...tally.result() };
+  const counts = { ...experiments.counts, ...tally.result(), keptRuns: kept?.taken ?? 0 };
   if (failure !== undefined) return { ...counts, answer: 'fails', failure };
   // A slow machine must not make a pass of fewer runs.
-  if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true };
+  if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true, progress: progress() };
   return { ...counts, answer: answerOf(counts) };
 }
 
@@ -137,7 +168,7 @@ function answerOf({
 
 /** The runs that have not passed with the failure's faults. With those that have, they add up to all. */
 function otherRunsTexts(tested: Retest): string[] {
-  const { runs, passed, nearby, others, open, undecided, doubts, behind } = tested;
+  const { runs, passed, nearby, others, open, undecided, doubts, behind, keptRuns } = tested;
   const hidden = tested.hidden + tested.hiddenNearby;
   const example =
     open === undefined
@@ -150,6 +181,7 @@ function otherRunsTexts(tested: Retest): string[] {
     ...(hidden === 0 ? [] : [`an accepted failure may have hidden the stored one in ${countText(hidden, 'run')}`]),
     ...(undecided.length === 0 ? [] : [`${undecided.length} more had no verdict: ${doubts.join('; ')}`]),
     ...(missed === 0 ? [] : [`${missed} more missed the faults`]),
+    ...(keptRuns === 0 ? [] : [`${countText(keptRuns, 'run')} came from an earlier retest of this build`]),
   ];
 }
 
@@ -179,11 +211,11 @@ function quickText(tested: Retest): string {
 }
 
 export function retestText(tested: Retest): string {
-  const { answer, runs, failure, isOutOfTime, open, unchecked, doubt, isQuick } = tested;
+  const { answer, runs, failure, progress, open, unchecked, doubt, isQuick } = tested;
   if (failure !== undefined)
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
-  if (isOutOfTime)
-    return `inconclusive: its time limit ended the retest after ${countText(runs, 'run')} without the failure; raise --for, or corpus_time in a gate's policy`;
+  if (progress !== undefined)
+    return `inconclusive: its time limit ended the retest after ${shareText(progress)} without the failure; raise --for, or corpus_time in a gate's policy${goingOnText(progress)}`;
   if (isQuick) return quickText(tested);
   if (answer === 'not-reached')
     return `inconclusive: none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
@@ -204,6 +236,8 @@ export function retestDocument(tested: Retest) {
     otherFailures: others.length,
     ...(doubts.length > 0 && { undecided: undecided.length, doubts }),
     before: before === undefined ? null : { runs: before.runs, failed: before.failing.length },
+    ...(tested.progress && { neededRuns: tested.progress.needed }),
+    ...(tested.keptRuns > 0 && { keptRuns: tested.keptRuns }),
     ...(tested.isQuick && { quick: true }),
     text: retestText(tested),
   };

@@ -17,7 +17,7 @@ import type { RunResult } from '../../../plan/result.ts';
 import { withoutFileText } from '../../../plan/secrets/older-files.ts';
 import { isUserError, UserError } from '../../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../../scenarios/selection/plan-files.ts';
-import { projectOf, variablesChange } from '../../project.ts';
+import { projectOfBundle, variablesChange } from '../../project.ts';
 import {
   BUNDLE_VERSION,
   type BundleContent,
@@ -46,7 +46,7 @@ export function bundleOf(result: RunResult, versions: Versions): BundleContent {
   const { system } = result.plan;
   const own = addedSystems().find(({ id }) => id === system);
   const content = bundleContent(result, builtBy(versions, system), versions.node, own);
-  return own ? { ...content, project: projectOf() } : content;
+  return own ? { ...content, project: projectOfBundle() } : content;
 }
 
 /** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */

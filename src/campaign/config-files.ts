@@ -1,0 +1,57 @@
+/** The files that make up a config, as far as its text tells. */
+import { hash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+
+/** Digests by the path from the config's folder. */
+export type ConfigFiles = Readonly<Record<string, string>>;
+
+const OWN_IMPORTS = /\b(?:from|import|require)\s*\(?['"](\.\.?\/[^'"]+)['"]/g;
+const RELATIVE_PATHS = /(?<=['"`])[\w.][\w./-]*(?=['"`])/g;
+/** Larger files are programs or their data, which have digests of their own. */
+const NAMED_BYTES_MAX = 1 << 20;
+
+function sizeOfFile(path: string): number | undefined {
+  try {
+    const status = statSync(path);
+    return status.isFile() ? status.size : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The texts of a config and of the project's files that it imports, by their absolute paths. */
+export function sourcesOfConfig(config: string): Map<string, string> {
+  const sources = new Map<string, string>();
+  const files = new Set([resolve(config)]);
+  for (const file of files) {
+    if (sizeOfFile(file) === undefined) continue;
+    const text = readFileSync(file, 'utf8');
+    sources.set(file, text);
+    for (const [, specifier] of text.matchAll(OWN_IMPORTS)) {
+      const path = resolve(dirname(file), specifier!);
+      files
+        .add(path)
+        .add(`${path}.js`)
+        .add(`${path.replace(/\.js$/, '')}.ts`);
+    }
+  }
+  return sources;
+}
+
+/** Its sources, and the small files that they name in quotes, such as an adapter or a table of limits. Empty if one cannot be read. */
+export function configFilesOf(config: string): ConfigFiles {
+  try {
+    const sources = sourcesOfConfig(config);
+    const named = [...sources].flatMap(([file, text]) =>
+      (text.match(RELATIVE_PATHS) ?? []).flatMap((name) => [resolve(dirname(file), name), resolve(name)]),
+    );
+    const small = named.filter((path) => (sizeOfFile(path) ?? Infinity) <= NAMED_BYTES_MAX);
+    const paths = [...new Set([...sources.keys(), ...small])].sort();
+    return Object.fromEntries(
+      paths.map((path) => [relative(dirname(config), path), `sha256:${hash('sha256', readFileSync(path))}`]),
+    );
+  } catch {
+    return {};
+  }
+}
