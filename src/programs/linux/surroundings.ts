@@ -103,10 +103,10 @@ export interface Launch {
   onCrashScene?(read: () => CrashScene): void;
   /**
    * The running thread is about to end its process with an error code. `program` is '' for a part of a script.
-   * `isChild` holds if another process has started that program, and not for a mere fork.
+   * `child` names it as `onListen` would, unless it is the first process or a mere fork.
    */
-  onErrorExit?(program: string, code: number, isChild: boolean): void;
-  onListen?(program: string): void;
+  onErrorExit?(program: string, code: number, child: string | undefined): void;
+  onListen?(server: string): void;
   onEnd(ending: Ending): void;
 }
 

@@ -84,8 +84,8 @@ export class LinuxProgram implements Running {
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: (pid) => this.watch.keepStack(pid),
       onCrashScene: (read) => this.watch.keepScene(read),
-      onErrorExit: (program, code, isChild) => this.exitsWithError(program, code, isChild),
-      onListen: (program) => void (this.unit.servers ??= new Set()).add(program),
+      onErrorExit: (program, code, child) => this.exitsWithError(program, code, child),
+      onListen: (server) => void (this.unit.servers ??= new Set()).add(server),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
@@ -172,11 +172,11 @@ export class LinuxProgram implements Running {
    * A script may start the server again, so that the service itself never exits. Its other children are left alone,
    * because a script that waits for a server often calls a client which prints a fatal error.
    */
-  private exitsWithError(program: string, code: number, isChild: boolean): void {
+  private exitsWithError(program: string, code: number, child: string | undefined): void {
     const { watch, unit } = this;
     const { around, machine } = this.host;
     watch.keepExit(program, code);
-    if (!isChild || program === '' || !unit.isService || !unit.servers?.has(program)) return;
+    if (child === undefined || !unit.isService || !unit.servers?.has(child)) return;
     if (!around.crashes.hasStartedWell(unit) || watch.crashAt() !== undefined || watch.blamed(undefined)) return;
     const exit = watch.exitAt({ code, signal: '', signalOfChild: '', leavesOthers: true });
     if (!hasOwnReason(exit)) return;

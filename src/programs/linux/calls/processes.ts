@@ -2,7 +2,7 @@
 
 import { fail, ints, SIGNAL, TIMEVAL_NS, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
-import { programOf } from '../debugging/crash-scene.ts';
+import { programOf, serverOf } from '../debugging/crash-scene.ts';
 import { findExisting } from '../files/paths.ts';
 import { long, pointer, struct } from '../struct.ts';
 import { reportExitInHandler } from '../tasks/delivery.ts';
@@ -155,13 +155,9 @@ function setsid({ process }: Caller): number {
 
 function exit_group(caller: Caller, code: number): ReturnType<typeof exit> {
   reportExitInHandler(caller.thread);
-  const { job, pid } = caller.process;
-  if (code !== 0)
-    job.launch.onErrorExit?.(
-      programOf(caller.process),
-      code & 0xff,
-      pid !== job.firstPid && caller.process.hasExecuted,
-    );
+  const { process } = caller;
+  const child = process.pid !== process.job.firstPid && process.hasExecuted ? serverOf(process) : undefined;
+  if (code !== 0) process.job.launch.onErrorExit?.(programOf(process), code & 0xff, child);
   return exit(caller, code, true);
 }
 

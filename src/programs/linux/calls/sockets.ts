@@ -3,7 +3,7 @@
 import type { Address } from '../../kernel/calls.ts';
 import { fail, ints, unsupported } from '../abi.ts';
 import { constantName } from '../constant-names.ts';
-import { programOf } from '../debugging/crash-scene.ts';
+import { serverOf } from '../debugging/crash-scene.ts';
 import { makeSpecialFile } from '../files/opening.ts';
 import { find, findExisting } from '../files/paths.ts';
 import { AF, ANYWHERE } from '../net/addresses.ts';
@@ -87,7 +87,7 @@ function connect(caller: Caller, fd: number, at: number, length: number): Syscal
 
 function listen(caller: Caller, fd: number): number {
   socketOf(caller, fd).listen();
-  caller.process.job.launch.onListen?.(programOf(caller.process));
+  caller.process.job.launch.onListen?.(serverOf(caller.process));
   return 0;
 }
 
