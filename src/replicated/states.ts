@@ -88,7 +88,8 @@ export class NodeStates {
   /** Whether a node now leaves out a field that it has reported before, and that nodes in its role do report. */
   hasDropped(node: Machine, field: keyof NodeState): boolean {
     const state = this.current.get(node.name)!;
-    return state[field] === undefined && [node, state.role].every((key) => this.fields.get(key)?.has(field));
+    const keys = state.role === undefined ? [node] : [node, state.role];
+    return state[field] === undefined && keys.every((key) => this.fields.get(key)?.has(field));
   }
 
   /** The fields that any node reports. */

@@ -84,16 +84,19 @@ it('a digest of data that comes back is no lag', async () => {
   expect(await endingOf(applying(cyclic, (committed) => committed))).toBe('passed');
 });
 
-it.each(['digest', 'commit_number', 'term'])('a node that stops reporting its %s leaves a doubt', async (field) => {
-  const state = (now: Moment): NodeState => {
-    const { length } = now.store.log;
-    const whole = { term: 1, commit_number: length, applied_number: length, digest: length };
-    return now.node === 'n2' && now.hasRestarted ? { ...whole, [field]: undefined } : whole;
-  };
-  const result = await resultOfSketch({ state, more: { timeoutMs: 2_000 } });
-  expect(result.verdict).toBe('inconclusive');
-  expect(JSON.stringify(result)).toContain(`n2 no longer reports its ${field}`);
-});
+it.each(['digest', 'commit_number', 'term', 'role'])(
+  'a node that stops reporting its %s leaves a doubt',
+  async (field) => {
+    const state = (now: Moment): NodeState => {
+      const { length } = now.store.log;
+      const whole = { term: 1, commit_number: length, applied_number: length, digest: length };
+      return now.node === 'n2' && now.hasRestarted ? { ...whole, [field]: undefined } : whole;
+    };
+    const result = await resultOfSketch({ state, more: { timeoutMs: 2_000 } });
+    expect(result.verdict).toBe('inconclusive');
+    expect(JSON.stringify(result)).toContain(`n2 no longer reports its ${field}`);
+  },
+);
 
 it('the last checks wait for an action that outlasts the timeout of the system', async () => {
   const { virtualUs } = await resultOfSketch({

@@ -16,7 +16,7 @@ import type { Nodes } from './context.ts';
 /** After this time without writes, a node may be one that applies its entries only in batches. */
 const IDLE_US: Us = 5 * SECOND;
 /** The checks at the end pass over a node that leaves out one of these. */
-const COMPARED = ['term', 'commit_number', 'applied_number', 'digest', 'voters'] as const;
+const COMPARED = ['role', 'term', 'commit_number', 'applied_number', 'digest', 'voters'] as const;
 
 interface Checked extends Nodes {
   readonly clients: WorkloadClients | undefined;
