@@ -1,7 +1,7 @@
 /** Reduces a printed line to what stays the same between the runs of one bug, whatever logger has printed it. */
 import { DATE_WORD } from './line-kinds.ts';
 import { readableLine } from './log-line.ts';
-import { MASK } from './secrets/masking.ts';
+import { withPlainMasks } from './secrets/masking.ts';
 
 const UUID = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/gi;
 /** klog puts the date behind the letter of the level. */
@@ -16,7 +16,7 @@ const COMMONPLACE =
 /** All words are kept, also those in quotes and brackets. `#` replaces times, numbers, ids, secrets and names of hosts. */
 export function messageOf(line: string, hostNames: readonly string[] = []): string {
   const varies = (word: string): boolean => /\d/.test(word) || DATE_WORD.test(word) || hostNames.includes(word);
-  return readableLine(line.replace(MASK, '0'))
+  return readableLine(withPlainMasks(line))
     .replace(KLOG_DATE, '$1')
     .replace(UUID, '#')
     .replace(WORD, (word, errorNumber) => (errorNumber === undefined && varies(word) ? '#' : word))

@@ -65,11 +65,11 @@ it.each([
 
 it.each([
   ['config {Identity:[201 202 203 204 205] Port:80}', 'config {Identity:[<secret:kv.toml>] Port:80}'],
-  ["cannot parse 'made up lemon tiger cabin'", "cannot parse '<secret:kv.toml>'"],
+  ["cannot parse 'made up lemon tiger cabin'", "cannot parse '<secret:kv.toml--TAG>'"],
   ['replication to ledger-0:7000 in /srv/ledgers/current', undefined],
 ])('a log has the line %j as %j', (line, shown = line) => {
   declareFile('/app/kv.toml', Buffer.from(SETTINGS));
-  expect(maskedOutput(line)).toBe(shown);
+  expect(maskedOutput(line).replace(/--[a-p]{4}>/, '--TAG>')).toBe(shown);
 });
 
 const VALUE = 'zq7hk29madeup83';
@@ -86,7 +86,20 @@ it.each<[string | Buffer, string?]>([
   [`unlock = hvs.CAES${VALUE}`, `hvs.CAES${VALUE}`],
 ])('a printed value of %j is masked', (text, value = VALUE) => {
   declareFile('/app/kv.conf', Buffer.from(text));
-  expect(maskedOutput(`cannot use ${value} here`)).toBe('cannot use <secret:kv.conf> here');
+  expect(maskedOutput(`cannot use ${value} here`)).toMatch(/^cannot use <secret:kv.conf(--[a-p]{4})?> here$/);
+});
+
+it('two messages of a catalogue stay two failures, also for entries that have their words', () => {
+  const lines = ['the pid file of process 7 is still there', 'committed entries are missing from the index'];
+  const stored = lines.map((line) => messageOf(`FATAL ${line}`));
+  declareFile('/app/messages.properties', Buffer.from(`pid = ${lines[0]}\nindex = ${lines[1]}`));
+  const found = lines.map((line) => messageOf(maskedOutput(`FATAL ${line}`)));
+  expect(found.join()).not.toMatch(/pid|committed/);
+  expect(found[0]).not.toBe(found[1]);
+  expect(stored.map((each) => found.map((other) => isSameMessage(each, other)))).toEqual([
+    [true, false],
+    [false, true],
+  ]);
 });
 
 it('an accepted failure whose message quotes a setting is still accepted', () => {

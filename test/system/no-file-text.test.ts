@@ -55,7 +55,7 @@ describe.each(['node', 'linux'] as const)('with a %s program', (runtime) => {
     expect(written).toEqual(expect.arrayContaining(['reports/campaigns.db', 'reports/gate/report.html']));
     const texts = written.map((name) => unpacked(readFileSync(join(cwd, name))));
     expect(written.flatMap((name, at) => texts[at]!.match(TEXT)?.map((text) => `${name}: ${text}`) ?? [])).toEqual([]);
-    expect(texts.join()).toContain('cannot read restore: <secret:words.yaml>');
+    expect(texts.join()).toContain('cannot read restore: <secret:words.yaml--');
 
     const [bundle] = globSync('reports/gate/runs/*.json', { cwd });
     const reportIn = async (folder: string): Promise<string> => {
@@ -115,5 +115,5 @@ it.each([
   const written = globSync('reports/**', { cwd }).filter((name) => statSync(join(cwd, name)).isFile());
   const texts = [out, ...written.map((name) => unpacked(readFileSync(join(cwd, name))))];
   expect(texts.join().match(TEXT)).toBeNull();
-  expect(texts.join()).toContain('<secret:store.conf>');
+  expect(texts.join()).toContain('<secret:store.conf--');
 });

@@ -9,7 +9,7 @@ import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
-import { MASK, masked } from '../../plan/secrets/masking.ts';
+import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
 import { isSameLine, unformatted } from '../../plan/secrets/source-lines.ts';
 import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
@@ -260,7 +260,7 @@ function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): strin
 function circumstanceOf({ property, site, args }: Finding): string {
   if (property === 'INV-WORKLOAD') return String(args['circumstance'] ?? '');
   if (property !== 'INV-RECOVERS') return '';
-  const printed = String(args['printed'] ?? '').replace(MASK, '0');
+  const printed = withPlainMasks(String(args['printed'] ?? ''));
   // The reason why a service cannot start often has no level, as with `perror` or the cause of a Java exception.
   const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
   if (isReason || levelOf(printed) === 'error') return writePrinted(kindOfLine(printed));
@@ -287,8 +287,7 @@ function detailOf({ property, site, args }: Finding): string {
   const isGeneral = property === 'INV-NO-EXCEPTION' || site.endsWith(' throws');
   const said = isGeneral ? args['error'] : property === 'INV-RECOVERS' ? args['pending'] : undefined;
   // A secret counts as an id.
-  return String(said ?? '')
-    .replace(MASK, '0')
+  return withPlainMasks(String(said ?? ''))
     .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
     .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
     .replace(/[\w.@-]*\d[\w.@-]*/g, '#')

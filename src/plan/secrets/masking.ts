@@ -22,6 +22,8 @@ const known: Known = (shared[Symbol.for('firedrill.secrets')] ??= { forms: new M
 let indexedCount = 0;
 
 export const MASK = /<secret:[\w.-]*>/g;
+/** The letters with which the mask of a file's value ends, if that value has words. */
+const MASK_TAG = /--([a-p]{4})>$/;
 const MASK_HERE = new RegExp(MASK, 'y');
 const MASK_LENGTH_MAX = 300;
 
@@ -71,6 +73,9 @@ export function declareShortSecret(name: string, text: string): void {
 function changed(): void {
   known.index = known.starts = undefined;
 }
+
+/** For the text by which a failure is known. Two messages that come from a file must not become the same one. */
+export const withPlainMasks = (text: string): string => text.replace(MASK, (mask) => MASK_TAG.exec(mask)?.[1] ?? '0');
 
 export const labelOf = (name: string): string => name.replace(/[^\w.-]/g, '_');
 const isSettled = (text: string): boolean => known.forms.has(text) && !known.forms.get(text)![0]?.needsName;

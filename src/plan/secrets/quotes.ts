@@ -5,6 +5,7 @@
 import { isHarmless, LEFT_OUT, VALUE_LENGTH_MIN } from './harmless.ts';
 import { labelOf, MASK, masked, maskedData, withChangedTexts } from './masking.ts';
 import { isScript } from './settings.ts';
+import { digestOf } from './source-lines.ts';
 import { hasHarmlessValue, statementsIn } from './statements.ts';
 
 /** Names and comments have the same words as messages, so only so long a piece of them is a quote. */
@@ -40,7 +41,7 @@ interface Known {
   /** Without gaps: every piece of a value with `VALUE_LENGTH_MIN` characters, and of a file with `TEXT_LENGTH_MIN`. */
   readonly pieces: Set<string>;
   /** The whole values of settings, by their first letters. */
-  readonly values: Map<string, { readonly file: string; readonly text: string; readonly letters: string }[]>;
+  readonly values: Map<string, { readonly mask: string; readonly text: string; readonly letters: string }[]>;
 }
 
 const nothingKnown = (): Known => ({
@@ -85,6 +86,14 @@ function allPieces(): ReadonlySet<string> {
 const valuesIn = (value: string): Set<string> =>
   new Set([value, ...value.split('\n'), ...INNER_VALUES.flatMap((pattern) => value.match(pattern) ?? [])]);
 
+/** Words without digits tell one error from another, so they leave 16 bits of their hash. Those are too few to confirm a guess. */
+function maskOf(path: string, text: string): string {
+  const words = text.match(/(?<![a-z\d])[a-z]+(?![a-z\d])/gi)?.join(' ');
+  const digits = words === undefined ? [] : [...digestOf(words)];
+  const tag = digits.map((digit) => 'abcdefghijklmnop'[Number.parseInt(digit, 16)]).join('');
+  return `<secret:${labelOf(path.replace(/.*\//, ''))}${tag && `--${tag}`}>`;
+}
+
 function allValues(): Known['values'] {
   for (const [path, whole] of known.unread.values.splice(0))
     for (const { name, value } of statementsIn(whole))
@@ -94,14 +103,12 @@ function allValues(): Known['values'] {
         if (hasHarmlessValue({ name, head: '', value: text })) continue;
         const start = letters.slice(0, PRINTED_LENGTH_MIN);
         if (!known.values.has(start)) known.values.set(start, []);
-        known.values
-          .get(start)!
-          .push({ file: labelOf(path.replace(/.*\//, '')), text: text.replace(/^\W+|\W+$/g, ''), letters });
+        known.values.get(start)!.push({ mask: maskOf(path, text), text: text.replace(/^\W+|\W+$/g, ''), letters });
       }
   return known.values;
 }
 
-export const knownSettings = (): string[] => [...allValues().values()].flat().map(({ text }) => text);
+export const knownSettings = (): { readonly text: string; readonly mask: string }[] => [...allValues().values()].flat();
 
 /** The text without its gaps, and the place that each remaining character has in the whole. */
 function densely(text: string, gap: RegExp): [dense: string, places: number[]] {
@@ -178,8 +185,8 @@ function withoutSettings(text: string): string {
       .get(dense.slice(at, at + PRINTED_LENGTH_MIN))
       ?.filter(({ letters }) => dense.startsWith(letters, at));
     if (!found?.length) continue;
-    const { file, letters } = found.reduce((one, other) => (other.letters.length > one.letters.length ? other : one));
-    result += `${text.slice(from, places[at])}<secret:${file}>`;
+    const { mask, letters } = found.reduce((one, other) => (other.letters.length > one.letters.length ? other : one));
+    result += text.slice(from, places[at]) + mask;
     at += letters.length - 1;
     from = places[at]! + 1;
   }

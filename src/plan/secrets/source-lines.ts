@@ -6,7 +6,7 @@ const isLineReference = (code: string): boolean => /^<line [\da-f]{4}>$/.test(co
 export const unformatted = (code: string): string => code.replace(/[\s;]|,$/g, '').replace(/["`]/g, "'");
 
 /** The upper half of FNV-1a. Accepted failures store it, so it must never change. */
-function digestOf(text: string): string {
+export function digestOf(text: string): string {
   const whole = Buffer.from(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5);
   return (whole >>> 16).toString(16).padStart(4, '0');
 }
