@@ -169,6 +169,8 @@ export interface Scope {
   readonly turnedOff: readonly string[];
   /** The item of `turnedOff` with the invariants for which the nodes report too little, or ''. */
   readonly unchecked: string;
+  /** Why no run can have a failure with this signature, or '' if its check may be on. */
+  whyUnchecked?(signature: string): string;
   /** Both lists for the default screens, whose reader may not know the manual. */
   readonly plain: Pick<Scope, 'checks' | 'turnedOff'>;
 }

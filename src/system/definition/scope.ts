@@ -5,7 +5,7 @@ import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { resolved } from './defaults.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from './definition.ts';
 import type { SystemDefinition } from './programs.ts';
-import { uncheckedInvariants } from './unchecked.ts';
+import { uncheckedInvariants, whyUnchecked } from './unchecked.ts';
 
 type Row = readonly [words: string, holds: unknown, plain?: string];
 
@@ -68,6 +68,7 @@ export function scopeOf(
     ...(workload && { workload: workload.kind }),
     isInMemory: definition.finalRestart === false,
     unchecked,
+    whyUnchecked: (signature) => whyUnchecked(definition, reported ?? [], signature),
     checks: holding(checks),
     turnedOff: holding(turnedOff),
     plain: { checks: plainly(checks), turnedOff: plainly(turnedOff) },
