@@ -12,7 +12,9 @@ needsNamespaces();
 
 const PASSWORD = 'Zq7-hunter-Xk29pLw';
 
-it('confirms a lost write, tells the text report, and leaves a folder that needs no firedrill', async () => {
+it('confirms a lost write, tells the text report, and leaves a folder that needs no firedrill', {
+  timeout: 600_000,
+}, async () => {
   const project = userProject();
   cpSync(FIXTURE, project, { recursive: true });
   vi.stubEnv('SYNC', 'no');

@@ -82,3 +82,30 @@ it('a cut link loses requests until it is restored, and an adapter may be any pr
   expect(out).toMatch(/run-1 .* no check failed/);
   expect(logOf(project)).toMatch(/add v102.*(silence|no answer).*the faults are over.*list.*v10/s);
 });
+
+it.for([
+  ['succeeds', /n2 {2}wipe.*n2 {2}starts/s],
+  ['fails', /remove.*missed {2}the wipe of a node/s],
+] as const)('a node is wiped only if it is surely no member, when its removal %s', async ([how, expected]) => {
+  const files = {
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem({
+        name: 'one-set',
+        services: { n1: 'server.mjs', n2: 'server.mjs' },
+        workload: { kind: 'set', adapter: 'acting.mjs', clients: 1, timeoutMs: 10_000 },
+      });`,
+    'acting.mjs': `export * from './adapter.mjs';
+      export const actions = { remove: () => ${how === 'fails' ? "Promise.reject(new Error('no answer'))" : 'true'} };`,
+  };
+  const hosts = [hostOf('n1', 1, 'server.mjs'), hostOf('n2', 2, 'server.mjs'), hostOf('workload-1', 3, 'acting.mjs')];
+  const input = { op: 'action', name: 'remove' } as const;
+  const remove: Step = { atUs: 0, do: 'send', id: 1, client: 'workload-1', node: 'n2', input, isAnswered: false };
+  const project = await projectWith({ hosts, steps: [remove, { atUs: 1_000, do: 'wipe', node: 'n2' }] }, files);
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  // The two stores share nothing, so n2 would fail the last checks as a member.
+  expect(out).toMatch(/run-1 .* no check failed/);
+  expect(out).toContain('The failure needs no fault, so there are no controls.');
+  expect(logOf(project)).toMatch(expected);
+});

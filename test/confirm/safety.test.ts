@@ -179,8 +179,10 @@ describe('a run that is under way', () => {
     await run.isGone();
   });
 
-  it('ends at its time limit', async () => {
-    const project = await projectWith(ENDLESS);
+  const BLOCKING = { 'firedrill.config.mjs': 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);' };
+
+  it.for(['waits', 'is blocked'])('ends at its time limit if it %s', async (how) => {
+    const project = await projectWith(ENDLESS, how === 'waits' ? {} : BLOCKING);
     const work = join(project, 'temporary');
     const machine = checkMachine(compileForPrograms(nativeSources(), work, []), work, disk);
     const folder = join(project, 'repeat');

@@ -10,6 +10,8 @@ export interface RunOrder {
   readonly tools: Tools;
   readonly disk: DiskKind;
   readonly isControl: boolean;
+  /** The time limit. */
+  readonly seconds: number;
 }
 
 /** The paths of the programs that a run needs. Those for ext4 are '' with the model. */
@@ -29,11 +31,13 @@ export interface Outcome {
   readonly log: readonly string[];
 }
 
-export const brokenRun = (error: string, log: readonly string[] = []): Outcome => ({
+export const outOfTime = (seconds: number): string => `it was not over after ${seconds} s`;
+
+export const brokenRun = (error: string): Outcome => ({
   isSame: false,
   failures: [],
   added: [],
   missed: [],
   error,
-  log,
+  log: [],
 });

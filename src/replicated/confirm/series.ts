@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { attempt } from '../../plan/attempt.ts';
 import { SECOND } from '../../sim/time.ts';
-import { brokenRun, type Outcome, type RunOrder } from './outcome.ts';
+import { brokenRun, type Outcome, outOfTime, type RunOrder } from './outcome.ts';
 import { inSandbox, type Machine } from './preflight.ts';
 import { isFault, type Schedule } from './schedule.ts';
 
@@ -14,6 +14,8 @@ import { isFault, type Schedule } from './schedule.ts';
 export const DEFAULTS = { runs: 5, controls: 3, jobs: Math.min(4, Math.max(2, availableParallelism() >> 1)) };
 /** For the boot, the last checks and the waits. The steps add three times their simulated time. */
 const LIMIT_SECONDS = 480;
+/** A run ends itself at its limit, so that its log is kept. One that cannot is killed so much later. */
+const GRACE_SECONDS = 3;
 
 export interface Series {
   readonly folder: string;
@@ -37,10 +39,10 @@ export interface Run {
 
 async function playOnce({ folder, schedule, machine, seconds, signal }: Series, isControl: boolean): Promise<Outcome> {
   const { tools, disk, scratch } = machine;
-  const order: RunOrder = { folder, scratch, tools, disk, isControl };
   const limit = seconds ?? LIMIT_SECONDS + Math.ceil((3 * (schedule.steps.at(-1)?.atUs ?? 0)) / SECOND);
+  const order: RunOrder = { folder, scratch, tools, disk, isControl, seconds: limit };
   const command = [process.execPath, '--no-warnings', join(folder, 'parts/play.mjs'), JSON.stringify(order)];
-  const child = spawn(tools.sandbox, inSandbox(scratch, limit, command), {
+  const child = spawn(tools.sandbox, inSandbox(scratch, limit + GRACE_SECONDS, command), {
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
   });
   const stop = (): void => void child.kill('SIGKILL');
@@ -48,7 +50,7 @@ async function playOnce({ folder, schedule, machine, seconds, signal }: Series, 
   const ended = new Promise<string | null>((resolve) => child.on('close', (_, killedBy) => resolve(killedBy)));
   const [report, errors, killedBy] = await Promise.all([text(child.stdio[3] as Readable), text(child.stderr!), ended]);
   signal?.removeEventListener('abort', stop);
-  if (killedBy === 'SIGALRM') return brokenRun(`it was not over after ${limit} s`);
+  if (killedBy === 'SIGALRM') return brokenRun(outOfTime(limit));
   return (
     attempt((): Outcome => JSON.parse(report), undefined) ?? brokenRun(errors.trim() || `it ended with ${killedBy}`)
   );

@@ -44,6 +44,8 @@ export class Aims {
   private readonly hostNames: ReadonlySet<string>;
   private readonly waiting: AimedStep[];
   private readonly armed = new Map<AimedStep, Armed>();
+  /** The steps whose calls are being made, and after which their nodes will be held. */
+  private readonly underWay = new Set<AimedStep>();
   private readonly fullDisks: StepOf<'fail'>[] = [];
   private readonly lives = new Map<RealNode, Life>();
 
@@ -75,8 +77,15 @@ export class Aims {
     }
   }
 
-  /** Waits for the call of a step. One that is late may need a longer log, so further writes go on meanwhile. */
+  /** Waits until a node has come to the moment of a step. */
   async reach(step: AimedStep): Promise<void> {
+    const node = this.roles.nodeOf(step.node);
+    await this.awaitCall(step);
+    if (this.underWay.delete(step)) await this.cluster.notes.until(() => node.isHeld, this.cluster.patienceMs);
+  }
+
+  /** A call that is late may need a longer log, so further writes go on meanwhile. */
+  private async awaitCall(step: AimedStep): Promise<void> {
     const { clients, requests, notes, patienceMs } = this.cluster;
     const [armed, node] = [this.armed.get(step), this.roles.nodeOf(step.node)];
     const isOver = (): boolean => !this.armed.has(step) || node.isHeld || !node.isStarted;
@@ -115,8 +124,10 @@ export class Aims {
     if (isFull) call.fail('ENOSPC');
     else if (hit?.do === 'fail') this.fail(node, call, hit);
     else if (hit?.aim?.moment === 'before') this.hold(node, `before the ${name}`);
-    else if (hit?.aim?.moment === 'after') call.goAndHold(() => this.hold(node, `after the ${name}`));
-    else {
+    else if (hit?.aim?.moment === 'after') {
+      this.underWay.add(hit);
+      call.goAndHold(() => this.hold(node, `after the ${name}`));
+    } else {
       this.pass(node, life, call, values);
       life.mayOnlyWrite ||= hit !== undefined;
     }

@@ -39,6 +39,7 @@ export class Boot {
     await Promise.all(
       cluster.clients.names.map((client) => this.repeat(`a read of ${client}`, (nth) => this.reads(client, nth))),
     );
+    notes.add('a read from each client before the first step');
     await this.repeat("reading the nodes' states", async () => states.disagreement(-1) === '');
     cluster.patienceMs = Math.max(cluster.patienceMs, 2 * (nowMs() - this.beganMs));
     cluster.hasBooted = true;

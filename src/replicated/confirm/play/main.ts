@@ -4,13 +4,13 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { format } from 'node:util';
 import { isUserError } from '../../../plan/user-error.ts';
-import type { RunOrder } from '../outcome.ts';
+import { outOfTime, type RunOrder } from '../outcome.ts';
 import type { Schedule } from '../schedule.ts';
 import { Boot } from './boot.ts';
 import { Cluster } from './cluster.ts';
 import { loadDefinition } from './config.ts';
 import { LastChecks } from './last-checks.ts';
-import { Notes, RunProblem } from './notes.ts';
+import { Notes, nowMs, RunProblem } from './notes.ts';
 import { Player } from './player.ts';
 
 if (process.pid !== 1 || Object.keys(networkInterfaces()).length > 0)
@@ -31,6 +31,7 @@ function end(error?: unknown): never {
 }
 
 process.on('uncaughtException', end);
+setTimeout(() => end(new RunProblem(outOfTime(order.seconds))), order.seconds * 1_000 - nowMs());
 // The bridge to an adapter passes on what that prints in this way.
 console.error = (...words: unknown[]): void => notes.log('adapter', `prints ${format(...words)}`);
 

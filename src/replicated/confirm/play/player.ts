@@ -160,9 +160,10 @@ export class Player {
       await this.roles.cut();
     }
     if (step.do === 'wipe') {
-      // No system survives a voter that forgets its data, and the real removal may have failed.
-      if (this.cluster.states.isMember(node))
-        return this.cluster.notes.miss('the wipe of a node, which was still a member');
+      const { states, notes, patienceMs } = this.cluster;
+      // The leader's list shows a removal only at the next reading of its state.
+      if (!(await notes.until(() => states.mayBeWiped(node), patienceMs)))
+        return notes.miss('the wipe of a node, whose real removal was not certain');
       await node.kill();
       await node.host.install();
     }

@@ -91,6 +91,11 @@ export class States {
     return this.membership.absenceOf(asMachine(node)) === undefined;
   }
 
+  /** No system survives a voter that forgets its data. */
+  mayBeWiped(node: RealNode): boolean {
+    return this.membership.isSurelyRemoved(asMachine(node));
+  }
+
   isPassive(node: RealNode): boolean {
     return this.membership.isPassive(asMachine(node));
   }

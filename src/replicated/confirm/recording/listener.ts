@@ -1,6 +1,7 @@
 /** Looks on while a plan runs, and writes down its steps. It changes nothing, so the run keeps its hash. */
 import { posix } from 'node:path';
 import { type Attempt, isOk } from '../../../engine/histories/workloads/attempt.ts';
+import { masked } from '../../../plan/secrets/masking.ts';
 import type { FaultEvent, TraceEvent } from '../../../sim/events.ts';
 import type { Us } from '../../../sim/time.ts';
 import { kindOfFile } from '../../../system/faults/crash-points/sites.ts';
@@ -54,7 +55,7 @@ export class Listener implements Notes {
   }
 
   kindOf(path: string): string {
-    return kindOfFile(path, this.hostNames);
+    return kindOfFile(masked(path), this.hostNames);
   }
 
   private hear(host: number, event: TraceEvent | undefined, text: string): void {

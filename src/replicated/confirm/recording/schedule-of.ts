@@ -79,7 +79,7 @@ function filesOf(written: ReadonlySet<string>, projects: readonly Project[]): Pi
       .map((name) => posix.join(folder, name))
       .filter((path) => project.at(path) === null);
   const hidden = new Set(projects.flatMap((project) => [...folders].flatMap((folder) => hiddenIn(project, folder))));
-  const files = [...written].filter(isInProject);
+  const files = [...written].filter((path) => !path.endsWith('/') && isInProject(path));
   return {
     written: [...new Set([...folders, ...files])].filter((path) => path.startsWith('/')).sort(),
     hidden: [...hidden],
