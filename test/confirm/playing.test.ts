@@ -57,7 +57,7 @@ it('an error at an aimed call ends a node, which counts only with the same messa
   ).toEqual([1, 2]);
 });
 
-it('a cut link loses requests until it is restored, and an adapter may be any program', async () => {
+it('a cut link outlasts a power loss and drops requests, and an adapter may be any program', async () => {
   const files = {
     'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
       export default defineSystem({
@@ -69,18 +69,26 @@ it('a cut link loses requests until it is restored, and an adapter may be any pr
         [[ $line =~ \\"id\\":([0-9]+) ]] && id=\${BASH_REMATCH[1]}
         [[ $line =~ (v[0-9]+) ]] && request=\${BASH_REMATCH[1]} || request=list
         answer=$(timeout 1 bash -c "exec 3<>/dev/tcp/$1/7000 && printf $request >&3 && cat <&3")
-        [ -n "$answer" ] && echo "{\\"id\\":$id,\\"result\\":$answer}" || echo "{\\"id\\":$id,\\"error\\":\\"silence\\"}"
+        status=$?
+        [ -n "$answer" ] && echo "{\\"id\\":$id,\\"result\\":$answer}" || echo "{\\"id\\":$id,\\"error\\":\\"status $status\\"}"
       done`,
   };
   const hosts = [hostOf('n1', 1, 'server.mjs'), { ...hostOf('workload-1', 2), programs: [{ root: '.' }] }];
   const cut: Step = { atUs: 20_000, do: 'cut', links: [['workload-1', 'n1']] };
-  const steps: Step[] = [...add(1, 0), cut, unanswered(2, 30_000), { atUs: 30_000, do: 'answer', id: 2 }];
+  const steps: Step[] = [
+    ...add(1, 0),
+    cut,
+    ...powerLoss(20_000),
+    unanswered(2, 30_000),
+    { atUs: 30_000, do: 'answer', id: 2 },
+  ];
   const project = await projectWith({ hosts, steps }, files);
 
   const { out } = await repeat(project, ['--disk', 'model']).ended;
 
   expect(out).toMatch(/run-1 .* no check failed/);
-  expect(logOf(project)).toMatch(/add v102.*(silence|no answer).*the faults are over.*list.*v10/s);
+  // The status of `timeout`. A connection that is refused ends at once.
+  expect(logOf(project)).toMatch(/add v102[^\n]*(status 124|no answer in).*the faults are over.*list.*v10/s);
 });
 
 it.for([

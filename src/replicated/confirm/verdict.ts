@@ -61,7 +61,7 @@ export const exitCodeOf = ({ isConfirmed }: Verdict): number => (isConfirmed ? E
 
 export function runLine({ name, seconds, outcome: { error, isSame, failures } }: Run): string {
   const head = `${name.padEnd(10)} ${seconds.toFixed(1).padStart(6)} s  `;
-  if (error !== undefined) return `${head}could not be made: ${error}`;
+  if (error !== undefined) return `${head}could not be made: ${error.replace(/\n +at .*/g, '')}`;
   if (failures.length === 0) return `${head}no check failed`;
   const { site, text } = failures.at(isSame ? -1 : 0)!;
   return `${head}${isSame ? 'the same failure' : `another failure (${site})`}: ${text}`;

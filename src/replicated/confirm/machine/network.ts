@@ -21,7 +21,8 @@ export class Network {
   private readonly waiting: { resolve(): void; reject(error: Error): void }[] = [];
   /** By address. */
   private readonly hosts = new Map<string, { readonly link: string; readonly namespace: string }>();
-  private rules: ReadonlySet<string> = new Set();
+  /** Each rule has a priority of its own. Linux would take a rule for all addresses to mean any rule for one of them. */
+  private readonly rules = new Map<string, number>();
   private linkCount = 0;
 
   constructor(tools: Tools, folder: string) {
@@ -62,12 +63,22 @@ export class Network {
 
   /** From now on the router silently drops the packets between these addresses, and no others. */
   cut(pairs: readonly (readonly [from: string, to: string])[]): Promise<void> {
-    const [before, wanted] = [this.rules, new Set(pairs.map(([from, to]) => `from ${from} to ${to} blackhole`))];
-    this.rules = wanted;
-    return this.order([
-      ...[...wanted].filter((rule) => !before.has(rule)).map((rule) => `rule add ${rule}`),
-      ...[...before].filter((rule) => !wanted.has(rule)).map((rule) => `rule delete ${rule}`),
-    ]);
+    const wanted = new Set(pairs.map(([from, to]) => `from ${from} to ${to} blackhole`));
+    const commands: string[] = [];
+    for (const rule of wanted) {
+      if (this.rules.has(rule)) continue;
+      const used = new Set(this.rules.values());
+      let priority = 1;
+      while (used.has(priority)) priority++;
+      this.rules.set(rule, priority);
+      commands.push(`rule add priority ${priority} ${rule}`);
+    }
+    for (const [rule, priority] of this.rules) {
+      if (wanted.has(rule)) continue;
+      this.rules.delete(rule);
+      commands.push(`rule delete priority ${priority}`);
+    }
+    return this.order(commands);
   }
 
   private order(commands: readonly string[]): Promise<void> {
