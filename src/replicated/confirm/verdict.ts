@@ -5,7 +5,7 @@ import type { DiskKind } from './outcome.ts';
 import { isFault, type Schedule } from './schedule.ts';
 import type { Run } from './series.ts';
 
-export interface Tally {
+interface Tally {
   /** Those that could be made. */
   readonly count: number;
   readonly same: number;

@@ -9,7 +9,7 @@ import type { RealNode } from './node.ts';
 import { nowMs, RunProblem } from './notes.ts';
 
 /** A real boot may take much longer than a simulated one, whose processors are never busy. */
-export const BOOT_MS = 120_000;
+const BOOT_MS = 120_000;
 const PAUSE_MS = 250;
 const ATTEMPT_MS_MAX = 20_000;
 
