@@ -16,7 +16,7 @@ import { built } from './reported-bugs/built.mjs';
 const { register } = await built('engine/systems/known');
 const { systemOf } = await built('commands/explore/seeds');
 const { defineSystem } = await built('library/node');
-const { explainChecked } = await built('report/explain/needless');
+const { explainChecked } = await built('commands/investigate/causes/checks');
 const { explanationLines } = await built('report/explanation');
 const { runPlan } = await built('scenarios/run');
 

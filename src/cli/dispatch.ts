@@ -56,7 +56,7 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
 /** A pattern such as `reports/runs/*` names the recordings and the pack beside the bundles too. */
 function withoutRecordings(argv: readonly string[]): string[] {
   const isRecording = (word: string): boolean =>
-    word.endsWith('.recording') && argv.includes(word.replace(/\.recording$/, '.json'));
+    /\.(recording|runs)$/.test(word) && argv.includes(word.replace(/\.\w+$/, '.json'));
   const isPack = (word: string): boolean =>
     basename(word) === 'pack' &&
     statSync(word, { throwIfNoEntry: false })?.isDirectory() === true &&

@@ -17,6 +17,8 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'facts' | 'acknowl
   readonly failedPlans: readonly RunPlan[];
   /** Stands in for the one plan of `failedPlans` where there is no time to run it again. Absent for a system with journeys. */
   readonly failure?: RunResult;
+  /** An earlier command has seen that failure twice, and nothing has changed since. */
+  readonly isRepeated?: true;
   /** Its failed requests, rejected statements and printed errors, a line each. */
   readonly errors: readonly string[];
 }

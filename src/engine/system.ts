@@ -137,6 +137,8 @@ export interface DescribedSystem {
 export interface SystemCode {
   /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
   readonly digest?: string;
+  /** Names the kept run without faults. It stays the same only while the config and all that this run has read do. */
+  readonly baselineId?: string;
   /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
   readonly environment?: Readonly<Record<string, string>>;
   /** What its Linux programs have seen of the real files. */

@@ -6,10 +6,6 @@ export function withFault(plan: RunPlan, fault: FaultPlan): RunPlan {
   return { ...plan, faults: plan.faults.map((each) => (each.label === fault.label ? fault : each)) };
 }
 
-export function withoutFault(plan: RunPlan, { label }: FaultPlan): RunPlan {
-  return { ...plan, faults: plan.faults.filter((each) => each.label !== label) };
-}
-
 export function keepingSteps(plan: RunPlan, isKept: (step: OperatorStep) => boolean): RunPlan {
   if (plan.operator === null) return plan;
   return { ...plan, operator: { ...plan.operator, steps: plan.operator.steps.filter(isKept) } };

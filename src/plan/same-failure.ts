@@ -1,5 +1,20 @@
-/** Whether a changed run has the same failure. Shrinking, the checks of an explanation and `why` all ask here. */
+/**
+ * Whether another run has the same failure. These are the levels, from the widest:
+ *
+ *   level         what must be equal                  function         who asks
+ *   symptom       the kind of anomaly, or function    soughtFinding    retests of another build
+ *   check         the property and the site           findingAtCheck   tests of causes, before they say "gone"
+ *   reason        also what is wrong, without data    findingOf        shrinking and `why`
+ *   circumstance  also the restart that it follows    shownBy          tests of causes, before they say "same"
+ *   listing       the signature and the symptom       listingOf        the depths `cut` and `faults`
+ *   cause         an accepted entry's key and needs   waives           accepted failures
+ *
+ * The three that compare stored keys are beside those keys: in src/campaign/reduce/retest/sought.ts,
+ * src/commands/investigate/same-listing.ts and src/campaign/known-failures/waivers.ts.
+ */
+
 import { readCircumstance } from './circumstance.ts';
+import { isInQuestion, outcomeOf } from './outcome.ts';
 import type { Finding, RunResult } from './result.ts';
 
 /** What a smaller plan must show again: the property, and the place in our source that found it violated. */
@@ -65,16 +80,20 @@ function reasonOf({ property, args }: Finding): string {
 export const findingAtCheck = (result: RunResult, { property, site }: Finding): Finding | null =>
   findingOf(result, { property, site });
 
+/** Such a run may have hidden the failure, so it never shows that the failure is gone. */
+export function isInDoubt({ verdict, reason, leftOpen }: RunResult): boolean {
+  if (verdict === 'failed') return leftOpen !== undefined && leftOpen.reason !== 'vacuous';
+  return isInQuestion(outcomeOf({ verdict, reason, expected: true }));
+}
+
 export type Shown = 'same' | 'gone' | 'unclear';
 
 /** The same symptom in other circumstances may be another bug, and so proves nothing. Nor does a run that ended too early. */
 export function shownBy(result: RunResult | undefined, finding: Finding): Shown {
   if (result === undefined) return 'unclear';
-  const { findings, verdict, reason, virtualUs } = result;
+  const { findings, verdict, virtualUs } = result;
   const found = findingOf(result, failureAt(finding));
   if (found !== null && found.args['circumstance'] === finding.args['circumstance']) return 'same';
   if (findings.some(({ property }) => property === finding.property)) return 'unclear';
-  return verdict === 'passed' || reason === 'vacuous' || (verdict === 'failed' && virtualUs >= finding.atUs)
-    ? 'gone'
-    : 'unclear';
+  return isInDoubt(result) || (verdict === 'failed' && virtualUs < finding.atUs) ? 'unclear' : 'gone';
 }

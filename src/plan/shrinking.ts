@@ -1,5 +1,20 @@
 /** What shrinking finds out, and reports show. */
-import type { FaultPlan } from './plan.ts';
+import type { FaultPlan, RunPlan } from './plan.ts';
+
+/**
+ * How far a failed run is made smaller. `cut` keeps the rounds that its failure needs, as a gate does. `faults` drops and
+ * simplifies faults, as `fuzz` does. `coarse` also shrinks decisions, load and numbers, as `explore` does. `whole` shrinks
+ * numbers in small steps too, and looks for the nearest plans that pass.
+ */
+export const DEPTHS = ['none', 'cut', 'faults', 'coarse', 'whole'] as const;
+export type Depth = (typeof DEPTHS)[number];
+
+/** The depth `faults` makes at most so many runs. */
+export const SHRINKING_RUNS_MAX = 40;
+
+/** Whether the depth `faults` applies. A scenario keeps its incident, and a race is minimal when it is found. */
+export const isShrinkable = ({ variant, trial, faults }: RunPlan): boolean =>
+  variant === 'swarm' && trial === undefined && faults.length > 0;
 
 export type Ended = 'done' | 'runs' | 'time' | 'cancelled';
 

@@ -8,6 +8,7 @@ import { choice } from '../../src/faults/kind.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { ROUND } from '../../src/plan/rounds.ts';
 import { failureAt } from '../../src/plan/same-failure.ts';
+import { Variations } from '../../src/plan/variations.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 
 const LEVELS = { who: 'odd', how: 'odd', when: 'odd', load: 'odd' };
@@ -46,9 +47,10 @@ async function shrunk(fails: (begun: FaultPlan[]) => boolean, rules = {}) {
   const first = outcomeOf(samplePlan({ system: 'own', variant: 'swarm', faults: ROUNDS }));
   const failure = failureAt(first.result.findings[0]);
   const budget = { runsMax: 11, wallMs: 1, nowMs: () => 0, cancelled: () => false, async breathe() {}, ...rules };
-  const search = new Search(attemptIn(first, first.result.plan, failure), failure, run, budget, 0);
+  const variations = new Variations(run);
+  const search = new Search(attemptIn(first, first.result.plan, failure), failure, variations, budget, 0);
   await shrinkFaults(search);
-  return { tried, search, plan: search.best.plan };
+  return { tried, search, variations, plan: search.best.plan };
 }
 
 const inFourth = (begun: FaultPlan[]): boolean => begun.at(-1).label === 'r4' && begun.at(-1).params.how === 'odd';
@@ -72,8 +74,8 @@ it('takes no candidate that the caller rejects', async () => {
 });
 
 it('leaves its runs to the explanation, even when the time is over', async () => {
-  const { search, plan } = await shrunk(inFourth);
-  const run = search.variations.until(() => true);
+  const { variations, plan } = await shrunk(inFourth);
+  const run = variations.until(() => true);
   expect((await run({ ...plan, faults: [] }, { recording: false })).result.verdict).toBe('passed');
   await expect(run({ ...plan, seed: 2, faults: [] }, { recording: false })).rejects.toThrow('no time');
 });

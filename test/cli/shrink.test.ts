@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const FAILING: RunPlan = { ...goldenPlan(1), mutant: 'ack-before-sync' };
 
 function options(bundle: string, changes: Partial<ShrinkCommandOptions> = {}): ShrinkCommandOptions {
-  const small = { runsMax: 60, seconds: 600, out: join(folder, 'small.json'), reports: folder };
+  const small = { depth: 'whole', runsMax: 60, seconds: 600, out: join(folder, 'small.json'), reports: folder };
   return { bundle, ...small, saveScenario: null, json: false, ...changes };
 }
 

@@ -2,10 +2,10 @@
 import { expect, it } from 'vitest';
 import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
+import { explainChecked } from '../../src/commands/investigate/causes/checks.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
-import { explainChecked } from '../../src/report/explain/needless.ts';
 import { explanationLines } from '../../src/report/explanation.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 // @ts-expect-error The fixture has no types.

@@ -1,15 +1,18 @@
 /** Explanations blame only what a changed run has shown to be needed. */
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { shortestPrefix } from '../../src/campaign/reduce/shrink/prefix.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
-import { explainWithin } from '../../src/commands/runner/explained.ts';
+import type { Run } from '../../src/commands/investigate/causes/changed-runs.ts';
+import { explainChecked } from '../../src/commands/investigate/causes/checks.ts';
+import { notesOnExt4 } from '../../src/commands/investigate/causes/on-ext4.ts';
+import { investigate } from '../../src/commands/investigate/investigate.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkLog } from '../../src/engine/histories/workloads/log.ts';
+import { systemOf as findSystemOf } from '../../src/engine/systems/known.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { Variations } from '../../src/plan/variations.ts';
-import { type Run, shortestPrefix } from '../../src/report/explain/changed-runs.ts';
-import { explainChecked } from '../../src/report/explain/needless.ts';
-import { notesOnExt4 } from '../../src/report/explain/on-ext4.ts';
 import { explanationLines } from '../../src/report/explanation.ts';
 import { rarityHappens } from '../../src/sim/rarity.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
@@ -111,7 +114,9 @@ describe('a node that hangs after any restart, and loses a file that it does not
         begun++;
         return run(plan, how);
       };
-      const { tested, notes } = (await explainWithin(recorded, new Variations(counting), runs + 1))!;
+      const given = { system: findSystemOf(recorded.result.plan.system), first: recorded, recording: { recorded } };
+      const budget = { runs: new Variations(counting), untilMs: runs + 1 };
+      const { tested, notes } = (await investigate(given, 'none', budget))!.shown!.explanation;
       return [tested?.needed.length ?? 0, notes.filter((note) => note.includes('too short'))];
     };
     const unfinished = [expect.stringContaining('too short to finish the checks of what this failure depends on')];

@@ -1,13 +1,13 @@
 /** Probes find the moment at which a node began to differ, in repetitions of the failed run. */
 import { expect, it } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
+import type { Run } from '../../src/commands/investigate/causes/changed-runs.ts';
+import { probesOf } from '../../src/commands/investigate/causes/probes.ts';
 import type { Attempt } from '../../src/engine/histories/workloads/attempt.ts';
 import type { NodeCopy } from '../../src/engine/narrator.ts';
 import { defineProtocol, type Host, message } from '../../src/library/firedrill.ts';
 import { isSame, withoutLag } from '../../src/replicated/lag.ts';
-import type { Run } from '../../src/report/explain/changed-runs.ts';
 import { explain } from '../../src/report/explain/explain.ts';
-import { probesOf } from '../../src/report/explain/probes.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, type Json, REFUSED } from './stores.ts';
 

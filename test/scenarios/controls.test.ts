@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withoutFaultsNamed } from '../../src/faults/dropping.ts';
 import { classText } from '../../src/report/class-words.ts';
 import { classify, classOf } from '../../src/scenarios/controls/classify.ts';
-import { withoutFaultsNamed } from '../../src/scenarios/controls/edits.ts';
 import { procedureOf } from '../../src/scenarios/controls/procedure.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';

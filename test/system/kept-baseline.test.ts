@@ -2,6 +2,7 @@ import { appendFileSync, copyFileSync, readdirSync, rmSync, statSync, utimesSync
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
+import { noteRepeated } from '../../src/campaign/settle/first-run.ts';
 import { loadConfig } from '../../src/cli/load-config.ts';
 import { type BaselineUse, prepared } from '../../src/engine/systems/defined.ts';
 import { defineSystem } from '../../src/library/node.ts';
@@ -117,10 +118,22 @@ it('a baseline is kept for as long as ready and atEnd answer as they did', async
   expect(await runsWith(definition)).toBe(true);
 });
 
+it('a failed baseline is kept once it has come twice', async () => {
+  const failing = (...words: string[]) => ({ clients: { client: { command: ['false', ...words] } } });
+  expect([await runsWith(failing()), await runsWith(failing()), await runsWith(failing())]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  const { system } = await prepare(failing('again'));
+  noteRepeated((await runOn(system, system.firstRun!.failedPlans[0]!, { recording: false })).result);
+  const kept = await prepare(failing('again'));
+  expect([kept.hasRun, kept.system.firstRun]).toEqual([false, { ...system.firstRun, isRepeated: true }]);
+});
+
 it.each<[string, () => Partial<SystemDefinition>]>([
   ['has an asynchronous atEnd', () => ({ async atEnd() {} })],
   ['has an atEnd that collects what it sees', (seen: unknown[] = []) => ({ atEnd: ({ nowUs }) => seen.push(nowUs) })],
-  ['fails', () => ({ clients: { client: { command: ['false'] } } })],
   ['shows a secret', () => reporting(() => 1, { API_TOKEN: 'x7Kq92mVb41Lp0sT' })],
   [
     'reads a file that changes meanwhile',

@@ -61,6 +61,7 @@ const BELOW_COMMANDS = [
 const FOR_RUNNER = [
   ...BELOW_COMMANDS,
   ...['commands/selfcheck', 'commands/assembly', 'commands/totals', 'commands/explore', 'commands/init'],
+  'commands/investigate',
 ];
 const FOR_VERDICTS = [...FOR_RUNNER, 'commands/runner', 'commands/report'];
 
@@ -173,7 +174,15 @@ export const LAYERS: readonly Row[] = [
   row('commands/selfcheck', [...FOR_SCENARIOS, 'scenarios']),
   row('commands/assembly', [...SYSTEM, ...WEB, 'runbooks', 'replicated', 'web/races']),
   row('commands/totals', SYSTEM),
-  row('commands/explore', [...SYSTEM, 'commands/totals', 'web/races', 'campaign/storage/bundles', 'report/recording']),
+  row('commands/investigate', [...SYSTEM, 'campaign/storage/bundles', 'report/recording']),
+  row('commands/explore', [
+    ...SYSTEM,
+    'commands/totals',
+    'commands/investigate',
+    'web/races',
+    'campaign/storage/bundles',
+    'report/recording',
+  ]),
   row('commands/init', [
     ...[...FOR_INIT, 'programs/containers', 'engine', 'engine/systems', 'cluster/registry', 'report'],
     ...['web/init', 'commands/assembly', 'commands/explore'],

@@ -16,7 +16,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|commands\/(totals|runner|report|fuzz|gate)|programs|campaign)\//,
+      /^src\/(cli|commands\/(totals|investigate|runner|report|fuzz|gate)|programs|campaign)\//,
       USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,

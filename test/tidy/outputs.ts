@@ -18,6 +18,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'plans and masked results, for workers': ['campaign/workers/bullmq/job.ts'],
   'plans and masked results, for the merge of a gate': ['commands/gate/records.ts'],
+  'masked results, which are left out if they show a secret': ['campaign/storage/bundles/known-runs.ts'],
   'a pack takes no file with a secret': ['campaign/storage/pack/pack.ts'],
   'the numbers of system calls, for workers': ['campaign/settle/differing-call.ts'],
   'they print only our own words': [

@@ -10,14 +10,16 @@ import {
   matchedOf,
   waives,
 } from '../../campaign/known-failures/waivers.ts';
-import { readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
+import type { Run } from '../../commands/investigate/causes/changed-runs.ts';
+import { withNeededFiles } from '../../commands/investigate/causes/needed-files.ts';
+import { withoutNeedlessHits } from '../../commands/investigate/causes/needed-hits.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
-import { withNeededFiles } from '../../report/explain/needed-files.ts';
-import { withoutNeedlessHits } from '../../report/explain/needed-hits.ts';
 
 interface Chosen {
   readonly failure: Matched;
@@ -50,10 +52,30 @@ export async function failureIn(
 }
 
 async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, named?: FailureKey): Promise<Chosen> {
-  const { plan, expected, environment } = readBundle(path);
+  const bundle = readBundle(path);
+  return withKnownRuns(path, bundle.plan.system, run, (runs) =>
+    chosenIn(
+      path,
+      bundle,
+      accepted,
+      runs.until(() => false),
+      named,
+    ),
+  );
+}
+
+async function chosenIn(
+  path: string,
+  bundle: BundleContent,
+  accepted: Accepted,
+  run: Run,
+  named?: FailureKey,
+): Promise<Chosen> {
+  const { plan, expected, environment } = bundle;
   if (expected.verdict !== 'failed')
     throw new UserError(`${path}: nothing failed in this run`, 'name the bundle of a failure');
-  if (environment !== undefined) announceWait('running the bundle again, to find what distinguishes its failure');
+  if (environment !== undefined && run.known?.(plan) === undefined)
+    announceWait('running the bundle again, to find what distinguishes its failure');
   const { result } = await run(plan, { recording: false });
   const system = systemOf(plan.system);
   const isSame = result.verdict === 'failed' && result.property === expected.property;

@@ -1,3 +1,4 @@
+import { DEPTHS, type Depth } from '../../plan/shrinking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readInteger, readTimeUs } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, VERBOSE_FLAG, value } from '../row.ts';
@@ -11,6 +12,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
   summary: 'shrink a failing plan, and explain the smallest run that fails in the same way',
   positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
   options: [
+    value('depth', 'how far to shrink: cut (as a gate), faults (as fuzz), coarse (as explore) or whole (the default)'),
     value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same plan`),
     value(
       'for',
@@ -35,6 +37,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
     name: 'shrink',
     options: {
       bundle: text(values, 'bundle') ?? '',
+      depth: readDepth(text(values, 'depth') ?? 'whole'),
       runsMax: readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000),
       seconds: readFor(text(values, 'for') ?? '60s'),
       forMs: text(values, 'for') === undefined ? undefined : readFor(text(values, 'for')!) * 1_000,
@@ -50,4 +53,11 @@ function readFor(given: string): number {
   const us = readTimeUs('--for', given)!;
   if (us > 0) return us / 1_000_000;
   throw new UserError(`--for ${given} leaves no time to search`, 'give more, such as --for 60s');
+}
+
+function readDepth(given: string): Depth {
+  const offered = DEPTHS.filter((each) => each !== 'none');
+  const depth = offered.find((each) => each === given);
+  if (depth !== undefined) return depth;
+  throw new UserError(`--depth ${given} is not known`, `give one of ${offered.join(', ')}`);
 }

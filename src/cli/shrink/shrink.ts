@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { firedrill } from '../../campaign/project.ts';
-import { type Shrunk, shrink } from '../../campaign/reduce/shrink/shrink.ts';
+import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
+import type { Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
 import { shrunkPath } from '../../campaign/storage/bundle-form.ts';
-import { changedSince, environmentOf, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
+import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import {
   type BundleContent,
   bundleOf,
@@ -14,12 +15,15 @@ import {
   writeBundle,
 } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
+import { keepKnownRuns, knownRunsBeside } from '../../campaign/storage/bundles/known-runs.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { investigate } from '../../commands/investigate/investigate.ts';
+import type { Budget, Investigation, Shown } from '../../commands/investigate/investigation.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
-import { explainWithin, recordingFor } from '../../commands/runner/explained.ts';
+import { recordingFor } from '../../commands/runner/explained.ts';
 import { lastMsOf } from '../../commands/runner/time-limit.ts';
 import { hostsText } from '../../faults/fault-line.ts';
 import { countText } from '../../plan/count-text.ts';
@@ -30,15 +34,16 @@ import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
+import type { Depth } from '../../plan/shrinking.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { Variations } from '../../plan/variations.ts';
 import { type Account, faultsInAccount, isAccount } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
-import { runForRecording } from '../../report/recording/save.ts';
+import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import type { Story, StoryEvent } from '../../report/story.ts';
 import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
 import { faultMoments, markMoments, processMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { RunOutcome } from '../../scenarios/run.ts';
-import { accountOf } from '../../system/explain/account.ts';
 import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
@@ -47,6 +52,7 @@ import { shrunkText } from './text.ts';
 
 export interface ShrinkCommandOptions {
   readonly bundle: string;
+  readonly depth: Depth;
   readonly runsMax: number;
   readonly seconds: number;
   /** Only if the user has given `--for`. It then covers the preparation and every run. */
@@ -60,8 +66,6 @@ export interface ShrinkCommandOptions {
 
 /** Marks that help to read a story; the others are left to `replay`. */
 const TOLD_MARKS = /^(view-|recovery-|client-evicted|state-transfer|assertion-failed|mutant-fired)/;
-/** The rest of the time goes to the runs that test the headline. */
-const SHARE_BESIDE_CHECKS = 0.8;
 
 /**
  * Makes the failing plan of a bundle small and tells its story. Returns 0 with a smaller plan (or the same one, when it
@@ -101,29 +105,34 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);
   }
   // The run that records the result needs its time too, and a margin if it can be cut off.
-  const keptMs = (options.forMs === undefined ? 1 : RECORDING_FACTOR) * (performance.now() - beganMs);
-  const share = systemOf(bundle.plan.system).hasWorkload ? SHARE_BESIDE_CHECKS : 1;
-  const seconds = (share * (endsMs - performance.now() - keptMs)) / 1_000;
+  const recordingMs = (options.forMs === undefined ? 1 : RECORDING_FACTOR) * (performance.now() - beganMs);
   if (bundle.environment !== undefined)
     announceWait(
-      `trying smaller plans for about ${Math.max(0, Math.round(seconds))} s, and then recording the smallest`,
+      `trying smaller plans for at most ${Math.max(0, Math.round((endsMs - performance.now()) / 1_000))} s, and then recording the smallest`,
     );
-  const shrunk = await search(whole, bundle, { ...options, seconds }, out, engine);
-  if (shrunk === null) {
+  const runs = new Variations(runPlan, knownRunsBeside(options.bundle, bundle.plan.system));
+  const investigated = await search(whole, bundle, options, { runs, untilMs: endsMs, lastMs, recordingMs }, out);
+  if (investigated === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;
   }
-  const { plan } = shrunk.minimal;
-  const { recorded: final, traced } = await runForRecording(plan, cutOffAt(lastMs, runPlan), {
-    recordDecisions: true,
-  }).catch((error: unknown) => {
-    throw error instanceof OutOfTime ? keepUnrecorded(plan, options) : error;
-  });
-  const untilMs = shrunk.ended === 'cancelled' ? 0 : endsMs;
-  const account = accountOf(systemOf(plan.system), final, await explainWithin(final, shrunk.variations, untilMs));
+  const { shown, result } = investigated;
+  if (shown === undefined) throw keepUnrecorded(result.plan, options);
+  const { recorded, traced, account } = shown;
+  const shrunk = investigated.search ?? withoutSearch(whole, shown, investigated.runs);
   const recording = await recordingFor(traced, account, engine);
-  report(options, bundle, shrunk, final, keep(options, final, { account, recording }, shrunk, engine), out);
+  const kept = keep(options, recorded, { account, recording }, shrunk, engine);
+  keepKnownRuns(kept.bundle, result.plan.system, runs.knownRuns);
+  report(options, bundle, shrunk, recorded, kept, out);
   return EXIT.expected;
+}
+
+/** The depth `cut` has no search. */
+function withoutSearch(whole: RunOutcome, { recorded, finding }: Shown, runs: number): Shrunk {
+  const failure = { property: finding.property, site: finding.site };
+  const minimal = attemptIn(recorded, recorded.result.plan, failure)!;
+  const original = (attemptIn(whole, whole.result.plan, failure) ?? minimal).counts;
+  return { failure, original, minimal, runs, ended: 'done', materialised: true, neighbours: [] };
 }
 
 /** Only a whole run gives a bundle, so the plan alone keeps what the search has reached. */
@@ -148,23 +157,20 @@ async function search(
   whole: RunOutcome,
   { account }: BundleContent,
   options: ShrinkCommandOptions,
+  budget: Budget,
   out: CommandOutput,
-  engine: Engine,
-): Promise<Shrunk | null> {
+): Promise<Investigation | null> {
   const { plan } = whole.result;
   const progress = progressOn(out, options.json);
   const interrupt = interruptOfProcess();
+  const enough = isAccount(account) ? account.explanation.tested?.faults : undefined;
+  const named = faultsInAccount(account);
+  const failed = { system: systemOf(plan.system), first: whole, enough, named, isWatched: isRecorded(plan) };
   try {
-    return await shrink(plan, await engine.runPlan(), {
-      whole,
-      enough: isAccount(account) ? account.explanation.tested?.faults : undefined,
-      named: faultsInAccount(account),
-      hasSlowRuns: environmentOf(plan.system) !== undefined,
+    return await investigate(failed, options.depth, {
+      ...budget,
       runsMax: options.runsMax,
-      wallMs: options.seconds * 1_000,
-      nowMs: () => performance.now(),
-      cancelled: () => interrupt.signal.aborted,
-      breathe: () => new Promise((resolve) => setImmediate(resolve)),
+      signal: interrupt.signal,
       onPass: ({ pass, runs, counts: { faults, decisions, operations } }) => {
         const latest = `${pass}: ${countText(faults, 'fault')}, ${countText(decisions, 'decision')}, ${countText(operations, 'operation')}`;
         progress.show({ label: 'shrinking, runs', total: options.runsMax, done: runs, latest });
@@ -211,8 +217,8 @@ function report(
   { account, ...kept }: Kept,
   out: CommandOutput,
 ): void {
-  // The headline of a workload's failure names only the faults that further runs have tested.
-  const story = { ...storyOf(shrunk, final), ...(account?.explanation.tested && { explanation: account.explanation }) };
+  // Only a user's system has an account, whose explanation further runs have tested.
+  const story = { ...storyOf(shrunk, final), ...(account && { explanation: account.explanation }) };
   if (!shrunk.materialised) {
     out.stderr(
       'firedrill shrink: the run with its random decisions listed did not fail in the same way, so the rates were kept\n',

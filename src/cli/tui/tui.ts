@@ -103,9 +103,10 @@ function refuseChoice({ variant, seed }: TuiOptions): void {
 function recorder(engine: Engine, out: CommandOutput): Record {
   return async ({ plan, expectedHash, bundle = null }, change) => {
     const { recordRun, titleOf } = await import('../../report/recording/record.ts');
+    const { explainChecked } = await import('../../commands/investigate/causes/checks.ts');
     const title = `${titleOf(plan)}${change === '' ? '' : ` ${change}`}`;
     out.stderr(`firedrill tui: recording ${title} ...\n`);
-    return recordRun(plan, await engine.runPlan(), { expectedHash, title, bundle });
+    return recordRun(plan, await engine.runPlan(), { expectedHash, title, bundle, explain: explainChecked });
   };
 }
 

@@ -7,8 +7,11 @@ import { differences, fingerprint } from '../../campaign/storage/bundles/diverge
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { investigate } from '../../commands/investigate/investigate.ts';
+import { findOdds } from '../../commands/investigate/why/jumps.ts';
+import { shareOf } from '../../commands/investigate/why/odds.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
-import { explainWithin, recordingFor } from '../../commands/runner/explained.ts';
+import { recordingFor } from '../../commands/runner/explained.ts';
 import { lastMsOf } from '../../commands/runner/time-limit.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -19,14 +22,11 @@ import { slowdown } from '../../plan/slowdown.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
 import type { Recorded } from '../../report/explain/explain.ts';
-import { shareOf } from '../../report/explain/odds.ts';
-import { findOdds } from '../../report/explain/why.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
 import { painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { runForRecording } from '../../report/recording/save.ts';
 import { oddsPath, saveOdds } from '../../report/recording/saved-odds.ts';
-import { accountOf } from '../../system/explain/account.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
@@ -70,10 +70,12 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const { odds, runs } = await search(recorded, finding, { ...given, secondsMax }, out, engine);
   const untilMs = (engine.beganMs ?? performance.now()) + secondsMax * 1_000;
   const saved = save(path, result.traceHash, odds, out);
-  const explanation = (await explainWithin(recorded, new Variations(await engine.runPlan()), untilMs, odds))!;
+  const failed = { system, first: recorded, recording: { recorded, traced }, finding, odds, isWatched: false };
+  const budget = { runs: new Variations(await engine.runPlan()), untilMs };
+  const { explanation, account } = (await investigate(failed, 'none', budget))!.shown!;
   if (saved !== null && parted.length === 0) {
     // The views read the recording, so the odds have to get into it.
-    const recording = await recordingFor(traced, accountOf(system, recorded, explanation), engine);
+    const recording = await recordingFor(traced, account, engine);
     writeRecording(path, bundle, recording);
   }
   const { scenario, variant, seed } = bundle.plan;

@@ -1,4 +1,6 @@
 /** Keeps what the run without faults of a Linux cluster has shown, for as long as all that it read is unchanged. */
+import { randomUUID } from 'node:crypto';
+import { whenRepeated } from '../../campaign/settle/first-run.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import type { RealTree } from '../../programs/linux/files/real-tree.ts';
@@ -43,8 +45,9 @@ async function runAnew(parts: Parts, definition: SystemDefinition): Promise<{ sh
   await requireLoadableAdapter(parts);
   try {
     const run = await blamingCertificates(parts.hosts.flat(), runnableOf({ ...parts, definition }, REPLICATION));
-    // A run that does not pass may have met a limit of the real machine. The build of SQLite is read past the sources.
-    const isRepeatable = run.result.verdict === 'passed' && run.subject.realServers.embedded.size === 0;
+    // A run without a verdict may have met a limit of the real machine. The build of SQLite is read past the sources.
+    const hasVerdict = run.result.verdict !== 'inconclusive' && run.result.leftOpen === undefined;
+    const isRepeatable = hasVerdict && run.subject.realServers.embedded.size === 0;
     return { shown: learnedOfPrograms(parts, run), isRepeatable };
   } catch (error) {
     const adapterUses = certainNeedOf(definition, error);
@@ -109,7 +112,29 @@ async function keptOrNew(parts: Parts, settings: unknown): Promise<Shown> {
   const holdsSecret = texts.some((text) => masked(text) !== text);
   // Only a run shows how a JVM with a coverage agent is started.
   const hasAgent = commands.some((each) => classesOf(each, commands).length > 0);
-  if (isRepeatable && calls && digests && !holdsSecret && !hasAgent)
-    writeCached('baselines', key, { shown, calls, readings, trees, digests } satisfies Kept);
-  return shown;
+  if (!isRepeatable || !calls || !digests || holdsSecret || hasAgent) return shown;
+  return keep(key, { shown, calls, readings, trees, digests });
+}
+
+/** A failed run is kept when this command repeats it, or when the next one has the same. */
+function keep(key: string, kept: Kept): Shown {
+  if ('adapterUses' in kept.shown) {
+    writeCached('baselines', key, kept);
+    return kept.shown;
+  }
+  const learned = { ...kept.shown, shown: { ...kept.shown.shown, baselineId: randomUUID() } };
+  const { firstRun } = learned.shown;
+  const repeated = firstRun?.failure && { firstRun: { ...firstRun, isRepeated: true as const } };
+  const write = (): void =>
+    writeCached('baselines', key, {
+      ...kept,
+      shown: { ...learned, shown: { ...learned.shown, ...repeated } },
+    } satisfies Kept);
+  const traceHash = firstRun?.failure?.traceHash;
+  if (traceHash === undefined || readCached<string>('failed-baselines', key) === traceHash) write();
+  else {
+    writeCached('failed-baselines', key, traceHash);
+    whenRepeated(traceHash, write);
+  }
+  return learned;
 }

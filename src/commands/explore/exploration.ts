@@ -44,7 +44,7 @@ import type { Watcher } from './failure.ts';
 import { failureList } from './failure-list.ts';
 import { Findings } from './findings.ts';
 import { Jobs, jobsThatPay } from './jobs.ts';
-import { runHere, systemOf } from './seeds.ts';
+import { repeatedFirstRun, runHere, systemOf } from './seeds.ts';
 import { Tally } from './tally.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
@@ -199,8 +199,7 @@ class Exploration {
   /** This comes last, because a seed that has the same failure is easier to run again. */
   async runWithoutFaults(): Promise<void> {
     for (const plan of this.mustStop ? [] : (this.system.firstRun?.failedPlans ?? [])) {
-      const again = await runHere(this.system, plan, false, this.lastMs).catch(ignoreOutOfTime);
-      const result = again?.result ?? this.system.firstRun?.failure ?? (await runHere(this.system, plan, false)).result;
+      const result = await repeatedFirstRun(this.system, plan, this.lastMs);
       if (result.verdict === 'failed') await this.findings.add(result, { isFirstRun: true }, this.all);
       else this.tally.addBeside(result, false, 'the run without faults');
     }

@@ -1,39 +1,32 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
 
-import { setImmediate } from 'node:timers/promises';
 import { type KeyedFailure, keyText } from '../../campaign/known-failures/waivers.ts';
 import type { Attempt } from '../../campaign/reduce/shrink/search.ts';
-import { type Shrunk, shrink } from '../../campaign/reduce/shrink/shrink.ts';
+import type { Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
 import { differenceInReruns } from '../../campaign/settle/differing-call.ts';
+import { keepKnownRuns } from '../../campaign/storage/bundles/known-runs.ts';
 import { cutOffAt, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
-import type { RunOptions, RunOutcome } from '../../engine/run.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
+import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
-import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
-import type { RunPlan } from '../../plan/plan.ts';
+import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
-import { failureAt } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
-import type { Run } from '../../report/explain/changed-runs.ts';
-import { explain } from '../../report/explain/explain.ts';
-import { checkFaults } from '../../report/explain/needed-faults.ts';
-import { withNeededFiles } from '../../report/explain/needed-files.ts';
-import { notesOnExt4 } from '../../report/explain/on-ext4.ts';
-import { probesOf } from '../../report/explain/probes.ts';
 import { countText } from '../../report/explain/words.ts';
 import { explanationLines } from '../../report/explanation.ts';
-import { accountOf } from '../../system/explain/account.ts';
+import { recordingOf } from '../../report/recording/save.ts';
+import { outputOf } from '../../system/explain/output.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { type FoundFailure, NotRepeatable } from '../../system/results.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
+import { investigate } from '../investigate/investigate.ts';
 import { type Origin, SavedFailure } from './again.ts';
-import { RecordedRuns } from './recording.ts';
+import { watchableRuns } from './recording.ts';
 import { headline } from './seeds.ts';
 
 const PROGRESS_MS = 5_000;
-/** The rest of the time is for the runs that check the explanation. */
-const SHRINK_SHARE = 0.7;
 
 /** With time for fewer runs, shrinking would reach nothing. */
 const RUNS_OF_SHRINKING_MIN = 3;
@@ -132,53 +125,53 @@ async function explained(
   options: FindingsOptions,
 ): Promise<string> {
   const { result, failure, source } = failed;
-  const { origin, watcher, lastMs } = options;
-  const { seed } = result.plan;
-  const endsMs = Math.min(lastMs, performance.now() + (options.shrinkMs || Infinity));
-  const shrunk = source.shrink === false || !hasRoom ? undefined : await shrunkOf(system, failed, saved, options);
-  const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
-  const runs = new RecordedRuns(system, saved.bundle !== null);
-  const recorded =
-    shrunk === null ? null : (source.recorded ?? (await cutOffAt(lastMs, runs.run)(plan, { recording: true })));
-  if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
-    throw await notRepeatable(system, result, who);
-  saved.write(recorded.result);
-  const run = runBefore(endsMs, runs.run, watcher);
-  const isChecked =
-    system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
-  const check = isChecked ? await checkFaults(system, recorded, finding, run, shrunk.ended === 'done') : undefined;
-  const shown = check?.smaller ?? { recorded, finding };
-  const smallest = shown.recorded.result;
-  const tested = (await withNeededFiles(smallest, shown.finding, run).catch(ignoreUserError)) ?? shown.finding;
-  const probes = check && (await probesOf(system, shown.recorded, shown.finding, run));
-  const explanation = explain(system, shown.recorded, tested, undefined, check && { ...check, probes });
-  const notes = await notesOnExt4(shown.recorded, shown.finding, run);
-  const account = accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] });
-  saved.write({ ...smallest, findings: [tested, ...smallest.findings] }, account, runs.recordingOf(smallest, account));
+  const { origin, watcher, lastMs, shrinkRuns, shrinkMs } = options;
+  const { seed, trial } = result.plan;
+  const isShrunk = source.shrink !== false && hasRoom;
+  const run = watchableRuns(system);
+  const runs = new Variations(run);
+  const beganMs = performance.now();
+  const untilMs = Math.min(lastMs, beganMs + (shrinkMs || Infinity));
+  const first = isShrunk
+    ? await cutOffAt(lastMs, run)(result.plan, { recording: false, recordDecisions: true })
+    : { result };
+  const isWatched = saved.bundle !== null && system.environment !== undefined;
+  const recording = source.recorded && { recorded: source.recorded };
+  const budget = {
+    ...{ runs, untilMs, lastMs, signal: watcher.signal, recordingMs: performance.now() - beganMs },
+    runsMax: isShrunk && shrinkMs > 0 ? shrinkRuns : 0,
+    onRun: progressOf(
+      result,
+      saved,
+      runs.until(() => watcher.signal?.aborted === true || performance.now() >= untilMs),
+      options,
+    ),
+  };
+  const given = { system, first, recording, finding: failure.finding, isWatched };
+  const isRepeated = first.result.traceHash === result.traceHash;
+  const investigated = isRepeated ? await investigate(given, isShrunk ? 'coarse' : 'none', budget) : null;
+  if (investigated === null) throw await notRepeatable(system, result, who);
+  const { shown, search, result: smallest } = investigated;
+  if (shown === undefined) throw new OutOfTime('the recorded run');
+  const { traced, account, finding, explanation } = shown;
+  const bytes = traced && account && recordingOf(traced, { account, output: outputOf(system, traced.recorded) });
+  saved.write({ ...smallest, findings: [finding, ...smallest.findings] }, account, bytes);
+  if (saved.bundle !== null) keepKnownRuns(saved.bundle, system.id, runs.knownRuns);
   const [before, after] = [result.plan.faults.length, smallest.plan.faults.length];
   const lines = [
-    plan.trial === undefined ? `${who} fails: ${headline(shown.finding)}` : finding.site,
+    trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,
     ...explanationLines(explanation),
     '',
-    ...notes,
     ...(after < before ? [`Shrunk from ${countText(before, 'fault')} to ${after}.`] : []),
-    ...(hasRoom || source.shrink === false ? cutShort(shrunk ?? undefined, saved, options) : [notShrunk(saved)]),
+    ...(hasRoom || source.shrink === false ? cutShort(search, saved, options) : [notShrunk(saved)]),
     ...(source.seed !== undefined && origin.config === undefined
       ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]
       : []),
     ...(source.kept === undefined ? [] : [`This failure is kept in ${source.kept}.`]),
-    ...new UnsupportedUses().addRun(recorded.result).warning(),
+    ...new UnsupportedUses().addRun(smallest).warning(),
     ...saved.lines(source.seed, source.seeds),
   ];
   return lines.join('\n');
-}
-
-function runBefore(endsMs: number, runPlan: Run, { signal }: Watcher): Run {
-  const run: Run = async (plan, how) => {
-    if (signal !== undefined) await setImmediate();
-    return runPlan(plan, how);
-  };
-  return new Variations(run).until(() => signal?.aborted === true || performance.now() >= endsMs);
 }
 
 async function notRepeatable(system: System, { plan }: RunResult, who: string): Promise<NotRepeatable> {
@@ -190,23 +183,20 @@ async function notRepeatable(system: System, { plan }: RunResult, who: string): 
   );
 }
 
-/** Null when the run ends differently the second time. */
-async function shrunkOf(
-  system: System,
-  { result, failure }: Failed,
+/** Says how far shrinking is. A process that is killed cannot save anything, so this also saves the best plan on the way. */
+function progressOf(
+  result: RunResult,
   saved: SavedFailure,
-  { watcher, shrinkRuns, shrinkMs, lastMs }: FindingsOptions,
-): Promise<Shrunk | null> {
+  run: RunPlanFunction,
+  { watcher, shrinkMs }: FindingsOptions,
+) {
   const beganMs = performance.now();
   let shownMs = beganMs;
   let savedFaults = result.plan.faults.length;
-  const onRun = async ({ plan, counts }: Attempt, runs: number): Promise<void> => {
+  return async ({ plan, counts }: Attempt, runs: number): Promise<void> => {
     if (performance.now() - shownMs < PROGRESS_MS) return;
-    // A process that is killed cannot save anything, so a long search saves its best plan on the way.
-    if (counts.faults < savedFaults) {
-      const run = runBefore(beganMs + shrinkMs * SHRINK_SHARE, (each, how) => runOn(system, each, how), watcher);
+    if (counts.faults < savedFaults)
       await run(plan, { recording: false }).then((outcome) => saved.write(outcome.result), ignoreUserError);
-    }
     savedFaults = counts.faults;
     shownMs = performance.now();
     const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;
@@ -214,23 +204,6 @@ async function shrunkOf(
       `shrinking: ${countText(counts.faults, 'fault')} left after ${countText(runs, 'run')}, ${time}`,
     );
   };
-  const run = (plan: RunPlan, how: RunOptions) => runOn(system, plan, how);
-  const whole = await cutOffAt(lastMs, run)(result.plan, { recording: false, recordDecisions: true });
-  return shrink(result.plan, run, {
-    whole,
-    runsMax: shrinkRuns,
-    // The first run counts, and so does the one that records the result.
-    wallMs: shrinkMs * SHRINK_SHARE - 2 * (performance.now() - beganMs),
-    nowMs: () => performance.now(),
-    cancelled: () => watcher.signal?.aborted === true,
-    // In a test no timer gets a turn, because the runner's timeout would take the place of the explanation.
-    breathe: async () => (watcher.signal === undefined ? undefined : setImmediate()),
-    onPass() {},
-    onRun,
-    isQuick: true,
-    hasSlowRuns: system.environment !== undefined,
-    known: { failure: failureAt(failure.finding), traceHash: result.traceHash },
-  });
 }
 
 function notShrunk(saved: SavedFailure): string {

@@ -8,14 +8,17 @@ import { GRACE_MS, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { isShrinkable } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
+import { Variations } from '../../plan/variations.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
-import { isRecorded } from '../../report/recording/trace-of-run.ts';
+import { isRecorded, type TracedRun } from '../../report/recording/trace-of-run.ts';
+import type { FurtherWork } from '../investigate/investigation.ts';
 import type { Engine } from '../runner/engine.ts';
-import { type ExplainedNow, explainAgain } from '../runner/explained.ts';
+import { type ExplainedNow, explainAgain, explainTraced } from '../runner/explained.ts';
 import { violationText } from '../runner/found-failure.ts';
-import { type FurtherWork, type HandedOver, isShrinkable } from '../runner/handed-over.ts';
+import type { HandedOver } from '../runner/handed-over.ts';
 import { engineUntil } from '../runner/time-limit.ts';
 import type { CampaignSummary, OddRun } from '../totals/campaign-summary.ts';
 import type { FuzzBundles } from './bundles.ts';
@@ -34,6 +37,8 @@ export interface Again {
   /** The end of the share for shrinking, recording and explaining. */
   readonly untilMs?: number;
   readonly signal?: AbortSignal;
+  /** The recorded runs without faults, by their hashes. */
+  readonly traces?: ReadonlyMap<string, TracedRun>;
   shrink?(rows: readonly RunRow[]): Promise<void>;
 }
 
@@ -76,7 +81,8 @@ export async function reportedSignatures(
     if (explained) store.setExplained(id, row.index, { detail: explained.detail, bundle: explained.bundle });
     if (explained && open.includes(row)) again.bundles.keep(explained, explained.recording);
   };
-  const shown = [...open, ...declared].slice(0, DETAILS_MAX);
+  // Every search has the same run without faults, so one that is accepted is not recorded each time.
+  const shown = [...open, ...declared.filter(({ origin }) => origin !== 'without-faults')].slice(0, DETAILS_MAX);
   const { untilMs = 0 } = again;
   // These are recorded in any case, so they go first and take their time from the share.
   for (const row of shown.filter((each) => !needsHandOver(each)))
@@ -125,6 +131,7 @@ function reportOf(
 }
 
 function workLeft(row: RunRow, handed: HandedOver | undefined): readonly FurtherWork[] {
+  if (handed === undefined && row.origin === 'without-faults') return ['recording', 'checks'];
   if (handed?.putOff !== undefined || !needsHandOver(row)) return handed?.putOff ?? [];
   const work: FurtherWork[] = handed === undefined ? ['recording', 'checks'] : ['checks'];
   return isShrinkable(JSON.parse(row.planJson)) ? ['shrinking', ...work] : work;
@@ -140,6 +147,14 @@ function violationOf(row: RunRow | undefined): string | undefined {
 async function explainHere(row: RunRow, again: Again): Promise<ExplainedNow | null | undefined> {
   const { engine, own, signal, endsMs = Infinity, untilMs = 0 } = again;
   const lastMs = endsMs + GRACE_MS;
+  const traced = again.traces?.get(row.traceHash);
+  if (traced !== undefined)
+    return explainTraced(
+      traced,
+      new Variations(await own.runPlan()),
+      own,
+      signal?.aborted ? 0 : Math.min(untilMs, lastMs),
+    );
   const isTooLong = needsHandOver(row) && performance.now() + RECORDING_FACTOR * row.wallMs > lastMs;
   if (engine === null || signal?.aborted || isTooLong) return undefined;
   const plan = JSON.parse(row.planJson) as RunPlan;

@@ -1,6 +1,8 @@
 /** After the search: shrinks, records and explains the failures, in what is left of their share of the time. */
+
 import { once } from 'node:events';
 import { bundleOf } from '../../campaign/storage/bundles/bundle.ts';
+import { keepKnownRuns } from '../../campaign/storage/bundles/known-runs.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
@@ -12,9 +14,9 @@ import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
+import type { SentShrunk } from '../runner/explaining-run.ts';
 import { EXPLAINING_MS_MIN } from '../runner/explaining-time.ts';
 import { CUTTING_RUNS, type HandedOver } from '../runner/handed-over.ts';
-import type { SentShrunk } from '../runner/shrinking-run.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 export interface HandOver {
@@ -72,10 +74,11 @@ async function shrinkOne(row: RunRow, allowedMs: number, setting: HandOver): Pro
   const job = { campaign: 'shrinking', firstIndex: row.index, explain: setting.requestFor(row, allowedMs) };
   const run = await runSingle(workers, JSON.parse(row.planJson), job).catch(ignoreUserError);
   if (run?.explained === undefined || signal.aborted) return;
-  const { account, recording, ...sent } = run.explained as SentShrunk;
+  const { account, recording, knownRuns = [], ...sent } = run.explained as SentShrunk;
   // An original with its steps tells a reader more than a smaller plan without them.
   if (sent.detail === undefined && (sent.shrunk === undefined || store.explained(id, row.index) !== undefined)) return;
   const handed = { ...sent, bundle: { ...bundleOf(run.result, versions), account } };
   store.setExplained(id, row.index, handed);
-  bundles.keep(handed, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
+  const path = bundles.keep(handed, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
+  if (path !== null) keepKnownRuns(path, run.result.plan.system, knownRuns);
 }

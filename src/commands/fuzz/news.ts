@@ -15,13 +15,14 @@ import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
 import { faultsInSteps } from '../../report/explanation.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { ExplainRequests } from '../runner/explain-requests.ts';
 import { EXPLAINING_MS_MIN, EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
 import { foundText } from '../runner/found-failure.ts';
-import { CUTTING_RUNS, type HandedOver, SHRINKING_RUNS_MAX } from '../runner/handed-over.ts';
+import { CUTTING_RUNS, type HandedOver } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 interface Setting {

@@ -7,14 +7,14 @@ import { type CampaignStore, FIRST_INDEX } from '../../campaign/storage/database
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { campaignName } from '../../campaign/storage/resume.ts';
 import { rowOf } from '../../campaign/storage/run-row.ts';
-import { cutOffAt, searchEndsMs } from '../../campaign/time-limit.ts';
+import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { workersOf } from '../../campaign/workers/engine.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
-import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
+import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { isUserError, unlessUserError } from '../../plan/user-error.ts';
@@ -27,6 +27,7 @@ import { CampaignTotals } from '../totals/campaign-summary.ts';
 import { FuzzBundles } from './bundles.ts';
 import type { OpenCampaign } from './campaign.ts';
 import { type Concluded, conclude, type FuzzContext } from './conclusion.ts';
+import { FailedFirstRuns } from './first-runs.ts';
 import { type HandOver, handOver } from './hand-over.ts';
 import { FuzzMeter, type FuzzProgress } from './meter.ts';
 import { FuzzNews } from './news.ts';
@@ -46,6 +47,7 @@ interface Session extends SessionContext {
   readonly totals: CampaignTotals;
   readonly endsMs: number;
   readonly news: FuzzNews;
+  readonly firstRuns: FailedFirstRuns;
 }
 
 export async function runSession(
@@ -92,6 +94,7 @@ export async function runSession(
       untilMs,
       signal,
       shrink,
+      traces: session.firstRuns.traces,
     };
     return await conclude(record, context, ending, again, session.totals);
   } catch (error) {
@@ -131,7 +134,7 @@ function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionCon
   const triage = new Triage(store, record.id, context.kept, context.accepted);
   const meter = new FuzzMeter(store, record.id, triage, { seeds, runsMax, endsMs }, performance.now());
   const news = new FuzzNews({ ...context, triage, bundles, beganMs, endsMs, versions }, record.id);
-  return { ...context, bundles, endsMs, meter, news, totals: new CampaignTotals() };
+  return { ...context, bundles, endsMs, meter, news, totals: new CampaignTotals(), firstRuns: new FailedFirstRuns() };
 }
 
 const hasFailedFast = ({ options, news }: Session): boolean =>
@@ -175,12 +178,7 @@ async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceS
     bundles.heard(row, found);
     if (row.verdict === 'failed') session.news.tell(result);
   };
-  for (const plan of system.firstRun?.isFutile === false ? system.firstRun.failedPlans : []) {
-    const { runPlan } = await import('../../scenarios/run.ts');
-    const again = await cutOffAt(endsMs, runPlan)(plan, { recording: false }).catch(ignoreOutOfTime);
-    const result = again?.result ?? system.firstRun?.failure ?? (await runPlan(plan, { recording: false })).result;
-    keep(result, 'without-faults');
-  }
+  for await (const result of session.firstRuns.repeat(system, session.accepted, endsMs)) keep(result, 'without-faults');
   if (options.only === 'seeds') return undefined;
   return searchFirst(system, out, isOver, (result) => keep(result, 'races'), untilMs);
 }

@@ -1,6 +1,5 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { explainRun } from '../../report/explain/explain.ts';
-import { explainChecked } from '../../report/explain/needless.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { showsOutputFirst } from '../../report/program-line.ts';
@@ -8,6 +7,7 @@ import { detailWithoutRun } from '../../report/recording/detail.ts';
 import { savedOdds } from '../../report/recording/saved-odds.ts';
 import type { TracedRun } from '../../report/recording/trace-of-run.ts';
 import { outputOf } from '../../system/explain/output.ts';
+import { explainChecked } from '../investigate/causes/checks.ts';
 import type { Engine } from './engine.ts';
 
 /** The detail of a run, after the faults of its headline have been checked by further runs. */

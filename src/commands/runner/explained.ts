@@ -1,6 +1,3 @@
-import { activeConfig } from '../../campaign/active-config.ts';
-import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
 import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
@@ -12,15 +9,14 @@ import { maskedData } from '../../plan/secrets/masking.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
 import type { Account } from '../../report/account.ts';
-import type { Recorded } from '../../report/explain/explain.ts';
-import { explainChecked } from '../../report/explain/needless.ts';
-import type { Explanation, Odds } from '../../report/explanation.ts';
+import type { Odds } from '../../report/explanation.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { recordingOf } from '../../report/recording/save.ts';
 import { savedOdds } from '../../report/recording/saved-odds.ts';
 import { isRecorded, type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
-import { accountOf } from '../../system/explain/account.ts';
 import { outputOf } from '../../system/explain/output.ts';
+import { investigate } from '../investigate/investigate.ts';
+import type { FailedPlan, Shown } from '../investigate/investigation.ts';
 import { detailOf } from './detail.ts';
 import type { Engine } from './engine.ts';
 import { explainingMs } from './explaining-time.ts';
@@ -38,34 +34,6 @@ export interface ExplainedNow extends Explained {
 
 /** When the further runs of explanations end, after a command has searched for so long. */
 export const checksEndMs = (searchedMs: number): number => performance.now() + explainingMs(searchedMs);
-
-/** Some checks may have ended in time, so this must also be true beside a fault that is marked as needed. */
-function uncheckedNote(plan: RunPlan): string {
-  const command = isRecorded(plan) ? 'report --rerun' : 'replay';
-  return `The time for this explanation was too short to finish the checks of what this failure depends on. \`firedrill ${command}\` makes them with further runs.`;
-}
-
-/** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */
-export async function explainWithin(
-  recorded: Recorded,
-  variations: PlanVariations,
-  untilMs: number,
-  odds?: Odds,
-): Promise<Explanation | null> {
-  let isCut = false;
-  const isOver = (): boolean => {
-    isCut = performance.now() >= untilMs;
-    return isCut;
-  };
-  const explanation = await explainChecked(
-    systemOf(recorded.result.plan.system),
-    recorded,
-    variations.until(isOver),
-    odds,
-  );
-  if (explanation === null || !isCut) return explanation;
-  return { ...explanation, notes: [...explanation.notes, uncheckedNote(recorded.result.plan)] };
-}
 
 /** The recording of a failed run that was watched; undefined for any other. */
 export async function recordingFor(
@@ -102,19 +70,31 @@ export function traceAgain(plan: RunPlan, runPlan: RunPlanFunction): Promise<Tra
 
 export async function explainTraced(
   traced: TracedRun,
-  variations: PlanVariations,
+  runs: PlanVariations,
   engine: Engine,
   untilMs: number,
   odds?: Odds,
 ): Promise<ExplainedNow> {
-  const system = systemOf(traced.result.plan.system);
-  const accepted = await Accepted.read(activeConfig()?.file);
-  const result = withOpenFirst(traced.recorded.result, (each) => accepted.waiverOf(each) !== undefined);
-  const explanation = await explainWithin({ ...traced.recorded, result }, variations, untilMs, odds);
-  const account = accountOf(system, traced.recorded, explanation);
+  const isFailed = traced.result.verdict === 'failed';
+  const investigated = isFailed ? await investigate({ ...failedIn(traced), odds }, 'none', { runs, untilMs }) : null;
+  return explainedOf(investigated?.shown ?? { traced }, engine);
+}
+
+export const failedIn = (traced: TracedRun): FailedPlan => ({
+  system: systemOf(traced.result.plan.system),
+  first: traced.recorded,
+  recording: { recorded: traced.recorded, traced },
+  isWatched: true,
+});
+
+/** For a run that was watched. */
+export async function explainedOf(
+  { traced, explanation, account }: Partial<Shown>,
+  engine: Engine,
+): Promise<ExplainedNow> {
   return {
-    detail: maskedData(detailOf(traced, explanation)),
-    bundle: { ...bundleOf(traced.result, engine.versions), account },
+    detail: maskedData(detailOf(traced!, explanation ?? null)),
+    bundle: { ...bundleOf(traced!.result, engine.versions), account },
     recording: await recordingFor(traced, account, engine),
   };
 }

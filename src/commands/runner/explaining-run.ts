@@ -1,8 +1,8 @@
-/** In a worker: the second run of a new failure, which also gives its explanation and its recording. */
+/** In a worker: investigates a new failure for `fuzz` or a gate. Its second run is the one that is recorded. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { setActiveConfig } from '../../campaign/active-config.ts';
 import { needSystem } from '../../campaign/config.ts';
-import { cut } from '../../campaign/reduce/shrink/cut.ts';
 import { workerEntry } from '../../campaign/workers/pool.ts';
 import { reportFurtherRun } from '../../campaign/workers/run-progress.ts';
 import type { ExplainRequest, RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
@@ -10,17 +10,12 @@ import type { RunOutcome } from '../../engine/run.ts';
 import { addedSystems, register, systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
-import { explainRun } from '../../report/explain/explain.ts';
-import { faultsInSteps } from '../../report/explanation.ts';
-import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
+import { type KnownRuns, Variations } from '../../plan/variations.ts';
 import { runPlan } from '../../scenarios/run.ts';
-import { engineWith } from './engine.ts';
-import { type Explained, type ExplainedNow, explainTraced, traceAgain } from './explained.ts';
-import { CUTTING_RUNS } from './handed-over.ts';
-import { listingOf } from './same-listing.ts';
-import { type SentShrunk, shrinkingRun } from './shrinking-run.ts';
+import { investigate } from '../investigate/investigate.ts';
+import { type Engine, engineWith } from './engine.ts';
+import { type Explained, type ExplainedNow, explainedOf, explainTraced, failedIn, traceAgain } from './explained.ts';
+import { CUTTING_RUNS, type HandedOver, type Shrinkage } from './handed-over.ts';
 
 /** It travels as JSON, so the recording is in base64. */
 interface SentSteps extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
@@ -33,6 +28,10 @@ export interface SentExplanation extends SentSteps {
   /** The real time that the recorded run took, and that the cut and the checks of the explanation took. */
   readonly recordingMs: number;
   readonly checksMs: number;
+}
+
+export interface SentShrunk extends Omit<HandedOver, 'bundle'>, Partial<Omit<SentSteps, 'detail'>> {
+  readonly knownRuns?: KnownRuns;
 }
 
 const sent = ({ detail, bundle, recording }: ExplainedNow): SentSteps => ({
@@ -56,31 +55,55 @@ export async function explainingRun(
     return runPlan(each, options);
   };
   const engine = { ...engineWith(workerEntry(), versions), runPlan: async () => run };
-  if (shrink !== undefined) return shrinkingRun(plan, { ...shrink, traceHash }, engine, untilMs);
+  if (shrink !== undefined) return shrinkingRun(plan, { ...shrink, traceHash }, run, engine, untilMs);
   const traced = await traceAgain(plan, run);
-  if (traced.result.traceHash !== traceHash) return traced.recorded;
+  if (traced.result.traceHash !== traceHash || traced.result.verdict !== 'failed') return traced.recorded;
   const endedMs = performance.now();
-  const variations = new Variations(run);
-  const cutEndsMs = Math.max(untilMs, endedMs + CUTTING_RUNS * (endedMs - startedMs));
-  const isTooLate = (): boolean => performance.now() >= cutEndsMs;
-  const cutRun = allowedMs === 0 ? undefined : await recordedCut(traced, variations.until(isTooLate));
-  const short = cutRun && { ...sent(await explainTraced(cutRun, variations, engine, untilMs)), result: cutRun.result };
-  const whole = sent(await explainTraced(traced, variations, engine, short === undefined ? untilMs : 0));
+  const runs = new Variations(run);
+  const lastMs = Math.max(untilMs, endedMs + CUTTING_RUNS * (endedMs - startedMs));
+  const depth = allowedMs === 0 ? 'none' : 'cut';
+  const { shown: smallest = { traced }, result } = (await investigate(failedIn(traced), depth, {
+    runs,
+    untilMs,
+    lastMs,
+  }))!;
+  const steps = sent(await explainedOf(smallest, engine));
+  const isCut = smallest.traced !== traced;
+  const whole = isCut ? sent(await explainTraced(traced, runs, engine, 0)) : steps;
   const times = { recordingMs: endedMs - startedMs, checksMs: performance.now() - endedMs };
-  return { ...traced.recorded, explained: { ...whole, short, ...times } };
+  return { ...traced.recorded, explained: { ...whole, short: isCut ? { ...steps, result } : undefined, ...times } };
 }
 
-/** The first cut usually has the failure, so each is recorded at once. Undefined if none has it. */
-async function recordedCut({ result, recorded }: TracedRun, run: RunPlanFunction): Promise<TracedRun | undefined> {
-  const { named, isSame } = await listingOf(result);
-  let shortest: TracedRun | undefined;
-  const trial = async (plan: RunPlan): Promise<RunResult | undefined> => {
-    const tried = await traceRun(plan, run).catch(ignoreUserError);
-    if (tried === undefined || !isSame(tried.result)) return undefined;
-    shortest = tried;
-    return tried.result;
+/** The result is that of the smallest plan. Nothing is explained if the plan's own run was cut off, or has differed. */
+async function shrinkingRun(
+  plan: RunPlan,
+  { first: given, inSteps, recordingMs, traceHash }: NonNullable<ExplainRequest['shrink']> & { traceHash: string },
+  run: RunPlanFunction,
+  engine: Engine,
+  untilMs: number,
+): Promise<{ readonly result: RunResult; readonly explained?: SentShrunk }> {
+  const first = given ?? (await run(plan, { recording: false, mustStop: () => performance.now() >= untilMs }));
+  const isRepeated = first.result.traceHash === traceHash && first.result.verdict === 'failed';
+  const failed = { system: systemOf(plan.system), first, named: inSteps, isWatched: true };
+  const budget = { runs: new Variations(run), untilMs, lastMs: untilMs, recordingMs };
+  const investigated = isRepeated ? await investigate(failed, 'faults', budget) : null;
+  if (investigated === null) return { result: first.result };
+  const { result, runs, shown, putOff } = investigated;
+  const isOriginal = result.traceHash === traceHash && isDeepStrictEqual(result.plan.faults, plan.faults);
+  const shrunk = isOriginal ? undefined : { before: sizeOf(first.result), after: sizeOf(result), runs: runs - 1 };
+  return {
+    result,
+    explained: {
+      ...(shown && sent(await explainedOf(shown, engine))),
+      shrunk,
+      putOff,
+      knownRuns: budget.runs.knownRuns,
+    },
   };
-  const steps = explainRun(systemOf(result.plan.system), { ...recorded, result: named });
-  await cut(named, trial, { named: faultsInSteps(steps), isOnlyForFailure: true });
-  return shortest;
 }
+
+const sizeOf = ({ plan, events, virtualUs }: RunResult): Shrinkage['after'] => ({
+  faults: plan.faults.length,
+  events,
+  virtualUs,
+});

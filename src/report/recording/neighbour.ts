@@ -1,5 +1,6 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
-import { keepingSteps, withoutFault } from '../../plan/changes.ts';
+import { withoutFaultsNamed } from '../../faults/dropping.ts';
+import { keepingSteps } from '../../plan/changes.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
@@ -38,7 +39,7 @@ function candidates(plan: RunPlan, fired: readonly string[], source: ScenarioSou
     .map((label) => plan.faults.find((fault) => fault.label === label))
     .filter((fault): fault is FaultPlan => fault !== undefined);
   const found: Neighbour[] = faults.map((fault) => ({
-    plan: withoutFault(plan, fault),
+    plan: withoutFaultsNamed(plan, [fault.label]),
     change: `without ${fault.kind} (${fault.label})`,
   }));
   if (plan.mutant !== null) found.push({ plan: { ...plan, mutant: null }, change: 'without the mutant' });

@@ -1,11 +1,12 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
+import type { System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { isContradicting } from '../clients/history.ts';
-import type { Recorded } from '../explain/explain.ts';
-import { explainChecked } from '../explain/needless.ts';
+import { explainRun, type Recorded } from '../explain/explain.ts';
+import type { Explanation, Odds } from '../explanation.ts';
 import { explanation } from '../findings.ts';
 import { showsOutputFirst } from '../program-line.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
@@ -23,11 +24,13 @@ export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
   readonly bundle?: string | null;
   /** What the screen calls it; without one what {@link titleOf} says. */
   readonly title?: string;
+  /** Explains a failure with further runs. Without it, only the run itself is read. */
+  explain?(system: System, recorded: Recorded, run: RunPlanFunction, odds?: Odds): Promise<Explanation | null>;
 }
 
 /** Runs a plan and records what the screen shows of it. The run's hash is the one that it has unwatched. */
 export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: RecordOptions): Promise<Recording> {
-  const { expectedHash, title, bundle = null, ...options } = given;
+  const { expectedHash, title, bundle = null, explain, ...options } = given;
   const recorder = new Recorder(options);
   const recorded = await runPlan(plan, { recording: true, watcher: recorder });
   if (recorded.wasRepeated) return recordRun(plan, runPlan, given);
@@ -35,7 +38,8 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
   // The screen lists the faults of the plan, and this run has chosen some of them on its way.
   if (result.plan.faults.some((fault, at) => fault.kind !== plan.faults[at]?.kind))
     return recordRun(result.plan, runPlan, given);
-  const explained = await explainChecked(systemOf(plan.system), recorded, runPlan, savedOdds(bundle, result.traceHash));
+  const [system, odds] = [systemOf(plan.system), savedOdds(bundle, result.traceHash)];
+  const explained = explain ? await explain(system, recorded, runPlan, odds) : explainRun(system, recorded, odds);
   recorder.end();
   const { layout, writer } = recorder.made;
   const facts = {

@@ -1,6 +1,5 @@
 /** Changes of a scenario's plan that control runs and drills have in common. */
-import { STRUCK_MARK } from '../../faults/triggers.ts';
-import type { FaultPlan, OperatorStep, RunPlan, Trigger } from '../../plan/plan.ts';
+import type { OperatorStep, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { OPERATOR_HOST } from '../format/defaults.ts';
@@ -33,28 +32,6 @@ export function idleStep({ id, phase }: Pick<OperatorStep, 'id' | 'phase'>, forU
     timeoutUs: forUs + SECOND,
     unchecked: true,
   };
-}
-
-/** The plan without these faults. A fault that waited for one of them takes over its trigger, and so still comes. */
-export function withoutFaultsNamed(plan: RunPlan, labels: readonly string[]): RunPlan {
-  let { faults } = plan;
-  for (const label of labels) {
-    const place = faults.findIndex((fault) => fault.label === label);
-    const gone = faults[place];
-    if (gone === undefined) continue;
-    const isFirstOfKind = faults.findIndex(({ kind }) => kind === gone.kind) === place;
-    const marks = [`${STRUCK_MARK}${label}`, ...(isFirstOfKind ? [`fault:${gone.kind}`] : [])];
-    faults = faults.filter((fault) => fault !== gone).map((fault) => rechained(fault, marks, gone.trigger));
-  }
-  return { ...plan, faults };
-}
-
-function rechained(fault: FaultPlan, marks: readonly string[], inherited: Trigger): FaultPlan {
-  const { trigger } = fault;
-  if (trigger.kind !== 'on' || !marks.includes(trigger.mark)) return fault;
-  if (trigger.nth > 1) return { ...fault, trigger: { ...trigger, nth: trigger.nth - 1 } };
-  if (inherited.kind === 'at') return { ...fault, trigger: { kind: 'at', atUs: inherited.atUs + trigger.delayUs } };
-  return { ...fault, trigger: { ...inherited, delayUs: inherited.delayUs + trigger.delayUs } };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { withoutFaultsNamed } from '../../faults/dropping.ts';
 import type { Control } from '../../plan/classified.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
@@ -9,7 +10,6 @@ import {
   type RunPlans,
   startingAsIn,
   startOf,
-  withoutFaultsNamed,
   withSteps,
 } from './edits.ts';
 

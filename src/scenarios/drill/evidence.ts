@@ -1,12 +1,13 @@
 /** Reads the runs of a drill: what each says about its step, and which further run is needed to be sure. */
 
+import { withoutFaultsNamed } from '../../faults/dropping.ts';
 import type { DrilledStep, Mistake } from '../../plan/drilled.ts';
 import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
 import { READINGS } from '../controls/classify.ts';
-import { durationIn, idleStep, startingAsIn, withoutFaultsNamed, withSteps } from '../controls/edits.ts';
+import { durationIn, idleStep, startingAsIn, withSteps } from '../controls/edits.ts';
 import { checkOf, STEP_PROPERTY } from '../controls/experiment.ts';
 import { type DrillBudget, failsBy, holdsIn } from './budget.ts';
 import type { Failure } from './reduce.ts';

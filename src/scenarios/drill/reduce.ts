@@ -1,7 +1,8 @@
+import { withoutFaultsNamed } from '../../faults/dropping.ts';
 import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { hasBegun, idleStep, incidentSteps, startingAsIn, withoutFaultsNamed, withSteps } from '../controls/edits.ts';
+import { hasBegun, idleStep, incidentSteps, startingAsIn, withSteps } from '../controls/edits.ts';
 import { type DrillBudget, failsBy, holdsIn } from './budget.ts';
 import type { Variation } from './variations.ts';
 

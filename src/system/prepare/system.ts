@@ -67,7 +67,7 @@ export interface Learned {
   readonly baseline: Baseline;
   /** The fields of their states that the nodes have reported. */
   readonly reported?: readonly string[] | undefined;
-  readonly shown: Pick<System, 'digest' | 'heads' | 'firstRun'>;
+  readonly shown: Pick<System, 'digest' | 'heads' | 'firstRun' | 'baselineId'>;
 }
 
 /** A user's definition on the contract of a system. Its plans have no faults yet. */

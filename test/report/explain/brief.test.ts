@@ -1,10 +1,10 @@
 /** The short explanation of each kind of symptom, from traces whose records have events and no words. */
 import { expect, it } from 'vitest';
+import { checkFaults } from '../../../src/commands/investigate/causes/needed-faults.ts';
 import { labelKey } from '../../../src/faults/strike.ts';
 import { PLAIN, ROUND } from '../../../src/plan/rounds.ts';
 import { ROUND_KIND } from '../../../src/replicated/rounds/kind.ts';
 import { allFaultMoments } from '../../../src/report/explain/fault-moments.ts';
-import { checkFaults } from '../../../src/report/explain/needed-faults.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 import {
   at,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { withNeededFiles } from '../../../src/commands/investigate/causes/needed-files.ts';
 import { type Causes, SPARES } from '../../../src/plan/losses.ts';
 import type { FaultPlan, RunPlan } from '../../../src/plan/plan.ts';
 import type { Finding, RunResult } from '../../../src/plan/result.ts';
-import { withNeededFiles } from '../../../src/report/explain/needed-files.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 
 const causes: Causes = { files: { LOG: ['the loss of a write to LOG'] }, hits: ['a crash at the rename of tmp'] };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withoutNeedlessHits } from '../../../src/report/explain/needed-hits.ts';
+import { withoutNeedlessHits } from '../../../src/commands/investigate/causes/needed-hits.ts';
 
 const needs = 'an error at the write of conf in save < apply < serve';
 const finding = { property: 'INV-WORKLOAD', site: 'lost', args: { circumstance: 'across a power loss', needs } };
@@ -23,6 +23,14 @@ it.each([
     tried.push(plan.faults.map(({ label }) => label));
     return { result: { findings } };
   };
-  const { args } = await withoutNeedlessHits({ plan: { faults }, facts: { sites }, verdict: 'failed' }, finding, run);
+  const { args } = await withoutNeedlessHits(
+    {
+      plan: { faults: faults.map((each) => ({ ...each, trigger: { kind: 'at', atUs: 0 } })) },
+      facts: { sites },
+      verdict: 'failed',
+    },
+    finding,
+    run,
+  );
   expect([args['needs'], tried]).toEqual([kept, [['other site', 'no site']]]);
 });

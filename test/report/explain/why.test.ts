@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { continuation } from '../../../src/report/explain/continuation.ts';
-import { isJump, luckOf, searchOdds } from '../../../src/report/explain/odds.ts';
+import { continuation } from '../../../src/commands/investigate/why/continuation.ts';
+import { isJump, luckOf, searchOdds } from '../../../src/commands/investigate/why/odds.ts';
 import type { Explanation } from '../../../src/report/explanation.ts';
 import { oddsPath } from '../../../src/report/recording/saved-odds.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';

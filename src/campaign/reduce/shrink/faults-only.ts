@@ -1,9 +1,10 @@
 /** How a campaign shrinks. It may have only ten runs, so it leaves the random decisions, the load and the numbers as they are. */
+import { withOnly } from '../../../faults/dropping.ts';
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import { resetChoices } from './choices.ts';
 import { cutFirst } from './cut.ts';
 import { reduceTargets } from './fewer-nodes.ts';
-import { begunFaults, dropLastFaults, keepLastFaults, withFaults } from './last-faults.ts';
+import { begunFaults, dropLastFaults, keepLastFaults } from './last-faults.ts';
 import { tighten } from './load.ts';
 import type { Search } from './search.ts';
 
@@ -14,7 +15,7 @@ export async function shrinkFaults(search: Search, named?: readonly string[]): P
   if (episodesIn({ ...search.best.plan, faults: begunFaults(search.best) }).length > 1) await tighten(search);
   await dropLastFaults(search);
   const begun = () => begunFaults(search.best);
-  await search.minimise(begun, (part) => withFaults(search.best.plan, part));
+  await search.minimise(begun, (part) => withOnly(search.best.plan, part, { closesGaps: true }));
   await resetChoices(search);
   await reduceTargets(search, begun());
 }

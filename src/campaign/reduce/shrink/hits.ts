@@ -1,6 +1,8 @@
 /** A run may have dozens of hits at crash points, and each counts its calls from the one before. */
+
 import { hitsInOrder, isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
+import { shortestPrefix } from './prefix.ts';
 import type { Search } from './search.ts';
 
 /** Most failures need one hit, or one more that leads into the recovery. */
@@ -12,13 +14,12 @@ export async function keepLastHits(search: Search): Promise<void> {
   const others = plan.faults.filter((fault) => !isAtSite(fault));
   const hits = hitsInOrder(plan.faults);
   // A check may come long after the damage. Without its later hits, the run stays the same up to them.
-  for (let tooFew = -1; tooFew + 1 < hits.length; ) {
-    const count = (tooFew + hits.length) >> 1;
+  const prefix = await shortestPrefix(hits.length, hits.length - 1, async (count) => {
     const dropped = hits.slice(count);
     const faults = search.best.plan.faults.filter(({ label }) => !dropped.some((hit) => hit.label === label));
-    if (await search.improve({ ...plan, faults })) hits.length = count;
-    else tooFew = count;
-  }
+    return (await search.improve({ ...plan, faults })) ? 'same' : 'unclear';
+  });
+  hits.length = prefix.count;
   for (let count = 1; count <= NEEDED_MAX && count <= hits.length; count++) {
     const [first, ...rest] = hits.slice(-count) as [FaultPlan, ...FaultPlan[]];
     for (const kept of [[], others])

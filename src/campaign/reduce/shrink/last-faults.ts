@@ -1,12 +1,13 @@
 /** The variations that are likely to remove most faults, for a search that can afford few runs. */
 
 import { systemOf } from '../../../engine/systems/known.ts';
+import { withOnly } from '../../../faults/dropping.ts';
 import { faultKind } from '../../../faults/kinds.ts';
-import { ENDED_MARK, STRUCK_MARK } from '../../../faults/triggers.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
-import type { FaultPlan, RunPlan, Trigger } from '../../../plan/plan.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { ROUND } from '../../../plan/rounds.ts';
 import { atItsTime } from './hits.ts';
+import { shortestPrefix } from './prefix.ts';
 import type { Attempt, Search } from './search.ts';
 import { isSleeperOfRound, keepOneSleeper } from './sleepers.ts';
 
@@ -20,18 +21,6 @@ const isInForce = ({ kind, label }: FaultPlan, { result, faultsInForce }: Attemp
 /** The faults that had taken effect or were in force at the failure, in the order of the plan. */
 export const begunFaults = (best: Attempt): FaultPlan[] =>
   best.plan.faults.filter((fault) => best.result.faultsFired.includes(fault.label) || isInForce(fault, best));
-
-/** The plan with these faults only. One that would wait for a dropped fault for ever gets the trigger of that fault. */
-export function withFaults(plan: RunPlan, kept: readonly FaultPlan[]): RunPlan {
-  const inherited = (trigger: Trigger, dropped: readonly FaultPlan[]): Trigger => {
-    const awaited = dropped.find(
-      ({ label }) => trigger.kind === 'on' && [STRUCK_MARK + label, ENDED_MARK + label].includes(trigger.mark),
-    );
-    return awaited === undefined ? trigger : inherited(awaited.trigger, dropped.toSpliced(dropped.indexOf(awaited), 1));
-  };
-  const others = plan.faults.filter(({ label }) => !kept.some((fault) => fault.label === label));
-  return { ...plan, faults: kept.map((fault) => ({ ...fault, trigger: inherited(fault.trigger, others) })) };
-}
 
 const isLoad = ({ kind }: FaultPlan, { system }: RunPlan): boolean =>
   kind !== ROUND && faultKind(kind, systemOf(system).faults)?.ordinary === 'load';
@@ -52,7 +41,7 @@ export async function keepLastFaults(search: Search): Promise<void> {
     const kept = plan.faults
       .filter((fault) => last.includes(fault) || isInForce(fault, search.best))
       .map((fault) => (fault === firstHit ? atItsTime(fault) : fault));
-    if (kept.length < plan.faults.length && (await search.improve(withFaults(plan, kept)))) break;
+    if (kept.length < plan.faults.length && (await search.improve(withOnly(plan, kept, { closesGaps: true })))) break;
   }
   await keepOneSleeper(search);
 }
@@ -62,11 +51,9 @@ export async function dropLastFaults(search: Search): Promise<void> {
   const { plan } = search.best;
   const fired = firedFaults(search.best);
   const suspects = fired.filter((fault) => !isLoad(fault, plan));
-  let [tooFew, enough] = [-1, suspects.length];
-  for (let count = enough - 1; tooFew + 1 < enough; count = (tooFew + enough) >> 1) {
+  await shortestPrefix(suspects.length, suspects.length - 1, async (count) => {
     const first = fired.slice(0, fired.indexOf(suspects[count]!));
     const faults = plan.faults.filter((fault) => first.includes(fault));
-    if (await search.improve({ ...plan, faults })) enough = count;
-    else tooFew = count;
-  }
+    return (await search.improve({ ...plan, faults })) ? 'same' : 'unclear';
+  });
 }

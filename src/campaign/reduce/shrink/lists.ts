@@ -1,4 +1,5 @@
-import { keepingSteps, withoutFault } from '../../../plan/changes.ts';
+import { withOnly, withoutFaultsNamed } from '../../../faults/dropping.ts';
+import { keepingSteps } from '../../../plan/changes.ts';
 import type { PlanDecision } from '../../../plan/decision.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../../plan/plan.ts';
 import { MS } from '../../../sim/time.ts';
@@ -11,7 +12,7 @@ export async function dropUnfired(search: Search): Promise<void> {
   const idle = plan.faults.filter(({ label }) => !result.faultsFired.includes(label));
   // One that never took effect may still matter: the budget counts it, and an armed one watches requests.
   if (idle.length > 0 && !(await search.improve({ ...plan, faults: fired }))) {
-    for (const fault of idle) await search.improve(withoutFault(search.best.plan, fault));
+    for (const fault of idle) await search.improve(withoutFaultsNamed(search.best.plan, [fault.label]));
   }
   if (plan.operator === null) return;
   const done = new Set(result.commands.map(({ step }) => step));
@@ -56,21 +57,21 @@ export async function reduceDecisions(search: Search, partsMax: number): Promise
 
 export async function reduceFaults(search: Search): Promise<void> {
   const faults = (): readonly FaultPlan[] => search.best.plan.faults;
-  await search.minimise(faults, (part) => ({ ...search.best.plan, faults: part }));
+  await search.minimise(faults, (part) => withOnly(search.best.plan, part));
 }
 
 export async function reduceSteps(search: Search): Promise<void> {
   const steps = (): readonly OperatorStep[] => search.best.plan.operator?.steps ?? [];
   const free = (): readonly OperatorStep[] => steps().filter(({ id }) => !search.keptSteps.has(id));
-  const withOnly = (part: readonly OperatorStep[]): RunPlan =>
+  const keeping = (part: readonly OperatorStep[]): RunPlan =>
     keepingSteps(search.best.plan, (step) => part.includes(step) || search.keptSteps.has(step.id));
-  await search.minimise(free, withOnly);
+  await search.minimise(free, keeping);
 }
 
 /** Shrinking the numbers can leave a fault that lasts an instant. Often it then does nothing, and can go. */
 export async function dropBriefFaults(search: Search): Promise<void> {
   for (const fault of search.best.plan.faults) {
     if (fault.durationUs === 0 || fault.durationUs > MS) continue;
-    await search.improve(withoutFault(search.best.plan, fault));
+    await search.improve(withoutFaultsNamed(search.best.plan, [fault.label]));
   }
 }

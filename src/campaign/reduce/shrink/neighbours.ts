@@ -1,4 +1,5 @@
-import { keepingSteps, withFault, withoutFault } from '../../../plan/changes.ts';
+import { withoutFaultsNamed } from '../../../faults/dropping.ts';
+import { keepingSteps, withFault } from '../../../plan/changes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { findingOf } from '../../../plan/same-failure.ts';
 import type { Change, Neighbour } from '../../../plan/shrinking.ts';
@@ -58,7 +59,7 @@ function changed(plan: RunPlan, change: Change): RunPlan {
     case 'without-bug':
       return { ...plan, mutant: null };
     case 'without-fault':
-      return withoutFault(plan, change.fault);
+      return withoutFaultsNamed(plan, [change.fault.label]);
     case 'shorter-fault':
       return withFault(plan, { ...change.fault, durationUs: change.durationUs });
     case 'without-decision':

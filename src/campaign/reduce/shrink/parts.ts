@@ -1,11 +1,11 @@
 /** A cluster's plan consists of parts, each of which begins in a healthy cluster: its rounds, scripts or episodes. */
+import { withOnly } from '../../../faults/dropping.ts';
 import { awaitedLabel } from '../../../faults/triggers.ts';
 import { NEXT_EPISODE, QUIET, withoutWaitFor } from '../../../plan/cluster-episodes.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { plannedLabel, ROUND } from '../../../plan/rounds.ts';
-import { withFaults } from './last-faults.ts';
 
 /** The check of such a fault ends all faults that the plan lists before it. So it is the last of its part. */
 const endsPart = ({ kind }: FaultPlan): boolean => kind === ROUND || kind === QUIET || kind === NEXT_EPISODE;
@@ -53,7 +53,7 @@ export class Parts {
     // The faults of a script wait for the end of the quiet stretch before them.
     const start: FaultPlan[] = opening?.kind === QUIET ? [{ ...opening, trigger: { kind: 'at', atUs: 0 } }] : [];
     const moved = own.map((fault) => (opening?.kind === NEXT_EPISODE ? withoutWaitFor(opening, fault) : fault));
-    return withFaults(this.failed.plan, [...start, ...moved, ...this.ofRunIn(first, last)]);
+    return withOnly(this.failed.plan, [...start, ...moved, ...this.ofRunIn(first, last)], { closesGaps: true });
   }
 
   /** A recorded hit belongs to the parts in whose time it came. */

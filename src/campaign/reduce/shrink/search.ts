@@ -1,4 +1,3 @@
-import type { RunOptions, RunOutcome } from '../../../engine/run.ts';
 import { endingBy, withFault } from '../../../plan/changes.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { readPlan } from '../../../plan/plan-file.ts';
@@ -6,8 +5,9 @@ import type { Finding, RunResult } from '../../../plan/result.ts';
 import { type Failure, findingOf } from '../../../plan/same-failure.ts';
 import type { Counts, Ended } from '../../../plan/shrinking.ts';
 import { ignoreUserError } from '../../../plan/user-error.ts';
-import { Variations } from '../../../plan/variations.ts';
+import type { Variations } from '../../../plan/variations.ts';
 import { hasBegun } from '../../../scenarios/controls/edits.ts';
+import type { RunOptions, RunOutcome } from '../../../scenarios/run.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
 import { ddmin } from './ddmin.ts';
 
@@ -22,10 +22,10 @@ export interface ShrinkBudget {
   readonly breathe: () => Promise<void>;
 }
 
-/** The runner that a search leaves to the explanation of its result. */
+/** A search shares its runner with the explanation of its result, which then need not repeat those runs. */
 export type PlanVariations = Variations<RunOptions, RunOutcome>;
 
-export interface SearchRules extends ShrinkBudget {
+interface SearchRules extends ShrinkBudget {
   /** Candidates run to their ends. That costs more, but one that passes then shows what the failure needs. */
   readonly runsToEnd?: boolean;
   /** A further demand on a candidate that fails alike. */
@@ -60,7 +60,6 @@ export class Search {
   runs: number;
   /** Steps of the operator that every candidate must still run, by id. */
   keptSteps: ReadonlySet<string> = new Set();
-  readonly variations: PlanVariations;
   private readonly runPlan: RunPlanFunction;
   readonly failure: Failure;
   private readonly budget: SearchRules;
@@ -69,12 +68,11 @@ export class Search {
   private runsMax: number;
   private wallMs: number;
 
-  constructor(first: Attempt, failure: Failure, runPlan: RunPlanFunction, budget: SearchRules, startMs: number) {
+  constructor(first: Attempt, failure: Failure, runs: PlanVariations, budget: SearchRules, startMs: number) {
     this.best = first;
     this.runs = 1;
     this.failure = failure;
-    this.variations = new Variations(runPlan);
-    this.runPlan = this.variations.until(() => this.isLate);
+    this.runPlan = runs.until(() => this.isLate);
     this.budget = budget;
     this.startMs = startMs;
     this.rejected = new Set();

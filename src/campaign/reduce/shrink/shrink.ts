@@ -28,6 +28,7 @@ import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { type Failure, failureAt, mainFinding } from '../../../plan/same-failure.ts';
 import type { Counts, Ended, Neighbour } from '../../../plan/shrinking.ts';
+import { Variations } from '../../../plan/variations.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
 import { resetChoices } from './choices.ts';
 import { cutFirst } from './cut.ts';
@@ -61,14 +62,16 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly isQuick?: boolean;
   /** Where runs are slow, the time may end before the decisions are few. Faults matter more to a reader, so they go first. */
   readonly hasSlowRuns?: boolean;
-  /** The failure to keep, where the run has several, and the hash that the run must have again. */
-  readonly known?: { readonly failure: Failure; readonly traceHash: string };
+  /** The failure to keep, where the run has several. */
+  readonly failure?: Failure;
   /** Fewer faults with which an explanation has already seen the failure. */
   readonly enough?: RunPlan['faults'] | undefined;
   /** The labels of the faults among the steps of that explanation. */
   readonly named?: readonly string[] | undefined;
   /** A run of the plan that the caller has just made. */
   readonly whole?: Awaited<ReturnType<RunPlanFunction>>;
+  /** The runner of the candidates, if the caller wants to know them afterwards. */
+  readonly variations?: PlanVariations;
   /** Hears of the best plan so far, before each run of the search. */
   readonly onRun?: (best: Attempt, runs: number) => Promise<void>;
 }
@@ -89,8 +92,6 @@ export interface Shrunk {
   /** False when the run with its chance decisions listed did not fail alike: a finding about the simulator. */
   readonly materialised: boolean;
   readonly neighbours: readonly Neighbour[];
-  /** Knows the runs of the search, which an explanation need not repeat. */
-  readonly variations: PlanVariations;
 }
 
 /** Share of the budget; the neighbours get the rest. */
@@ -108,13 +109,14 @@ const SEEDS_MANY = 30;
  * when the plan does not fail. The same budget in runs gives the same plan; a bound in time may cut the search anywhere.
  */
 export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
+  const { variations = new Variations(runPlan) } = options;
   const startMs = options.nowMs();
   const whole = options.whole ?? (await runPlan(plan, { recording: false, recordDecisions: true }));
   // The caller runs the result once more, which takes about as long as this run.
   const wallMs = options.wallMs - (options.nowMs() - startMs);
   const main = mainFinding(systemOf(plan.system), whole.result);
-  const { failure, traceHash } = options.known ?? { ...whole.result, failure: main && failureAt(main) };
-  if (failure === undefined || traceHash !== whole.result.traceHash) return null;
+  const failure = options.failure ?? (main && failureAt(main));
+  if (failure === undefined) return null;
   const first =
     options.hasSlowRuns && whole.decisions !== undefined
       ? attemptIn(whole, whole.result.plan, failure)
@@ -124,7 +126,7 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
     await options.onRun?.(search.best, search.runs);
     await options.breathe();
   };
-  const search: Search = new Search(first, failure, runPlan, { ...options, breathe, wallMs }, startMs);
+  const search: Search = new Search(first, failure, variations, { ...options, breathe, wallMs }, startMs);
   search.allow(SEARCH);
   search.keptSteps = await guiltySteps(search);
   const materialised = await passes(whole.result.plan, search, options);
@@ -133,8 +135,8 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   await dropBriefFaults(search);
   const neighbours =
     search.over === 'cancelled' || search.over === 'time' || options.isQuick ? [] : await nearestPassing(search);
-  const { best: minimal, runs, variations } = search;
-  return { failure, original: first.counts, minimal, runs, ended, materialised, neighbours, variations };
+  const { best: minimal, runs } = search;
+  return { failure, original: first.counts, minimal, runs, ended, materialised, neighbours };
 }
 
 async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Promise<boolean> {

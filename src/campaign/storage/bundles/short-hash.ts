@@ -8,12 +8,13 @@ import { commandFor } from '../../target-words.ts';
 import { hasRecording } from './recording-file.ts';
 
 const HASH = /^[0-9a-f]{4,16}$/;
-const NAME = /-([0-9a-f]{8})(-shrunk)?\.json$/;
+/** A second failure of one run has four more digits. */
+const NAME = /-([0-9a-f]{8})(-shrunk|-[0-9a-f]{4})?\.json$/;
 /** This reaches a downloaded artifact such as `ci/reports/gate/canaries/runs`, and ends soon in a huge tree. */
 const DEPTH_MAX = 5;
 const FOLDERS_MAX = 5_000;
 
-export const isShrunk = (path: string): boolean => NAME.exec(path)?.[2] !== undefined;
+export const isShrunk = (path: string): boolean => NAME.exec(path)?.[2] === '-shrunk';
 
 /** A file with such a name goes first. */
 export const isHash = (word: string): boolean => HASH.test(word) && !existsSync(word);
@@ -40,10 +41,14 @@ const wholeHashOf = (path: string): string =>
 /** One path for each run with such a hash. Of the copies of one run it is the newest, preferably with a recording. */
 export function bundlesWithHash(hash: string, reports = 'reports'): string[] {
   const writtenMs = (path: string): number => attempt(() => statSync(path).mtimeMs, 0);
-  const paths = [reports, '.']
-    .flatMap(bundlesBelow)
-    .filter((path) => NAME.exec(path)![1]!.startsWith(hash.slice(0, 8)) && wholeHashOf(path).startsWith(hash))
-    .sort((one, other) => Number(hasRecording(other)) - Number(hasRecording(one)) || writtenMs(other) - writtenMs(one));
+  const all = [reports, '.'].flatMap(bundlesBelow);
+  const hasRun = (path: string): boolean => wholeHashOf(path).startsWith(hash);
+  const named = all.filter((path) => NAME.exec(path)![1]!.startsWith(hash.slice(0, 8)));
+  const exact = named.filter(hasRun);
+  // `explore` writes the shrunk run into the file of its original, which both hashes then open.
+  const paths = (exact.length > 0 ? exact : named.length > 0 && hash.length <= 8 ? named : all.filter(hasRun)).sort(
+    (one, other) => Number(hasRecording(other)) - Number(hasRecording(one)) || writtenMs(other) - writtenMs(one),
+  );
   const runs = Map.groupBy(paths, (path) => basename(path).replace(NAME, '') + wholeHashOf(path));
   return [...runs.values()].map(([newest]) => newest!);
 }

@@ -5,8 +5,9 @@ import { bareSymptomOf } from '../../campaign/known-failures/symptoms.ts';
 import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 
-interface Listing {
+export interface Listing {
   /** The original, named after its first failure that is not accepted. */
   readonly named: RunResult;
   isSame(result: RunResult): boolean;
@@ -24,4 +25,10 @@ export async function listingOf(original: RunResult): Promise<Listing> {
     nameOf(opened(result)) === nameOf(named) &&
     !accepted.coversAll(failuresOf(systemOf(result.plan.system), result));
   return { named, isSame };
+}
+
+/** A run may go on through an accepted failure, and is then about the next one. */
+export async function namedAfterOpenFailure(result: RunResult): Promise<RunResult> {
+  const listing = result.findings.length > 1 ? await listingOf(result).catch(ignoreUserError) : undefined;
+  return listing?.named ?? result;
 }

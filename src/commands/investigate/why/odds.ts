@@ -1,4 +1,4 @@
-import type { OddsPoint } from '../explanation.ts';
+import type { OddsPoint } from '../../../report/explanation.ts';
 
 /** The smallest rise of the share that is reported. */
 export const RISE_MIN = 0.3;

@@ -1,7 +1,7 @@
-import type { RunOutcome } from '../../engine/run.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import type { Finding } from '../../plan/result.ts';
-import { findingAtCheck } from '../../plan/same-failure.ts';
+import type { RunOutcome } from '../../../engine/run.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import type { Finding } from '../../../plan/result.ts';
+import { findingAtCheck, isInDoubt } from '../../../plan/same-failure.ts';
 import { type Run, resultOf } from './changed-runs.ts';
 
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
@@ -40,6 +40,10 @@ export async function notesOnExt4(
     if (result === undefined) return [];
     if (faultsFired.some((label) => !result.faultsFired.includes(label))) incomplete++;
     if (findingAtCheck(result, finding) !== null) return ['The same failure also comes on ext4 in its default mode.'];
+    if (isInDoubt(result))
+      return [
+        'It is not known whether this failure comes on ext4 in its default mode, because a run there had no verdict.',
+      ];
   }
   const runs = plans.length === 1 ? 'a run' : `${plans.length} runs`;
   if (incomplete > 0)

@@ -1,16 +1,18 @@
-import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import type { RunOptions, RunOutcome } from '../../engine/run.ts';
-import type { System } from '../../engine/system.ts';
-import { countText } from '../../plan/count-text.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import type { Finding } from '../../plan/result.ts';
-import { failureAt, findingOf } from '../../plan/same-failure.ts';
-import { SECOND } from '../../sim/time.ts';
-import { RECORD } from '../../sim/trace.ts';
-import { type Odds, type OddsJump, type OddsPoint, oddsText, secondsText } from '../explanation.ts';
+import type { FailedRun, Moment } from '../../../engine/narrator.ts';
+import type { RunOptions, RunOutcome } from '../../../engine/run.ts';
+import type { System } from '../../../engine/system.ts';
+import { countText } from '../../../plan/count-text.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import type { Finding } from '../../../plan/result.ts';
+import { failureAt, findingOf, isInDoubt } from '../../../plan/same-failure.ts';
+import { failedRun, momentsOf, type Recorded } from '../../../report/explain/explain.ts';
+import type { FaultMoment } from '../../../report/explain/fault-moments.ts';
+import { cut } from '../../../report/explain/words.ts';
+import { mutantActs } from '../../../report/explain/world-moments.ts';
+import { type Odds, type OddsJump, type OddsPoint, oddsText, secondsText } from '../../../report/explanation.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { RECORD } from '../../../sim/trace.ts';
 import { continuation, type Fired } from './continuation.ts';
-import { failedRun, momentsOf, type Recorded } from './explain.ts';
-import type { FaultMoment } from './fault-moments.ts';
 import {
   isJump,
   locatedJumps,
@@ -21,8 +23,6 @@ import {
   searchOdds,
   shareOf,
 } from './odds.ts';
-import { cut } from './words.ts';
-import { mutantActs } from './world-moments.ts';
 
 export interface WhyTools {
   /** Whether the time is over. The run that it has cut off counts for nothing. */
@@ -69,7 +69,9 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
       const { result } = await tools.run(next.plan, { recording: false, stopAt, pauses: next.pauses });
       if (tools.isOver?.()) return null;
       const failsAlike = result.verdict === 'failed' && findingOf(result, failureAt(finding)) !== null;
-      if (hash !== hashes.get(atUs)) discarded++;
+      // A continuation has a limit of its own, and the result speaks only of the time before it.
+      const isOpen = !failsAlike && isInDoubt(result) && (result.reason !== 'out-of-budget' || result.isGivenUp);
+      if (isOpen || hash !== hashes.get(atUs)) discarded++;
       else [runs, failures] = [runs + 1, failures + Number(failsAlike)];
     }
     return { runs, failures };
@@ -80,7 +82,8 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
     const from = points[index] as OddsPoint;
     return isJump(from, to) ? [{ from, to, what: whatHappened(run, suspects, from, to) }] : [];
   });
-  const doubt = discarded === 0 ? '' : ` Not counted: ${countText(discarded, 'run')} that differed too early.`;
+  const doubt =
+    discarded === 0 ? '' : ` Not counted: ${countText(discarded, 'run')} that differed too early or had no verdict.`;
   // A race is often decided in several small steps, none of which is significant alone.
   const [from, to] = (searched.isDone && jumps.length === 0 && narrowestRise(points)) || [];
   if (from !== undefined && to !== undefined) {

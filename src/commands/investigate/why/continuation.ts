@@ -1,7 +1,7 @@
-import type { Engine } from '../../engine/engine.ts';
-import type { RunOptions } from '../../engine/run.ts';
-import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import { stream } from '../../sim/random.ts';
+import type { Engine } from '../../../engine/engine.ts';
+import type { RunOptions } from '../../../engine/run.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import { stream } from '../../../sim/random.ts';
 
 /** A fault of the failing run, with the time at which it took effect. */
 export interface Fired {

@@ -1,12 +1,13 @@
 /** TCP may split any message, so a split read is no fault of a plan. A failure can need one all the same. */
 
-import type { FailedRun } from '../../engine/narrator.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import { type Shown, shownBy } from '../../plan/same-failure.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
-import type { Decision } from '../../sim/decisions.ts';
-import { MS } from '../../sim/time.ts';
-import { type Run, resultOf, shortestPrefix } from './changed-runs.ts';
+import { shortestPrefix } from '../../../campaign/reduce/shrink/prefix.ts';
+import type { FailedRun } from '../../../engine/narrator.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import { type Shown, shownBy } from '../../../plan/same-failure.ts';
+import { ignoreUserError } from '../../../plan/user-error.ts';
+import type { Decision } from '../../../sim/decisions.ts';
+import { MS } from '../../../sim/time.ts';
+import { type Run, resultOf } from './changed-runs.ts';
 
 /** A program that takes a part for the whole message usually goes wrong at once. */
 const NEAR_US = 20 * MS;

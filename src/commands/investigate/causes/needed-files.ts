@@ -1,9 +1,9 @@
 /** A power loss takes many writes that nobody misses, such as those of a debug log. Further runs show which ones a failure needs. */
 
-import { causesOf, listIn, SPARES, sparing } from '../../plan/losses.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
-import { findingAtCheck } from '../../plan/same-failure.ts';
-import { countsAsTried } from '../../plan/tried.ts';
+import { causesOf, listIn, SPARES, sparing } from '../../../plan/losses.ts';
+import type { Finding, RunResult } from '../../../plan/result.ts';
+import { findingAtCheck } from '../../../plan/same-failure.ts';
+import { countsAsTried } from '../../../plan/tried.ts';
 import { type Run, resultOf } from './changed-runs.ts';
 
 /** A run that is spared one loss goes on, and may then lose other files. */

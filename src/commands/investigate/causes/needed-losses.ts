@@ -1,12 +1,12 @@
 /** A node that fails after a power loss has often lost a write that it did not need. A run that keeps the write shows that. */
 
-import type { LostFile, Moment } from '../../engine/narrator.ts';
-import { listIn, SPARES, SPARES_FROM_US } from '../../plan/losses.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import type { Finding } from '../../plan/result.ts';
-import { shownBy } from '../../plan/same-failure.ts';
+import type { LostFile, Moment } from '../../../engine/narrator.ts';
+import { listIn, SPARES, SPARES_FROM_US } from '../../../plan/losses.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import type { Finding } from '../../../plan/result.ts';
+import { shownBy } from '../../../plan/same-failure.ts';
+import { countText } from '../../../report/explain/words.ts';
 import { type Run, resultOf } from './changed-runs.ts';
-import { countText } from './words.ts';
 
 /** The first of the suspected losses that the failure needs. All faults of `plan` have taken effect in the failed run. */
 export async function checkLosses(

@@ -1,10 +1,11 @@
 /** A long run hits crash points that have nothing to do with its failure. A further run shows whether those of a finding are such. */
 
-import { isAtSite, pointsOf } from '../../plan/crash-points.ts';
-import { hasNeeds, listIn } from '../../plan/losses.ts';
-import type { FaultPlan } from '../../plan/plan.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
-import { findingAtCheck } from '../../plan/same-failure.ts';
+import { withOnly } from '../../../faults/dropping.ts';
+import { isAtSite, pointsOf } from '../../../plan/crash-points.ts';
+import { hasNeeds, listIn } from '../../../plan/losses.ts';
+import type { FaultPlan } from '../../../plan/plan.ts';
+import type { Finding, RunResult } from '../../../plan/result.ts';
+import { findingAtCheck } from '../../../plan/same-failure.ts';
 import { type Run, resultOf } from './changed-runs.ts';
 
 const HIT = /^(?:a crash|an error) at the (.*)/;
@@ -24,6 +25,6 @@ export async function withoutNeedlessHits(failed: RunResult, finding: Finding, r
     isAtSite(fault) && places.some((place) => sites.get(`${fault.params['site']}`)?.startsWith(place));
   const faults = plan.faults.filter((fault) => !isNamed(fault));
   if (faults.length === plan.faults.length) return finding;
-  const control = await resultOf({ ...plan, faults }, run);
+  const control = await resultOf(withOnly(plan, faults), run);
   return control && findingAtCheck(control, finding) ? { ...finding, args } : finding;
 }

@@ -1,16 +1,17 @@
 /** Finds out which faults the failure of a workload needs. Its plans have too many faults to try each one. */
 
-import { type FailedRun, lastRestartIn } from '../../engine/narrator.ts';
-import type { System } from '../../engine/system.ts';
-import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import type { Finding } from '../../plan/result.ts';
-import { ROUND } from '../../plan/rounds.ts';
-import { findingAtCheck, type Shown, shownBy } from '../../plan/same-failure.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
-import { RECORD, type TraceRecord } from '../../sim/trace.ts';
-import { type Run, shortestPrefix, withOnly } from './changed-runs.ts';
-import { type FaultCheck, failedRun, momentsOf, type Recorded } from './explain.ts';
-import { type FaultMoment, faultList, faultMoments } from './fault-moments.ts';
+import { shortestPrefix } from '../../../campaign/reduce/shrink/prefix.ts';
+import { type FailedRun, lastRestartIn } from '../../../engine/narrator.ts';
+import type { System } from '../../../engine/system.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import type { Finding } from '../../../plan/result.ts';
+import { ROUND } from '../../../plan/rounds.ts';
+import { findingAtCheck, type Shown, shownBy } from '../../../plan/same-failure.ts';
+import { ignoreUserError } from '../../../plan/user-error.ts';
+import { type FaultCheck, failedRun, momentsOf, type Recorded } from '../../../report/explain/explain.ts';
+import { type FaultMoment, faultList, faultMoments } from '../../../report/explain/fault-moments.ts';
+import { RECORD, type TraceRecord } from '../../../sim/trace.ts';
+import { type Run, withMoments } from './changed-runs.ts';
 import { checkLosses } from './needed-losses.ts';
 import { neededSplit } from './needed-splits.ts';
 
@@ -89,7 +90,7 @@ class Omissions {
 
   private async tryWith(faults: readonly FaultMoment[], base = this.plan): Promise<Shown> {
     const key = JSON.stringify([base.seed, ...labelsOf(faults)]);
-    if (!this.known.has(key)) this.known.set(key, await this.shownWith(faults, withOnly(this.failed, base, faults)));
+    if (!this.known.has(key)) this.known.set(key, await this.shownWith(faults, withMoments(this.failed, base, faults)));
     return this.known.get(key)!;
   }
 
@@ -158,7 +159,7 @@ export async function checkFaults(
   else await runs.findLast();
   // This plan still gives the failed run up to its symptom.
   const { plan } = runs;
-  const { loss, harmless, notes } = await checkLosses(withOnly(failed, plan, runs.kept), finding, moments, run);
+  const { loss, harmless, notes } = await checkLosses(withMoments(failed, plan, runs.kept), finding, moments, run);
   await runs.tryUnaided();
   const areFew = runs.suspects.length <= FEW;
   if (areFew) await runs.tryEach();

@@ -1,11 +1,11 @@
 /** Repeats the beginning of a failed run a few times, to read the nodes' data at chosen moments. */
-import type { Engine } from '../../engine/engine.ts';
-import type { Probe } from '../../engine/narrator.ts';
-import type { System } from '../../engine/system.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
+import type { Engine } from '../../../engine/engine.ts';
+import type { Probe } from '../../../engine/narrator.ts';
+import type { System } from '../../../engine/system.ts';
+import type { Finding, RunResult } from '../../../plan/result.ts';
+import { ignoreUserError } from '../../../plan/user-error.ts';
+import { failedRun, type Recorded } from '../../../report/explain/explain.ts';
 import type { Run } from './changed-runs.ts';
-import { failedRun, type Recorded } from './explain.ts';
 
 /** The first shows whether any node differs, and only then do the others follow. Each run ends at its probe. */
 const PROBES_MAX = 5;

@@ -1,0 +1,65 @@
+/**
+ * The results of the further runs about a failure, in a file beside its bundle. It is only a cache, so a file that does
+ * not fit or cannot be written is ignored. It has results as a campaign's database does, and no text of a user's files.
+ */
+
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { findSystem } from '../../../cluster/registry/registry.ts';
+import { attempt } from '../../../plan/attempt.ts';
+import { writeUnmasked } from '../../../plan/input/write-file.ts';
+import { leaving } from '../../../plan/secrets/leaving.ts';
+import type { KnownRuns } from '../../../plan/variations.ts';
+import { ownBuild } from '../../workers/bullmq/build.ts';
+import { writeIfRoom } from '../spare-room.ts';
+
+interface Stored {
+  readonly build: string;
+  /** By real path, the digests of the files that the programs have read. A run with faults may read more than the first. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly runs: KnownRuns;
+}
+
+/** Not `.json`, so that nothing takes it for a bundle. */
+const knownRunsPath = (bundle: string): string => `${bundle.replace(/\.json$/, '')}.runs`;
+
+const digestOf = (path: string): string =>
+  attempt(() => createHash('sha256').update(readFileSync(path)).digest('hex'), '');
+
+/** Undefined unless the system's run without faults is kept. Only then is every change of its config or programs noticed. */
+function buildOf(system: string): string | undefined {
+  const id = findSystem(system)?.baselineId;
+  return id && `${ownBuild('').build} ${process.version} ${id}`;
+}
+
+function stored(bundle: string, system: string): Stored | undefined {
+  const build = buildOf(system);
+  const read = (): Stored | undefined => {
+    const found = JSON.parse(gunzipSync(readFileSync(knownRunsPath(bundle))).toString()) as Stored;
+    const fits = found.build === build && Object.entries(found.files).every(([path, was]) => digestOf(path) === was);
+    return fits ? { ...found, runs: [...new Map(found.runs)] } : undefined;
+  };
+  return build === undefined ? undefined : attempt(read, undefined);
+}
+
+export const knownRunsBeside = (bundle: string, system: string): KnownRuns => stored(bundle, system)?.runs ?? [];
+
+export function keepKnownRuns(bundle: string, system: string, all: KnownRuns): void {
+  const build = buildOf(system);
+  // What an operator's commands have printed may be the text of a file.
+  const runs = all.filter(([, { commands }]) => commands.length === 0);
+  if (build === undefined || runs.length === 0) return;
+  const read = [...(findSystem(system)?.realFiles?.contents().values() ?? [])];
+  const files = {
+    ...stored(bundle, system)?.files,
+    ...Object.fromEntries(read.map(({ real }) => [real, digestOf(real)])),
+  };
+  const text = JSON.stringify({ build, files, runs } satisfies Stored);
+  if (leaving(text) !== text) return;
+  const [path, bytes] = [knownRunsPath(bundle), gzipSync(text)];
+  attempt(
+    () => writeIfRoom('recording', [{ path, bytes: bytes.length, write: () => writeUnmasked(path, bytes) }]),
+    undefined,
+  );
+}

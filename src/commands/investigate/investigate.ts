@@ -1,0 +1,83 @@
+/** The one way from a failed run to its explanation: reduce it, record the smallest run, and test its causes. */
+
+import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { mainFinding } from '../../plan/same-failure.ts';
+import type { Depth } from '../../plan/shrinking.ts';
+import { ignoreUserError, isUserError } from '../../plan/user-error.ts';
+import { isRecorded } from '../../report/recording/trace-of-run.ts';
+import { accountOf } from '../../system/explain/account.ts';
+import { checkCauses } from './causes/checks.ts';
+import { Inquiry } from './inquiry.ts';
+import type { Budget, FailedPlan, FurtherWork, Investigation, Recording, Reduced, Shown } from './investigation.ts';
+import { REDUCTIONS } from './reduce.ts';
+import { listingOf, namedAfterOpenFailure } from './same-listing.ts';
+
+/** The result of these depths takes the place of the original in the lists of a campaign or a gate. */
+const LISTED: readonly Depth[] = ['cut', 'faults'];
+
+/** Null if the run does not fail again. */
+export async function investigate(failed: FailedPlan, depth: Depth, budget: Budget): Promise<Investigation | null> {
+  const { result: first } = failed.first;
+  const listing = LISTED.includes(depth) ? await listingOf(first) : undefined;
+  const named = failed.finding ? first : (listing?.named ?? (await namedAfterOpenFailure(first)));
+  const inquiry = new Inquiry(failed, budget, named, listing);
+  budget.runs.keep(first.plan, first);
+  const reduced = await REDUCTIONS[depth](inquiry);
+  if (reduced === null) return null;
+  const { result, search, runs = search?.runs ?? 1 } = reduced;
+  const putOff: FurtherWork[] = search === undefined || search.ended === 'done' ? [] : ['shrinking'];
+  const recording = reduced.recording ?? (await recordSmallest(reduced, inquiry));
+  if (recording === undefined)
+    return { result, runs, search, shown: undefined, putOff: [...putOff, 'recording', 'checks'] };
+  const { traceHash } = recording.recorded.result;
+  if (search === undefined ? traceHash !== result.traceHash : !inquiry.isSame(recording.recorded.result)) return null;
+  const shown = await explained(recording, inquiry, depth, reduced);
+  const { recorded } = shown;
+  const isReplaced = search !== undefined && recorded.result.plan.faults.length < search.minimal.plan.faults.length;
+  const smaller = isReplaced && attemptIn(recorded, recorded.result.plan, search.failure);
+  return {
+    result: recorded.result,
+    runs,
+    search: smaller ? { ...search, minimal: smaller, neighbours: [] } : search,
+    shown,
+    putOff: inquiry.isCutShort ? [...putOff, 'checks'] : putOff,
+  };
+}
+
+/** Undefined if the time ends first. */
+async function recordSmallest({ plans }: Reduced, inquiry: Inquiry): Promise<Recording | undefined> {
+  for (const plan of plans.slice(0, -1)) {
+    const recording = await inquiry.record(plan).catch(ignoreUserError);
+    if (recording !== undefined && inquiry.isSame(recording.recorded.result)) return recording;
+  }
+  return inquiry.record(plans.at(-1)!).catch((error: unknown) => {
+    if (isUserError(error) && inquiry.isLate()) return undefined;
+    throw error;
+  });
+}
+
+async function explained(recording: Recording, inquiry: Inquiry, depth: Depth, { search }: Reduced): Promise<Shown> {
+  const { system, odds, finding: given } = inquiry.failed;
+  const { recorded } = recording;
+  const result = given ? recorded.result : await namedAfterOpenFailure(recorded.result);
+  const isShrunk = search !== undefined;
+  const isFirst = !isShrunk && result.traceHash === inquiry.result.traceHash;
+  const finding = isFirst ? inquiry.finding : (inquiry.findingIn(result) ?? mainFinding(system, result)!);
+  const checked = await checkCauses(system, { ...recorded, result }, finding, inquiry.runner(isShrunk), {
+    odds,
+    testsFaults: inquiry.budget.runsMax !== 0,
+    isMinimal: !LISTED.includes(depth) && search?.ended === 'done',
+    mayShow: (smaller) => isShrunk && inquiry.isSame(smaller),
+  });
+  const shown = (checked.smaller && inquiry.recordingOf(checked.smaller)) ?? recording;
+  const notes = [...checked.explanation.notes, ...(inquiry.isCutShort ? [uncheckedNote(result.plan)] : [])];
+  const explanation = { ...checked.explanation, notes };
+  return { ...shown, finding: checked.finding, explanation, account: accountOf(system, shown.recorded, explanation) };
+}
+
+/** Some checks may have ended in time, so this must also be true beside a fault that is marked as needed. */
+function uncheckedNote(plan: RunPlan): string {
+  const command = isRecorded(plan) ? 'report --rerun' : 'replay';
+  return `The time for this explanation was too short to finish the checks of what this failure depends on. \`firedrill ${command}\` makes them with further runs.`;
+}

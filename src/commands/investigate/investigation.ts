@@ -1,0 +1,80 @@
+/** What a command gives to an investigation, and what it gets back. */
+import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
+import type { ShrinkOptions, Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
+import type { RunOutcome } from '../../engine/run.ts';
+import type { System } from '../../engine/system.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
+import type { Account } from '../../report/account.ts';
+import type { Explanation, Odds } from '../../report/explanation.ts';
+import type { TracedRun } from '../../report/recording/trace-of-run.ts';
+
+/** A run with its trace. `traced` has what the viewers need besides. */
+export interface Recording {
+  readonly recorded: RunOutcome;
+  readonly traced?: TracedRun | undefined;
+}
+
+export interface FailedPlan {
+  readonly system: System;
+  /** The run that has failed. For the depths `coarse` and `whole` it must have recorded its decisions. */
+  readonly first: Pick<RunOutcome, 'result' | 'faultsInForce' | 'decisions' | 'invoked'>;
+  /** The same run, if it has been recorded already. */
+  readonly recording?: Recording | undefined;
+  /** The default is the first failure of the run that is not accepted. */
+  readonly finding?: Finding | undefined;
+  /** What an earlier explanation has shown: the labels of the faults in its steps, and the fewest faults that failed. */
+  readonly named?: ShrinkOptions['named'];
+  readonly enough?: ShrinkOptions['enough'];
+  readonly odds?: Odds | undefined;
+  /** Whether recorded runs are also watched for the viewers. */
+  readonly isWatched: boolean;
+}
+
+/** Times are those of `performance.now()`. */
+export interface Budget {
+  readonly runs: PlanVariations;
+  /** The end of the reduction and of the tests of causes. */
+  readonly untilMs: number;
+  /** The end for the run that is shown, which may be a cut one. The default is no limit. */
+  readonly lastMs?: number;
+  /** The runs for the reduction. With none, no fault is tested either. */
+  readonly runsMax?: number;
+  /** How long a recorded run of the failed plan is expected to take. */
+  readonly recordingMs?: number;
+  /** Ctrl-C. The best plan so far is then recorded, and no cause is tested. */
+  readonly signal?: AbortSignal | undefined;
+  readonly onPass?: ShrinkOptions['onPass'];
+  readonly onRun?: ShrinkOptions['onRun'];
+}
+
+export type FurtherWork = 'shrinking' | 'recording' | 'checks';
+
+/** The smallest run that has been found. */
+export interface Reduced {
+  readonly result: RunResult;
+  /** Plans to record. The first whose run has the failure is shown, and the last is known to have it. */
+  readonly plans: readonly RunResult['plan'][];
+  readonly recording?: Recording | undefined;
+  /** Of the depths from `faults` on. */
+  readonly search?: Shrunk;
+  /** Of a reduction without a search. */
+  readonly runs?: number;
+}
+
+export interface Shown extends Recording {
+  /** With the files whose loss it needs. */
+  readonly finding: Finding;
+  readonly explanation: Explanation;
+  readonly account: Account | undefined;
+}
+
+export interface Investigation extends Pick<Reduced, 'result'> {
+  /** The runs of the reduction, with the failed one. */
+  readonly runs: number;
+  /** Its `minimal` is the run that is shown. */
+  readonly search: Shrunk | undefined;
+  /** Undefined if the time was too short to record a run. */
+  readonly shown: Shown | undefined;
+  /** What the time was too short for. */
+  readonly putOff: readonly FurtherWork[];
+}

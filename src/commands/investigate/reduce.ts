@@ -1,0 +1,114 @@
+/** Makes a failed run smaller, as far as each depth goes. Null stands for a plan that no longer fails. */
+import { cut } from '../../campaign/reduce/shrink/cut.ts';
+import { shrinkFaults } from '../../campaign/reduce/shrink/faults-only.ts';
+import { begunFaults } from '../../campaign/reduce/shrink/last-faults.ts';
+import { type Attempt, attemptIn, Search } from '../../campaign/reduce/shrink/search.ts';
+import { shrink } from '../../campaign/reduce/shrink/shrink.ts';
+import { costOf } from '../../campaign/search/cost.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { failureAt } from '../../plan/same-failure.ts';
+import { type Depth, isShrinkable, SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
+import { explain } from '../../report/explain/explain.ts';
+import { faultsInSteps } from '../../report/explanation.ts';
+import type { Inquiry } from './inquiry.ts';
+import type { Reduced } from './investigation.ts';
+
+/** The rest of the time is for the tests of causes, which a built-in model does not get. */
+const SHARE_BESIDE_CHECKS = 0.75;
+
+export const REDUCTIONS: Record<Depth, (inquiry: Inquiry) => Promise<Reduced | null>> = {
+  none: async ({ failed }) => unchanged(failed),
+  cut: cutShort,
+  faults: fewerFaults,
+  coarse: (inquiry) => shrunk(inquiry, true),
+  whole: (inquiry) => shrunk(inquiry, false),
+};
+
+const unchanged = ({ first: { result }, recording }: Inquiry['failed']): Reduced => ({
+  result,
+  plans: [result.plan],
+  recording,
+});
+
+function namedIn({ failed: { named, recording, system }, finding }: Inquiry): readonly string[] | undefined {
+  return named ?? (recording && faultsInSteps(explain(system, recording.recorded, finding)));
+}
+
+/** The first cut usually has the failure, so each is recorded at once. */
+async function cutShort(inquiry: Inquiry): Promise<Reduced> {
+  let shortest = unchanged(inquiry.failed);
+  let runs = 1;
+  const trial = async (plan: RunPlan): Promise<RunResult | undefined> => {
+    runs++;
+    const recording = await inquiry.record(plan).catch(ignoreUserError);
+    const result = recording?.recorded.result;
+    if (result === undefined || !inquiry.isSame(result)) return undefined;
+    shortest = { result, plans: [plan], recording };
+    return result;
+  };
+  await cut(inquiry.result, trial, { named: namedIn(inquiry), isOnlyForFailure: true });
+  return { ...shortest, runs };
+}
+
+/** Its candidates run to their ends, so that the tests of causes need not repeat them. */
+async function fewerFaults(inquiry: Inquiry): Promise<Reduced> {
+  const { failed, budget, finding } = inquiry;
+  const { plan } = failed.first.result;
+  const failure = failureAt(finding);
+  const original = attemptIn({ ...failed.first, records: [] }, plan, failure)!;
+  const rules = {
+    ...inquiry.searchBudget(budget.untilMs - performance.now()),
+    runsMax: Math.min(budget.runsMax ?? Infinity, SHRINKING_RUNS_MAX) + 1,
+    runsToEnd: true,
+    keeps: ({ result }: Attempt) => inquiry.isSame(result),
+    reservedMs: reserveFor(original, inquiry),
+  };
+  const search = new Search(original, failure, budget.runs, rules, performance.now());
+  if (isShrinkable(plan)) await shrinkFaults(search, namedIn(inquiry));
+  const { best, runs, over } = search;
+  // The recorded run also shows whether the faults that never began can go. They seldom matter, but a run may wait for one.
+  const faults = isShrinkable(plan) ? begunFaults(best) : best.plan.faults;
+  const ended = (isShrinkable(plan) && over) || 'done';
+  return {
+    result: { ...best.result, plan: { ...best.result.plan, limits: plan.limits } },
+    plans: faults.length < best.plan.faults.length ? [{ ...best.plan, faults }, best.plan] : [best.plan],
+    search: { failure, original: original.counts, minimal: best, runs, ended, materialised: true, neighbours: [] },
+  };
+}
+
+/** The time that the recording of the best plan may need. The original has its recording already. */
+function reserveFor(original: Attempt, { budget: { untilMs, recordingMs = 0 } }: Inquiry): (best: Attempt) => number {
+  const allowedMs = untilMs - performance.now();
+  const msPerCost = recordingMs / Math.max(1, costOf(original.result));
+  // The search asks at every event.
+  const costs = new WeakMap<Attempt, number>();
+  return (best) => {
+    const neededMs = costs.get(best) ?? costs.set(best, msPerCost * costOf(best.result)).get(best)!;
+    // A plan that is too costly to record can only gain by shrinking.
+    return best === original || neededMs > allowedMs ? 0 : neededMs;
+  };
+}
+
+async function shrunk(inquiry: Inquiry, isQuick: boolean): Promise<Reduced | null> {
+  const { failed, budget, finding } = inquiry;
+  const { system, first, enough } = failed;
+  const { untilMs, recordingMs = 0, onPass = () => {}, onRun } = budget;
+  const share = system.digest === undefined ? 1 : SHARE_BESIDE_CHECKS;
+  const search = await shrink(first.result.plan, budget.runs.until(inquiry.isLate), {
+    variations: budget.runs,
+    ...inquiry.searchBudget(share * (untilMs - performance.now() - recordingMs)),
+    whole: { ...first, records: [] },
+    failure: failureAt(finding),
+    enough,
+    named: namedIn(inquiry),
+    hasSlowRuns: system.environment !== undefined,
+    isQuick,
+    onPass,
+    ...(onRun && { onRun }),
+  });
+  if (search === null) return null;
+  const { plan, result } = search.minimal;
+  return { result: { ...result, plan }, plans: [plan], search };
+}
