@@ -13,6 +13,7 @@ import { Engine } from './engine.ts';
 import { sharedBootOf } from './shared-boot.ts';
 import type { Subject } from './subject.ts';
 import type { Observer, RunnableSystem } from './system.ts';
+import { takeTurn } from './turns.ts';
 
 /** What a run is asked to do beside its plan. */
 export interface RunOptions {
@@ -152,6 +153,7 @@ export function begin(system: RunnableSystem, plan: RunPlan, options: RunOptions
   const logging = recording || plan.operator !== null;
   const settings = { ...system.settings, ...plan.settings };
   engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }), system.faults);
+  for (const turn of plan.turns ?? []) pause(engine, { atUs: [turn.atUs], act: () => takeTurn(engine, turn) });
   return engine;
 }
 

@@ -12,5 +12,6 @@ export const oddsForm = z.object({
     summary: z.string(),
     isClear: z.boolean(),
     untilUs: z.int(),
+    noReturn: z.object({ fromUs: z.int(), toUs: z.int(), runs: z.int() }).optional(),
   }),
 });

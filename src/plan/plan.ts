@@ -37,4 +37,5 @@ export type StandbyPlan = NonNullable<ClusterPlan['standbys']>;
 export type Target = FaultPlan['target'];
 export type TrialPlan = Part<'trial'>;
 export type Trigger = FaultPlan['trigger'];
+export type Turn = Part<'turns'>[number];
 export type WorkloadPlan = Part<'workload'>;

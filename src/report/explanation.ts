@@ -110,8 +110,10 @@ export interface Odds {
   /** What the measurement shows, or why it is unclear. */
   readonly summary: string;
   readonly isClear: boolean;
-  /** A continuation that had not failed by this time counts as not failing. */
+  /** A continuation that had not failed by this time counts as not failing. Those of a cluster run to their ends. */
   readonly untilUs: number;
+  /** Of a cluster. A run whose faults ended at `fromUs` passed, and all `runs` whose faults ended at `toUs` failed. */
+  readonly noReturn?: { readonly fromUs: number; readonly toUs: number; readonly runs: number } | undefined;
 }
 
 export interface OddsPoint {

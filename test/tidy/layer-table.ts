@@ -123,7 +123,7 @@ export const LAYERS: readonly Row[] = [
   ),
   row(
     'campaign/storage/bundles',
-    ['plan', 'plan/input', 'cluster/registry', 'scenarios/selection', 'campaign'],
+    ['plan', 'plan/input', 'engine/systems', 'cluster/registry', 'scenarios/selection', 'campaign'],
     ['sim'],
   ),
   row('campaign/reduce/bisect', ['sim', 'plan', 'scenarios', 'campaign', 'campaign/storage/bundles']),

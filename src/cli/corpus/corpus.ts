@@ -20,6 +20,7 @@ import { type BundleContent, readBundle } from '../../campaign/storage/bundles/b
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
+import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { withWorkers } from '../../commands/runner/retest-workers.ts';
 import { countText } from '../../plan/count-text.ts';
@@ -131,7 +132,11 @@ const TOO_RARE =
 async function add(options: CorpusOptions, out: CommandOutput, runner: Runner, engine: Engine): Promise<number> {
   const bundle = readBundle(options.bundle!);
   refusePlanted(bundle.plan, options.bundle!);
-  const result = (await runner.execute([bundle.plan]))[0]!;
+  const [given, runPlan] = [options.bundle!, await engine.runPlan()];
+  const results = await withKnownRuns(given, bundle.plan.system, runPlan, (runs) =>
+    runs.batch([bundle.plan], runner.execute),
+  );
+  const result = results[0]!;
   const mayBeFixed = result.verdict !== 'failed' && bundle.files !== undefined && isRetested(bundle.plan);
   const fromPack = mayBeFixed ? await entryFromPack(bundle, options, runner, engine) : undefined;
   const entry = fromPack ?? (await measuredEntry(bundle, result, options, runner));

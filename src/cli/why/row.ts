@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import { readInteger, readTimeUs } from '../argument-values.ts';
+import { readInteger, readJobs, readTimeUs } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { WhyOptions } from './why.ts';
 
@@ -13,6 +13,7 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
   options: [
     value('for', 'the limit of real time, such as 30s or 5m (default: 60s, and up to 10m until there is a result)'),
     value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same result`),
+    value('jobs', 'worker processes for the runs of a cluster (default: 1)'),
     JSON_FLAG,
   ],
   examples: [
@@ -21,7 +22,8 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
   ],
   notes: [
     'firedrill keeps the run up to a moment, continues it with other random choices and faults, and counts how often',
-    'the same failure follows. The result is saved beside the bundle with the ending .why, and replay, tui and report',
+    'the same failure follows. For a cluster with a workload it ends all faults at that moment, and finds the point',
+    'of no return by bisection. The result is saved beside the bundle with the ending .why, and replay, tui and report',
     'show it. The exit code is 2 if the result is unclear.',
   ].join(' '),
   read(values) {
@@ -34,6 +36,7 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
     const options = {
       bundle: text(values, 'bundle') ?? '',
       runsMax,
+      jobs: readJobs(text(values, 'jobs')) ?? 1,
       seconds: us / 1e6,
       secondsMax,
       forMs: text(values, 'for') === undefined ? undefined : us / 1_000,

@@ -1,21 +1,27 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { firedrill } from '../../campaign/project.ts';
+import { oneByOne } from '../../campaign/reduce/retest/runner.ts';
+import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
+import { keepKnownRuns, knownRunsBeside } from '../../campaign/storage/bundles/known-runs.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
+import { Pool } from '../../campaign/workers/pool.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
 import { findOdds } from '../../commands/investigate/why/jumps.ts';
+import { findNoReturn } from '../../commands/investigate/why/no-return.ts';
 import { shareOf } from '../../commands/investigate/why/odds.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { recordingFor } from '../../commands/runner/explained.ts';
 import { lastMsOf } from '../../commands/runner/time-limit.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import type { Finding } from '../../plan/result.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { slowdown } from '../../plan/slowdown.ts';
@@ -34,6 +40,7 @@ import { progressOn } from '../terminal/progress.ts';
 export interface WhyOptions {
   readonly bundle: string;
   readonly runsMax: number;
+  readonly jobs: number;
   readonly seconds: number;
   /** The limit while there is no result yet. */
   readonly secondsMax: number;
@@ -67,12 +74,15 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     );
   }
   const secondsMax = given.secondsMax * (given.forMs === undefined ? slowdown() : 1);
-  const { odds, runs } = await search(recorded, finding, { ...given, secondsMax }, out, engine);
+  const variations = new Variations(await engine.runPlan(), knownRunsBeside(path, system.id));
+  variations.keep(bundle.plan, result);
+  const { odds, runs } = await search(recorded, finding, { ...given, secondsMax }, variations, out, engine);
+  keepKnownRuns(path, system.id, variations.knownRuns);
   const untilMs = (engine.beganMs ?? performance.now()) + secondsMax * 1_000;
   const saved = save(path, result.traceHash, odds, out);
   const failed = { system, first: recorded, recording: { recorded, traced }, finding, odds, isWatched: false };
-  const budget = { runs: new Variations(await engine.runPlan()), untilMs };
-  const { explanation, account } = (await investigate(failed, 'none', budget))!.shown!;
+  const { explanation, account } = (await investigate(failed, 'none', { runs: variations, untilMs }))!.shown!;
+  keepKnownRuns(path, system.id, variations.knownRuns);
   if (saved !== null && parted.length === 0) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, account, engine);
@@ -86,7 +96,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
       `${runTitle(bundle.plan)}: failed`,
       ...explanationLines(explanation, painter(out.colour)),
       '',
-      ...curveLines(odds, runs).map(plainText),
+      ...curveLines(odds, runs, hasTurns(bundle.plan)).map(plainText),
       ...(saved === null
         ? []
         : [plainText(`To see it in the timeline: ${firedrill()} report ${targetWords(path)} --open`)]),
@@ -96,32 +106,54 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   return odds.isClear ? EXIT.expected : EXIT.inconclusive;
 }
 
+/** An operator's steps go on after a turn, and need the faults of their incident. */
+const hasTurns = (plan: RunPlan): boolean => systemOf(plan.system).hasWorkload === true && plan.operator === null;
+
 async function search(
   recorded: Recorded,
   finding: Finding,
-  { runsMax, seconds, secondsMax, json }: WhyOptions,
+  { runsMax, jobs, seconds, secondsMax, json }: WhyOptions,
+  variations: PlanVariations,
   out: CommandOutput,
   engine: Engine,
 ): Promise<{ odds: Odds; runs: number }> {
+  const { plan } = recorded.result;
   const progress = progressOn(out, json);
   const runPlan = await engine.runPlan();
-  const { beganMs = performance.now() } = engine;
-  const isOver = (): boolean => performance.now() - beganMs >= secondsMax * 1_000;
+  const { beganMs = performance.now(), worker, watchdogMs } = engine;
+  const leftMs = (allowed = secondsMax): number => beganMs + allowed * 1_000 - performance.now();
+  const isOver = (): boolean => leftMs() <= 0;
   let runs = 0;
+  const mayCount = (): boolean => {
+    progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });
+    if (runs >= runsMax) return false;
+    runs++;
+    return true;
+  };
+  const pool = jobs > 1 && hasTurns(plan) ? new Pool({ jobs, worker, watchdogMs }) : undefined;
+  const execute = async (plans: readonly RunPlan[]): Promise<readonly RunResult[]> => {
+    const endsAtMs = Date.now() + leftMs();
+    if (pool === undefined) return oneByOne(runPlan).execute(plans, endsAtMs);
+    return (await pool.run(plans, endsAtMs)).map(({ result }) => result);
+  };
+  const run = async (plans: readonly RunPlan[]): Promise<RunResult[] | null> => {
+    await setImmediate();
+    const results = isOver() || runs >= runsMax ? null : await variations.batch(plans, execute);
+    return isOver() ? null : results;
+  };
   try {
-    const odds = await findOdds(systemOf(recorded.result.plan.system), recorded, finding, {
-      run: (plan, how) => runPlan(plan, { ...how, mustStop: isOver }),
-      isOver,
-      async mayGoOn(hasResult) {
-        progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });
-        await setImmediate();
-        if (runs >= runsMax || performance.now() - beganMs >= (hasResult ? seconds : secondsMax) * 1_000) return false;
-        runs++;
-        return true;
-      },
-    });
+    const bootUs = recorded.records.find(({ event }) => event?.type === 'origin')?.atUs ?? 0;
+    const odds = hasTurns(plan)
+      ? await findNoReturn(plan, finding, bootUs, { width: jobs, run, mayCount })
+      : await findOdds(systemOf(plan.system), recorded, finding, {
+          run: (each, how) => runPlan(each, { ...how, mustStop: isOver }),
+          isOver,
+          mayGoOn: async (hasResult) =>
+            (await setImmediate(true)) && leftMs(hasResult ? seconds : secondsMax) > 0 && mayCount(),
+        });
     return { odds, runs };
   } finally {
+    pool?.close();
     progress.end();
   }
 }
@@ -137,15 +169,15 @@ function save(bundle: string, traceHash: string, odds: Odds, out: CommandOutput)
   }
 }
 
-function curveLines({ points, jumps, untilUs }: Odds, runs: number): string[] {
+function curveLines({ points, jumps, untilUs }: Odds, runs: number, isBisected: boolean): string[] {
   const rows = points.map((point) => {
     const time = point.atUs < 0 ? 'the start' : `${(point.atUs / 1e6).toFixed(6)} s`;
     const bar = '#'.repeat(Math.round(shareOf(point) * BAR_WIDTH)).padEnd(BAR_WIDTH, '.');
     const jump = jumps.find(({ to }) => to.atUs === point.atUs);
     return `${time.padStart(15)}  ${bar}  ${oddsText(point)}${jump === undefined ? '' : `  <- ${jump.what}`}`;
   });
-  return [
-    `${'run kept up to'.padStart(15)}  same failure by ${secondsText(untilUs)} (${countText(runs, 'run')})`,
-    ...rows,
-  ];
+  const [left, right] = isBisected
+    ? ['faults end at', 'still fails']
+    : ['run kept up to', `same failure by ${secondsText(untilUs)}`];
+  return [`${left.padStart(15)}  ${right} (${countText(runs, 'run')})`, ...rows];
 }

@@ -24,6 +24,7 @@ import { commandMoments } from './commands.ts';
 import { allFaultMoments, type FaultMoment, faultList } from './fault-moments.ts';
 import { withFewHits } from './focus.ts';
 import { givenExplanation } from './given.ts';
+import { withNoReturn } from './no-return.ts';
 import { ruleLines, violationOf, withoutOldError } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
 import { CAUSE_WEIGHT, isFault, neededPhrases, settingNotes, withKeyFaults } from './workload-faults.ts';
@@ -88,7 +89,7 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, check: P
   const all = withProof(run, momentsOf(system, recorded, run), check);
   const dropped = all.filter(isFault).filter(({ plannedAs }) => needless?.has(plannedAs));
   const possible = all.filter((moment) => !dropped.includes(moment as FaultMoment));
-  const chain = system.narrator?.chain?.(run, possible);
+  const chain = withNoReturn(system.narrator?.chain?.(run, possible), odds);
   // What an operator does after the symptom is the subject of a scenario.
   const early = possible.filter(
     ({ place, kind }) => kind === 'command' || run.records[place]!.atUs <= (chain?.end.atUs ?? Infinity),

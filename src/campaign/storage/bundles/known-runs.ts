@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { findSystem } from '../../../cluster/registry/registry.ts';
+import { findSystem } from '../../../engine/systems/known.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
 import { leaving } from '../../../plan/secrets/leaving.ts';

@@ -1,4 +1,5 @@
 /** `firedrill debug` is a replay with a debugger on one node. */
+
 import { spawnSync } from 'node:child_process';
 import type { addSystems } from '../../../campaign/config.ts';
 import { changedSince, isOtherBuild } from '../../../campaign/storage/bundles/built-by.ts';
@@ -12,9 +13,11 @@ import type { RunResult } from '../../../plan/result.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { isAccount } from '../../../report/account.ts';
 import { explainRun, type Recorded } from '../../../report/explain/explain.ts';
+import { NEAR_NO_RETURN_US } from '../../../report/explain/no-return.ts';
 import type { BriefStep } from '../../../report/explanation.ts';
 import { failureOf } from '../../../report/failure.ts';
 import { recordingBeside } from '../../../report/recording/load.ts';
+import { savedOdds } from '../../../report/recording/saved-odds.ts';
 import { bundleOrNewest } from '../../newest-bundle.ts';
 import type { CommandOutput } from '../../terminal/output.ts';
 import { programsOf } from '../moment.ts';
@@ -57,7 +60,7 @@ export async function debug(options: DebugOptions, out: CommandOutput, engine: E
     out.stderr(`  ${changedSince(bundle, engine.versions, hasOtherFiles)}; you will debug the run as it goes now\n`);
   }
   const failure = { ...run, recorded, steps: stepsOf(recorded, differs.length === 0 ? { path, bundle } : undefined) };
-  const start = startOf(failure, options.fromUs);
+  const start = startOf(failure, options.fromUs ?? beforeNoReturn(path, recorded.result));
   const { result, hasChanged } = await runWithDebugger(failure, start, executables, options, out);
   const changes = differences(fingerprint(recorded.result), fingerprint(result));
   if (hasChanged && changes.length === 0) changes.push('the system calls of a run before the last one');
@@ -115,6 +118,12 @@ function stepsOf(recorded: Recorded, saved?: { path: string; bundle: BundleConte
   const account = saved && (recordingBeside(saved.path)?.summary.account ?? saved.bundle.account);
   const explanation = isAccount(account) ? account.explanation : explainRun(systemOf(plan.system), recorded);
   return explanation ? failureOf({ ...plan, traceHash }, explanation).steps : [];
+}
+
+/** Null unless `why` has found the point of no return of this very run. The faulty step may lie just before it. */
+function beforeNoReturn(path: string, { traceHash }: RunResult): number | null {
+  const point = savedOdds(path, traceHash)?.noReturn;
+  return point === undefined ? null : Math.max(0, point.fromUs - NEAR_NO_RETURN_US);
 }
 
 function startOf({ steps, name, recorded }: Failure, fromUs: number | null): Destination {
