@@ -15,10 +15,11 @@ import { OwnClasses } from '../../../src/system/code/java/own-classes.ts';
 import type { SystemDefinition } from '../../../src/system/definition/programs.ts';
 import { REPETITION, sweep } from '../../support/sweep.ts';
 import { FIXTURES, lineOf } from '../code/kit.ts';
+import { IDLE } from '../kit.ts';
 import { lightKvStore } from '../kv-store.ts';
 import { JDKS, javaFolder, toolOf } from './kit.ts';
 
-const root = javaFolder('Truth.java', 'Snapshots.java', 'Files.java', 'Rewriter.java');
+const root = javaFolder('Truth.java', 'Snapshots.java', 'Files.java', 'Rewriter.java', 'Deadlock.java');
 const TIME = { timeout: 600_000 };
 const HIDDEN_FRAMES = ['-XX:+UnlockDiagnosticVMOptions', '-XX:+ShowHiddenFrames'];
 const COMPILERS = {
@@ -143,6 +144,18 @@ describe('the methods of a store', () => {
     expect(run.result.facts!.caveats).toMatchObject([{ sentence: expect.stringContaining('because it is Java 99') }]);
     expect(wordsOf(run)).toEqual(['write of snapshot.*, after the open of snapshot.*']);
   });
+});
+
+it('the threads of a program that hangs show where they wait', TIME, async () => {
+  const clients = { user: { command: [toolOf(JDKS[0]!), '-cp', 'classes', 'Deadlock'] } };
+  const system = await systemOf(defineSystem({ root, services: { idle: IDLE }, clients, faults: [], timeoutMs: 500 }));
+  const { records } = await runHere(system, system.draw(1), true);
+  const waiters = records.flatMap(({ event }) => (event?.type === 'waits' ? event.waiters : []));
+  expect(waiters.map(({ stack, isAtLock }) => [stack[0]!.name, isAtLock])).toEqual([
+    ['Deadlock.main', false],
+    ['Deadlock.forward', true],
+    ['Deadlock.backward', true],
+  ]);
 });
 
 it('a failure that was accepted by a site without methods stays accepted', TIME, async () => {

@@ -1,5 +1,6 @@
 /** Steps through the bytecodes of a method, as a class file has them or as HotSpot has rewritten them in memory. */
-import type { JavaClass, LineTable } from './classes.ts';
+import { ACCESS, type JavaClass, type LineTable } from './classes.ts';
+import type { JavaFrame } from './frames.ts';
 import type { Jvm } from './jvm.ts';
 
 export const OPCODE = {
@@ -75,6 +76,12 @@ export function instructionsOf(code: Buffer): Instruction[] {
   const all: Instruction[] = [];
   for (let bci = 0; bci < code.length; bci = all.at(-1)!.next) all.push(instructionAt(code, bci));
   return all;
+}
+
+/** For the top frame of a thread that waits. The interpreter moves past `monitorenter` before it takes the monitor. */
+export function isEnteringMonitor({ vm }: Jvm, { method, bci, compiled }: JavaFrame): boolean {
+  if (bci === 0) return (method.flags & ACCESS.synchronized) !== 0;
+  return vm.u8(method.codeAt + bci - (compiled === undefined ? 1 : 0)) === OPCODE.monitorEnter;
 }
 
 /** HotSpot has replaced the operand of a call by an index into a cache, whose entry knows the place in the constant pool. */

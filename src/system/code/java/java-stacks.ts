@@ -1,5 +1,5 @@
 /** The user's own methods on the stacks of a JVM. Whether a frame is interpreted, compiled or inlined changes nothing here. */
-import { OPCODE } from '../../../programs/linux/jvm/bytecodes.ts';
+import { isEnteringMonitor } from '../../../programs/linux/jvm/bytecodes.ts';
 import { ACCESS, lineAt } from '../../../programs/linux/jvm/classes.ts';
 import type { JavaFrame } from '../../../programs/linux/jvm/frames.ts';
 import { jvmOf } from '../../../programs/linux/jvm/jvm.ts';
@@ -48,12 +48,10 @@ export function shownStack(process: Process, frames: readonly Frame[]): CodeStac
 const framesOf = (thread: Thread): readonly JavaFrame[] => jvmOf(thread.process)?.stackOf(thread).frames ?? [];
 
 function waitsForLock(thread: Thread, frames: readonly JavaFrame[]): boolean {
-  const { method, bci } = frames[0]!;
-  if (method.flags & ACCESS.native) return frames.some((frame) => LOCKS.test(frame.method.holder.name));
-  // It sleeps before the lock.
-  if (thread.isAtBreakpoint) return false;
-  const isAtEntry = bci === 0 && (method.flags & ACCESS.synchronized) !== 0;
-  return isAtEntry || thread.tracee.memory.peek(method.codeAt + bci, 1)[0] === OPCODE.monitorEnter;
+  const top = frames[0]!;
+  if (top.method.flags & ACCESS.native) return frames.some(({ method }) => LOCKS.test(method.holder.name));
+  // A thread at a breakpoint sleeps.
+  return !thread.isAtBreakpoint && isEnteringMonitor(jvmOf(thread.process)!, top);
 }
 
 export class JavaStacks implements StackReader {

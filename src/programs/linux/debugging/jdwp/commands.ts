@@ -1,5 +1,5 @@
 /** The answers to the commands that only read. The keys are the protocol's numbers of a command set and a command. */
-import { OPCODE } from '../../jvm/bytecodes.ts';
+import { isEnteringMonitor } from '../../jvm/bytecodes.ts';
 import { ACCESS } from '../../jvm/classes.ts';
 import type { JavaFrame } from '../../jvm/frames.ts';
 import { localOf } from '../../jvm/locals.ts';
@@ -83,12 +83,11 @@ function threadStatus(command: Command, view: View): number {
   const [top] = view.framesOf(shown);
   if (!view.threads.includes(shown)) return STATUS.ended;
   if (top === undefined || shown.thread.wait === null) return STATUS.running;
-  const { name, flags, codeAt } = top.method;
+  const { name, flags } = top.method;
   if (flags & ACCESS.native)
     return name.startsWith('sleep') ? STATUS.sleeping : /^(wait|park)/.test(name) ? STATUS.waiting : STATUS.running;
-  const isAtEntry = top.bci === 0 && (flags & ACCESS.synchronized) !== 0;
-  const isAtLock = isAtEntry || view.readers.jvm.vm.u8(codeAt + top.bci) === OPCODE.monitorEnter;
-  return isAtLock && !shown.thread.isAtBreakpoint ? STATUS.atMonitor : STATUS.running;
+  const isAtLock = !shown.thread.isAtBreakpoint && isEnteringMonitor(view.readers.jvm, top);
+  return isAtLock ? STATUS.atMonitor : STATUS.running;
 }
 
 function frames(command: Command, view: View): Data {
