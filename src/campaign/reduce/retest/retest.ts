@@ -61,6 +61,8 @@ export interface Retest extends Counts, Tallied {
   /** The run that has the failure. The stored plan has the number 0. */
   readonly failure?: { readonly number: number; readonly result: RunResult };
   readonly isOutOfTime?: boolean;
+  /** Why this build does not make the check that had failed. */
+  readonly whyCheckIsOff?: string;
   /** How far it had come when the time ended. */
   readonly progress?: Progress;
   /** How many results were those of an earlier retest of this build. */
@@ -143,6 +145,8 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
   if (failure !== undefined) return { ...counts, answer: 'fails', failure };
   // A slow machine must not make a pass of fewer runs.
   if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true, progress: progress() };
+  const whyCheckIsOff = systemOf(stored.plan.system).scope?.whyUnchecked?.(sought.signature ?? sought.property);
+  if (whyCheckIsOff) return { ...counts, answer: 'unsure', whyCheckIsOff };
   return { ...counts, answer: answerOf(counts) };
 }
 
@@ -216,6 +220,8 @@ export function retestText(tested: Retest): string {
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
   if (progress !== undefined)
     return `inconclusive: its time limit ended the retest after ${shareText(progress)} without the failure; raise --for, or corpus_time in a gate's policy${goingOnText(progress)}`;
+  if (tested.whyCheckIsOff)
+    return `inconclusive: the check that had failed is not made, because ${tested.whyCheckIsOff}`;
   if (isQuick) return quickText(tested);
   if (answer === 'not-reached')
     return `inconclusive: none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
