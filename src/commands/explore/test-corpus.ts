@@ -2,8 +2,10 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readConfig } from '../../campaign/config.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { definitionOf } from '../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../system/definition/definition.ts';
 
 /** Which entries `testCorpus` runs, and how. */
@@ -48,9 +50,23 @@ function commandLine(system: DefinedSystem | URL, { entry, full, corpus }: Corpu
   return [main, 'corpus', 'run', ...(entry === undefined ? [] : [entry]), ...options];
 }
 
+/** The command loads the config by itself, so it would test another system than one that the config does not export. */
+async function requireExported(system: DefinedSystem): Promise<void> {
+  const config = configOf(system)!;
+  // A test runner may have loaded the config in its own way, which gives equal systems but not the same ones.
+  const isEqual = (other: DefinedSystem): boolean =>
+    other === system || JSON.stringify(definitionOf(other)) === JSON.stringify(definitionOf(system));
+  if (!(await readConfig(config)).some(isEqual))
+    throw new UserError(
+      `testCorpus: ${config} does not export this system`,
+      'pass a system that it exports, or the URL of a config that exports this one',
+    );
+}
+
 /** In a process of its own, an entry runs as it does in the gate, whatever the test runner does to modules and timers. */
 export async function testEntries(system: DefinedSystem | URL, options: CorpusTestOptions): Promise<TestedEntry[]> {
   const words = commandLine(system, options);
+  if (!(system instanceof URL)) await requireExported(system);
   const [error, stdout, stderr] = await new Promise<[Error | null, string, string]>((resolve) => {
     execFile(process.execPath, words, (...ended) => resolve(ended)).stderr?.pipe(process.stderr);
   });
