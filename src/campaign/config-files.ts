@@ -1,12 +1,14 @@
 /** The files that make up a config, as far as its text tells. */
 import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
 import { dirname, relative, resolve } from 'node:path';
+import { attempt } from '../plan/attempt.ts';
 
 /** Digests by the path from the config's folder. */
 export type ConfigFiles = Readonly<Record<string, string>>;
 
-const OWN_IMPORTS = /\b(?:from|import|require)\s*\(?['"](\.\.?\/[^'"]+)['"]/g;
+const IMPORTS = /\b(?:from|import|require)\s*\(?['"]([^'"\s]+)['"]/g;
 const RELATIVE_PATHS = /(?<=['"`])[\w.][\w./-]*(?=['"`])/g;
 /** Larger files are programs or their data, which have digests of their own. */
 const NAMED_BYTES_MAX = 1 << 20;
@@ -20,6 +22,16 @@ function sizeOfFile(path: string): number | undefined {
   }
 }
 
+/** The files of the project to which an import may lead, also through `imports` of package.json or a linked package. */
+function ownFilesOf(specifier: string, from: string): string[] {
+  const path = resolve(dirname(from), specifier);
+  const near = specifier.startsWith('.') ? [path, `${path}.js`, `${path.replace(/\.js$/, '')}.ts`] : [];
+  if (near.some((each) => sizeOfFile(each) !== undefined)) return near;
+  if (isBuiltin(specifier) || /^firedrill(\/|$)/.test(specifier)) return [];
+  const found = attempt(() => createRequire(from).resolve(specifier), undefined);
+  return found === undefined || found.includes('/node_modules/') ? [] : [found];
+}
+
 /** The texts of a config and of the project's files that it imports, by their absolute paths. */
 export function sourcesOfConfig(config: string): Map<string, string> {
   const sources = new Map<string, string>();
@@ -28,13 +40,8 @@ export function sourcesOfConfig(config: string): Map<string, string> {
     if (sizeOfFile(file) === undefined) continue;
     const text = readFileSync(file, 'utf8');
     sources.set(file, text);
-    for (const [, specifier] of text.matchAll(OWN_IMPORTS)) {
-      const path = resolve(dirname(file), specifier!);
-      files
-        .add(path)
-        .add(`${path}.js`)
-        .add(`${path.replace(/\.js$/, '')}.ts`);
-    }
+    for (const [, specifier] of text.matchAll(IMPORTS))
+      for (const path of ownFilesOf(specifier!, file)) files.add(path);
   }
   return sources;
 }

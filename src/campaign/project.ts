@@ -1,4 +1,5 @@
 /** What somebody needs beside a bundle to get the user's system as it was: the commit, and the variables of the config. */
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { isHarmless, LEFT_OUT } from '../plan/secrets/harmless.ts';
@@ -73,6 +74,13 @@ export function projectOfBundle(config = activeConfig()?.file): Project {
   const files = activeConfig()?.files ?? (config === undefined ? {} : configFilesOf(config));
   const short = Object.entries(files).map(([name, digest]) => [name, digest.slice(0, SHORT_DIGEST)]);
   return { ...projectOf(config), ...(short.length > 0 && { configFiles: Object.fromEntries(short) }) };
+}
+
+/** Shards must share it. A function of the config may use any constant, so the digest of the system is not enough. */
+export function configDigest(config = activeConfig()?.file): string | undefined {
+  if (config === undefined) return undefined;
+  const texts = [...sourcesOfConfig(config).values()].map((text) => text.replaceAll('\r\n', '\n'));
+  return hash('sha256', JSON.stringify(texts)).slice(0, SHORT_DIGEST - 'sha256:'.length);
 }
 
 /** The variables with which a stored run was made; undefined if they were not stored. */

@@ -1,5 +1,6 @@
 /** What a gate's shard leaves in its file, and what all shards must have in common. */
 
+import { configDigest } from '../../campaign/project.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { ownBuild } from '../../campaign/workers/bullmq/build.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
@@ -48,6 +49,7 @@ export function identityOf(work: GateWork, builds: Builds, { firedrill, node }: 
     'another commit': work.commit,
     'other systems': [...work.systems].join(', '),
     ...Object.fromEntries(ofSystems),
+    'another config': configDigest(),
     'another --config-from': work.config?.cited.sha256.slice(0, 16) ?? 'none',
     'other scenarios': digest(work.plans.map((plan) => sha256(planText(plan)))),
     'other accepted failures': digest(work.waivers),

@@ -1,0 +1,32 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it } from 'vitest';
+import { configFilesOf } from '../../src/campaign/config-files.ts';
+import { configDigest } from '../../src/campaign/project.ts';
+import { testEntries } from '../../src/commands/explore/test-corpus.ts';
+import { userProject } from '../support/user-project.ts';
+
+it.each([
+  ['#limits', 'limits.mjs'],
+  ['./table', 'table.json'],
+  ['./limits.mjs', 'limits.mjs'],
+])('a change of the file behind %s makes another config', (specifier, file) => {
+  const folder = userProject({ 'config.cjs': `require('${specifier}');`, [file]: '1000' });
+  writeFileSync(join(folder, 'package.json'), '{ "imports": { "#limits": "./limits.mjs" } }');
+  const config = join(folder, 'config.cjs');
+  const [files, digest] = [configFilesOf(config), configDigest(config)];
+  writeFileSync(join(folder, file), '1');
+  expect(configFilesOf(config)[file]).not.toBe(files[file]);
+  expect(configDigest(config)).not.toBe(digest);
+});
+
+it('testCorpus rejects a system that its config does not export', async () => {
+  const folder = userProject({
+    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+      export const storeWith = (MODE) => defineSystem({ services: { n1: { command: ['store'], env: { MODE } } } });
+      export default storeWith('fixed');`,
+  });
+  const { storeWith } = await import(pathToFileURL(join(folder, 'firedrill.config.js')).href);
+  await expect(testEntries(storeWith('bug'), {})).rejects.toThrow('does not export this system');
+});
