@@ -173,7 +173,9 @@ describe.skipIf(!needs())('on Linux programs', () => {
     const { code, out } = await untilFailure('fuzz', '--verbose', '--for', '1h', ...places, ...db);
     expect(code).toBe(1);
     expect(out).toMatch(/^new: .*lost.*\n {2}replay: [\s\S]*^fuzz FAILED: 1 new failure$/m);
-    expect(out).toMatch(/^1 run: 0 passed, 1 failed.*\nfailed runs that were not repeated.*--resume --for 10m/m);
+    expect(out).toMatch(
+      /^1 run: 0 passed, 1 failed.*\n(runs that were cut off.*\n)?failed runs that were not repeated.*--resume --for 10m/m,
+    );
     const bundle = /make its recording: .* replay (\S+).* --record/.exec(out)![1]!;
     vi.restoreAllMocks().stubEnv('FIREDRILL_TEST_GOES_ON', '1');
     const resumed = await firedrill('fuzz', '--verbose', '--resume', '--for', '10m', '--fail-fast', ...places, ...db);
