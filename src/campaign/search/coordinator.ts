@@ -58,6 +58,8 @@ export interface CampaignTask {
   /** Ends everything at once; what has a result is stored. */
   readonly signal: AbortSignal;
   readonly accepted?: Accepted;
+  /** With this, each run lists the files that its worker has read in that release. */
+  readonly filesOf?: string | undefined;
   /** Heard for each run when it goes to the store; `run` has what a bundle needs. */
   readonly onRun: (row: RunRow, run: PoolRun) => void;
 }
@@ -242,7 +244,7 @@ export class Coordinator {
 
   private async runJob(job: RangeJob): Promise<readonly PoolRun[]> {
     this.jobsUnderWay++;
-    const runs = await this.task.engine.run(job).finally(() => this.jobsUnderWay--);
+    const runs = await this.task.engine.run({ ...job, filesOf: this.task.filesOf }).finally(() => this.jobsUnderWay--);
     for (const { wallMs } of runs) this.spentMs[job.priority === 'retest' ? 'further' : 'search'] += wallMs;
     return runs;
   }

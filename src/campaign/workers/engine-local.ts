@@ -22,10 +22,10 @@ export class LocalEngine implements CampaignEngine {
     this.expand = options.expand ?? plansOf;
   }
 
-  async run({ source, count, priority, explain, gate }: RangeJob): Promise<readonly PoolRun[]> {
+  async run({ source, count, priority, explain, filesOf, gate }: RangeJob): Promise<readonly PoolRun[]> {
     const plans = await this.expand(source, count);
     const coverage = source.kind === 'plans' || DEFAULT_NAMES.includes(source.strategy);
-    const how = { coverage, slim: gate === undefined, explain, ...gate };
+    const how = { coverage, slim: gate === undefined, explain, filesOf, ...gate };
     const runs = plans.map((plan) => this.pool.runOne(plan, how, priority === 'retest'));
     return Promise.all(runs).catch((error: unknown) => {
       if (error === WITHDRAWN) return [];

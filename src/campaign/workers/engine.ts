@@ -32,6 +32,8 @@ export interface RangeJob {
   readonly priority: 'retest' | 'rest';
   /** Of a second run. Only workers of this machine heed it. */
   readonly explain?: ExplainRequest | undefined;
+  /** The release whose read files the runs list. Only workers of this machine heed it. */
+  readonly filesOf?: string | undefined;
   /** Of a gate's runs, which also get their whole results. */
   readonly gate?: GateRequest | undefined;
 }

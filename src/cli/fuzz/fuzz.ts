@@ -74,17 +74,19 @@ export async function fuzz(
     announce(campaign, options, out);
     if (spec.shard !== undefined) withdrawShard('fuzz', options.reports, campaign.order.shard);
     const beginProgress = (): FuzzProgress => fuzzProgressOn(out, options.json);
+    const filesRead = spec.shard === undefined ? undefined : {};
     const concluded = await runSession(campaign, workers, {
       ...context,
       store,
       jobs,
       signal: interrupt.signal,
       beginProgress,
+      filesRead,
     });
     const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
     if (codeCoverage?.binaries) store.setBinaries(id, codeCoverage.binaries);
     const code = print(concluded.report, { ...context, store }, codeCoverage);
-    writeShard(campaign.record, concluded, { ...context, store });
+    writeShard(campaign.record, concluded, { ...context, store }, filesRead);
     prune(store, id, options, out);
     return code;
   } finally {

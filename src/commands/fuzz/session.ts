@@ -11,7 +11,7 @@ import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { workersOf } from '../../campaign/workers/engine.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
-import type { System } from '../../engine/system.ts';
+import type { FilesRead, System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
@@ -33,11 +33,14 @@ import { FuzzMeter, type FuzzProgress } from './meter.ts';
 import { FuzzNews } from './news.ts';
 import type { Ending } from './report.ts';
 import { beginSearch } from './search.ts';
+import { addProjectFiles } from './shard-reading.ts';
 
 interface SessionContext extends FuzzContext {
   readonly jobs: number;
   readonly signal: AbortSignal;
   beginProgress(): FuzzProgress;
+  /** For a shard: gets the files that its runs read. */
+  readonly filesRead?: FilesRead | undefined;
 }
 
 interface Session extends SessionContext {
@@ -222,7 +225,9 @@ async function run(
       news: session.news,
       signal,
       accepted,
+      filesOf: session.filesRead && system?.own && '',
       onRun: (row, found) => {
+        if (session.filesRead) addProjectFiles(session.filesRead, found.files);
         meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);
         session.totals.logged.offer(found.result);

@@ -8,14 +8,18 @@ import { configDigest } from '../../campaign/project.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { copyRuns } from '../../campaign/storage/database/copy.ts';
 import type { CampaignRecord, CampaignSpec } from '../../campaign/storage/database/rows.ts';
+import type { FilesRead } from '../../engine/system.ts';
+import { systemOf } from '../../engine/systems/known.ts';
 import { writeInReports } from '../../plan/input/write-file.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { readShard } from '../../plan/shard.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import {
   checkIdentity,
   databaseOf,
   readShardFiles,
+  SAME_INPUTS,
   type ShardFile,
   type ShardHead,
   type ShardIdentity,
@@ -26,6 +30,7 @@ import { versionsOf } from './campaign.ts';
 import type { Concluded, FuzzContext } from './conclusion.ts';
 import { type Ending, listedFailures } from './report.ts';
 import { checkedBundleFiles } from './shard-bundles.ts';
+import { changedFile } from './shard-reading.ts';
 
 /** Its paths begin in the folder of the manifest. */
 interface Manifest {
@@ -35,6 +40,8 @@ interface Manifest {
   readonly accepted: string;
   /** A digest of the config's sources. It is absent without a config, and in the shards of 0.5.0. */
   readonly config?: string | undefined;
+  /** The files of the project that its runs have read. */
+  readonly filesRead?: FilesRead | undefined;
   readonly ending: Ending;
   /** The bundles that the shard's report names. */
   readonly bundles: readonly string[];
@@ -51,7 +58,12 @@ type Place = Pick<FuzzContext, 'engine' | 'accepted'>;
 const acceptedDigest = ({ accepted }: Place): string => hash('sha256', JSON.stringify(accepted.waivers)).slice(0, 16);
 
 /** An interrupted shard writes nothing, so a merge misses it until it has been resumed. */
-export function writeShard({ id, spec }: CampaignRecord, { report, ending }: Concluded, context: FuzzContext): void {
+export function writeShard(
+  { id, spec }: CampaignRecord,
+  { report, ending }: Concluded,
+  context: FuzzContext,
+  filesRead?: FilesRead,
+): void {
   if (spec.shard === undefined || (ending.state === 'interrupted' && !ending.failedFast)) return;
   const { store, out, options } = context;
   const { reports, only = 'none' } = options;
@@ -63,6 +75,7 @@ export function writeShard({ id, spec }: CampaignRecord, { report, ending }: Con
     only,
     accepted: acceptedDigest(context),
     config: configDigest(),
+    filesRead,
     ending: { ...ending, session: report.session, nothingTested, excusedBundles },
     bundles: listedFailures(report.signatures).flatMap(({ bundle }) =>
       bundle === null ? [] : relative(reports, bundle),
@@ -118,6 +131,12 @@ export async function readShards(places: readonly string[], here: Place): Promis
   const config = first.config && configDigest();
   checkIdentity(first, identityOf({ ...first, spec, accepted: acceptedDigest(here), config }));
   return files.map((file) => {
+    const changed = changedFile(systemOf(spec.system), file.filesRead);
+    if (changed !== undefined)
+      throw new UserError(
+        `${file.path} was made with another build of ${spec.system}: ${changed} differs`,
+        SAME_INPUTS,
+      );
     const folder = dirname(file.path);
     return { ...file, folder, files: checkedBundleFiles(folder, file.bundles) };
   });
