@@ -59,6 +59,14 @@ export function variablesOf(config = activeConfig()?.file): Variables {
   return Object.fromEntries(set.map((name) => [name, shown(name, process.env[name]!)]));
 }
 
+/** Every variable whose name is a word of the config, which may read it from a copy of `process.env`. */
+export function possibleVariablesOf(config: string): [name: string, value: string | undefined][] {
+  const words = new Set([...sourcesOfConfig(config).values()].flatMap((text) => text.match(/\w+/g) ?? []));
+  return Object.entries(process.env)
+    .filter(([name]) => words.has(name) && !AMBIENT.test(name))
+    .sort(([one], [other]) => (one < other ? -1 : 1));
+}
+
 /** The commit is asked for once, because a long campaign keeps the code with which it began. */
 export function projectOf(config = activeConfig()?.file): Project {
   const folder = resolve(dirname(config ?? '.'));

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { configFilesOf } from '../../src/campaign/config-files.ts';
-import { configDigest } from '../../src/campaign/project.ts';
+import { configDigest, possibleVariablesOf } from '../../src/campaign/project.ts';
 import { testEntries } from '../../src/commands/explore/test-corpus.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -19,6 +19,13 @@ it.each([
   writeFileSync(join(folder, file), '1');
   expect(configFilesOf(config)[file]).not.toBe(files[file]);
   expect(configDigest(config)).not.toBe(digest);
+});
+
+it('a variable counts if the config reads it from a copy of the environment', () => {
+  const folder = userProject({ 'config.js': 'const settings = { ...process.env }; export default settings.TERM_MAX;' });
+  vi.stubEnv('TERM_MAX', '1').stubEnv('OTHER_MAX', '2');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(possibleVariablesOf(join(folder, 'config.js'))).toEqual([['TERM_MAX', '1']]);
 });
 
 it('testCorpus rejects a system that its config does not export', async () => {

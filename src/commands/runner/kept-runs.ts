@@ -10,7 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { configFilesOf } from '../../campaign/config-files.ts';
 import type { Waiver } from '../../campaign/known-failures/waivers.ts';
-import { variablesOf } from '../../campaign/project.ts';
+import { possibleVariablesOf } from '../../campaign/project.ts';
 import { placeOfMark } from '../../campaign/reduce/retest/code-places.ts';
 import type { Keeping, KeptRuns } from '../../campaign/reduce/retest/progress.ts';
 import { emptyResult, type PoolRun } from '../../campaign/workers/pool.ts';
@@ -65,7 +65,7 @@ function areUnchanged({ own }: System, files: FilesRead): boolean {
 
 function keyOf({ digest, environment, own }: System, stem: RunPlan, waivers: readonly Waiver[]): string {
   const { file, files } = activeConfig()!;
-  const variables = Object.keys(variablesOf()).map((name) => [name, process.env[name]]);
+  const variables = possibleVariablesOf(file);
   // Which libraries a process knows depends on the runs that it has made. They are among the files that runs have read.
   const parts = Object.entries(own!.digests('')).filter(([name]) => !name.startsWith('/'));
   const isEmulated = process.env['FIREDRILL_EMULATE'];
