@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { importConfig } from '../../src/campaign/config.ts';
 import { configFilesOf } from '../../src/campaign/config-files.ts';
 import { configDigest, possibleVariablesOf } from '../../src/campaign/project.ts';
 import { testEntries } from '../../src/commands/explore/test-corpus.ts';
@@ -34,6 +34,6 @@ it('testCorpus rejects a system that its config does not export', async () => {
       export const storeWith = (MODE) => defineSystem({ services: { n1: { command: ['store'], env: { MODE } } } });
       export default storeWith('fixed');`,
   });
-  const { storeWith } = await import(pathToFileURL(join(folder, 'firedrill.config.js')).href);
+  const { storeWith } = await importConfig(join(folder, 'firedrill.config.js'));
   await expect(testEntries(storeWith('bug'), {})).rejects.toThrow('does not export this system');
 });

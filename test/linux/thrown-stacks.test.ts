@@ -95,6 +95,7 @@ describe('in Python', () => {
 });
 
 describe('what was stored under an earlier name still means its failure', () => {
+  needs();
   const WRAPPED =
     'Exception in thread "a" Gap\n\tat Db.relay(Db.java:9)\nCaused by: Torn\n\tat Log.load(Log.java:4)\n\t... 1 more';
   const PRIVATE =

@@ -60,7 +60,7 @@ it('a result has its facts in order, and nothing that was taken back', () => {
 
 it('a state in memory that never settled is an observation', () => {
   expect(loggedOf({ facts: { isUnsettled: true } })).toMatchObject([
-    { kind: 'observation', line: expect.stringContaining('has settled') },
+    { kind: 'observation', line: expect.stringContaining('has never settled') },
   ]);
 });
 

@@ -1,10 +1,11 @@
 import { afterAll, expect, it } from 'vitest';
 import { narrowSignatureOf, type Waiver } from '../../src/campaign/known-failures/waivers.ts';
-import { needsAttention, settle } from '../../src/campaign/settle/settle.ts';
+import { endedRun, settle } from '../../src/campaign/settle/settle.ts';
 import type { PoolRun } from '../../src/campaign/workers/pool.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Lesson } from '../../src/engine/deriver.ts';
 import { register } from '../../src/engine/systems/known.ts';
+import { outcomeOf } from '../../src/plan/outcome.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { stream } from '../../src/sim/random.ts';
@@ -52,7 +53,10 @@ async function settledWith(accepted: readonly string[], isHarmful: boolean) {
     confirm: async () => null,
   });
   for (const { result } of settled) expect(readPlan(result.plan).kind).toBe('plan');
-  return settled.map((each) => [each.result.findings.map(({ site }) => site), needsAttention(each)]);
+  return settled.map((each) => [
+    each.result.findings.map(({ site }) => site),
+    outcomeOf(endedRun(each)) !== 'accepted',
+  ]);
 }
 
 it('a run ends at a broken invariant that is not accepted', async () => {

@@ -45,7 +45,7 @@ it.each<[string, (counter: Counter) => NodeState]>([
   ['is behind', ({ count }) => ({ commit_number: count, digest: `d${count}` })],
   [
     'says how far it has applied',
-    ({ id, count }) => ({ commit_number: 5, applied_number: count + id, digest: count + id }),
+    ({ id, count }) => ({ commit_number: 5, applied_number: Math.min(count + id, 5), digest: Math.min(count + id, 5) }),
   ],
   [
     'has an earlier digest for a while',

@@ -9,6 +9,7 @@ const HANDLER = "process.on('uncaughtException', (error) => (console.error(error
 function ending(code: string, more: object = {}) {
   const entry = program(`
     import fs from 'node:fs';
+    import { connect } from 'node:net';
     setInterval(() => {}, 1000);
     if (!fs.existsSync('once')) setTimeout(() => { fs.writeFileSync('once', ''); ${code} }, 1500);`);
   const adapter = program(`
@@ -26,15 +27,17 @@ function ending(code: string, more: object = {}) {
   });
 }
 
-it.each(['process.abort()', 'process.exit(1)', `${HANDLER} undefined.compact()`])(
-  'a node in Node fails the run with `%s`, if no fault explains that',
-  async (code) => {
-    expect(await endings(ending(code), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
-  },
-);
+it.each([
+  'process.abort()',
+  'process.exit(1)',
+  `${HANDLER} undefined.compact()`,
+  "console.error('connect ECONNREFUSED'); process.exit(1)",
+])('a node in Node fails the run with `%s`, if no fault explains that', async (code) => {
+  expect(await endings(ending(code), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
+});
 
 it.each([
-  ["console.error('connect ECONNREFUSED'); process.exit(1)", {}],
+  ["connect(9, 'n1').on('error', ({ message }) => (console.error(message), process.exit(1)))", {}],
   ["console.error('reloading'); process.exit(1)", { logLines: { harmless: [/reloading/] } }],
   ['process.abort()', { failOnCrash: 'none' }],
 ])('`%s` is allowed with %o', async (code, more) => {

@@ -7,7 +7,7 @@ it('a state counts only if no thread of its node has slept since it was asked fo
   const world = { nowUs: 0, network: {}, machines: nodes, machine: (name) => nodes.find((each) => each.name === name) };
   const nemesis = { fireListeners: [], endListeners: [] };
   const taken = [];
-  const states = { take: (_node, _life, read) => taken.push(read()) };
+  const states = { askedUs: new Map(), take: (_node, _life, read) => taken.push(read()) };
   const cluster = { states, members: { quorumGroup: nodes }, claims: { check() {} } };
   const programs = new ClusterPrograms({ world, nemesis }, cluster, [], { state: 'adapter' });
   const ask = (name: string) => {

@@ -35,6 +35,7 @@ describe('the hook of a Node program', () => {
       'rm":1,"matches":{"a":1}}',
       '\n{"commit_number":1}\n{"term":2,"vote":null,"commit_number":null}\n',
       'null\n{"term":1}\n',
+      '{"role":"leader","commit_number":1}\n',
     ];
     const holds = (nodes: ReadonlyMap<string, NodeState>): boolean => seen.push(JSON.stringify(nodes.get('a'))) > 0;
     const system = writing({ a: texts }, { properties: { sees: { when: 'always', holds } } });
@@ -44,6 +45,7 @@ describe('the hook of a Node program', () => {
       '{"role":"leader","term":1,"commit_number":1,"matches":{"a":1}}',
       '{"role":"leader","term":2,"vote":null}',
       '{"term":1}',
+      '{"role":"leader","term":1,"commit_number":1}',
     ]);
   });
 
