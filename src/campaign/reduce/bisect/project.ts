@@ -1,7 +1,7 @@
 /** Makes the worktree of a bisection into a project in which the user's config can run. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, lstatSync, mkdirSync, symlinkSync } from 'node:fs';
-import { dirname, isAbsolute, join } from 'node:path';
+import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
+import { dirname, isAbsolute, join, relative } from 'node:path';
 import { git } from './bisect.ts';
 
 /** All paths but the first are relative to the top of the repository. */
@@ -37,11 +37,28 @@ export function buildProject(tree: string, { repository, folder, config, build, 
   return true;
 }
 
+/** A package of a workspace is a link into the repository. It must lead to the commit's own files, and not to the user's. */
+function linkEach(installed: string, place: string, repository: string, tree: string): void {
+  mkdirSync(place, { recursive: true });
+  for (const entry of readdirSync(installed, { withFileTypes: true })) {
+    const [from, to] = [join(installed, entry.name), join(place, entry.name)];
+    const path =
+      entry.isSymbolicLink() && existsSync(from) ? relative(realpathSync(repository), realpathSync(from)) : '..';
+    const isOwn = !path.startsWith('..') && !path.split('/').includes('node_modules') && entry.name !== 'firedrill';
+    if (entry.isDirectory() && entry.name.startsWith('@')) linkEach(from, to, repository, tree);
+    else symlinkSync(isOwn ? join(tree, path) : from, to);
+    // pnpm gives each package of a workspace its own dependencies.
+    const [nested, nestedPlace] = [join(from, 'node_modules'), join(tree, path, 'node_modules')];
+    if (isOwn && existsSync(nested) && isThere(join(tree, path)) && !isThere(nestedPlace))
+      linkEach(nested, nestedPlace, repository, tree);
+  }
+}
+
 /** This follows the build, because an `npm ci` in it would empty the user's own packages through the link. */
 function linkPackages(tree: string, repository: string, config: string): void {
   const link = (from: string, to: string): void => {
     const [installed, place] = [join(from, 'node_modules'), join(to, 'node_modules')];
-    if (existsSync(installed) && !isThere(place)) symlinkSync(installed, place);
+    if (existsSync(installed) && !isThere(place)) linkEach(installed, place, repository, tree);
   };
   for (let path = config; path !== '.'; path = dirname(path))
     link(join(repository, dirname(path)), join(tree, dirname(path)));
