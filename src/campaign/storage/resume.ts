@@ -34,7 +34,7 @@ const OPTIONS: readonly (readonly [field: keyof CampaignSpec, option: string])[]
 export function resumable(
   store: CampaignStore,
   asked: Asked,
-  versionsFor: (system: string) => Pick<CampaignSpec, 'firedrill' | 'node'>,
+  versionsFor: (system: string) => Pick<CampaignSpec, 'firedrill' | 'node' | 'config'>,
   timed: boolean,
 ): CampaignRecord {
   const all = store
@@ -63,7 +63,7 @@ export function resumable(
   }
   const own = versionsFor(record.spec.system);
   const isSameTool = record.spec.node === own.node && toolBuildOf(record.spec) === toolBuildOf(own);
-  if (isSameTool && record.spec.firedrill !== own.firedrill)
+  if (isSameTool && (record.spec.firedrill !== own.firedrill || record.spec.config !== own.config))
     throw new UserError(
       `${record.spec.system} has changed since campaign ${record.id} of ${store.path} began`,
       'restore its config, its programs and the files and folders that they read, or leave out --resume to begin another campaign',

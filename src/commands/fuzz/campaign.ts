@@ -1,5 +1,5 @@
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
-import { projectOf } from '../../campaign/project.ts';
+import { configDigest, projectOf } from '../../campaign/project.ts';
 import { WINDOW_DEFAULT, WINDOW_MAX, windowFor } from '../../campaign/search/window.ts';
 import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
@@ -71,8 +71,9 @@ function orderOf({ scenarios, variants, seedFrom, seedTo }: CampaignSpec, shard:
 }
 
 /** Runs of different builds may differ: the digest of the sources tells one from another. */
-export function versionsOf({ versions }: Engine, system: string): Pick<CampaignSpec, 'firedrill' | 'node'> {
-  return { firedrill: builtBy(versions, system), node: versions.node };
+export function versionsOf({ versions }: Engine, system: string): Pick<CampaignSpec, 'firedrill' | 'node' | 'config'> {
+  const config = isBuiltIn(system) ? undefined : configDigest();
+  return { firedrill: builtBy(versions, system), node: versions.node, ...(config && { config }) };
 }
 
 async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpec> {

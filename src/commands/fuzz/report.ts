@@ -121,7 +121,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
   const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
   const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
   const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
-  const { campaignSeed: _, firstRun: _shownApart, untested: _inNothingTested, ...spec } = record.spec;
+  const { campaignSeed: _, config: _digest, firstRun: _shownApart, untested: _inNothingTested, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
   return {

@@ -4,7 +4,6 @@
  */
 import { hash } from 'node:crypto';
 import { dirname, relative } from 'node:path';
-import { configDigest } from '../../campaign/project.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { copyRuns } from '../../campaign/storage/database/copy.ts';
 import type { CampaignRecord, CampaignSpec } from '../../campaign/storage/database/rows.ts';
@@ -38,8 +37,6 @@ interface Manifest {
   readonly only: string;
   /** A digest of the accepted failures, which decide what further runs a shard has made. */
   readonly accepted: string;
-  /** A digest of the config's sources. It is absent without a config, and in the shards of 0.5.0. */
-  readonly config?: string | undefined;
   /** The files of the project that its runs have read. */
   readonly filesRead?: FilesRead | undefined;
   readonly ending: Ending;
@@ -74,7 +71,6 @@ export function writeShard(
     spec,
     only,
     accepted: acceptedDigest(context),
-    config: configDigest(),
     filesRead,
     ending: { ...ending, session: report.session, nothingTested, excusedBundles },
     bundles: listedFailures(report.signatures).flatMap(({ bundle }) =>
@@ -102,14 +98,14 @@ function headOf(manifest: Manifest): ShardHead {
   return { format: 'firedrill-fuzz-shard', shard: readShard(manifest.spec.shard!), identity: identityOf(manifest) };
 }
 
-function identityOf({ spec, only, accepted, config }: Manifest): ShardIdentity {
+function identityOf({ spec, only, accepted }: Manifest): ShardIdentity {
   return {
     'another system': spec.system,
     'another version of Node': spec.node,
     'another build': spec.firedrill,
     'another commit': spec.project?.commit,
     'other accepted failures': accepted,
-    'another config': config,
+    'another config': spec.config,
     'other scenarios': spec.scenarios.map((scenario, at) => `${scenario} ${spec.variants[at]}`).join(', '),
     'other seeds': spec.seedTo < 0 ? `from ${spec.seedFrom}` : `${spec.seedFrom}..${spec.seedTo}`,
     'another --runs': spec.runs,
@@ -128,8 +124,7 @@ export async function readShards(places: readonly string[], here: Place): Promis
   for (const file of files) checkIdentity(file, first.identity, `in ${first.path}`);
   requireSystem(first.spec.system, first.path);
   const spec = { ...first.spec, ...versionsOf(here.engine, first.spec.system) };
-  const config = first.config && configDigest();
-  checkIdentity(first, identityOf({ ...first, spec, accepted: acceptedDigest(here), config }));
+  checkIdentity(first, identityOf({ ...first, spec, accepted: acceptedDigest(here) }));
   return files.map((file) => {
     const changed = changedFile(systemOf(spec.system), file.filesRead);
     if (changed !== undefined)

@@ -34,6 +34,8 @@ export interface CampaignSpec {
   readonly firstRun?: { readonly errors: readonly string[]; readonly noWork: string };
   /** The invariants for which the nodes report too little, with the reason. */
   readonly unchecked?: string;
+  /** A digest of the sources of a user's config. Campaigns of 0.5.0 and earlier lack it. */
+  readonly config?: string | undefined;
   /** Of a user's system: the commit of its project, and the variables that its config has read. */
   readonly project?: {
     readonly commit: string;
