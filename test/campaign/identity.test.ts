@@ -37,6 +37,29 @@ describe.each(Object.entries(STYLES))('with %s lines', (_, style) => {
   });
 });
 
+it.each([
+  ['throw new TypeError(text);', 'TypeError: missing field "owner"', 'TypeError: missing field "checksum"', false],
+  [
+    'assert(ok, "missing field " + name);',
+    'AssertionError: missing field "a"',
+    'AssertionError: missing field "b"',
+    false,
+  ],
+  [
+    'rows[id].name;',
+    "TypeError: Cannot read properties (reading 'a')",
+    "TypeError: Cannot read properties (reading 'b')",
+    true,
+  ],
+])('at `%s`, an entry for %s covers %s: %s', (code, one, other, isCovered) => {
+  const withSource = { ...system, narrator: { source: () => code } } as unknown as System;
+  const [first, second] = [one, other].map((error) => {
+    const findings = [{ property: 'INV-NO-EXCEPTION', site: 'crash at a.js:1', atUs: 0, args: { error } }];
+    return failuresOf(withSource, { plan, property: 'INV-NO-EXCEPTION', findings })[0]!;
+  });
+  expect([waives(first!.key, first!), waives(first!.key, second!)]).toEqual([true, isCovered]);
+});
+
 it('a stored entry keeps its meaning, and is called wide', () => {
   const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-exit: db', detail: '#:#:#' };
   const error = STYLES['timestamped']!(10, 'anything');

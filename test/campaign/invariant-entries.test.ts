@@ -69,6 +69,17 @@ describe('an entry that has only the name of an invariant', () => {
     const spared = [stored, { ...stored, files: ['*.wal'] }].map((entry) => sparedPlan([entry], run, () => plan));
     expect(spared.map((each) => each?.settings)).toEqual([undefined, { sparesData: '*.wal' }]);
   });
+
+  it('has that run also if an accepted crash came first', () => {
+    const findings = ['INV-NO-EXCEPTION', 'INV-ALWAYS'].map((property) => ({
+      property,
+      site: BOUND,
+      atUs: 0,
+      args: {},
+    }));
+    const run = { isAccepted: true, property: 'INV-NO-EXCEPTION', facts: { hasFinishedAtEnd: true }, findings };
+    expect(sparedPlan([{ ...stored, files: ['*.wal'] }], run, () => plan)?.settings).toEqual({ sparesData: '*.wal' });
+  });
 });
 
 describe('a stall is known by', () => {

@@ -131,7 +131,7 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
   const inFunction = functionOf(finding);
   const detail = detailOf(finding);
   const { stack, ...said } = keysOf(origin, site);
-  const isWhole = ofScript !== '' && (detail === said.message || OF_RUNTIME.test(detail));
+  const isWhole = ofScript !== '' && (detail === said.message || isOfRuntime(detail, ofScript));
   const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
   const { needs, conditions } = needsOf(finding);
@@ -157,6 +157,12 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     lacksSource: inFunction !== '' && code === '',
     ...(conditions.length > 0 && { conditions }),
   };
+}
+
+/** A program may make such an error itself, or give an assertion a message. Its quotes then tell one bug from another. */
+function isOfRuntime(detail: string, code: string): boolean {
+  const [, firstWords] = /: ([A-Za-z]+ [A-Za-z]+)/.exec(detail) ?? [];
+  return OF_RUNTIME.test(detail) && !/Error\s*\(/.test(code) && !(firstWords && code.includes(firstWords));
 }
 
 const functionOf = ({ property, args }: Finding): string =>

@@ -49,14 +49,17 @@ export function sparedPlan(
   }: Pick<RunFeedback, 'isAccepted' | 'property' | 'facts'> & { readonly findings: readonly Finding[] },
   planOf: () => RunPlan,
 ): RunPlan | undefined {
-  if (isAccepted && property === CRASH && !countsAsTried({ facts, isAccepted })) return goingOn(planOf());
-  if (!isAccepted || !hasNeeds(property)) return undefined;
-  if (property === INVARIANT) {
-    const behind = countsAsTried({ facts, isAccepted }) ? undefined : behindInvariants(planOf(), findings);
-    // Another bug may break the same invariant in a run that has lost these files too.
-    const namesFiles = waivers.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
-    if (behind !== undefined || !namesFiles) return behind;
-  }
+  if (!isAccepted) return undefined;
+  // A run that has gone on behind one failure may have others, and each of them can hide a bug.
+  const properties = new Set([property, ...findings.map((each) => each.property)]);
+  const isCutShort = !countsAsTried({ facts, isAccepted });
+  const behind =
+    (isCutShort && property === CRASH ? goingOn(planOf()) : undefined) ??
+    (isCutShort && properties.has(INVARIANT) ? behindInvariants(planOf(), findings) : undefined);
+  if (behind !== undefined) return behind;
+  // Another bug may break the same invariant in a run that has lost these files too.
+  const namesFiles = waivers.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
+  if (![...properties].some((each) => (each === INVARIANT ? namesFiles : hasNeeds(each)))) return undefined;
   const { endsEarly: _, ...plan } = planOf();
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));
   if (files.length > 0 && !plan.settings?.[SPARES_DATA]) return sparing(plan, [...new Set(files)], SPARES_DATA);
