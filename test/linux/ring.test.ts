@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
+import { release } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -23,6 +24,9 @@ const logOf = (ORDER: string, more: object = {}) =>
 const onLinux = (...words: string[]) =>
   execFileSync(join(root, 'ring'), words, { cwd: scratch(), encoding: 'utf8', timeout: 20_000 });
 
+/** The simulation follows Linux 6.1, which runs these requests behind a failed fsync, fallocate, rename and unlink. 7.3 cancels them. */
+const NOW_CANCELLED = /^(10|14|16|18) nop = -125/gm;
+
 it.for([
   'files',
   'links',
@@ -37,11 +41,10 @@ it.for([
   skip(onLinux('optional') !== '', 'the real kernel has no io_uring');
   const words = line.split(' ');
   const run = await asClient(inC(...words));
-  expect(run.logs('test')).toEqual(
-    onLinux(...words)
-      .trimEnd()
-      .split('\n'),
-  );
+  const real = onLinux(...words);
+  const expected =
+    line === 'links' && Number.parseInt(release(), 10) >= 7 ? real.replace(NOW_CANCELLED, '$1 nop = 0') : real;
+  expect(run.logs('test')).toEqual(expected.trimEnd().split('\n'));
   expect(run.unsupported).toEqual([]);
 });
 
