@@ -70,7 +70,7 @@ describe.skipIf(!needs())('a recording', () => {
     writeFileSync(CONFIG[1]!, config);
     writeFileSync(NO_CONFIG[1]!, 'throw new Error("this config must not be loaded");');
     writeFileSync(join(root, 'tls.key'), `${KEY}\n`);
-    bundle = copyOf(await bundleBy('explore', '--seed', '1', '--jobs', '1', '--shrink-for', '1ms'), 'renamed');
+    bundle = copyOf(await bundleBy('run', '--seed', '1', '--jobs', '1'), 'renamed');
   });
 
   it.each([
@@ -177,9 +177,9 @@ describe.skipIf(!needs())('a recording', () => {
     expect((await firedrill('replay', copy, '--logs', ...CONFIG)).out).toContain('exactly reproduced: hash');
   });
 
-  it('is written by run, fuzz and shrink', REPETITION, async () => {
+  it('is written by explore, fuzz and shrink', REPETITION, async () => {
     const bundles = [
-      await bundleBy('run', '--seed', '1', '--jobs', '1'),
+      await bundleBy('explore', '--seed', '1', '--jobs', '1', '--shrink-for', '1ms'),
       await bundleBy('fuzz', '--seeds', '1..1', '--jobs', '1', '--db', join(folder, 'campaigns.db')),
       await bundleBy('shrink', bundle, '--runs', '1'),
     ];

@@ -34,7 +34,7 @@ function fileStore(bug: string, more: Partial<SystemDefinition>) {
 it('a lost write is explained by the rename that was never synced', async () => {
   await expect(
     explore(fileStore('rename', { faults: ['host.power-loss'] }), { shrinkRuns: 10, shrinkMs: 180_000 }),
-  ).rejects.toThrow(/#1 add v\d+ on store is acknowledged.*never synced: the rename of set.new to set/s);
+  ).rejects.toThrow(/^(?=.*#1 add v\d+ on store is acknowledged).*never synced: the rename of set.new to set/s);
 });
 
 it('a node may refuse damaged data, but must not serve it', async () => {
