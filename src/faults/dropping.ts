@@ -5,7 +5,7 @@ import type { Us } from '../sim/time.ts';
 import { ENDED_MARK, FAULT_MARK, STRUCK_MARK } from './triggers.ts';
 
 /** How a fault came in a recorded run. `atUs` counts like the times of the plan. */
-export interface Injected {
+interface Injected {
   readonly atUs: Us;
   readonly forUs: Us;
   readonly hosts: readonly number[];

@@ -52,7 +52,7 @@ export function serverChanges(bundle: Written, own: Versions): string[] {
   });
 }
 
-export function environmentOf(system: string | undefined): BundleContent['environment'] {
+function environmentOf(system: string | undefined): BundleContent['environment'] {
   return addedSystems().find(({ id }) => id === system)?.environment;
 }
 
