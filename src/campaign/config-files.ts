@@ -2,13 +2,15 @@
 import { hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { attempt } from '../plan/attempt.ts';
 
 /** Digests by the path from the config's folder. */
 export type ConfigFiles = Readonly<Record<string, string>>;
 
 const IMPORTS = /\b(?:from|import|require)\s*\(?['"]([^'"\s]+)['"]/g;
+/** firedrill's own code has a digest of its own, and thousands of files. */
+const OWN_CODE = resolve(import.meta.dirname, '..') + sep;
 const RELATIVE_PATHS = /(?<=['"`])[\w.][\w./-]*(?=['"`])/g;
 /** Larger files are programs or their data, which have digests of their own. */
 const NAMED_BYTES_MAX = 1 << 20;
@@ -37,7 +39,7 @@ export function sourcesOfConfig(config: string): Map<string, string> {
   const sources = new Map<string, string>();
   const files = new Set([resolve(config)]);
   for (const file of files) {
-    if (sizeOfFile(file) === undefined) continue;
+    if (file.startsWith(OWN_CODE) || sizeOfFile(file) === undefined) continue;
     const text = readFileSync(file, 'utf8');
     sources.set(file, text);
     for (const [, specifier] of text.matchAll(IMPORTS))
