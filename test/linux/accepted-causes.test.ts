@@ -75,7 +75,7 @@ it('a lost write is tied to the file that a run must be spared, and the headline
   const verdictWith = async (files: string[]) => {
     const spared = sparedPlan(
       [{ ...key, files, reason: '' }],
-      { isAccepted: true, property: 'INV-WORKLOAD' },
+      { isAccepted: true, property: 'INV-WORKLOAD', findings: [] },
       () => plan,
     );
     return (await runOn(system, spared!, { recording: false })).result.verdict;
