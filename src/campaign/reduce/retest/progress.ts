@@ -71,5 +71,6 @@ export function costText({ runs, needed }: Progress, kept: number, { runMs, widt
     ...(kept > 0 ? [`${kept} more ${kept === 1 ? 'is' : 'are'} kept from an earlier command`] : []),
     ...(left > 0 ? [`the ${left} still to make will take about ${timeText(ms)}`] : []),
     ...(ms > leftMs ? ['that is more than its time limit, which --for raises'] : []),
+    ...(left > 0 ? ['it needs more runs if these show further places to try'] : []),
   ].join('; ');
 }
