@@ -4,9 +4,9 @@
 TEST_SHARDS=16
 SCENARIO_SHARDS=4
 PAIR_SEEDS=(1..40 41..80 81..120 121..160 161..200)
-STORAGE_TEST=test/linux/servers/storage.test.ts
+STORAGE_TEST=test/programs/linux/servers/storage.test.ts
 STORAGE_GROUPS=(WAL journal LMDB RocksDB bbolt)
-BUGS_TEST=test/linux/buggy-store.test.ts
+BUGS_TEST=test/programs/linux/buggy-store.test.ts
 
 numbered() { seq -f "$1:%g" "$2"; }
 
@@ -58,7 +58,7 @@ part_storage() {
 
 # Tests of traced programs, again in QEMU. Those that are left out need the real processor.
 part_emulated() {
-  FIREDRILL_EMULATE=1 vitest run --maxWorkers=1 test/linux/{machine,spinning,copies,facilities,debug/gdb}.test.ts -t '^(?!.*tied to its machine)'
+  FIREDRILL_EMULATE=1 vitest run --maxWorkers=1 test/programs/linux/{machine,spinning,copies,facilities,debug/gdb}.test.ts -t '^(?!.*tied to its machine)'
 }
 
 part_released() { test_inputs && node scripts/check/released-examples.mjs "$1"; }

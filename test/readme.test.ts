@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { folder } from './node/programs.ts';
+import { folder } from './programs/node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
 import { program } from './support/programs.ts';
 import { REPETITION, sweep } from './support/sweep.ts';

@@ -10,7 +10,7 @@ import { CampaignStore } from '../src/campaign/storage/database/campaign-store.t
 import { SCHEMA_VERSION } from '../src/campaign/storage/database/schema.ts';
 import { withoutFileText } from '../src/plan/secrets/older-files.ts';
 import { POSTGRES } from '../src/programs/servers/postgres/install.ts';
-import { compiled } from './linux/kit.ts';
+import { compiled } from './programs/linux/kit.ts';
 import { inProcess } from './support/in-process.ts';
 import { skipWithout } from './support/servers.ts';
 import { REPETITION } from './support/sweep.ts';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { folder } from './node/programs.ts';
+import { folder } from './programs/node/programs.ts';
 import { ROOT } from './tidy/source.ts';
 
 // `.ci/run` sets this to the packed tarball. Without it the test needs no network: a link stands for the installation.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the root folder of Debian 13 from which test/containers builds images. Name it in FIREDRILL_DEBIAN_ROOT.
+# Makes the root folder of Debian 13 from which test/programs/containers builds images. Name it in FIREDRILL_DEBIAN_ROOT.
 # The packages are only extracted, which takes a fraction of the time of an installation.
 set -e
 root=${1:?usage: debian-root.sh FOLDER}

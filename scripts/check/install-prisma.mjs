@@ -1,4 +1,4 @@
-// Installs releases of Prisma for test/node/prisma.test.ts, and generates the client of test/fixtures/prisma for each.
+// Installs releases of Prisma for test/programs/node/prisma.test.ts, and generates the client of test/fixtures/prisma for each.
 //   node scripts/check/install-prisma.mjs FOLDER [VERSION...]
 // The tests then find them through FIREDRILL_PRISMA=FOLDER. They are too large to be dependencies of firedrill.
 import { execFileSync } from 'node:child_process';

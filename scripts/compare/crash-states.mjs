@@ -3,15 +3,15 @@
 // the simulated disk misses a real state. It also lists the simulated states for which it finds no reason, to be read by a person.
 //   node scripts/compare/crash-states.mjs [--first 2001] [--count 300] [--only ext4|xfs] [--record FILE] [--recorded FILE]
 // --record writes the real states. --recorded reads them instead, and needs no root.
-// --schedules only checks that the schedules of test/kernel/real-crashes/rare-states.ts leave their states for real.
+// --schedules only checks that the schedules of test/programs/kernel/real-crashes/rare-states.ts leave their states for real.
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { stream } from '../../src/sim/random.ts';
-import { textOf } from '../../test/kernel/real-crashes/calls.ts';
-import { Comparison, readRecordings } from '../../test/kernel/real-crashes/compare.ts';
-import { FURTHER_CALLS_FROM, generateSequence } from '../../test/kernel/real-crashes/generate.ts';
-import { RARE_STATES } from '../../test/kernel/real-crashes/rare-states.ts';
+import { textOf } from '../../test/programs/kernel/real-crashes/calls.ts';
+import { Comparison, readRecordings } from '../../test/programs/kernel/real-crashes/compare.ts';
+import { FURTHER_CALLS_FROM, generateSequence } from '../../test/programs/kernel/real-crashes/generate.ts';
+import { RARE_STATES } from '../../test/programs/kernel/real-crashes/rare-states.ts';
 import { Image } from './crash-states/image.mjs';
 
 /** The copies of a sequence in each round. Another round follows as long as a simulated state has no reason. */

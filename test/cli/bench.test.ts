@@ -6,7 +6,7 @@ import { bench } from '../../src/cli/bench/bench.ts';
 import { childrenSeconds, type Timed } from '../../src/cli/bench/campaign.ts';
 import { commandCosts } from '../../src/cli/bench/commands.ts';
 import { SETTING_LABEL } from '../../src/faults/script.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { busyboxImage, workFolder, writeLayout } from '../containers/kit.ts';
-import { shell, statefulSet, textOf } from '../containers/manifests.ts';
-import { compiled, needs } from '../linux/kit.ts';
-import { kvStore } from '../linux/kv-store.ts';
+import { busyboxImage, workFolder, writeLayout } from '../programs/containers/kit.ts';
+import { shell, statefulSet, textOf } from '../programs/containers/manifests.ts';
+import { compiled, needs } from '../programs/linux/kit.ts';
+import { kvStore } from '../programs/linux/kv-store.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 

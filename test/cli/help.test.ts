@@ -16,7 +16,7 @@ it.each([
     screens.push(`$ firedrill ${line}\n${help.kind === 'text' ? help.text : help.kind}`);
   }
   expect(screens.join('\n')).not.toMatch(/.{101}/);
-  await expect(screens.join('\n')).toMatchFileSnapshot(`../screens/snapshots/${name}.txt`);
+  await expect(screens.join('\n')).toMatchFileSnapshot(`../report/screens/snapshots/${name}.txt`);
 });
 
 it.each(MAIN)('the short help of %s names only what the command understands', async (name) => {

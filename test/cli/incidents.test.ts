@@ -68,7 +68,7 @@ describe('the course of a run', () => {
     const ending = runEnding(runs, new Map(), { exitCode: 0, isOnlyBlock: false }, { colour: false });
     const screen = `${shown()}\n\n${runVerdicts(runs, painter(false), 80, () => true)}${ending}`;
     expect(screen).not.toContain('INV-');
-    await expect(screen).toMatchFileSnapshot('../screens/snapshots/run-passed.txt');
+    await expect(screen).toMatchFileSnapshot('../report/screens/snapshots/run-passed.txt');
   });
 
   it('claims nothing that the run did not show', () => {

@@ -4,8 +4,8 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { lineOf, projectOf } from '../linux/code/kit.ts';
-import { compiled, needs } from '../linux/kit.ts';
+import { lineOf, projectOf } from '../programs/linux/code/kit.ts';
+import { compiled, needs } from '../programs/linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 
 const root = compiled({ falls: ['-g', 'falls.c'] });

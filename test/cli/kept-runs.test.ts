@@ -6,7 +6,7 @@ import { zstdDecompressSync } from 'node:zlib';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Pool } from '../../src/campaign/workers/pool.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { compiled, needs } from '../linux/kit.ts';
+import { compiled, needs } from '../programs/linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';
 
 const cwd = compiled({});

@@ -14,7 +14,7 @@ import { planOfSeed } from '../../src/engine/systems/generators.ts';
 import { attempt } from '../../src/plan/attempt.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runTitle } from '../../src/plan/run-name.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { failedResult } from '../support/sample-plan.ts';
 import { userProject } from '../support/user-project.ts';

@@ -3,7 +3,7 @@ import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Engine } from '../../src/engine/engine.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 

@@ -12,7 +12,7 @@ import { isPackable } from '../../src/campaign/storage/pack/packable.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { declareSecret } from '../../src/plan/secrets/masking.ts';
 import { CallResults } from '../../src/sim/call-results.ts';
-import { compiled, needs } from '../linux/kit.ts';
+import { compiled, needs } from '../programs/linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 

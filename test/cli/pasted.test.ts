@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { firedrill } from '../support/firedrill.ts';
 
 const POLICY = 'version: 1\nname: x\ndrawn:\n  seeds: 3\n  system: raftkv\n';

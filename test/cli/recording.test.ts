@@ -18,7 +18,7 @@ import { ownEngine } from '../../src/commands/runner/own-engine.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
-import { compiled, needs } from '../linux/kit.ts';
+import { compiled, needs } from '../programs/linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { listen } from './kit.ts';

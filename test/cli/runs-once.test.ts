@@ -5,7 +5,7 @@ import Database from 'better-sqlite3';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { recordingPath } from '../../src/campaign/storage/bundles/recording-file.ts';
 import { Engine } from '../../src/engine/engine.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../src/campaign/config.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { DefinedSystem } from '../../src/library/firedrill.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
@@ -20,7 +20,7 @@ const env = {
   CARGO_NET_OFFLINE: 'true',
   GOPROXY: 'off',
   CGO_ENABLED: '0',
-  // With -trimpath, Go would compile the standard library that test/linux/code has built a second time.
+  // With -trimpath, Go would compile the standard library that test/programs/linux/code has built a second time.
   GOFLAGS: '-buildvcs=false',
 };
 const COLD_BUILD_MS = 1_200_000;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { REPETITION } from '../support/sweep.ts';

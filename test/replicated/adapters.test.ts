@@ -8,8 +8,8 @@ import { defineSystem, replay, type SystemDefinition } from '../../src/library/n
 import { definitionOf } from '../../src/system/definition/defined.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
-import { IDLE, needs } from '../linux/kit.ts';
-import { program } from '../node/programs.ts';
+import { IDLE, needs } from '../programs/linux/kit.ts';
+import { program } from '../programs/node/programs.ts';
 import { scratch } from '../support/scratch.ts';
 import { endings } from './runs.ts';
 

@@ -10,8 +10,8 @@ import type { FaultPlan } from '../../src/plan/plan.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
 import { explanationLines } from '../../src/report/explanation.ts';
 import { listingsOf } from '../../src/system/explain/account.ts';
-import { compiled, needs } from '../linux/kit.ts';
-import { kvStore } from '../linux/kv-store.ts';
+import { compiled, needs } from '../programs/linux/kit.ts';
+import { kvStore } from '../programs/linux/kv-store.ts';
 import { keyValue, serverOf, storeSystem } from './stores.ts';
 
 const faultAt = (kind: string, atUs: number): FaultPlan => ({

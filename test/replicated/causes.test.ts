@@ -16,7 +16,7 @@ import { Variations } from '../../src/plan/variations.ts';
 import { explanationLines } from '../../src/report/explanation.ts';
 import { rarityHappens } from '../../src/sim/rarity.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 
 /** `read` gets the answer from the socket. */
 const adapter = (read: string): string => `import { connect } from 'node:net'; import { once } from 'node:events';

@@ -10,7 +10,7 @@ import { checkTransactions } from '../../src/engine/histories/workloads/transact
 import { type DefinedSystem, explore, type Isolation, type WorkloadKind } from '../../src/library/firedrill.ts';
 import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { folder } from '../node/programs.ts';
+import { folder } from '../programs/node/programs.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
 import { endings } from './runs.ts';

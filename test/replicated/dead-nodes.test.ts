@@ -5,7 +5,7 @@ import { defineSystem, replay } from '../../src/library/node.ts';
 import { incidentNotes } from '../../src/report/incident-notes.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { readShelf } from '../../src/scenarios/selection/shelf.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { resultOf } from '../support/on-call.ts';
 
 /** n1 keeps a set. The arguments say what a node does with a request in its first life, and in later ones. */

@@ -7,7 +7,7 @@ import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
 import { episodesIn } from '../../src/plan/cluster-episodes.ts';
 import { inEpisodes } from '../../src/replicated/search/episodes.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 
 const ADAPTER = `const call = async (path) => (await fetch('http://a/' + path)).json();
   export const add = ({ value }) => call('add/' + value), list = () => call('list');`;

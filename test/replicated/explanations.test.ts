@@ -5,7 +5,7 @@ import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { type DefinedSystem, explore, type Host } from '../../src/library/firedrill.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { kindOfLine, levelOf } from '../../src/plan/line-kinds.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { keyValue, serverOf, storeSystem } from './stores.ts';
 
 const KEYS = { kind: 'key-value' } as const;

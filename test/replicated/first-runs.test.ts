@@ -12,7 +12,7 @@ import { hitsMessages } from '../../src/plan/rounds.ts';
 import type { Repertoire } from '../../src/replicated/search/repertoire.ts';
 import type { Fault } from '../../src/system/definition/definition.ts';
 import { alone, searchOf } from '../campaign/searches.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 
 const entry = new URL('../fixtures/replicated/compacting-store.mjs', import.meta.url);
 const ADAPTER = `const call = async (path) => (await fetch('http://a/' + path)).json();

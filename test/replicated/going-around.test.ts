@@ -13,7 +13,7 @@ import { ExerciseSum } from '../../src/report/exercised.ts';
 import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { searchOf } from '../campaign/searches.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { resultOfSketch, sketched } from './members-store.ts';
 import { richSystem } from './rich-stores.ts';
 

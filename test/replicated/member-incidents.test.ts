@@ -5,7 +5,7 @@ import { defineSystem, replay } from '../../src/library/node.ts';
 import { readBackOf } from '../../src/plan/facts/facts.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { readShelf } from '../../src/scenarios/selection/shelf.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { planOn, resultOf } from '../support/on-call.ts';
 
 /** n1 keeps a list of changes, and stores one when any of its PEERS answers. The other nodes pass requests on to it. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineSystem } from '../../src/library/node.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { endings } from './runs.ts';
 
 const HANDLER = "process.on('uncaughtException', (error) => (console.error(error), process.exit(1)));";

@@ -7,7 +7,7 @@ import { readPlan } from '../../src/plan/plan-file.ts';
 import { stream } from '../../src/sim/random.ts';
 import { onHost, type Script } from '../../src/system/planner/moves.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { sketched } from './members-store.ts';
 
 const entry = new URL('../fixtures/replicated/members-store.mjs', import.meta.url);

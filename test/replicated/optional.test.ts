@@ -5,7 +5,7 @@ import type { WorkloadKind } from '../../src/library/firedrill.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { folder } from '../node/programs.ts';
+import { folder } from '../programs/node/programs.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
 import { richSystem } from './rich-stores.ts';

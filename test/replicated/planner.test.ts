@@ -10,7 +10,7 @@ import { withReasonToRead } from '../../src/replicated/search/read-errors.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { alone } from '../campaign/searches.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 import { everyNth, REPETITION } from '../support/sweep.ts';
 import { endings } from './runs.ts';

@@ -12,7 +12,7 @@ import { stepsLines } from '../../src/report/tui/panes/steps.ts';
 import type { World } from '../../src/sim/world.ts';
 import { READY } from '../../src/system/definition/cluster.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { endings } from './runs.ts';
 
 const SHORT = { faults: [], durationMs: 1_000, timeoutMs: 3_000, finalRestart: false };

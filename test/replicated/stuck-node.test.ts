@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineSystem, explore } from '../../src/library/node.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 
 /** Every start prints the same two lines, so neither is news. After a restart the node stays between them. */
 const NODE = `import fs from 'node:fs'; import { createServer } from 'node:http';

@@ -3,7 +3,7 @@ import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Call, DefinedSystem } from '../../src/library/firedrill.ts';
 import { defineMaelstrom, defineSystem } from '../../src/library/node.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { storeSystem } from './stores.ts';
 
 const SHORT = { faults: [], finalRestart: false, durationMs: 2_000, timeoutMs: 2_000 } as const;

@@ -2,12 +2,12 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { recipeOf } from '../../src/system/explain/standard-tools.ts';
-import { projectOf } from '../linux/code/kit.ts';
-import { compiled } from '../linux/kit.ts';
-import { lightKvStore } from '../linux/kv-store.ts';
-import { enterRecords } from '../screens/records.ts';
+import { projectOf } from '../programs/linux/code/kit.ts';
+import { compiled } from '../programs/linux/kit.ts';
+import { lightKvStore } from '../programs/linux/kv-store.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
+import { enterRecords } from './screens/records.ts';
 
 const builds = compiled({ adapter: ['kv-adapter.c'], kv: ['-g', '-DSKIPS=8', 'kv.c'] });
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineSystem } from '../../src/library/node.ts';
-import { IDLE, needs } from '../linux/kit.ts';
+import { IDLE, needs } from '../programs/linux/kit.ts';
 import { planOn, resultOf } from '../support/on-call.ts';
 
 needs('dash');

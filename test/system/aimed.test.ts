@@ -5,7 +5,7 @@ import { runHere, runSeed, systemOf } from '../../src/commands/explore/seeds.ts'
 import { defineSystem, explore, type Fault } from '../../src/library/node.ts';
 import { stream } from '../../src/sim/random.ts';
 import { searchOf } from '../campaign/searches.ts';
-import { program, runAlone } from '../node/programs.ts';
+import { program, runAlone } from '../programs/node/programs.ts';
 
 const GREETER = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {}).end('hello')).listen(7);`;
 /** It waits for the greeting without a timeout. The accept and the greeting leave the server in the same instant. */

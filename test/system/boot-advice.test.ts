@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { bootOnce } from '../../src/commands/assembly/boot.ts';
 import { leaderGaugeIn } from '../../src/commands/assembly/boot-leader.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { scratch } from '../support/scratch.ts';
 
 needs('perl');

@@ -12,7 +12,7 @@ import { RECORD } from '../../src/sim/trace.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
 import { lastErrorIn } from '../../src/system/explain/last-error.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';

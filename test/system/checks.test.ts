@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, postgres, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/programs/servers/postgres/install.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 
 const serving = (handler: string, before = '') =>

@@ -19,8 +19,8 @@ import { kindOfFile, withoutDispatch } from '../../src/system/faults/crash-point
 import { runOn } from '../../src/system/prepare/system.ts';
 import { alone, handOn } from '../campaign/searches.ts';
 import { logWith } from '../fixtures/linux/storage/system.mjs';
-import { compiled } from '../linux/kit.ts';
-import { program } from '../node/programs.ts';
+import { compiled } from '../programs/linux/kit.ts';
+import { program } from '../programs/node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
 import { REPETITION } from '../support/sweep.ts';

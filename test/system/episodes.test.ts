@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { folder, program } from '../node/programs.ts';
+import { folder, program } from '../programs/node/programs.ts';
 
 /** A service that loads many files, and counts its connections in `count`. */
 function costly(onConnection = ''): string {

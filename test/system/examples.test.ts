@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { exampleProject, program } from '../node/programs.ts';
+import { exampleProject, program } from '../programs/node/programs.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';
 

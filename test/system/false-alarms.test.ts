@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { plant } from '../node/loading/trees.ts';
-import { program } from '../node/programs.ts';
+import { plant } from '../programs/node/loading/trees.ts';
+import { program } from '../programs/node/programs.ts';
 
 type More = Partial<SystemDefinition>;
 const SLEEP = 'const sleep = (ms) => new Promise((done) => setTimeout(done, ms));';

@@ -11,8 +11,8 @@ import { ROW_KINDS } from '../../src/report/tui/recording/words.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
 import { withHostNames } from '../../src/system/explain/narrator.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { needs } from '../linux/kit.ts';
-import { program } from '../node/programs.ts';
+import { needs } from '../programs/linux/kit.ts';
+import { program } from '../programs/node/programs.ts';
 import { scratch } from '../support/scratch.ts';
 
 const SHORT = { faults: [], finalRestart: false, durationMs: 500, timeoutMs: 2_000, requireWork: false } as const;

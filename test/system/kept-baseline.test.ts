@@ -9,7 +9,7 @@ import { defineSystem } from '../../src/library/node.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { userProject } from '../support/user-project.ts';

@@ -2,7 +2,7 @@
 import { globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';
 import { unpacked } from '../support/unpacked.ts';
 import { userProject } from '../support/user-project.ts';

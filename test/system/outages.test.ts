@@ -6,7 +6,7 @@ import { MS } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import { Scene } from '../../src/system/explain/chain/scene.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 
 const STORE = `import fs from 'node:fs';
   import net from 'node:net';

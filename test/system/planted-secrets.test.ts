@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, vi } from 'vitest';
 import { unpackRuns } from '../../src/commands/gate/records.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
 import { unpacked } from '../support/unpacked.ts';

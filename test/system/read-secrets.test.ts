@@ -9,7 +9,7 @@ import { SYSTEM_CALLS } from '../../src/programs/linux/calls/table.ts';
 import { OPERATIONS } from '../../src/programs/linux/ring/submission.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';
 import { declareSecretsIn } from '../../src/system/definition/kubernetes/secrets.ts';
-import { needs } from '../linux/kit.ts';
+import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { unpacked } from '../support/unpacked.ts';
 import { userProject } from '../support/user-project.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { program } from '../node/programs.ts';
+import { program } from '../programs/node/programs.ts';
 
 /** In a process of its own, because the watchdog can only stop the main thread, and the heap must be small. */
 it('a runaway program ends its run with seed, host and line, and the process goes on', () => {

@@ -7,7 +7,7 @@ import { systemOf as prepared } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
-import { folder, program } from '../node/programs.ts';
+import { folder, program } from '../programs/node/programs.ts';
 
 /** It prints a random number when it boots, and another for each connection. */
 const service = (more = '') => `console.log('boot', Math.random()); ${more}

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, explore } from '../../src/library/node.ts';
-import { exampleProject } from '../node/programs.ts';
+import { exampleProject } from '../programs/node/programs.ts';
 
 // The example's own test needs one torn page in 50 seeds. This margin keeps that from resting on a lucky seed.
 it('power losses tear a page of examples/storage in several of 50 seeds', { timeout: 120_000 }, async () => {

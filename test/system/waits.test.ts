@@ -4,7 +4,7 @@ import { defineSystem, explore, type SystemDefinition } from '../../src/library/
 import { declareFile } from '../../src/plan/secrets/files.ts';
 import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 import { glimpse, glimpseOfFrame } from '../../src/programs/node/guest/trace/glimpse.ts';
-import { program, runAlone } from '../node/programs.ts';
+import { program, runAlone } from '../programs/node/programs.ts';
 import { userProject } from '../support/user-project.ts';
 
 async function failureOf(client: string, server: string, more: Partial<SystemDefinition> = {}): Promise<string> {

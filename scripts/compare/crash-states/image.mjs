@@ -3,12 +3,12 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { PAGE } from '../../../test/kernel/host.ts';
-import { callOf, lineOf, PLAIN_WRITES, SYNCED_WRITES } from '../../../test/kernel/real-crashes/calls.ts';
-import { FILES, PAGES_MAX } from '../../../test/kernel/real-crashes/generate.ts';
+import { PAGE } from '../../../test/programs/kernel/host.ts';
+import { callOf, lineOf, PLAIN_WRITES, SYNCED_WRITES } from '../../../test/programs/kernel/real-crashes/calls.ts';
+import { FILES, PAGES_MAX } from '../../../test/programs/kernel/real-crashes/generate.ts';
 
 /** @import { Stream } from '../../../src/sim/random.ts' */
-/** @import { Call, Sequence } from '../../../test/kernel/real-crashes/calls.ts' */
+/** @import { Call, Sequence } from '../../../test/programs/kernel/real-crashes/calls.ts' */
 
 const SOURCE = join(import.meta.dirname, '../../../test/fixtures/linux/storage/sequence.c');
 const NAME_CHANGES = ['create', 'mknod', 'rename', 'link', 'symlink', 'unlink', 'mkdir', 'rmdir'];

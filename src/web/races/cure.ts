@@ -4,7 +4,7 @@ import type { Attempt } from './cases.ts';
 import type { Verdict } from './grades.ts';
 import { ignoredCommit, isRace, mainDifference, repeatsCall } from './words.ts';
 
-/** test/races/kinds.test.ts applies each of these. TABLE stands for the table of the finding. */
+/** test/web/races/kinds.test.ts applies each of these. TABLE stands for the table of the finding. */
 export const CURES = {
   lockRow: 'read TABLE with SELECT ... FOR UPDATE, or let one UPDATE both check and change the row.',
   updateAtomically: 'let one update both check and change the row of TABLE, and go on only if it has matched.',

@@ -9,8 +9,8 @@ import type { ReportModel } from '../../../src/report/model.ts';
 import { recordingBeside } from '../../../src/report/recording/load.ts';
 import { screenText } from '../../../src/report/screen/screen.ts';
 import { stepsLines } from '../../../src/report/tui/panes/steps.ts';
-import { enterRecords } from '../../screens/records.ts';
 import { inChromium, soon } from '../page/browser.ts';
+import { enterRecords } from '../screens/records.ts';
 import { at, contradiction, explanationOf, leads, N1, N2, N3, prints, restarts, sends, writes } from './traces.ts';
 
 const OWN_WORDS = `the flusher has ended, because ${'one more record was out of order, and '.repeat(9)}nothing is saved`;

@@ -12,7 +12,7 @@ import { operationLines } from '../../../src/report/tui/panes/operations.ts';
 import { rowOfStep } from '../../../src/report/tui/panes/steps.ts';
 import { screenLines } from '../../../src/report/tui/screen.ts';
 import { firstView, type View } from '../../../src/report/tui/view.ts';
-import { needs } from '../../linux/kit.ts';
+import { needs } from '../../programs/linux/kit.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';

@@ -8,8 +8,8 @@ import { pageModel } from '../../../src/commands/report/page-model.ts';
 import { RoundSum } from '../../../src/plan/round-sum.ts';
 import { keysOf } from '../../../src/plan/rounds.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
-import { enterRecords, readJson, STORED } from '../../screens/records.ts';
 import { firedrill } from '../../support/firedrill.ts';
+import { enterRecords, readJson, STORED } from '../screens/records.ts';
 import { inChromium } from './browser.ts';
 
 async function night(name: string, ...more: string[]): Promise<ReportModel> {

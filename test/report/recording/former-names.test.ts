@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withCurrentNames, withFormerNames } from '../../../src/report/recording/former-names.ts';
 import { recordingBeside } from '../../../src/report/recording/load.ts';
-import { enterRecords } from '../../screens/records.ts';
+import { enterRecords } from '../screens/records.ts';
 
 it('the op number and the commit number keep their stored names', () => {
   const [current, stored] = [

@@ -4,7 +4,7 @@ import { recordingBeside } from '../../../src/report/recording/load.ts';
 import { stepsLines } from '../../../src/report/tui/panes/steps.ts';
 import { press } from '../../../src/report/tui/press.ts';
 import { firstView } from '../../../src/report/tui/view.ts';
-import { enterRecords } from '../../screens/records.ts';
+import { enterRecords } from '../screens/records.ts';
 
 const steps = Array.from(
   { length: 14 },

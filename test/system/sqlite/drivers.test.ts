@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { folder, runAlone } from '../../node/programs.ts';
+import { folder, runAlone } from '../../programs/node/programs.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const entry = join(ROOT, 'test/fixtures/sqlite/sequences.cjs');

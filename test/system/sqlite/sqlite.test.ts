@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import Database from 'better-sqlite3';
 import { describe, expect, it, vi } from 'vitest';
 import { defineSystem, type Program, replay, type SystemDefinition } from '../../../src/library/node.ts';
-import { folder, runAlone } from '../../node/programs.ts';
+import { folder, runAlone } from '../../programs/node/programs.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const OPEN = "const Database = require('better-sqlite3'); const db = new Database('app.db');";

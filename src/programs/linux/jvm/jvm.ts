@@ -15,7 +15,7 @@ import { anchorAt, type JavaStack, type Start, walk } from './frames.ts';
 import { ifReadable, UnreadableJvm } from './tables.ts';
 import { Vm } from './vm.ts';
 
-/** Some offsets are in no table, and another release might give wrong frames. test/linux/jvm checks these. */
+/** Some offsets are in no table, and another release might give wrong frames. test/programs/linux/jvm checks these. */
 const RELEASES = [17, 21, 25];
 /** The JVM has generated its interpreter when it starts its second Java thread. No code of the user's has run by then. */
 const THREADS_WHEN_READY = 2;

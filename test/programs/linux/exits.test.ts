@@ -1,0 +1,169 @@
+import { expect, it } from 'vitest';
+import { defineSystem, explore, replay } from '../../../src/library/node.ts';
+import { scratch } from '../../support/scratch.ts';
+import { program } from '../node/programs.ts';
+import { needs } from './kit.ts';
+
+needs('bash');
+
+const LISTENS = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {})).listen(7);`;
+
+const once = (script: string) => ({
+  command: ['bash', '-c', `[ -e once ] || { : >once; ${script}; }; exec sleep 999`],
+});
+
+/** `db` connects to `peer` and never to `stranger`. It prints the line and exits after 12 s, in its first life only. */
+function system(line: string, strike: object, givesUp: RegExp[] = []) {
+  const script = `sleep 0.5; exec 3<>/dev/tcp/peer/7; sleep 11.5; echo "${line}"; exit 1`;
+  return defineSystem({
+    root: scratch(),
+    services: {
+      db: once(script),
+      peer: program(LISTENS),
+      stranger: { command: ['sleep', '999'] },
+    },
+    faults: [],
+    strikes: [strike],
+    logLines: { givesUp },
+    durationMs: 14_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+}
+
+const CORRUPT = 'Error: CorruptLog';
+const GONE = 'FATAL peer n2 went away: EOF';
+const DECLARED = [/went away/, /lock was lost/, /FATAL timed out/, /clock went back/];
+
+it.each([
+  [CORRUPT, 'process.pause', 'stranger', 11_000, 900, 'failed'],
+  [CORRUPT, 'net.partition', 'stranger', 11_000, 900, 'failed'],
+  [GONE, 'process.crash', 'stranger', 11_500, 100, 'failed'],
+  ['panic: connection reset', 'process.crash', 'stranger', 11_500, 100, 'failed'],
+  [CORRUPT, 'process.pause', 'peer', 11_900, 10, 'failed'],
+  [CORRUPT, 'clock.step', 'peer', 11_900, 10, 'failed'],
+  [CORRUPT, 'process.pause', 'db', 9_000, 10, 'failed'],
+  [CORRUPT, 'disk.full', 'db', 11_000, 900, 'failed'],
+  [CORRUPT, 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL entry 7 differs from that of the quorum', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['FATAL the clock went back', 'process.crash', 'stranger', 11_500, 100, 'failed'],
+  ['FATAL block 7 lost', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['F0101 connection.cc:12] Check failed: sum', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL commit 7 is above op 5 after a timeout', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['FATAL commit 7 is above op 5 last_error=connection reset', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['panic: connection reset left commit 7 above op 5', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['panic: connection reset', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['Error: CorruptLog in connection-worker-2', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL read: i/o timeout', 'host.power-loss', 'peer', 2_000, 100, 'passed'],
+  ['panic: lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
+  ['FATAL lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
+  [GONE, 'process.crash', 'peer', 11_500, 100, 'passed'],
+  ['panic: connection reset', 'process.crash', 'peer', 11_500, 100, 'passed'],
+  ['FATAL timed out', 'host.power-loss', 'peer', 2_000, 100, 'passed'],
+  ['giving up', 'net.partition', 'peer', 11_000, 900, 'passed'],
+  ['giving up', 'process.pause', 'peer', 11_000, 900, 'passed'],
+  ['FATAL the clock went back', 'clock.step', 'db', 11_000, 900, 'passed'],
+])('%j after %s on %s at %i ms for %i ms has %s', async (line, fault, host, atMs, forMs, verdict) => {
+  const outcome = await replay(system(line, { fault, host, atMs, forMs }, DECLARED), 1);
+  expect(outcome.verdict, outcome.reason).toBe(verdict);
+  if (verdict === 'failed') expect(outcome.reason).toContain(line);
+});
+
+it('a fatal exit after the loss of a peer fails without a declaration, and names the remedy', async () => {
+  const outcome = await replay(system(GONE, { fault: 'process.crash', host: 'peer', atMs: 11_500, forMs: 100 }), 1);
+  expect(outcome).toMatchObject({ verdict: 'failed', reason: expect.stringContaining('logLines.givesUp') });
+});
+
+it.each([
+  ['the host whose lookup has failed', 'exit 1', 'sleep 999', 'passed'],
+  ['the host whose name it was', 'sleep 999', `sleep 12.5; echo ${CORRUPT}; exit 1`, 'failed'],
+])('an outage of DNS, and then an exit of %s', async (_, afterLookup, ofPeer, verdict) => {
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: once(`sleep 12; : <>/dev/udp/peer/7 || ${afterLookup}`), peer: once(ofPeer) },
+    faults: [],
+    strikes: [{ fault: 'dns.failure', host: 'peer', atMs: 11_000, forMs: 30_000 }],
+    durationMs: 45_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const outcome = await replay(defined, 1);
+  expect(outcome.logs('db').join()).toContain('name resolution');
+  expect(outcome.verdict, outcome.reason).toBe(verdict);
+});
+
+it('a signal to a child of another program excuses nothing', async () => {
+  const killer = `import { spawn } from 'node:child_process';
+    const child = spawn('sleep', ['99']);
+    setTimeout(() => child.kill(), 1_000);
+    setInterval(() => {}, 1_000);`;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: [once(`sleep 1.5; echo ${CORRUPT}; exit 1`), { entry: program(killer), tools: ['sleep'] }] },
+    faults: [],
+    durationMs: 3_000,
+    requireWork: false,
+  });
+  expect((await replay(defined, 1)).reason).toContain(CORRUPT);
+});
+
+it('the end of the grace period of an earlier life excuses nothing', async () => {
+  const [, , second] = once(`sleep 4.3; echo ${CORRUPT}; exit 1`).command;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: { command: ['bash', '-c', `[ -e first ] || { : >first; exec sleep 999; }; ${second}`] } },
+    faults: [],
+    strikes: [{ fault: 'process.terminate', host: 'db', atMs: 500, forMs: 4_000 }],
+    durationMs: 8_000,
+    requireWork: false,
+  });
+  expect((await replay(defined, 1)).reason).toContain(CORRUPT);
+});
+
+it('the summary has each excused line once, without its time or secrets', async () => {
+  const script = `trap 'echo "10:00:0$((RANDOM % 10)) left $RANDOM, $API_TOKEN"; exit 1' TERM; sleep 99 & wait`;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: { command: ['bash', '-c', script], env: { API_TOKEN: 'xk29vnq81lzp' } } },
+    faults: [],
+    strikes: [{ fault: 'process.terminate', host: 'db', atMs: 500 }],
+    durationMs: 1_000,
+    requireWork: false,
+  });
+  const { exercised } = await explore(defined, { seeds: 3 });
+  const line = expect.stringMatching(/^left \d+, <secret:API_TOKEN>$/);
+  expect(exercised.excusedLines).toEqual([{ reason: 'after a signal', line, count: 3 }]);
+});
+
+it('process.terminate reaches every host of its target', async () => {
+  const node = { command: ['bash', '-c', 'echo starts; exec sleep 999'] };
+  const defined = defineSystem({
+    root: scratch(),
+    services: { a: node, b: node, c: node },
+    faults: [],
+    strikes: [{ fault: 'process.terminate', host: 'majority', atMs: 500 }],
+    durationMs: 3_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const { logs } = await replay(defined, 1);
+  expect(['a', 'b', 'c'].map((host) => logs(host).length).sort()).toEqual([1, 2, 2]);
+});
+
+it.runIf(needs('/usr/bin/python3')).each([
+  ['a server', 'listener = socket.create_server(("", 7));', 'failed'],
+  ['a client', '', 'passed'],
+])('the fatal exit of %s under a script that goes on', async (_, listen, verdict) => {
+  const script = `/usr/bin/python3 -Sc 'import socket, sys; ${listen} sys.exit("FATAL checksum mismatch")'`;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: once(script) },
+    faults: [],
+    durationMs: 1_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const outcome = await replay(defined, 1);
+  expect(outcome.logs('db').join()).toContain('FATAL checksum mismatch');
+  expect(outcome.verdict, outcome.reason).toBe(verdict);
+});

@@ -1,0 +1,124 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { inProcess } from '../../support/in-process.ts';
+import { REPETITION, sweep } from '../../support/sweep.ts';
+import { userProject } from '../../support/user-project.ts';
+import { needs } from './kit.ts';
+
+const STORE = join(import.meta.dirname, '../../fixtures/linux/regressions');
+const SCRIPT = join(import.meta.dirname, '../../../scripts/measure/regressions.mjs');
+
+function benchmark(words: string): string[] {
+  const { stdout, stderr } = spawnSync(process.execPath, [SCRIPT, ...words.split(' ')], { encoding: 'utf8' });
+  expect(stderr).toBe('');
+  return stdout.split('\n');
+}
+
+function storeWith(bug: string): string {
+  const cwd = userProject();
+  cpSync(STORE, cwd, { recursive: true });
+  execFileSync('sh', ['firedrill.build.sh'], { cwd });
+  vi.stubEnv('BUG', bug);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  return cwd;
+}
+
+describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
+  needs();
+
+  it('follows values to the disks, in an incident and in the search', () => {
+    expect(benchmark('leader-counts-unsynced --runs 8 --incidents torn-writes').slice(0, 2)).toEqual([
+      expect.stringMatching(/: torn-writes failed, and the search fails in run \d \(risk\): lost$/),
+      'Of 1 whose harm is shown, 1 were stopped, and 1 by the incidents alone.',
+    ]);
+  });
+
+  it.each(sweep([1], [1, 2]))('torn-writes stops a follower that answers before it syncs, with the seed %i', (seed) => {
+    expect(benchmark(`ack-before-sync --runs 0 --incidents torn-writes --seed ${seed}`)[0]).toContain(
+      'torn-writes failed',
+    );
+  });
+
+  it('interrupts elections, and reads from an old leader in clock-skew, which the correct store survives', () => {
+    const options = '--workload key-value --strategy takeover --seed 2 --runs 1 --incidents clock-skew';
+    expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
+      expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
+      expect.stringMatching(/^lease-on-wall-clock: clock-skew failed/),
+      'none: no incident failed, and the search finds nothing in 1 run',
+    ]);
+  });
+
+  it('lets a power loss follow the disk errors of disk-full', () => {
+    expect(benchmark('short-write-ignored sync-error-ignored --runs 0 --seed 3 --incidents disk-full')[2]).toContain(
+      '2 by the incidents alone',
+    );
+  });
+
+  it.each([
+    ['sync-error-ignored', /fsync of \S+ fails: EIO.*<- (disk error|after the error)/s],
+    ...sweep([], [['truncation-leaves-segments', /writes \d+\.wal.*fails: "FATAL/s]]),
+  ])('explains %s by what had happened to the files', async (bug, step) => {
+    const cwd = storeWith(bug);
+    const fails = async (seed: string) =>
+      (await inProcess(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1')).code === 1;
+    let hasFailed = false;
+    for (const seed of ['2', '1', '3', '4']) hasFailed ||= await fails(seed);
+    expect(hasFailed).toBe(true);
+    expect((await inProcess(cwd, 'replay', '--verbose')).out).toMatch(step);
+  });
+
+  it.each([
+    ['commit-of-old-term', 1],
+    ['', 0],
+  ])('loses a leader in the middle of committing its old tail, with BUG=%s', async (bug, code) => {
+    const cwd = storeWith(bug);
+    const words = ['run', 'witnesses/w-commit-of-old-term.yaml', '--seed', '1', '--jobs', '1'];
+    expect((await inProcess(cwd, ...words)).code).toBe(code);
+  });
+
+  it('breaks the rules of Raft through its hook in the first run, which the correct store passes', () => {
+    const bugs = 'leader-counts-unsynced vote-not-saved none';
+    expect(benchmark(`${bugs} --state hook --strategy storm --runs 1 --incidents=`).slice(0, 3)).toEqual([
+      expect.stringMatching(/: a commit is synced$/),
+      expect.stringMatching(/: a restart keeps the vote$/),
+      'none: no incident failed, and the search finds nothing in 1 run',
+    ]);
+  });
+
+  it('shows the line that answers before the sync, and the logs', async () => {
+    const cwd = storeWith('ack-before-sync');
+    vi.stubEnv('STATE', 'hook');
+    const line = readFileSync(join(STORE, 'store/raft.c'), 'utf8').split('"ack-before-sync"')[0]!.split('\n').length;
+    await inProcess(cwd, 'run', 'witnesses/w-ack-before-sync.yaml', '--seed', '1', '--jobs', '1');
+    const { out } = await inProcess(cwd, 'replay');
+    expect(out).toMatch(
+      new RegExp(`a match is synced.*sends to n., in end_turn\\(\\) +store/raft.c:${line}\n.*Logs +index`, 's'),
+    );
+  });
+
+  it('shows the failed sync behind an acknowledged entry that a restart has lost', REPETITION, async () => {
+    const cwd = storeWith('sync-error-ignored');
+    vi.stubEnv('STATE', 'hook');
+    const { out } = await inProcess(cwd, 'run', 'witnesses/w-sync-error-ignored.yaml', '--seed', '2', '--jobs', '1');
+    expect(out).toMatch(/a restart keeps acknowledged entries.*fsync of \S+ fails: EIO/s);
+  });
+
+  it('splits an even number of voters into halves', REPETITION, () => {
+    expect(benchmark('half-is-a-quorum --store vsr --strategy members --runs 3 --incidents=')[1]).toContain(
+      '1 were stopped',
+    );
+  });
+
+  it.each([
+    ['rounds', 'vote-by-length sessions-not-in-snapshot lease-on-wall-clock read-before-first-commit'],
+    ['copies', 'recovered-log-not-synced sync-error-ignored short-write-ignored'],
+    ['takeover', 'vote-not-saved newer-term-ignored'],
+  ])('the strategy %s stops %s', REPETITION, (strategy, bugs) => {
+    const { length } = bugs.split(' ');
+    expect(benchmark(`${bugs} --strategy ${strategy} --runs 8 --incidents=`)[length]).toContain(
+      `${length} were stopped`,
+    );
+  });
+});

@@ -1,0 +1,119 @@
+import { expect, it } from 'vitest';
+import type { Aim, Step } from '../../../src/replicated/confirm/schedule.ts';
+import { add, hostOf, logOf, needExt4, needsNamespaces, powerLoss, projectWith, repeat, withoutRoot } from './kit.ts';
+
+needsNamespaces();
+
+const LOST = { property: 'INV-WORKLOAD', site: 'lost' };
+const beforeSyncOf = (value: string): Aim => ({
+  call: 'fsync of values',
+  moment: 'before',
+  fromStep: 0,
+  by: { value, write: 'write of values' },
+});
+const unanswered = (id: number, atUs: number): Step => ({ ...add(id, atUs)[0]!, isAnswered: false }) as Step;
+
+it.for(['ext4', 'model'])('a power loss takes what a node has not synced, and nothing else, on %s', async (disk) => {
+  if (disk === 'ext4') needExt4();
+  const user = disk === 'model' ? withoutRoot() : {};
+  const steps = [...add(1, 0), unanswered(2, 20_000), ...powerLoss(30_000, { aim: beforeSyncOf('v102') })];
+  const project = await projectWith({ expected: LOST, steps });
+
+  const { code, out } = await repeat(project, [], user).ended;
+
+  expect(out).toContain('a node was held before the fsync of values');
+  expect(out).toContain(disk === 'ext4' ? 'shut down a real ext4' : 'The power loss was a model');
+  expect(out).toContain('0 of 1 real run had the same failure.\n');
+  expect(code).toBe(2);
+  const lastList = (run: string): string =>
+    logOf(project, run)
+      .match(/workload-1 {2}list.*/g)!
+      .at(-1)!;
+  expect([lastList('run-1'), lastList('control-1')].map((line) => line.match(/v\d+/g))).toEqual([
+    ['v101', 'v103'],
+    ['v101', 'v102', 'v103'],
+  ]);
+});
+
+it('an error at an aimed call ends a node, which counts only with the same message', async () => {
+  const fail: Step = {
+    atUs: 30_000,
+    do: 'fail',
+    node: 'n1',
+    aim: beforeSyncOf('v102'),
+    result: 'EIO',
+    untilUs: 30_000,
+  };
+  const steps = [...add(1, 0), unanswered(2, 20_000), fail];
+  const outputs = await Promise.all(
+    ['Error: EIO: i/o error, fsync', 'Error: ENOSPC: no space left on device'].map(async (message) => {
+      const project = await projectWith({ expected: { property: 'INV-NO-EXCEPTION', site: 'crash', message }, steps });
+      return repeat(project, ['--disk', 'model']).ended;
+    }),
+  );
+  expect(
+    outputs.map(({ code }) => code),
+    outputs[0]!.out,
+  ).toEqual([1, 2]);
+});
+
+it('a cut link outlasts a power loss and drops requests, and an adapter may be any program', async () => {
+  const files = {
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem({
+        name: 'one-set',
+        services: { n1: { entry: 'server.mjs' } },
+        workload: { kind: 'set', adapter: { command: ['bash', 'adapter.sh', '{ip:n1}'] }, clients: 1 },
+      });`,
+    'adapter.sh': `while read -r line; do
+        [[ $line =~ \\"id\\":([0-9]+) ]] && id=\${BASH_REMATCH[1]}
+        [[ $line =~ (v[0-9]+) ]] && request=\${BASH_REMATCH[1]} || request=list
+        answer=$(timeout 1 bash -c "exec 3<>/dev/tcp/$1/7000 && printf $request >&3 && cat <&3")
+        status=$?
+        [ -n "$answer" ] && echo "{\\"id\\":$id,\\"result\\":$answer}" || echo "{\\"id\\":$id,\\"error\\":\\"status $status\\"}"
+      done`,
+  };
+  const hosts = [hostOf('n1', 1, 'server.mjs'), { ...hostOf('workload-1', 2), programs: [{ root: '.' }] }];
+  const cut: Step = { atUs: 20_000, do: 'cut', links: [['workload-1', 'n1']] };
+  const steps: Step[] = [
+    ...add(1, 0),
+    cut,
+    ...powerLoss(20_000),
+    unanswered(2, 30_000),
+    { atUs: 30_000, do: 'answer', id: 2 },
+  ];
+  const project = await projectWith({ hosts, steps }, files);
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toMatch(/run-1 .* no check failed/);
+  // The status of `timeout`. A connection that is refused ends at once.
+  expect(logOf(project)).toMatch(/add v102[^\n]*(status 124|no answer in).*the faults are over.*list.*v10/s);
+});
+
+it.for([
+  ['succeeds', /n2 {2}wipe.*n2 {2}starts/s],
+  ['fails', /remove.*missed {2}the wipe of a node/s],
+] as const)('a node is wiped only if it is surely no member, when its removal %s', async ([how, expected]) => {
+  const files = {
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem({
+        name: 'one-set',
+        services: { n1: 'server.mjs', n2: 'server.mjs' },
+        workload: { kind: 'set', adapter: 'acting.mjs', clients: 1, timeoutMs: 10_000 },
+      });`,
+    'acting.mjs': `export * from './adapter.mjs';
+      export const actions = { remove: () => ${how === 'fails' ? "Promise.reject(new Error('no answer'))" : 'true'} };`,
+  };
+  const hosts = [hostOf('n1', 1, 'server.mjs'), hostOf('n2', 2, 'server.mjs'), hostOf('workload-1', 3, 'acting.mjs')];
+  const input = { op: 'action', name: 'remove' } as const;
+  const remove: Step = { atUs: 0, do: 'send', id: 1, client: 'workload-1', node: 'n2', input, isAnswered: false };
+  const project = await projectWith({ hosts, steps: [remove, { atUs: 1_000, do: 'wipe', node: 'n2' }] }, files);
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  // The two stores share nothing, so n2 would fail the last checks as a member.
+  expect(out).toMatch(/run-1 .* no check failed/);
+  expect(out).toContain('The failure needs no fault, so there are no controls.');
+  expect(logOf(project)).toMatch(expected);
+});

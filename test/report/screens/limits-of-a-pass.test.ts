@@ -1,0 +1,70 @@
+import Database from 'better-sqlite3';
+import { expect, it } from 'vitest';
+import { fuzzText } from '../../../src/cli/fuzz/text.ts';
+import { gateText } from '../../../src/cli/gate/text.ts';
+import { withPlanted } from '../../../src/plan/planted.ts';
+import { progressTitle } from '../../../src/plan/run-name.ts';
+import { runWords } from '../../../src/report/failure.ts';
+import { uncheckedInvariants } from '../../../src/system/definition/unchecked.ts';
+import { firedrill } from '../../support/firedrill.ts';
+import { samplePlan } from '../../support/sample-plan.ts';
+import { enterRecords, readJson, storedGate } from './records.ts';
+
+const CLUSTER = { services: { n1: {}, n2: {} }, workload: { kind: 'log', adapter: {} }, state: 'adapter' } as const;
+const UNCHECKED = uncheckedInvariants(CLUSTER, ['role', 'term', 'commit_number']);
+
+it.each([
+  [{}, 'role term commit_number op_number', /^$/],
+  [{}, 'role commit_number op_number', /^the checks "term never falls", "one leader in a term", .* reports term$/],
+  [{ properties: { 'one leader in a term': false } }, 'term commit_number op_number', /^$/],
+  [{ state: undefined }, '', /^"commit_number <= op_number" and all other checks that need "state"/],
+])('the unchecked invariants with %j and the fields %s', (keys, fields, words) => {
+  expect(uncheckedInvariants({ ...CLUSTER, ...keys }, fields.split(' '))).toMatch(words);
+});
+
+it('a gate names an unchecked invariant, and points to the attestation only for further assumptions', () => {
+  enterRecords();
+  const gate = storedGate('gate-passed');
+  const scope = { ...gate.scope, leftOut: [UNCHECKED, ...gate.scope.leftOut] };
+  const screen = (restsOn: string[]): string =>
+    gateText({ ...gate, scope, attestation: { ...gate.attestation, restsOn } }, { colour: false });
+  expect(screen([])).toContain('Left out  the check "commit_number <= op_number", because no node reports op_number');
+  expect(screen([`kv: The run left out ${UNCHECKED}.`])).toBe(screen([]));
+  expect(screen(['kv: The command aws is a stand-in.'])).toContain('attestation.json');
+});
+
+it('a night that passes lists the harm that it has noticed, with a bundle', () => {
+  enterRecords();
+  const report = readJson('night-passed/fuzz.json');
+  const loggedErrors = [
+    { kind: 'error line', line: 'peer is gone', runs: 1, bundle: 'logged/peer.json' },
+    { kind: 'observation', line: 'slow writes', runs: 2, bundle: 'logged/slow.json' },
+  ];
+  expect(fuzzText({ ...report, exercised: { ...report.exercised, loggedErrors } }, { colour: false })).toContain(
+    '\nNoticed in runs that passed:\n  2 runs had slow writes\n    logged/slow.json\nNext',
+  );
+});
+
+it('a gate that passes has that harm among its caveats', () => {
+  enterRecords();
+  const gate = storedGate('gate-passed');
+  const attestation = { ...gate.attestation, noticed: ['2 runs had slow writes'] };
+  expect(gateText({ ...gate, attestation }, { colour: false })).toContain('Caveats   2 runs had slow writes');
+});
+
+it('the summary of a campaign names it without the config', async () => {
+  enterRecords();
+  const database = new Database('night-passed/campaigns.db');
+  database.prepare("UPDATE campaign SET spec = json_set(spec, '$.unchecked', ?)").run(UNCHECKED);
+  database.close();
+  const { out } = await firedrill('report', database.name, '--format', 'markdown', '--no-config');
+  expect(out).toMatch(/\n- Left out: the check .*because no node reports op/);
+});
+
+it('the run of a canary is named so, in the progress and at the end alike', () => {
+  const calm = withPlanted(samplePlan({ scenario: 'kv-swarm', variant: 'swarm', seed: 7, faults: [] }), 'old-disks');
+  expect(progressTitle(calm)).toBe('kv with the canary old-disks, seed 7');
+  expect(runWords(calm)).toBe(progressTitle(calm));
+  const scripted = withPlanted({ ...calm, scenario: 'torn-writes', variant: 'safe' }, 'no-sync');
+  expect(progressTitle(scripted)).toBe('scenario torn-writes with the canary no-sync, seed 7');
+});
