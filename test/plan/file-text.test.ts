@@ -72,6 +72,12 @@ it.each([
   expect(maskedOutput(line).replace(/--[a-p]{4}>/, '--TAG>')).toBe(shown);
 });
 
+it('a stack trace keeps the classes that the JDK has in its list', () => {
+  declareFile('/opt/jdk/lib/classlist', Buffer.from('java/lang/Thread\njava/lang/NullPointerException\n'));
+  const trace = 'java.lang.NullPointerException\n\tat java.base/java.lang.Thread.run(Thread.java:840)';
+  expect(maskedOutput(trace)).toBe(trace);
+});
+
 const VALUE = 'zq7hk29madeup83';
 
 it.each<[string | Buffer, string?]>([

@@ -19,6 +19,8 @@ const DISTRIBUTED = [
   /\/(node_modules|site-packages|dist-packages|zoneinfo|locales?|i18n|gconv|terminfo|ssl\/certs)\//,
   /\/(package(-lock)?\.json|nsswitch\.conf|openssl\.cnf|java\.security|mime\.types|locale\.alias|os-release)$/,
   /^\/etc\/(passwd|group|services|protocols|login\.defs|pam\.d\/.*|java-.*)$/,
+  // The classes that a JDK lists here are in every stack trace.
+  /\/lib\/(classlist|jvm\.cfg|security\/(default\.policy|blocked\.certs))$/,
 ];
 
 const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
