@@ -1,10 +1,10 @@
+import type { FindingFacts, OpenFacts } from '../plan/finding-facts.ts';
 import type { FaultPlan, OperatorStep } from '../plan/plan.ts';
-import type { Finding } from '../plan/result.ts';
 import type { Us } from '../sim/time.ts';
 import type { AppliedEntry } from './look.ts';
 
 /** Where a property puts what it found. `site` is a literal of the source (R23). */
-export type Report = (property: string, site: string, args: Finding['args']) => void;
+export type Report = (property: string, site: string, args: OpenFacts) => void;
 
 /** What keeps a system from counting as recovered. */
 export interface Lack {
@@ -26,7 +26,7 @@ export type RunEvent =
   /** The monitor has scraped its targets and evaluated its rules. */
   | { readonly kind: 'scraped' }
   /** A step has ended, or a job of it has gone wrong since; `deviation` is how it differed from what its scenario expects. */
-  | { readonly kind: 'step'; readonly step: OperatorStep; readonly deviation: Finding['args'] | null }
+  | { readonly kind: 'step'; readonly step: OperatorStep; readonly deviation: FindingFacts | null }
   /** The wait for recovery is over, so long after the first alert; `lack` is null where it came. */
   | { readonly kind: 'recovery'; readonly afterUs: Us; readonly lack: Lack | null }
   /** The operator is done with the incident. */

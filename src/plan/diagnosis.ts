@@ -1,3 +1,5 @@
+import { type Args, readFacts } from './finding-facts.ts';
+
 /**
  * Why a program cannot run, as data. Code that reacts to an error reads this, so that the message is free to change.
  * A `site` is a place in the program, such as `server.js:3 via node_modules/pg/lib/client.js:80`.
@@ -13,5 +15,5 @@ export type Diagnosis =
   | { readonly code: 'long-turn' | 'never-ends' | 'not-listening' | 'not-ready' | 'needs-kubernetes-api' };
 
 /** A migration that has not succeeded was still running, unless the run's first finding says something else. */
-export const diagnosisOfMigration = (finding: { readonly args: object } | undefined): Diagnosis | undefined =>
-  finding === undefined || 'pending' in finding.args ? { code: 'never-ends' } : undefined;
+export const diagnosisOfMigration = (finding: { readonly args: Args } | undefined): Diagnosis | undefined =>
+  finding === undefined || readFacts(finding.args).pending !== undefined ? { code: 'never-ends' } : undefined;

@@ -3,22 +3,20 @@
  * carries each former value that differs, in an argument that is never shown.
  */
 
+import { type Args, argNamed, type FindingFacts, writeFacts } from './finding-facts.ts';
+
 /** Each renaming has its own prefix, and the latest comes first. Its values are relative to the names that followed it. */
 const PREFIXES = { second: 'was2:', first: 'was:' } as const;
 
-type Args = Readonly<Record<string, number | string>>;
-type Texts = Readonly<Record<string, string | undefined>>;
+type Names = FindingFacts & { readonly site?: string };
 
 export const isFormerArg = (name: string): boolean => Object.values(PREFIXES).some((each) => name.startsWith(each));
 
 /** The arguments that record what differs in `former`. The key `site` stands for the site of the finding. */
-export function formerArgs(
-  present: Texts,
-  former: Texts,
-  renaming: keyof typeof PREFIXES = 'first',
-): Record<string, string> {
-  const changed = Object.keys({ ...present, ...former }).filter((name) => present[name] !== former[name]);
-  return Object.fromEntries(changed.map((name) => [PREFIXES[renaming] + name, former[name] ?? '']));
+export function formerArgs(present: Names, former: Names, renaming: keyof typeof PREFIXES = 'first'): FindingFacts {
+  const [now, then] = [writeFacts(present), writeFacts(former)];
+  const changed = Object.keys({ ...present, ...former }).filter((name) => argNamed(now, name) !== argNamed(then, name));
+  return Object.fromEntries(changed.map((name) => [PREFIXES[renaming] + name, argNamed(then, name) ?? '']));
 }
 
 /** The finding as it was before its latest renaming. Undefined if all versions have reported it in the same way. */

@@ -1,5 +1,6 @@
 /** What a wrong answer or a broken invariant says about the files that power losses have changed, and plans that spare some of them. */
 
+import { readFacts } from './finding-facts.ts';
 import type { RunPlan } from './plan.ts';
 import type { Finding } from './result.ts';
 
@@ -20,12 +21,13 @@ export interface Causes {
 }
 
 export function causesOf({ property, args }: Finding): Causes | undefined {
-  return hasNeeds(property) && args['causes'] !== undefined ? JSON.parse(`${args['causes']}`) : undefined;
+  const { causes } = readFacts(args);
+  return hasNeeds(property) && causes !== undefined ? JSON.parse(causes) : undefined;
 }
 
 /** The kinds of files whose loss the failure needs, which may be none. Undefined if no run has tested that. */
-export function neededFilesOf({ property, args }: Finding): string[] | undefined {
-  return hasNeeds(property) && args['files'] !== undefined ? listIn(args['files']) : undefined;
+export function neededFilesOf({ property, args }: Finding): readonly string[] | undefined {
+  return hasNeeds(property) ? readFacts(args).files : undefined;
 }
 
 /** Settings of a plan. Power losses leave these kinds of files whole, or keep as much of their data as the file system can. */

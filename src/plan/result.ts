@@ -1,5 +1,6 @@
 import type { Us } from '../sim/time.ts';
 import type { WithFacts } from './facts/facts.ts';
+import type { Args } from './finding-facts.ts';
 import { isFormerArg } from './former-finding.ts';
 import type { RunPlan } from './plan.ts';
 
@@ -8,7 +9,7 @@ export interface Finding {
   readonly property: string;
   readonly site: string;
   readonly atUs: Us;
-  readonly args: Readonly<Record<string, number | string>>;
+  readonly args: Args;
 }
 
 /** These only serve to match a finding of a workload with accepted failures. */
@@ -36,7 +37,7 @@ const UNSHOWN_ORIGIN: readonly string[] = [
   'lastWords',
 ];
 
-export function shownArgs(args: Finding['args']): [name: string, value: number | string][] {
+export function shownArgs(args: Args): [name: string, value: number | string][] {
   const unshown = 'circumstance' in args || 'earlierEvents' in args ? UNSHOWN_ARGS : UNSHOWN_ORIGIN;
   return Object.entries(args).filter(([name]) => !unshown.includes(name) && !isFormerArg(name));
 }

@@ -14,6 +14,7 @@
  */
 
 import { readCircumstance } from './circumstance.ts';
+import { argNamed, type FactName, readFacts } from './finding-facts.ts';
 import { isInQuestion, outcomeOf } from './outcome.ts';
 import type { Finding, RunResult } from './result.ts';
 
@@ -26,7 +27,7 @@ export interface Failure {
 }
 
 /** The arguments in which a finding says what is wrong, rather than where or with which data. */
-const REASONS: readonly string[] = [
+const REASONS: readonly FactName[] = [
   'pending',
   'problem',
   'error',
@@ -65,11 +66,11 @@ export function findingOf(result: RunResult, { property, site, reason }: Failure
 /** Numbers and quoted data are left out, because they change while the plan gets smaller. */
 function reasonOf({ property, args }: Finding): string {
   // Without its restart a failure may be that of another bug. The restart may become a milder one.
-  const across = readCircumstance(args['circumstance']?.toString())?.restart ?? 'none';
+  const across = readCircumstance(readFacts(args).circumstance)?.restart ?? 'none';
   const restart = across === 'none' ? [] : ['across a restart'];
   // The site of a workload's finding names the anomaly. Its words only tell which operations have shown it.
   const names = property === 'INV-WORKLOAD' ? [] : REASONS;
-  const said = [...restart, ...names.flatMap((name) => args[name] ?? [])].join('; ');
+  const said = [...restart, ...names.flatMap((name) => argNamed(args, name) ?? [])].join('; ');
   return said
     .replace(/"[^"]*"|'[^']*'/g, '""')
     .replace(/\d+([.,\s-]+\d+)*/g, '#')
@@ -93,7 +94,7 @@ export function shownBy(result: RunResult | undefined, finding: Finding): Shown 
   if (result === undefined) return 'unclear';
   const { findings, verdict, virtualUs } = result;
   const found = findingOf(result, failureAt(finding));
-  if (found !== null && found.args['circumstance'] === finding.args['circumstance']) return 'same';
+  if (found !== null && readFacts(found.args).circumstance === readFacts(finding.args).circumstance) return 'same';
   if (findings.some(({ property }) => property === finding.property)) return 'unclear';
   return isInDoubt(result) || (verdict === 'failed' && virtualUs < finding.atUs) ? 'unclear' : 'gone';
 }

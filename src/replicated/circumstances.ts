@@ -2,8 +2,8 @@
 
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { type Circumstance, writeCircumstance } from '../plan/circumstance.ts';
-import { A_POWER_LOSS, A_RESTART, listIn } from '../plan/losses.ts';
-import type { Finding } from '../plan/result.ts';
+import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
+import { A_POWER_LOSS, A_RESTART } from '../plan/losses.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
@@ -77,33 +77,29 @@ export class Circumstances {
   }
 
   /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */
-  of({ name, attempts, course, op, answer }: Anomaly): Finding['args'] {
+  of({ name, attempts, course, op, answer }: Anomaly): FindingFacts {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
     const ofOperations = this.within(before.callUs, last.returnUs ?? Infinity, before.returnUs);
-    if (op !== undefined && ofOperations['circumstance'] === WITHOUT_RESTART) {
+    if (op !== undefined && ofOperations.circumstance === WITHOUT_RESTART) {
       // Reads and writes usually take different paths through a node, and so have different bugs.
-      const needs = [`a wrong answer to a ${op}`, ...(answer === undefined ? [] : [ANSWERS[answer]])].join('\n');
+      const needs = [`a wrong answer to a ${op}`, ...(answer === undefined ? [] : [ANSWERS[answer]])];
       return { ...ofOperations, needs, conditions: needs };
     }
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
-    return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations['circumstance']! };
+    return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations.circumstance };
   }
 
   /**
    * A state may have gone wrong long before it shows, and because of another node. So all that has happened so far counts,
    * and only further runs can tell which losses and crashes a broken invariant needs.
    */
-  ofInvariant(): Finding['args'] {
+  ofInvariant(): FindingFacts {
     const hasLostPower = this.endings.some(({ losesPower }) => losesPower);
-    const { needs, conditions, causes } = this.conditions.between({ callUs: 0, returnUs: null }, Infinity, []);
+    const { needs, conditions = [], causes } = this.conditions.between({ callUs: 0, returnUs: null }, Infinity, []);
     const restarts = [...(this.endings.length > 0 ? [A_RESTART] : []), ...(hasLostPower ? [A_POWER_LOSS] : [])];
-    return {
-      earlierEvents: [...restarts, ...listIn(conditions)].join('\n'),
-      ...(needs && { needs }),
-      ...(causes && { causes }),
-    };
+    return { earlierEvents: [...restarts, ...conditions], ...nonEmpty({ needs, causes }) };
   }
 
   /** The time of the first restart that lies among the operations of an anomaly. */
@@ -113,7 +109,7 @@ export class Circumstances {
     return this.endings.find(({ atUs }) => atUs >= fromUs && atUs <= untilUs)?.atUs;
   }
 
-  private within(fromUs: Us, untilUs: Us, returnUs: Us | null = null): Finding['args'] {
+  private within(fromUs: Us, untilUs: Us, returnUs: Us | null = null): FindingFacts {
     const between = this.endings.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
     const { action, when } = between.find((each) => each.action !== undefined) ?? {};
     if (between.length === 0) return { circumstance: WITHOUT_RESTART };
@@ -125,7 +121,11 @@ export class Circumstances {
         ...conditions,
       };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
-    const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };
-    return { circumstance: writeCircumstance({ restart: 'restart' }), ...former, ...conditions };
+    const formerCircumstance = between.some(({ atUs }) => atUs === this.lastKillUs) ? ACROSS_POWER_LOSS : undefined;
+    return {
+      circumstance: writeCircumstance({ restart: 'restart' }),
+      ...nonEmpty({ formerCircumstance }),
+      ...conditions,
+    };
   }
 }

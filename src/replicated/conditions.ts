@@ -4,6 +4,7 @@ import type { Engine } from '../engine/engine.ts';
 import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtFileCall, pointsOf } from '../plan/crash-points.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
+import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-finding.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
@@ -47,7 +48,7 @@ interface Condition {
 
 const plain = (text: string, file = ''): Condition => ({ file, text, need: text });
 const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
-const linesOf = (conditions: readonly Condition[]): string => distinct(conditions.map(({ text }) => text)).join('\n');
+const linesOf = (conditions: readonly Condition[]): string[] => distinct(conditions.map(({ text }) => text));
 const needsOf = (conditions: readonly Condition[]): string[] => distinct(conditions.map(({ need }) => need));
 
 export class Conditions {
@@ -80,7 +81,7 @@ export class Conditions {
    * until further runs have tested the `causes`. A missing sync shows in a crash at any site, so crashes count there only
    * if no data was lost.
    */
-  between(lost: Operation, untilUs: Us, powerLossesUs: readonly Us[]): Record<string, string> {
+  between(lost: Operation, untilUs: Us, powerLossesUs: readonly Us[]): FindingFacts {
     const isWithin = ({ atUs }: { readonly atUs: Us }): boolean => atUs >= lost.callUs && atUs <= untilUs;
     const losses = this.losses.filter(isWithin);
     const writers = losses.flatMap((loss) => this.writersOf(loss, lost));
@@ -101,8 +102,8 @@ export class Conditions {
     return {
       conditions,
       ...formerArgs({ conditions }, { conditions: former }),
-      needs: needsOf(needs).join('\n'),
-      ...(changes.length > 0 && { causes: JSON.stringify(causes) }),
+      needs: needsOf(needs),
+      ...nonEmpty({ causes: changes.length > 0 ? JSON.stringify(causes) : '' }),
     };
   }
 

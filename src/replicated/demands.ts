@@ -1,3 +1,4 @@
+import type { FindingFacts } from '../plan/finding-facts.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
@@ -23,7 +24,7 @@ export class Demands {
   }
 
   /** Lets the clients work until a write that is sent from now on has been acknowledged. */
-  write(site: string, isCalledOff = () => false, args: Readonly<Record<string, string>> = {}): void {
+  write(site: string, isCalledOff = () => false, args: FindingFacts = {}): void {
     const { clients } = this.cluster;
     const { world, subject } = this.run.engine;
     if (clients === undefined) return;
@@ -44,7 +45,7 @@ export class Demands {
   }
 
   /** Wrong data is the graver finding, so it is looked for first. */
-  stall(site: string, args: Readonly<Record<string, number | string>>, anyClientWillDo = false): void {
+  stall(site: string, args: FindingFacts, anyClientWillDo = false): void {
     const { engine, evidence } = this.run;
     const { clients, nodes } = this.cluster;
     clients?.check();
@@ -52,7 +53,7 @@ export class Demands {
     const hosts = nodes.map(({ id }) => id);
     if (!engine.running || this.cluster.excusesStall(`the check ${site} failed`, hosts)) return;
     const logs = hosts.map((host) => evidence.logs(host));
-    const own = logs[nodes.findIndex(({ name }) => name === args['on'])];
+    const own = logs[nodes.findIndex(({ name }) => name === args.on)];
     engine.report('INV-RECOVERS', site, { ...args, ...stallErrorOf(site, logs, own) });
   }
 

@@ -1,5 +1,6 @@
 /** Nodes that have applied the same entries must have the same digest of them, whenever each of them gets there. */
-import type { Finding } from '../plan/result.ts';
+
+import type { FindingFacts } from '../plan/finding-facts.ts';
 import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
@@ -45,7 +46,7 @@ export class Digests {
   }
 
   /** Returns the arguments of a finding if this state contradicts an earlier one. */
-  take(node: Machine, state: NodeState): Finding['args'] | undefined {
+  take(node: Machine, state: NodeState): FindingFacts | undefined {
     const position = state.applied_number ?? state.commit_number;
     // A spare's entries are not those of the cluster, and a node that has just started may report 0 for "not known yet".
     if (state.digest === undefined || position === undefined || position <= 0 || state.role === 'spare')
@@ -70,7 +71,7 @@ export class Digests {
       is: shownDigest(digest),
       other: first.name,
       was: shownDigest(first.digest),
-      ...(!isExact && { hint: LAG_HINT }),
+      hint: isExact ? undefined : LAG_HINT,
     };
   }
 }

@@ -1,10 +1,10 @@
 /** Adds to a finding of a cluster what tells its bug from others that fail the same check. Accepted failures are known by that. */
 import type { Engine } from '../engine/engine.ts';
+import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-finding.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { INVARIANT } from '../plan/losses.ts';
-import type { Finding } from '../plan/result.ts';
 import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { TRACEBACK } from '../programs/linux/runtimes.ts';
 import { cut } from '../report/explain/words.ts';
@@ -12,8 +12,6 @@ import type { Machine } from '../sim/host/machine.ts';
 import { ABOUT_PEERS } from '../system/explain/printed-words.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { Circumstances } from './circumstances.ts';
-
-type Args = Finding['args'];
 
 const STALLS = ['INV-RECOVERS', 'INV-QUORUM-SERVES'];
 /** A node has got over an older line. */
@@ -54,14 +52,14 @@ export class FindingDetails {
   readonly of: NonNullable<Engine['detailsOf']> = (property, site, args) => {
     if (property === INVARIANT) return this.circumstances.ofInvariant();
     // A service that has ended is known by its last words.
-    const hasEnded = site === 'service-stays-down' || args['lastWords'] !== undefined;
+    const hasEnded = site === 'service-stays-down' || args.lastWords !== undefined;
     return STALLS.includes(property) && !hasEnded ? this.ofStall(args) : {};
   };
 
-  private ofStall({ on, printed }: Args): Args {
+  private ofStall({ on, printed }: FindingFacts): FindingFacts {
     const own = this.nodes.filter(({ name }) => name === on);
     const logs = (own.length > 0 ? own : this.nodes).map(({ id }) => this.evidence.logs(id).slice(-RECENT_LINES));
-    const hasError = levelOf(String(printed ?? '')) === 'error';
+    const hasError = levelOf(printed ?? '') === 'error';
     for (const log of logs) {
       const end = tracebackEndIn(log);
       if (end < 0 || this.isRoutine(log[end]!)) continue;
@@ -75,11 +73,11 @@ export class FindingDetails {
       )
         continue;
       const line = shown(log[end]!);
-      const former = formerArgs({ printed: line }, { printed: printed?.toString() }, 'second');
-      return { printed: line, ...former, ...(levelOf(line) !== 'error' && { linesAround: line }) };
+      const former = formerArgs({ printed: line }, { printed }, 'second');
+      return { printed: line, ...former, ...nonEmpty({ linesAround: levelOf(line) === 'error' ? [] : [line] }) };
     }
     const reason = hasError ? undefined : this.reasonIn(logs);
-    return reason === undefined ? {} : { linesAround: reason };
+    return reason === undefined ? {} : { linesAround: [reason] };
   }
 
   /** Any fault makes nodes complain about their peers, so that says nothing about a bug. */

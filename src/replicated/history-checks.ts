@@ -5,6 +5,7 @@ import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workl
 import { checkData, checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/workloads/further.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
+import type { FindingFacts } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-finding.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Circumstances } from './circumstances.ts';
@@ -71,9 +72,9 @@ export class HistoryChecks {
     this.engine.report('INV-WORKLOAD', found.name, { problem: found.text, ...args, ...this.formerArgsOf(found) });
   }
 
-  private formerArgsOf(found: Anomaly): Record<string, string> {
+  private formerArgsOf(found: Anomaly): FindingFacts {
     if (found.former === undefined) return {};
-    const namesOf = (each: Anomaly): Record<string, string> => ({ ...this.circumstances.of(each), site: each.name });
+    const namesOf = (each: Anomaly) => ({ ...this.circumstances.of(each), site: each.name });
     return formerArgs(namesOf(found), namesOf(found.former));
   }
 }

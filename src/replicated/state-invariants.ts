@@ -1,5 +1,5 @@
 import type { Engine } from '../engine/engine.ts';
-import type { Finding } from '../plan/result.ts';
+import type { FindingFacts } from '../plan/finding-facts.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { type NodeState, READY } from '../system/definition/cluster.ts';
 import { BALLOT_HINT, standingOf, termText } from '../system/definition/terms.ts';
@@ -70,7 +70,7 @@ export class StateInvariants {
   }
 
   /** `hint` comes before the one that every invariant has. */
-  fail({ name }: Machine, property: string, { hint, ...args }: Finding['args']): void {
+  fail({ name }: Machine, property: string, { hint, ...args }: FindingFacts): void {
     const hints = [hint ?? [], propertyHint(property).hint].flat();
     if (this.isOn(property)) this.engine.report('INV-ALWAYS', property, { on: name, ...args, hint: hints.join('; ') });
   }

@@ -29,7 +29,7 @@ export const isOfSystem = ({ plan }: Engine, hasWorked: boolean): boolean => has
 export function reportWrongAnswer(engine: Engine, { op, problem, reason }: WrongAnswer): void {
   if (!engine.running) return;
   const said = reason === undefined ? undefined : cut(maskedOutput(reason), LENGTH_MAX);
-  const needs = [`a wrong answer to a ${op}`, ...(said ? [`the reason ${kindOfLine(said)}`] : [])].join('\n');
+  const needs = [`a wrong answer to a ${op}`, ...(said ? [`the reason ${kindOfLine(said)}`] : [])];
   engine.report('INV-WORKLOAD', said === undefined ? 'malformed answer' : 'wrong answer', {
     problem: said === undefined ? problem : `${problem}: ${said}`,
     needs,

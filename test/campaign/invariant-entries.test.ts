@@ -4,6 +4,7 @@ import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
 import type { System } from '../../src/engine/system.ts';
+import { type FindingFacts, writeFacts } from '../../src/plan/finding-facts.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { type Finding, shownArgs } from '../../src/plan/result.ts';
 import { FindingDetails } from '../../src/replicated/finding-details.ts';
@@ -85,13 +86,17 @@ describe('an entry that has only the name of an invariant', () => {
 describe('a stall is known by', () => {
   const TRACEBACK = ['ERROR cannot apply', 'Traceback (most recent call last):', '  File "a.py", line 2', 'Torn: 7'];
 
-  function stallAfter(lines: readonly string[], args: Finding['args'] = {}) {
+  function stallAfter(lines: readonly string[], args: FindingFacts = {}) {
     const log = ['WARN no config file'];
     const nodes = [{ id: 0, name: 'n1' } as Machine];
     const details = new FindingDetails({ logs: () => log }, nodes, { ofInvariant: () => ({}) });
     details.onAcknowledgement();
     log.push(...lines);
-    return failureOf('INV-RECOVERS', 'no-progress', { ...args, ...details.of('INV-RECOVERS', 'no-progress', args) });
+    return failureOf(
+      'INV-RECOVERS',
+      'no-progress',
+      writeFacts({ ...args, ...details.of('INV-RECOVERS', 'no-progress', args) }),
+    );
   }
 
   it('a warning that is neither routine nor about peers', () => {

@@ -1,3 +1,4 @@
+import { readFacts } from '../../plan/finding-facts.ts';
 import { formerFinding } from '../../plan/former-finding.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
@@ -107,7 +108,8 @@ function insteadOfFailing(
   const findings = result!.findings.flatMap((each) => [each, formerFinding(each) ?? each]);
   const isFound = findings.some(
     (each) =>
-      each.property === property && (site === '' || covers(site, each.site) || site === each.args['formerSite']),
+      each.property === property &&
+      (site === '' || covers(site, each.site) || site === readFacts(each.args).formerSite),
   );
   if (!isFound) return `it ${ending(result!)}`;
   const isOpen = honest?.verdict === 'failed' || honest?.reason === 'undecided' || honest?.reason === 'out-of-budget';

@@ -1,5 +1,6 @@
 /** Several bugs can share a signature. Reports list them apart by the keys that also tell accepted failures apart. */
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRow } from '../storage/database/rows.ts';
 import { failuresOf, narrowSignatureOf } from './waivers.ts';
@@ -21,7 +22,13 @@ export function bareSymptomOf({ plan, property, findings }: Failed): string {
   const [place, rest] = [
     [key.function, key.stack],
     // One handler may raise the same error for many causes.
-    [key.circumstance, key.exit, key.message, key.detail, ...(finding.args['causedBy'] ? [key.lines?.[0]] : [])],
+    [
+      key.circumstance,
+      key.exit,
+      key.message,
+      key.detail,
+      ...(readFacts(finding.args).causedBy ? [key.lines?.[0]] : []),
+    ],
   ];
   return `${JSON.stringify(place)}\n${JSON.stringify(rest)}`;
 }

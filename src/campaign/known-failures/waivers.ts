@@ -4,6 +4,7 @@ import { z } from 'zod';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { writePrinted } from '../../plan/circumstance.ts';
+import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { formerFinding } from '../../plan/former-finding.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
@@ -113,7 +114,7 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
     const failure = isOurs
       ? { key: { scenario: plan.scenario, signature: exact }, exact, finding }
       : usersFailure(system, plan, finding);
-    const name = JSON.stringify([failure.key, finding.args['conditions']]);
+    const name = JSON.stringify([failure.key, readFacts(finding.args).conditions]);
     if (!failures.has(name)) failures.set(name, failure);
   }
   return [...failures.values()];
@@ -121,6 +122,7 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
 
 function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
   const { property, site, args } = finding;
+  const exit = readFacts(args).code;
   const exact = failureSignature(property, site);
   const origin = originOf(
     finding,
@@ -141,12 +143,12 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(code && { code }),
     ...(inFunction && { function: inFunction }),
     ...(stack && stack !== inFunction && { stack }),
-    ...(site.startsWith('fatal-exit: ') && typeof args['code'] === 'number' && { exit: args['code'] }),
+    ...(site.startsWith('fatal-exit: ') && exit !== undefined && { exit }),
     ...(detail && (isWhole || property !== 'INV-NO-EXCEPTION') && { detail }),
     ...(!isWhole && said),
     ...(circumstance && { circumstance }),
-    ...(needs.length > 0 && { needs }),
-    ...(files.length > 0 && { files }),
+    ...(needs.length > 0 && { needs: [...needs] }),
+    ...(files.length > 0 && { files: [...files] }),
   };
   return {
     key,
@@ -166,7 +168,7 @@ function isOfRuntime(detail: string, code: string): boolean {
 }
 
 const functionOf = ({ property, args }: Finding): string =>
-  property === 'INV-NO-EXCEPTION' ? String(args['function'] ?? '') : '';
+  property === 'INV-NO-EXCEPTION' ? (readFacts(args).function ?? '') : '';
 
 /** A campaign groups its failures by this, so that two bugs with one symptom each get a row and a bundle. */
 export function narrowSignatureOf(result: RunResult): string {
@@ -239,7 +241,7 @@ export const hasExpired = ({ expires }: Waiver, today: string): boolean => expir
 
 /** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
 function codeAt(system: KeyedSystem, plan: FailedRun['plan'], { site, args }: Finding): string {
-  const host = system.hosts(plan).findIndex(({ name }) => name === args['on']);
+  const host = system.hosts(plan).findIndex(({ name }) => name === readFacts(args).on);
   const texts = [...site.matchAll(SOURCE_PLACE)].flatMap(([, file, line]) => {
     const lines = system.narrator?.source?.(host, file!)?.split('\n', Number(line)) ?? [];
     return lines.length === Number(line) ? lastLineText(lines) || [] : [];
@@ -255,8 +257,9 @@ function lastLineText(lines: readonly string[]): string {
 
 /** The same for the crash of a binary, where equal lines are counted only within the function. */
 function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): string {
-  const [, file, line] = NATIVE_PLACE.exec(String(args['crashLine'] ?? site)) ?? [];
-  if (file === undefined || name === undefined || !args['function'] || LIKE_HELPER.test(name)) return '';
+  const facts = readFacts(args);
+  const [, file, line] = NATIVE_PLACE.exec(facts.crashLine ?? site) ?? [];
+  if (file === undefined || name === undefined || !facts.function || LIKE_HELPER.test(name)) return '';
   const lines = sourceOfBinary(file)?.split('\n', Number(line)) ?? [];
   const begin = lines.findLastIndex((each) => each.includes(`${bareName(name)}(`));
   return lines.length === Number(line) ? masked(lastLineText(lines.slice(Math.max(0, begin)))) : '';
@@ -264,9 +267,9 @@ function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): strin
 
 /** Tells apart two bugs with one symptom. A waiver without it stands for them all. */
 function circumstanceOf({ property, site, args }: Finding): string {
-  if (property === 'INV-WORKLOAD') return String(args['circumstance'] ?? '');
+  if (property === 'INV-WORKLOAD') return readFacts(args).circumstance ?? '';
   if (property !== 'INV-RECOVERS') return '';
-  const printed = withPlainMasks(String(args['printed'] ?? ''));
+  const printed = withPlainMasks(readFacts(args).printed ?? '');
   // The reason why a service cannot start often has no level, as with `perror` or the cause of a Java exception.
   const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
   if (isReason || levelOf(printed) === 'error') return writePrinted(kindOfLine(printed));
@@ -276,13 +279,22 @@ function circumstanceOf({ property, site, args }: Finding): string {
 function formerNamesOf(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): FormerNames<KeyedFailure> {
   const misplaced = formerFinding(finding);
   if (misplaced !== undefined) return { detail: detailOf(finding), misplaced: usersFailure(system, plan, misplaced) };
-  const { wrapperSite, wrapperFunction = '', ...args } = finding.args;
-  const { formerSite, formerCircumstance, formerPrinted: printed } = args;
-  const ofPrinted = printed === undefined ? undefined : circumstanceOf({ ...finding, args: { printed } });
-  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args: { ...args, function: wrapperFunction } };
+  const {
+    wrapperSite,
+    wrapperFunction = '',
+    formerSite,
+    formerCircumstance,
+    formerPrinted: printed,
+  } = readFacts(finding.args);
+  const args = writeFacts(
+    { wrapperSite: undefined, wrapperFunction: undefined, function: wrapperFunction },
+    finding.args,
+  );
+  const ofPrinted = printed === undefined ? undefined : circumstanceOf({ ...finding, args: writeFacts({ printed }) });
+  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args };
   return {
-    signature: formerSite === undefined ? undefined : failureSignature(finding.property, `${formerSite}`),
-    circumstance: finding.property === 'INV-WORKLOAD' ? formerCircumstance?.toString() : ofPrinted,
+    signature: formerSite === undefined ? undefined : failureSignature(finding.property, formerSite),
+    circumstance: finding.property === 'INV-WORKLOAD' ? formerCircumstance : ofPrinted,
     detail: detailOf(finding),
     atWrapper: wrapperSite === undefined ? undefined : usersFailure(system, plan, wrapped),
   };
@@ -291,9 +303,10 @@ function formerNamesOf(system: KeyedSystem, plan: FailedRun['plan'], finding: Fi
 /** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */
 function detailOf({ property, site, args }: Finding): string {
   const isGeneral = property === 'INV-NO-EXCEPTION' || site.endsWith(' throws');
-  const said = isGeneral ? args['error'] : property === 'INV-RECOVERS' ? args['pending'] : undefined;
+  const { error, pending } = readFacts(args);
+  const said = isGeneral ? error : property === 'INV-RECOVERS' ? pending : undefined;
   // A secret counts as an id.
-  return withPlainMasks(String(said ?? ''))
+  return withPlainMasks(said ?? '')
     .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
     .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
     .replace(/[\w.@-]*\d[\w.@-]*/g, '#')

@@ -2,6 +2,7 @@ import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { shellWord } from '../../plan/shell-word.ts';
@@ -140,9 +141,9 @@ export function crashedUs({ plan, findings }: RunResult, node: number): Us | und
   const finding = findings.find(
     ({ site, args }) =>
       /^(crash at |fatal-exit|service-stays-down)| exits with \d+$/.test(site) &&
-      ('on' in args ? args['on'] === name : pendingWords({ args }).includes(name)),
+      (readFacts(args).on === undefined ? pendingWords({ args }).includes(name) : readFacts(args).on === name),
   );
-  return finding && system.environment && Number(finding.args['exitedUs'] ?? finding.atUs);
+  return finding && system.environment && (readFacts(finding.args).exitedUs ?? finding.atUs);
 }
 
 /** Runs a plan again, and dumps a process at a moment, at its crash or at the end of the run, whichever comes first. */

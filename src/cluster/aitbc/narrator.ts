@@ -1,4 +1,5 @@
 import { type FailedRun, type Moment, type Narrator, type Wording, worded } from '../../engine/narrator.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { GUARDS, PROCEDURE_GUARDS } from './rules.ts';
@@ -78,7 +79,8 @@ function procedures({ records }: FailedRun): Moment[] {
 
 /** The messages to and from clients and miners that name a job, key or transfer of the finding. */
 function messagesAbout({ records, finding: { args }, nameOf }: FailedRun): Moment[] {
-  const ids = [args['job'], args['first'], args['transfer'], args['key']].filter((id) => typeof id === 'string');
+  const { job, first, transfer, key } = readFacts(args);
+  const ids = [job, first, transfer, key].filter((id) => typeof id === 'string');
   if (ids.length === 0) return [];
   return records.flatMap(({ kind, host, a, text }, place): Moment[] => {
     const id =

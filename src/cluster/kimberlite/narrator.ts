@@ -1,4 +1,5 @@
 import { type FailedRun, type Moment, type Narrator, type Wording, worded } from '../../engine/narrator.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { COMMAND_GUARDS } from './guards.ts';
@@ -77,7 +78,7 @@ function withVotes({ records, nameOf }: FailedRun, moment: Moment): Moment {
 
 /** When the operation that a finding names was acknowledged, and on whose word. */
 function acknowledgement({ records, finding, nameOf }: FailedRun): Moment[] {
-  const op = ` op=${finding.args['op']} `;
+  const op = ` op=${readFacts(finding.args).op} `;
   const place = records.findIndex(
     ({ kind, text }) => kind === RECORD.send && text.includes(op) && text.includes(' reply '),
   );
@@ -92,7 +93,7 @@ function acknowledgement({ records, finding, nameOf }: FailedRun): Moment[] {
       text.includes(op),
   );
   const from = [...new Set(oks.map(({ a }) => nameOf(a)))].join(', ');
-  const text = `tells ${nameOf(reply.a >> 8)} that op ${finding.args['op']} is done${from === '' ? '' : `, with a prepare_ok from ${from}`}`;
+  const text = `tells ${nameOf(reply.a >> 8)} that op ${readFacts(finding.args).op} is done${from === '' ? '' : `, with a prepare_ok from ${from}`}`;
   return [{ place, host: reply.host, kind: 'event', text, weight: 10 }];
 }
 

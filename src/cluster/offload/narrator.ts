@@ -1,4 +1,5 @@
 import { type FailedRun, type Moment, type Narrator, type Wording, worded } from '../../engine/narrator.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { GUARDS } from './rules.ts';
 
 // biome-ignore format: a table
@@ -52,10 +53,9 @@ const JOB_STEP = /\[(\d+)\] \w+: (?:watermark is|snapshot committed)/;
 function forTable({ finding: { args }, records }: FailedRun, moment: Moment): Moment[] {
   const { text, weight } = moment;
   const table = /bronze_\w+/.exec(text)?.[0];
-  if (args['table'] === undefined || table === undefined) return [moment];
-  if (table !== args['table']) return [];
-  const isNamed = [args['pid'], args['beside']].some(
-    (pid) => JOB_STEP.exec(records[moment.place]!.text)?.[1] === `${pid}`,
-  );
+  const named = readFacts(args);
+  if (named.table === undefined || table === undefined) return [moment];
+  if (table !== named.table) return [];
+  const isNamed = [named.pid, named.beside].some((pid) => JOB_STEP.exec(records[moment.place]!.text)?.[1] === `${pid}`);
   return [{ ...moment, topic: text, weight: isNamed ? 10 : weight + 2 }];
 }

@@ -1,4 +1,5 @@
 import { type FailedRun, type Moment, type Narrator, type Wording, worded } from '../../engine/narrator.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { RECORD } from '../../sim/trace.ts';
 
 // biome-ignore format: a table
@@ -138,7 +139,7 @@ function answers({ records, finding }: FailedRun): Moment[] {
   const last = (mustWrite: boolean): number =>
     records.findLastIndex(
       ({ event }) =>
-        event?.type === 'key-answer' && event.key === finding.args['key'] && (event.hasWritten || !mustWrite),
+        event?.type === 'key-answer' && event.key === readFacts(finding.args).key && (event.hasWritten || !mustWrite),
     );
   return [...new Set([last(true), last(false)])].flatMap((place): Moment[] => {
     const record = records[place];

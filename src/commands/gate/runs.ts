@@ -5,6 +5,7 @@ import { differingCallLines } from '../../campaign/settle/differing-call.ts';
 import { type ConfirmedRun, confirmedEnd } from '../../campaign/settle/settle.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { NONDETERMINISM } from '../../plan/run-record.ts';
@@ -144,11 +145,12 @@ function whyOf(result: RunResult): Pick<GateRun, 'why'> {
 
 /** A failure that lies in one of the user's files is reported with that file and line. */
 function placedFinding({ findings, property }: RunResult): Pick<GateRun, 'placed'> {
-  const { place, step, alert, problem, value, printed, output } =
-    findings.find((each) => each.property === property)?.args ?? {};
+  const { place, step, alert, problem, value, printed, output } = readFacts(
+    findings.find((each) => each.property === property)?.args,
+  );
   if (place === undefined) return {};
   const subject = step === undefined ? `the alert ${alert} does not fire` : `the step ${step} fails`;
-  const cause = String(printed ?? (step === undefined ? (problem ?? value ?? '') : `${problem}: ${output}`));
+  const cause = printed ?? (step === undefined ? (problem ?? value ?? '') : `${problem}: ${output}`);
   return { placed: [place, subject, cause.trim().replace(/\s+/g, ' ')].filter(Boolean).join(': ') };
 }
 

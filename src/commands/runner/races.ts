@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import type { System } from '../../engine/system.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { TextOutput } from '../../report/text-output.ts';
@@ -25,7 +26,7 @@ export async function searchFirst(
     isOver,
     leftMs: () => untilMs - performance.now(),
     onFinding({ result }) {
-      say(`${signatureOf(result)}: ${result.findings[0]!.args['harm'] ?? 'a trial has failed'}`);
+      say(`${signatureOf(result)}: ${readFacts(result.findings[0]!.args).harm ?? 'a trial has failed'}`);
       return onFinding(result);
     },
     async pause(done) {

@@ -1,3 +1,4 @@
+import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
@@ -32,13 +33,9 @@ const ABORT_US = 10 * MS;
 /** Rust and UBSan report an error without a stack, and no signal need follow. */
 const REPORT_WITHOUT_STACK = /\bpanicked at |:\d+: runtime error: /;
 
-function originArgs(functions: readonly string[], lines: readonly string[], error: string): Record<string, string> {
-  const nearbyLine = lacksReason(error) && lines.find((line) => !lacksReason(line));
-  return {
-    ...(nearbyLine && { nearbyLine }),
-    ...(functions.length > 0 && { crashStack: functions.slice(0, FUNCTIONS_MAX).join('\n') }),
-    ...(lines.length > 0 && { linesAround: lines.join('\n') }),
-  };
+function originArgs(functions: readonly string[], lines: readonly string[], error: string): FindingFacts {
+  const nearbyLine = lacksReason(error) ? lines.find((line) => !lacksReason(line)) : undefined;
+  return nonEmpty({ nearbyLine, crashStack: functions.slice(0, FUNCTIONS_MAX), linesAround: lines });
 }
 
 /** Follows one life of a program, and notices its crashes, also those of a thread or a child that it survives. */
@@ -114,7 +111,7 @@ export class CrashWatch {
   }
 
   /** The arguments of a finding that tell this crash from others in the same function, or in a shared helper. */
-  originOfCrash({ code, error }: Crash, place: Omit<Place, 'site'>): Record<string, string> {
+  originOfCrash({ code, error }: Crash, place: Omit<Place, 'site'>): FindingFacts {
     const { frames, functions, inFunction, causedBy } = place;
     const { printed, crashedUs } = this;
     const report = printed.findIndex(({ atUs, line }) => atUs >= crashedUs - RECENT_US && REPORT.test(line));
@@ -125,15 +122,14 @@ export class CrashWatch {
     const crashLine = isUnwound && frames.length === 0 ? this.stack!.frames[0]!.source : '';
     const reporter = isUnwound ? ownFunctions((this.reporterStack ?? []).map(({ name }) => name)) : [];
     return {
-      ...(inFunction && { function: inFunction }),
+      ...nonEmpty({ function: inFunction }),
       ...originArgs(functions, lines, error),
-      ...(causedBy && { causedBy, linesAround: [`first error: ${causedBy}`, ...lines].join('\n') }),
-      ...(crashLine && { crashLine }),
-      ...(reporter.length > 0 && { reporterStack: reporter.slice(0, FUNCTIONS_MAX).join('\n') }),
+      ...(causedBy && nonEmpty({ causedBy, linesAround: [`first error: ${causedBy}`, ...lines] })),
+      ...nonEmpty({ crashLine, reporterStack: reporter.slice(0, FUNCTIONS_MAX) }),
     };
   }
 
-  originOfExit(exit: Exit): Record<string, string> {
+  originOfExit(exit: Exit): FindingFacts {
     const lines = this.printed.map(({ line }) => line);
     const at = lines.lastIndexOf(exit.error);
     const first = this.originOfLine(exit.printed, this.printed);
@@ -222,7 +218,7 @@ export class CrashWatch {
     return this.crashedUs - this.diskError.atUs <= STOP_US;
   }
 
-  private originOfLine(error: string, printed: readonly PrintedLine[]): Record<string, string> {
+  private originOfLine(error: string, printed: readonly PrintedLine[]): FindingFacts {
     const { exitStack, nowUs } = this;
     const at = printed.findLastIndex(({ line }) => line === error);
     const logged = at < 0 ? [] : printedFunctions(printed.slice(at + 1).map(({ line }) => line));

@@ -1,4 +1,6 @@
 /** Reads the two conflicting accesses from a report of Go's race detector, ThreadSanitizer or AddressSanitizer. */
+
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { shortName } from '../../plan/own-code.ts';
 import { framesIn } from './runtimes.ts';
 
@@ -52,7 +54,7 @@ export function conflictIn(report: readonly string[]): Conflict | undefined {
 }
 
 /** As arguments of a finding. */
-export function conflictArgs([later, earlier]: Conflict): Record<string, string> {
+export function conflictArgs([later, earlier]: Conflict): FindingFacts {
   return {
     access: later.kind,
     accessStack: later.stack.join('\n'),

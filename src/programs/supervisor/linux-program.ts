@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { factsIn } from '../../plan/facts/fact-log.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
@@ -244,7 +245,7 @@ export class LinuxProgram implements Running {
     else if (stack.some((each) => each !== site))
       this.note(`crashes: in ${stack.join(', called from ')}`, '', { type: 'crash' });
     const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
-    const namesAt = (each: CrashPlace, at = '', said = error): Record<string, string> => ({
+    const namesAt = (each: CrashPlace, at = '', said = error): FindingFacts & { site: string } => ({
       ...this.watch.originOfCrash(crash, each),
       site: `crash at ${at || this.unit.image.name}`,
       error: said,
@@ -257,7 +258,8 @@ export class LinuxProgram implements Running {
       ...(frames.length === 0 && site && { binary: site }),
       ...formerArgs(present, second, 'second'),
       ...formerArgs(second, namesAt(crash, crash.frames[0])),
-      ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
+      wrapperSite: wrapper?.frames[0] || undefined,
+      wrapperFunction: wrapper?.frames[0] ? wrapper.inFunction : undefined,
     });
   }
 

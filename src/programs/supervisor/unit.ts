@@ -1,4 +1,5 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Owner } from '../kernel/owner.ts';
 import type { Exit } from '../linux/last-words.ts';
@@ -45,7 +46,7 @@ export interface CrashJudge {
   /** What a stream has had since its last newline. */
   printedPart(host: number, stream: object, text: string): void;
   /** A service has exited with an error code, without a crash and without being told to. */
-  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: Readonly<Record<string, string>>): void;
+  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: FindingFacts): void;
   exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void;
   exitedOnSignal(host: number, exit: Exit): void;
 }
@@ -74,14 +75,7 @@ export interface RunContext {
   /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean;
   /** What was thrown, its `code`, and where. `place` has further arguments of the finding, such as the function. */
-  crashed(
-    host: number,
-    unit: Unit,
-    error: string,
-    code: string,
-    site: string,
-    place?: Readonly<Record<string, string>>,
-  ): void;
+  crashed(host: number, unit: Unit, error: string, code: string, site: string, place?: FindingFacts): void;
   /** A program has ended with a code other than 0, and nobody had told it to stop. */
   failed(host: number, unit: Unit, code: number): void;
   refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;

@@ -4,6 +4,7 @@
  * A promised `outageMs` is checked in outages.ts.
  */
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -81,7 +82,7 @@ export class Steadiness {
     const { engine, definition } = this.run;
     const leader = this.period?.leader;
     if (leader === undefined || !this.healthyQuorum().includes(leader)) return;
-    const args = {
+    const args: FindingFacts = {
       on: engine.world.machines[host]!.name,
       leader: leader.name,
       ...switchHint('remove promises.stableLeader'),

@@ -1,4 +1,6 @@
 /** Which failures a real run can show, and when it has shown the same one. */
+
+import { readFacts } from '../../plan/finding-facts.ts';
 import { messageOf, saysWhy } from '../../plan/messages.ts';
 import type { Finding } from '../../plan/result.ts';
 import { READY } from '../../system/definition/cluster.ts';
@@ -26,10 +28,11 @@ export const hasReadableStates = ({ state }: SystemDefinition): boolean =>
   state === 'adapter' || (typeof state === 'object' && 'port' in state);
 
 export function expectedOf({ property, site, args }: Finding, hostNames: readonly string[]): Expected {
-  const ofStall = args['lastWords'] ?? (site === STALLS.down ? args['printed'] : undefined);
-  const line = { 'INV-NO-EXCEPTION': args['error'], 'INV-RECOVERS': ofStall }[property];
+  const { lastWords, printed, error } = readFacts(args);
+  const ofStall = lastWords ?? (site === STALLS.down ? printed : undefined);
+  const line = { 'INV-NO-EXCEPTION': error, 'INV-RECOVERS': ofStall }[property];
   if (line === undefined) return { property, site };
-  const message = messageOf(String(line).replace(/(…|\.\.\.)$/, ''), hostNames);
+  const message = messageOf(line.replace(/(…|\.\.\.)$/, ''), hostNames);
   return { property, site, message: message.slice(0, COMPARED_LENGTH) };
 }
 

@@ -27,6 +27,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import type { DurableCopy } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -157,7 +158,7 @@ export class Copies {
   /** For the explanation: what became of each value that a finding or one of its operations names. */
   private noteLives(): void {
     const { findings, world } = this.engine;
-    const named = findings.flatMap(({ args }) => String(args['problem']).match(/\bv\d{3,}\b/g) ?? []);
+    const named = findings.flatMap(({ args }) => readFacts(args).problem?.match(/\bv\d{3,}\b/g) ?? []);
     const written = world.trace.records.flatMap(({ event }) => (event?.type === 'operation' && event.value) || []);
     for (const value of this.seesValues ? new Set([...named, ...written]) : []) {
       const number = Number(value.slice(1));

@@ -1,12 +1,13 @@
 /** The types of the checks that each node must pass at the end of a run. */
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 
 /** A check that a node has not passed yet, with the finding that it becomes when its time is over. */
 export interface Open {
   readonly site: string;
-  readonly args: Readonly<Record<string, string>>;
+  readonly args: FindingFacts;
   /** Answers that lack something. They then count as final, so that the checker can name what is lost. */
   readonly lacking?: readonly Attempt[];
 }

@@ -1,6 +1,7 @@
 /** The checks of each member beside its data: its state, its dump, the end of its watch and of the leases, and a running process. */
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { difference } from '../../engine/histories/workloads/replicas.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
@@ -37,7 +38,8 @@ export function stateCheck(cluster: Nodes, states: NodeStates): Check {
       const pending = disagreement();
       if (pending === '') return forEach(open, () => 'proved');
       const behind = dueNodes().filter((node) => states.disagreement([node], committed ?? -1) !== '');
-      const args = { pending, ...(behind.length === 1 && { on: behind[0]!.name }), ...propertyHint(READY.converge) };
+      const on = behind.length === 1 ? behind[0]!.name : undefined;
+      const args: FindingFacts = { pending, on, ...propertyHint(READY.converge) };
       return forEach(open, () => ({ site: READY.converge, args }));
     },
   };

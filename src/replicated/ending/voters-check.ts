@@ -37,7 +37,7 @@ function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefine
   const says = `${first.name} reports the voters ${listOf(first)}`;
   const other = others.find((each) => listOf(each) !== listOf(first));
   if (other !== undefined) {
-    const disputed = inOnlyOne(first.voters, other.voters).join(', ');
+    const disputed = inOnlyOne(first.voters, other.voters);
     return { on: other.name, pending: `${says}, but ${other.name} reports ${listOf(other)}`, disputed };
   }
   const listingsOf = (node: Machine): Listing[] => {
@@ -51,7 +51,7 @@ function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefine
     const reasons = listings.map((listing) => members.objection(node, listing));
     if (reasons.includes(undefined)) continue;
     const place = listings.includes('outside') ? 'no voter' : `a ${listings[0]}`;
-    return { pending: `${says}, and ${node.name} is ${place}, although ${reasons[0]}`, disputed: node.name };
+    return { pending: `${says}, and ${node.name} is ${place}, although ${reasons[0]}`, disputed: [node.name] };
   }
   return undefined;
 }

@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { inputText } from '../../engine/histories/workloads/words.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
@@ -84,7 +85,7 @@ export class QuorumChecks {
       this.cluster.clients!.writeNext();
   }
 
-  private report(property: string, site: string, args: Record<string, number | string>): void {
+  private report(property: string, site: string, args: FindingFacts): void {
     const { engine } = this;
     if (engine.running && this.checked.includes(property)) engine.report(property, site, args);
   }

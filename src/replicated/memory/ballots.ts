@@ -3,7 +3,8 @@
  * memory during a send proves nothing, because the message may be a keep-alive, or an older one while the ballot is being synced.
  * So a ballot is demanded only if the state of another node depends on it.
  */
-import type { Finding } from '../../plan/result.ts';
+
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { type NodeState, READY } from '../../system/definition/cluster.ts';
 
@@ -55,7 +56,7 @@ function lossOf(before: Omit<Ballot, 'role'>, now: Ballot): string | undefined {
 }
 
 interface Invariants<Node> {
-  fail(node: Node, property: string, args: Finding['args']): void;
+  fail(node: Node, property: string, args: FindingFacts): void;
   isOn(property: string): boolean;
 }
 

@@ -2,12 +2,13 @@
  * Applies the invariants on terms and votes to nodes that report each change. Any state may have been sent. A polled
  * node may answer with a vote that it has not stored yet, and a poll may miss the node from which a term has come.
  */
-import type { Finding } from '../../plan/result.ts';
+
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { Ballots } from '../memory/ballots.ts';
 import type { Breach, Context, Report } from './report.ts';
 
-function sentenceOf(node: string, rule: string, { term, was, is }: Finding['args']): string {
+function sentenceOf(node: string, rule: string, { term, was, is }: FindingFacts): string {
   if (rule === READY.oneVote) return `${node} has voted for ${was} and for ${is} in term ${term}`;
   const loss =
     rule === READY.keepsTerm ? `went from term ${was} back to term ${is}` : `lost its vote for ${was} in term ${term}`;
@@ -42,9 +43,9 @@ export class Votes {
     return this.found.splice(0);
   }
 
-  private fail(node: string, rule: string, args: Finding['args']): void {
+  private fail(node: string, rule: string, args: FindingFacts): void {
     const isLost = ({ state: { term, vote } }: Report): boolean =>
-      rule === READY.keepsTerm ? term === args['was'] : term === args['term'] && vote === args['was'];
+      rule === READY.keepsTerm ? term === args.was : term === args.term && vote === args.was;
     const earlier = this.reports.get(node)!.find(isLost);
     this.found.push({ rule, node, sentence: sentenceOf(node, rule, args), earlier, forgetful: [node] });
   }

@@ -50,7 +50,7 @@ export class RuleWatch {
       this.broken.add(breach.rule);
       if (engine.world.trace.recording) this.note(breach, report, stack?.() ?? []);
       const { hint } = STATE_RULES.find((rule) => rule.name === breach.rule)!;
-      this.invariants.fail(this.machine(breach.node), breach.rule, { breach: breach.sentence, ...(hint && { hint }) });
+      this.invariants.fail(this.machine(breach.node), breach.rule, { breach: breach.sentence, hint });
       if (!engine.running) return;
     }
   }

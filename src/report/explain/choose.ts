@@ -1,4 +1,5 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
 import { STEPS_MAX } from '../explanation.ts';
@@ -107,7 +108,8 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
   // A network fault that begins after the last of those events that writes can only delay the answers.
   const written = groups.findLastIndex(({ moment }) => moment.weight >= 8 && changesData(records[moment.place]!));
   const centre = isLate ? groups.findLastIndex(({ moment }) => timeOf(moment) <= pivotUs) : pivot;
-  const involved = [finding.args['replica'], finding.args['host'], pivotMoment?.host];
+  const named = readFacts(finding.args);
+  const involved = [named.replica, named.host, pivotMoment?.host];
   const faultsUs = groups.flatMap(({ moment }) =>
     moment.kind === 'fault' && moment.weight > 0 ? [timeOf(moment)] : [],
   );

@@ -1,4 +1,5 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { OperatorStep } from '../../plan/plan.ts';
 import type { CommandRecord, RunResult } from '../../plan/result.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
@@ -41,7 +42,7 @@ function outputOf(ended: CommandRecord | undefined): string[] {
 export function commandMoments({ records, finding }: FailedRun, result: RunResult): Moment[] {
   return begunSteps(result, records).map(({ place, step, ended }) => {
     const script = linesOf(step.script.replace(/\s*\\\n\s*/g, ' ')).filter((line) => !line.trim().startsWith('#'));
-    const isNamed = finding.args['step'] === step.id || ended?.asExpected === false;
+    const isNamed = readFacts(finding.args).step === step.id || ended?.asExpected === false;
     const acts = step.phase !== 'diagnose' && !script.every((line) => TALK.test(line.trim()));
     const isIdle = script.every((line) => line.trim().startsWith('sleep '));
     const outcome = ended === undefined ? 'is still running at the failure' : `exits with ${ended.code}`;

@@ -3,6 +3,7 @@ import type { FailedRun, LostFile, Moment } from '../../engine/narrator.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
@@ -139,7 +140,7 @@ export function explain(
   const faults = needsProof ? neededPhrases(run, moments, check?.needed) : leading;
   const hasCause = faults.length > 0 || chosen.some(({ moment }) => moment.kind === 'check' && moment.cause);
   const current = withoutOldError(run, chain?.sinceUs);
-  const { hint: _ruledOut, ...unhinted } = current.args;
+  const unhinted = writeFacts({ hint: undefined }, current.args);
   const [sentence, facts] = violationOf(
     system,
     chain?.hint === '' ? { ...current, args: unhinted } : current,
@@ -179,17 +180,16 @@ export function explain(
 
 function violationStep(system: System, run: FailedRun, sentence: string, facts: readonly string[]): Step {
   const { atUs, property, args } = run.finding;
-  const on = system.hosts(run.plan).findIndex(({ name }) => name === args['on']);
-  const named = args['replica'] ?? args['host'] ?? on;
+  const { on, replica, host, at } = readFacts(args);
   return {
     atUs,
     event: run.records.at(-1)?.index ?? 0,
-    host: typeof named === 'number' ? named : -1,
+    host: replica ?? host ?? system.hosts(run.plan).findIndex(({ name }) => name === on),
     actor: 'firedrill',
     kind: 'violation',
     text: `${property} fails: ${sentence}`,
     details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
-    ...(typeof args['at'] === 'string' && args['at'] !== '' ? { source: args['at'] } : {}),
+    ...(typeof at === 'string' && at !== '' ? { source: at } : {}),
   };
 }
 
@@ -201,7 +201,7 @@ function withViolation(steps: readonly Step[], { atUs, text, details }: Step): S
 
 /** The last step of an outage has the clients' error, so its headline leaves that out. */
 function withoutClientError(system: System, { plan, finding }: FailedRun, sentence: string, chain?: Chain): string {
-  const [lack, quoted] = String(finding.args['pending']).split(': ');
+  const [lack, quoted] = String(readFacts(finding.args).pending).split(': ');
   const isOfNode = system.hosts(plan).some(({ name }) => pendingWords(finding).includes(name));
   if (quoted === undefined || isOfNode || chain?.opening === undefined) return sentence;
   return sentence.split(`: ${lack}`)[0]!;

@@ -2,6 +2,7 @@ import { MEANINGS } from '../../engine/meanings.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
 import type { DescribedSystem } from '../../engine/system.ts';
+import { argNamed, readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -34,62 +35,63 @@ export function violationOf(
   nameOf: FailedRun['nameOf'],
 ): [string, string[]] {
   const { property, site, args } = finding;
+  const { breach, hint, on, pending, error } = readFacts(args);
   const [check = site] = site.split(':');
   const own = system.narrator?.violations ?? {};
   // A broken rule of a log brings its own sentence.
-  if (property === 'INV-ALWAYS' && args['breach'] !== undefined)
-    return [`${args['breach']}`, factsOf({ hint: args['hint'] ?? '' })];
+  if (property === 'INV-ALWAYS' && breach !== undefined) return [breach, factsOf(writeFacts({ hint: hint ?? '' }))];
   const template = [own[`${property} ${check}`], own[property], COMMON[`${property} ${check}`], COMMON[property]].find(
     (each) => each !== undefined && namesIn(each).every((name) => name in args || name === 'site'),
   );
-  const used = [...namesIn(template ?? ''), ...(pendingWords(finding).includes(`${args['on']}`) ? ['on'] : [])];
+  const used = [...namesIn(template ?? ''), ...(pendingWords(finding).includes(`${on}`) ? ['on'] : [])];
   const rest = Object.fromEntries(shownArgs(args).filter(([name]) => ![...used, ...SILENT].includes(name)));
   const facts = factsOf(rest, nameOf).map((fact) => cut(fact.trim(), 300));
   const [, program, code] = /^(.+) exits with (\d+)$/.exec(site) ?? [];
   if (program !== undefined) {
     const why = code === '13' ? ', because its top-level await can never settle' : '';
-    return [`${program} on ${args['on']} exited with code ${code}${why}`, []];
+    return [`${program} on ${on} exited with code ${code}${why}`, []];
   }
   if (template === undefined) {
     const meaning = system.meanings[property] ?? MEANINGS[property] ?? `${property} does not hold`;
-    if (args['pending'] !== undefined) return [`${meaning}: ${factText('pending', args['pending'], nameOf)}`, []];
+    if (pending !== undefined) return [`${meaning}: ${factText('pending', pending, nameOf)}`, []];
     return [meaning, [site.replaceAll('-', ' '), ...facts]];
   }
   // Rust's message begins with a verb of its own.
-  const hasVerb = used.includes('error') && used.includes('on') && /^panicked\b/.test(`${args['error']}`);
+  const hasVerb = used.includes('error') && used.includes('on') && /^panicked\b/.test(`${error}`);
   const sentence = (hasVerb ? '{on} {error}' : template).replace(
     /\{(@?)(\w+)\}/g,
     (_, isHost: string, name: string) => {
-      const value = args[name] ?? site;
+      const value = argNamed(args, name) ?? site;
       return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
     },
   );
   if (!used.includes('site')) return [sentence, facts];
   // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
-  const { on: _on, at: _at, assumes, hint, ...given } = rest;
+  const unused = readFacts(rest);
+  const given = writeFacts({ on: undefined, at: undefined, assumes: undefined, hint: undefined }, rest);
   const about = Object.entries(given)
     .map(([name, value]) => `${name.replace(/Us$/, '')}: ${factText(name, value)}`)
     .join(', ');
-  const where = args['on'] === undefined ? '' : ` on ${args['on']}`;
+  const where = on === undefined ? '' : ` on ${on}`;
   const isShort = about.length <= ABOUT_MAX;
   const below = [
     ...(isShort ? [] : [cut(about, 600)]),
-    ...(assumes === undefined ? [] : [`this assumes that ${assumes}`]),
-    ...(hint === undefined ? [] : factsOf({ hint })),
+    ...(unused.assumes === undefined ? [] : [`this assumes that ${unused.assumes}`]),
+    ...factsOf(writeFacts({ hint: unused.hint })),
   ];
   return [`${sentence}${where}${isShort && about !== '' ? ` (${about})` : ''}`, below];
 }
 
 /** A finding quotes its node's last error. That misleads if the node has since restarted, and run until its symptom. */
 export function withoutOldError({ records, finding }: FailedRun, sinceUs = 0): Finding {
-  const { printed, ...args } = finding.args;
-  const line = printed === undefined ? undefined : records.findLast(({ text }) => text.includes(`${printed}`));
+  const { printed } = readFacts(finding.args);
+  const line = printed === undefined ? undefined : records.findLast(({ text }) => text.includes(printed));
   const isOld =
     line &&
     records.some(
       ({ kind, host, atUs }) => kind === RECORD.start && host === line.host && atUs > line.atUs && atUs < sinceUs,
     );
-  return isOld ? { ...finding, args } : finding;
+  return isOld ? { ...finding, args: writeFacts({ printed: undefined }, finding.args) } : finding;
 }
 
 function namesIn(template: string): string[] {

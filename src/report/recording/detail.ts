@@ -1,6 +1,7 @@
 /** What a report shows of one run in full. */
 
 import { systemOf } from '../../engine/systems/known.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { Finding } from '../../plan/result.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { maskedOutputs } from '../../plan/secrets/quotes.ts';
@@ -35,6 +36,7 @@ export function detailWithoutRun(
   const lines = [...operations.filter(isContradicting).map(lineOf), ...output].sort(
     (one, other) => one.atUs - other.atUs,
   );
+  const { op } = readFacts(reported?.args);
   return maskedOutputs({
     ...(explanation === null ? {} : { explanation }),
     excerpts: [],
@@ -53,7 +55,7 @@ export function detailWithoutRun(
     chain: causalChain(window.trace, failedHost(reported, trace.records, atUs), atUs),
     alerts: result.alerts,
     commands: result.commands,
-    logs: applied.logs(serverHosts(result.plan), numberOf(reported, 'op'), atUs),
+    logs: applied.logs(serverHosts(result.plan), typeof op === 'number' ? op : -1, atUs),
   });
 }
 
@@ -63,12 +65,6 @@ function lineOf(operation: ClientOperation): OutputLine {
 
 /** Where it failed: the replica that the finding names, else where the last event was. */
 function failedHost(reported: Finding | undefined, records: TracedRun['trace']['records'], atUs: number): number {
-  const named = numberOf(reported, 'replica');
+  const named = readFacts(reported?.args).replica ?? -1;
   return named >= 0 ? named : (records.findLast((record) => record.atUs <= atUs && record.host >= 0)?.host ?? 0);
-}
-
-/** A number that a finding names; -1 where it does not. */
-function numberOf(finding: Finding | undefined, name: string): number {
-  const value = finding?.args[name];
-  return typeof value === 'number' ? value : -1;
 }

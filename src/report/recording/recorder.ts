@@ -1,5 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { maskedOutput, withoutFileValues } from '../../plan/secrets/quotes.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
@@ -299,12 +300,10 @@ export class Recorder implements Watcher {
       if (finding === undefined) return;
       const { writer } = this.made;
       const text = findingText(finding, (host) => this.hostName(host));
-      const replica = finding.args['replica'];
-      const host = typeof replica === 'number' ? replica : -1;
+      const { replica: host = -1, op } = readFacts(finding.args);
       const row = { atUs: finding.atUs, event: this.world().trace.count, kind: kindNumber('finding'), peer: -1 };
-      const op = typeof finding.args['op'] === 'number' ? finding.args['op'] : -1;
       this.findings.push({ row: -1, property: finding.property, text });
-      writer.second({ ...row, host, op, text });
+      writer.second({ ...row, host, op: typeof op === 'number' ? op : -1, text });
     }
   }
 

@@ -1,5 +1,6 @@
 /** Gives a failed literal variant its class. Only the results of runs decide it, never a word of the scenario's file. */
 import type { Classified, Control, FindingClass } from '../../plan/classified.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunPlans } from './edits.ts';
@@ -55,7 +56,7 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
     property,
     site,
     state: stateOf(finding),
-    at: String(args['step'] ?? ''),
+    at: readFacts(args).step ?? '',
     steps,
     faults,
     guards,

@@ -1,5 +1,6 @@
 import { withoutFaultsNamed } from '../../faults/dropping.ts';
 import type { Control } from '../../plan/classified.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import {
@@ -28,7 +29,7 @@ export const checkOf = ({ property, site }: Finding): string =>
 /** A profile other than `intended` switches guards off, too. Controls name it like a guard. */
 const profileGuard = (profile: string): string => `profile ${profile}`;
 
-export const stateOf = ({ args }: Finding): string => String(args['pending'] ?? args['outage'] ?? '');
+export const stateOf = ({ args }: Finding): string => readFacts(args).pending ?? readFacts(args).outage ?? '';
 
 /** The control runs of one failed run. Each changes one thing, and asks whether the same property still fails. */
 export class Experiment {
@@ -45,7 +46,7 @@ export class Experiment {
     this.failed = failed;
     this.finding = finding;
     this.run = run;
-    this.failedStep = property === STEP_PROPERTY ? String(args['step']) : '';
+    this.failedStep = property === STEP_PROPERTY ? String(readFacts(args).step) : '';
     const plan = { ...startingAsIn(failed.plan, failed), mustReach: [], endsOnlyAt: property };
     // Another step that goes wrong in a control must not be taken for the same failure.
     const isAside = (id: string): boolean => property === STEP_PROPERTY && id !== this.failedStep;

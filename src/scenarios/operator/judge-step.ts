@@ -1,6 +1,6 @@
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { compilePattern } from '../../plan/pattern.ts';
 import type { OperatorStep } from '../../plan/plan.ts';
-import type { Finding } from '../../plan/result.ts';
 import type { Complaint } from '../../platform/shell/language/shell.ts';
 import type { ScriptResult } from './shells.ts';
 
@@ -10,7 +10,7 @@ const WORD = /[a-z]+/gi;
 const VERDICT = /refused|rejected|denied|forbidden/i;
 
 /** The facts of the finding when a step did not go as its scenario expects (INV-STEP-AS-EXPECTED); else null. */
-export function judgeStep(step: OperatorStep, result: ScriptResult): Finding['args'] | null {
+export function judgeStep(step: OperatorStep, result: ScriptResult): FindingFacts | null {
   // A real host prints no notices, so they neither satisfy a pattern nor offend against one.
   const output = result.stdout + result.stderr.replace(/firedrill: line \d+: .*\n/g, '');
   const problem = problemOf(step, result, output);
@@ -25,18 +25,18 @@ export function judgeStep(step: OperatorStep, result: ScriptResult): Finding['ar
 }
 
 /** The facts with the runbook's line in the place of the script's. Where no single line went wrong, it is the last one. */
-function placed({ places = [] }: OperatorStep, facts: Finding['args']): Finding['args'] {
+function placed({ places = [] }: OperatorStep, facts: FindingFacts): FindingFacts {
   const { line, ...others } = facts;
   const place = typeof line === 'number' ? places[line - 1] : places.findLast((each) => each !== '');
   return place ? { place, ...others } : facts;
 }
 
 /** The same for a job that has outlived its step. A refusal does not count: a job meets the system in any state. */
-export function judgeJob(step: OperatorStep, complaint: Complaint): Finding['args'] | null {
+export function judgeJob(step: OperatorStep, complaint: Complaint): FindingFacts | null {
   return complaint.kind === 'refused' ? null : { step: step.id, ...factsOf(step, complaint) };
 }
 
-function factsOf(step: OperatorStep, complaint: Complaint): Finding['args'] {
+function factsOf(step: OperatorStep, complaint: Complaint): FindingFacts {
   return {
     problem: complaint.kind,
     line: lineOf(step.script, complaint),
@@ -50,7 +50,7 @@ function messageOf({ kind, printed }: Complaint): string {
   return kind === 'unknown-option' ? printed.replace(/\n.*/s, '') : printed.trimEnd();
 }
 
-function problemOf(step: OperatorStep, result: ScriptResult, output: string): Finding['args'] | null {
+function problemOf(step: OperatorStep, result: ScriptResult, output: string): FindingFacts | null {
   const wrong = result.complaints.find((complaint) => !isDeclared(step, result, complaint));
   if (wrong !== undefined) return factsOf(step, wrong);
   if (result.code !== step.expectCode) return { problem: result.timedOut ? 'timeout' : 'exit-code' };

@@ -1,5 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Property } from '../../engine/property.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { Monitor } from './monitor.ts';
 import type { RuleSources } from './rule-sources.ts';
@@ -19,7 +20,11 @@ export function alertFires(engine: Engine, monitor: Monitor, sources?: RuleSourc
         const limitUs = firstFiredUs + withinUs;
         const missed = kind === 'scraped' ? atUs < 0 && engine.world.nowUs > limitUs : atUs < 0 || atUs > limitUs;
         if (missed)
-          engine.report(this.id, 'not-in-time', { alert: id, atS: Math.floor(atUs / SECOND), ...sources?.factsOf(id) });
+          engine.report(this.id, 'not-in-time', {
+            alert: id,
+            atS: Math.floor(atUs / SECOND),
+            ...sources?.factsOf(id),
+          } satisfies FindingFacts);
       }
     },
   };
@@ -39,9 +44,9 @@ export function noFalseAlert(run: Judged, monitor: Pick<Monitor, 'records'>): Pr
       for (const { id, labels, firingUs } of records.slice(judged)) {
         if (run.failed) break;
         if (!mustFire.has(id) && alerts?.mayFire.includes(id) !== true) {
-          run.report(this.id, 'not-listed', { alert: id, labels });
+          run.report(this.id, 'not-listed', { alert: id, labels } satisfies FindingFacts);
         } else if (mustFire.has(id) && firingUs < run.nemesis.firstFiredUs) {
-          run.report(this.id, 'before-the-incident', { alert: id, labels });
+          run.report(this.id, 'before-the-incident', { alert: id, labels } satisfies FindingFacts);
         }
       }
       judged = records.length;
@@ -55,7 +60,7 @@ export function alertClears(engine: Engine, monitor: Monitor): Property {
     id: 'INV-ALERT-CLEARS',
     onEvent(event) {
       if (event.kind !== 'alerts-over' || event.cleared) return;
-      engine.report(this.id, 'still-firing', { alerts: monitor.firing().join(' ') });
+      engine.report(this.id, 'still-firing', { alerts: monitor.firing() } satisfies FindingFacts);
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Act } from '../../engine/operations.ts';
 import type { Property, RunEvent } from '../../engine/property.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { GatePlan } from '../../plan/plan.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -54,7 +55,7 @@ export class Gates implements Property {
         act: gate.act,
         about: gate.about,
         dueS: Math.floor(dueUs / SECOND),
-      });
+      } satisfies FindingFacts);
     }
   }
 

@@ -1,5 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Property } from '../../engine/property.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { SECOND } from '../../sim/time.ts';
 
 /** Full redundancy is back, and the operator through with all steps, within the time that the scenario allows. */
@@ -12,7 +13,7 @@ export function recoversInTime(engine: Engine): Property {
       const { lack, afterUs } = event;
       if (lack === null && (mttrUs === 0 || afterUs <= mttrUs)) return;
       const pending = lack?.pending ?? `recovered after ${Math.floor(afterUs / SECOND)} s`;
-      engine.report(this.id, 'not-within-mttr', { pending, mttrS: Math.floor(mttrUs / SECOND) });
+      engine.report(this.id, 'not-within-mttr', { pending, mttrS: Math.floor(mttrUs / SECOND) } satisfies FindingFacts);
     },
   };
 }

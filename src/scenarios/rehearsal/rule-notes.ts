@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import type { Property } from '../../engine/property.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { Monitor } from './monitor.ts';
@@ -18,7 +19,8 @@ export function ruleNotes(engine: Engine, monitor: Monitor, { groups }: RuleSet)
     onEvent() {
       const { findings, world } = engine;
       if (!world.trace.recording || seen === findings.length) return;
-      const ids = findings.slice(seen).flatMap(({ args }) => String(args['alert'] ?? args['alerts'] ?? '').split(' '));
+      const named = findings.slice(seen).map(({ args }) => readFacts(args));
+      const ids = named.flatMap(({ alert, alerts = [] }) => alert?.split(' ') ?? alerts);
       seen = findings.length;
       for (const { id, exprText, expr, forUs } of groups.flatMap(({ rules }) => rules)) {
         if (!ids.includes(id)) continue;

@@ -3,7 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Operations } from '../../engine/operations.ts';
 import type { Property } from '../../engine/property.ts';
-import type { Finding } from '../../plan/result.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { AlertRule, Rule, RuleSet } from '../../platform/alerts/rule.ts';
 import { type History, valueText } from './alert-values.ts';
@@ -28,7 +28,7 @@ export class RuleSources {
   }
 
   /** The facts about an alert that did not do what it should. */
-  factsOf(id: string): Finding['args'] {
+  factsOf(id: string): FindingFacts {
     const rule = this.alerts.find((each) => each.id === id);
     if (rule === undefined) return {};
     const missing = this.missing(rule);

@@ -2,6 +2,7 @@
 
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isOfType } from '../../engine/recorded-events.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { sentenceOf } from '../../programs/linux/steps.ts';
 import { stackLines, stackText } from '../../report/explain/words.ts';
@@ -57,7 +58,7 @@ function ownMoments(run: FailedRun): Moment[] {
     if (host >= plan.cluster.replicaCount && !isBlamed) return [];
     const isSuspect = isBlamed || event.waiters.some(({ isAtLock }) => isAtLock);
     // The waits of healthy nodes say nothing about the one that is stuck.
-    if (!isSuspect && finding.args['on'] !== undefined && finding.args['on'] !== nameOf(host)) return [];
+    if (!isSuspect && (readFacts(finding.args).on ?? nameOf(host)) !== nameOf(host)) return [];
     const details = waitLines(event.waiters);
     // Hosts with one topic share a step, which shows the stacks of only one of them.
     const [weight, topic] = isSuspect ? [12, `waits ${host}`] : [4, details.join()];

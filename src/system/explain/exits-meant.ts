@@ -1,6 +1,7 @@
 /** Which exits of a Linux program a finding is about. The steps end at the first of them, and not at the check. */
 import type { FailedRun } from '../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { messageOf } from '../../plan/messages.ts';
 import { SECOND } from '../../sim/time.ts';
 import { isErrorLine } from './excerpt.ts';
@@ -29,10 +30,11 @@ function lastMessage(life: readonly LifeEvent[]): string {
 export function exitsMeant(run: FailedRun): LifeEvent[] {
   const { site, args, atUs } = run.finding;
   if (!ABOUT_AN_EXIT.test(site)) return [];
-  const named = String(args['on'] ?? args['pending']).split(' ');
+  const { on, pending, exitedUs } = readFacts(args);
+  const named = String(on ?? pending).split(' ');
   const own = eventsOf(run, 'exit', 'restart', 'print').filter(({ host }) => named.includes(run.nameOf(host)));
   const exits = own.filter(({ event }) => event.type === 'exit');
-  const meant = exits.find((exit) => exit.atUs === args['exitedUs']);
+  const meant = exits.find((exit) => exit.atUs === exitedUs);
   if (meant !== undefined) return [meant];
   const latest = own.findLast(({ event }) => event.type !== 'print');
   if (exits.length === 0 || (latest?.event.type === 'restart' && atUs - latest.atUs > STAYS_UP_US)) return [];

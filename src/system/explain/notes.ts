@@ -4,6 +4,7 @@ import { type Anomaly, type Attempt, isOk, writtenValue } from '../../engine/his
 import { attemptLabel, attemptText, conflictOf } from '../../engine/histories/workloads/words.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { type Undone, undoneText } from '../../sim/disk/undone.ts';
@@ -127,7 +128,7 @@ export function contradictionOf(run: FailedRun): OperationEvent[] {
 }
 
 function tagIn({ finding, records }: FailedRun): number {
-  const tag = tagOf(String(finding.args['problem']));
+  const tag = tagOf(String(readFacts(finding.args).problem));
   return records.some(({ kind, a }) => a === tag && kind === RECORD.note) ? tag : 0;
 }
 

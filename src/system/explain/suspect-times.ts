@@ -2,6 +2,7 @@
 
 import type { FailedRun } from '../../engine/narrator.ts';
 import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -19,7 +20,7 @@ export function outageBegin({ finding, records }: FailedRun): number | undefined
   const place = records.findLastIndex(({ event }) => event?.type === 'outcome' && event.isProgress);
   if (place < 0) return undefined;
   const lastUs = records[place]!.atUs;
-  if (finding.atUs - lastUs < Math.max(SECOND, Number(finding.args['waitedUs'] ?? 0) / 2)) return undefined;
+  if (finding.atUs - lastUs < Math.max(SECOND, (readFacts(finding.args).waitedUs ?? 0) / 2)) return undefined;
   const hasTried = records.some(
     ({ event }) => event?.type === 'outcome' && event.callUs >= lastUs && WRITES.test(event.op),
   );
@@ -41,7 +42,7 @@ export function firstDisturbance({ records }: FailedRun): number {
 
 /** The nodes that the finding names, or that gave the contradicting answer. */
 export function namedHosts(run: FailedRun): number[] {
-  const { on, problem } = run.finding.args;
+  const { on, problem } = readFacts(run.finding.args);
   const words = [contradictionOf(run).at(-1)?.node, on, ...pendingWords(run.finding), problem]
     .join(' ')
     .split(/[^\w.-]+/);

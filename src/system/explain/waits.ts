@@ -1,5 +1,6 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isOfType } from '../../engine/recorded-events.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { durationText } from '../../report/duration.ts';
 import { SECOND } from '../../sim/time.ts';
@@ -41,7 +42,7 @@ function ownWaits(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const { records, finding, nameOf } = run;
   return [...Map.groupBy(lines.filter(isAboutWaiting), ({ host }) => host)].flatMap(([host, own]): Moment[] => {
     const name = nameOf(host);
-    const isBlamed = finding.args['on'] === name || pendingWords(finding).includes(name);
+    const isBlamed = readFacts(finding.args).on === name || pendingWords(finding).includes(name);
     const read = (type: 'pending-call' | 'pending-answer') =>
       own.flatMap(({ event, site }) => {
         // Another host is part of the hang only if it has been waiting, too.

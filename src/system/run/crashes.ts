@@ -1,9 +1,9 @@
 import type { Engine } from '../../engine/engine.ts';
 import { excusedLineOf } from '../../plan/excused-line.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
-import type { Finding } from '../../plan/result.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
 import { FROM_FAULTS, LACKS_PEER } from '../../programs/supervisor/boot.ts';
@@ -143,7 +143,7 @@ export class Crashes implements CrashJudge {
 
   /** Returns false if the node counts as a member, so that its end must be reported. */
   excuseByAbsence(end: End): boolean {
-    const onExcused = (): void => this.count(ON_EXCUSED_NODE, String(end.args['error']));
+    const onExcused = (): void => this.count(ON_EXCUSED_NODE, String(end.args.error));
     return this.exits.excuseByAbsence(end, this.absenceOf(end.host), onExcused);
   }
 
@@ -181,7 +181,7 @@ export class Crashes implements CrashJudge {
     return { host, site: `fatal-line: ${pattern.source}`, args: { on, line: error } };
   }
 
-  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args'] = {}): void {
+  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: FindingFacts = {}): void {
     const livedUs = this.engine.world.nowUs - startedUs;
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
     this.checkExit(host, unit, exit, startedUs, origin);
@@ -199,12 +199,12 @@ export class Crashes implements CrashJudge {
     else this.excuse(host, excuse, exit.error);
   }
 
-  private checkExit(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args']): void {
+  private checkExit(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: FindingFacts): void {
     const { world } = this.engine;
     const excuse = this.excuseOfExit(host, unit, exit, startedUs);
     const { code, error, printed, program } = exit;
     const site = `fatal-exit: ${program || unit.image.name}`;
-    const args = {
+    const args: FindingFacts = {
       on: world.machines[host]!.name,
       code,
       error,
@@ -219,7 +219,7 @@ export class Crashes implements CrashJudge {
   }
 
   /** Tells the user where a declaration would have excused an exit. */
-  private hintAt(host: number, { excuse }: Exit, startedUs: Us): Finding['args'] {
+  private hintAt(host: number, { excuse }: Exit, startedUs: Us): FindingFacts {
     const fact =
       excuse === ACCIDENT || this.failOnCrash === 'any' ? '' : this.disturbances.factOfGivingUp(host, startedUs);
     return fact === '' ? {} : { hint: `it came ${fact}; if that is intended, list its message under logLines.givesUp` };

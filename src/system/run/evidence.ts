@@ -3,6 +3,7 @@ import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engi
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
+import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
@@ -68,7 +69,7 @@ export class Evidence {
   }
 
   /** Why a service is not at work. Its latest start may not have failed yet, so the one before counts too, but no older one. */
-  complaintOf(host: number): { printed?: string; formerPrinted?: string } {
+  complaintOf(host: number): FindingFacts {
     const log = this.logs(host);
     const recent = log.slice([...(this.firstLines[host]?.values() ?? [])].at(-2));
     const printed = lastErrorIn(withoutUsage(recent));
@@ -76,9 +77,9 @@ export class Evidence {
     const formerPrinted = lastErrorIn(log);
     return {
       ...this.exits.latestOf(host),
-      ...(printed && { printed }),
+      ...nonEmpty({ printed }),
       ...formerArgs({ printed }, { printed: lastErrorIn(recent) }),
-      ...(formerPrinted && formerPrinted !== printed && { formerPrinted }),
+      ...(formerPrinted !== printed && nonEmpty({ formerPrinted })),
     };
   }
 

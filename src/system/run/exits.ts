@@ -1,15 +1,13 @@
 /** The exits of services with an error code. Those that nothing excuses become findings. */
 
 import type { Engine } from '../../engine/engine.ts';
+import { type FindingFacts, readFacts } from '../../plan/finding-facts.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
 import { messageOf } from '../../plan/messages.ts';
-import type { Finding } from '../../plan/result.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Excuses } from './excuses.ts';
-import { type Crash, PutOffCrashes } from './put-off-crashes.ts';
-
-type Args = Finding['args'];
+import { type Crash, PutOffCrashes, type Reported } from './put-off-crashes.ts';
 
 /** A finding may have only the beginning of a long line. */
 const COMPARED_LENGTH = 100;
@@ -27,7 +25,7 @@ export interface Absence {
 }
 
 /** The end of a program, which no fault explains. */
-export interface End extends Pick<Finding, 'site' | 'args'> {
+export interface End extends Reported {
   readonly host: number;
   /** An orderly exit has no fatal error. An accident is a programming error, which no program has on purpose. */
   readonly manner: 'orderly' | 'fatal' | 'accident';
@@ -35,16 +33,16 @@ export interface End extends Pick<Finding, 'site' | 'args'> {
 
 const kindOf = (line: unknown): string => messageOf(maskedOutput(String(line)));
 
-const kindOfEnd = ({ site, args }: Pick<Finding, 'site' | 'args'>): string =>
-  JSON.stringify([site, args['code'], args['crashStack'], kindOf(args['error']), kindOf(args['linesAround'])]);
+const kindOfEnd = ({ site, args }: Reported): string =>
+  JSON.stringify([site, args.code, args.crashStack, kindOf(args.error), kindOf(args.linesAround?.join('\n'))]);
 
 export class Exits {
   readonly putOff: PutOffCrashes;
   private readonly excuses: Excuses;
   private readonly engine: Engine;
-  private readonly latest = new Map<number, { readonly atUs: Us; readonly args: Args }>();
+  private readonly latest = new Map<number, { readonly atUs: Us; readonly args: FindingFacts }>();
   /** The first of each kind. */
-  private readonly unexplained = new Map<string, Pick<Finding, 'site' | 'args'>>();
+  private readonly unexplained = new Map<string, Reported>();
   /** The hosts and kinds of the ends that an absence has excused. */
   private readonly whileAbsent = new Set<string>();
   /** By stream: a fatal line that no newline has ended. */
@@ -60,11 +58,11 @@ export class Exits {
   }
 
   /** `origin` has the arguments that tell this exit from others, beside its line. */
-  note(host: number, printed: string, origin: Args): void {
+  note(host: number, printed: string, origin: FindingFacts): void {
     this.latest.set(host, { atUs: this.engine.world.nowUs, args: { lastWords: printed, ...origin } });
   }
 
-  addUnexplained(site: string, args: Args): void {
+  addUnexplained(site: string, args: FindingFacts): void {
     this.noteFatal(args);
     const kind = kindOfEnd({ site, args });
     if (!this.unexplained.has(kind)) this.unexplained.set(kind, { site, args });
@@ -81,7 +79,7 @@ export class Exits {
     const { engine, putOff } = this;
     this.noteFatal(crash.args);
     if (!engine.plan.settings?.[SPARES_CRASH]) engine.report('INV-NO-EXCEPTION', crash.site, crash.args);
-    else if (!putOff.add(crash, kindOfEnd({ ...crash, args: { error: crash.args['line'] ?? '', ...crash.args } })))
+    else if (!putOff.add(crash, kindOfEnd({ ...crash, args: { error: `${crash.args.line ?? ''}`, ...crash.args } })))
       putOff.report();
   }
 
@@ -105,10 +103,9 @@ export class Exits {
       // An orderly exit is a usual answer to the request to remove a node.
       const isCertain = wasAsked ? !isNewcomer : isTrue === true || isOrderly;
       const question = absence.wasAskedToJoin ? 'ended because of the attempt to add it' : 'was a member then';
-      const doubt = isCertain ? undefined : `whether ${args['on']} ${question}`;
+      const doubt = isCertain ? undefined : `whether ${args.on} ${question}`;
       const cover = isTrue === false ? undefined : { ...scope, evidence: ON_EXCUSED_NODE, doubt };
-      if (this.excuses.coverOf({ ...scope, finding: `${args['on']} ended with ${args['error']}` }, [cover]))
-        onExcused?.();
+      if (this.excuses.coverOf({ ...scope, finding: `${args.on} ended with ${args.error}` }, [cover])) onExcused?.();
       else this.addUnexplained(site, args);
     };
     if (absence.isJoining || absence.isTrue() !== undefined) decide();
@@ -117,7 +114,7 @@ export class Exits {
   }
 
   /** For a finding about a service that does not come back: how it has ended last. */
-  latestOf(host: number): Args {
+  latestOf(host: number): FindingFacts {
     const { world, subject } = this.engine;
     const { atUs = -Infinity, args = {} } = this.latest.get(host) ?? {};
     return world.nowUs - atUs <= subject.restUsMax ? args : {};
@@ -135,12 +132,13 @@ export class Exits {
     this.putOff.report();
     const told = engine.findings
       .filter(({ property }) => property === 'INV-RECOVERS')
-      .flatMap(({ args }) => [
-        ...(args['lastWords'] === undefined ? [] : [kindOf(args['lastWords'])]),
-        ...(args['printed'] === undefined ? [] : [kindOf(args['printed']).slice(0, COMPARED_LENGTH)]),
+      .map(({ args }) => readFacts(args))
+      .flatMap(({ lastWords, printed }) => [
+        ...(lastWords === undefined ? [] : [kindOf(lastWords)]),
+        ...(printed === undefined ? [] : [kindOf(printed).slice(0, COMPARED_LENGTH)]),
       ]);
     for (const { site, args } of this.unexplained.values()) {
-      const own = kindOf(args['error']);
+      const own = kindOf(args.error);
       if (!told.includes(own) && !told.includes(own.slice(0, COMPARED_LENGTH)))
         engine.report('INV-NO-EXCEPTION', site, args);
     }
@@ -148,7 +146,7 @@ export class Exits {
     return engine.running;
   }
 
-  private noteFatal({ on, error, line = error }: Args): void {
+  private noteFatal({ on, error, line = error }: FindingFacts): void {
     const { machines, trace, nowUs } = this.engine.world;
     const host = machines.findIndex(({ name }) => name === on);
     trace.note(nowUs, host, 'has a fatal error that nothing excuses', {

@@ -26,6 +26,7 @@ import type { Subject } from '../../engine/subject.ts';
 import { partOf } from '../../faults/kind.ts';
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
+import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ChosenState } from '../../sim/disk/journal/chosen-state.ts';
@@ -67,7 +68,7 @@ export interface PhasedSubject extends Subject {
   judging: Promise<void> | undefined;
   withChoices(plan: RunPlan): RunPlan;
   /** For a finding: what the first of these services that is not at work has printed. */
-  complaintOf(hosts: readonly number[]): { printed?: string };
+  complaintOf(hosts: readonly number[]): FindingFacts;
 
   afterBoot?(): void;
   /** Starts a client that has ended. Only systems of programs have several episodes. */
@@ -157,7 +158,7 @@ export class Phases {
     const printed = host !== null && startup.pending() !== '' ? lastErrorIn(evidence.logs(host.id)) : undefined;
     if (!engine.plan.isBaseline) {
       const site = startup.isRestored ? 'not-ready-from-saved-disks' : 'not-ready';
-      engine.report('INV-RECOVERS', site, { pending, ...(printed && { printed }) });
+      engine.report('INV-RECOVERS', site, { pending, ...nonEmpty({ printed }) });
       return;
     }
     const problem = `the system is not ready after ${restUsMax / SECOND} s without faults: ${pending}`;

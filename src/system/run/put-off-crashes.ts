@@ -1,5 +1,6 @@
 /** The crashes that a run goes on through, to see what an accepted one hides. They are reported at its end. */
 import type { Engine } from '../../engine/engine.ts';
+import { type FindingFacts, readFacts } from '../../plan/finding-facts.ts';
 import type { Finding } from '../../plan/result.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Unit } from '../../programs/supervisor/unit.ts';
@@ -11,7 +12,12 @@ const NODE_CRASHES_MAX = 8;
 const ABOUT_PROGRESS = ['INV-RECOVERS', 'INV-QUORUM-SERVES'];
 const ENDLESS_LOOP = 'endless-loop: ';
 
-export interface Crash extends Pick<Finding, 'site' | 'args'> {
+export interface Reported {
+  readonly site: string;
+  readonly args: FindingFacts;
+}
+
+export interface Crash extends Reported {
   readonly host: number;
   /** The pause before the program starts again. */
   readonly restartUs?: Us;
@@ -90,8 +96,9 @@ export class PutOffCrashes {
   private stallOf({ property, site, atUs, args }: Finding): Suspicion | undefined {
     if (!ABOUT_PROGRESS.includes(property) || site.startsWith(ENDLESS_LOOP)) return undefined;
     const { world, subject } = this.engine;
-    const own = world.machine(String(args['on']));
-    const fromUs = atUs - Number(args['waitedUs'] ?? subject.restUsMax);
+    const { on, waitedUs = subject.restUsMax } = readFacts(args);
+    const own = world.machine(String(on));
+    const fromUs = atUs - waitedUs;
     return { finding: `${property} ${site}`, hosts: own === null ? this.nodes : [own.id], fromUs, untilUs: atUs };
   }
 }

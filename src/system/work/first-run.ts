@@ -1,6 +1,7 @@
 /** What the run without faults has shown. Faults are aimed at the work of that run, so its errors concern every later one. */
 
 import type { FirstRun } from '../../engine/first-run.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { isInQuestion, outcomeOf } from '../../plan/outcome.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -64,7 +65,7 @@ export function judgedFirstRun(
 ): FirstRun {
   const [finding] = result.findings;
   const isOfService =
-    Object.hasOwn(definition.services, finding?.args['on'] ?? '') || finding?.site === 'service-stays-down';
+    Object.hasOwn(definition.services, readFacts(finding?.args).on ?? '') || finding?.site === 'service-stays-down';
   const when = finding === undefined ? '' : afterLastRestart(lastRestart);
   const how = finding === undefined ? `has no verdict: ${explanation(result)}` : `failed${when}: ${finding.site}`;
   const ending = result.verdict === 'passed' ? [] : [cut(maskedOutput(`the run ${how}`), LINE_LENGTH_MAX)];

@@ -2,8 +2,8 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import type { System } from '../../engine/system.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan, TrialPlan } from '../../plan/plan.ts';
-import type { Finding } from '../../plan/result.ts';
 import { giveExplanation } from '../../report/explain/given.ts';
 import { runTrial } from './confirm.ts';
 import { RunDriver, RunEnded } from './driver.ts';
@@ -72,10 +72,10 @@ function drive(engine: Engine, driver: RunDriver, trial: TrialPlan, ignored: rea
   if (verdict === null || !isSerious(verdict.grade)) return '';
   const { world } = engine;
   const [site, formerSite] = [siteOf(trial, verdict), formerSiteOf(trial, verdict)];
-  const args: Finding['args'] = { harm: harmOf(trial, verdict), ...(formerSite !== site && { formerSite }) };
+  const args: FindingFacts = { harm: harmOf(trial, verdict), formerSite: formerSite === site ? undefined : formerSite };
   // Naming a statement's tables may ask a server, so this is done whether or not the run is recorded.
   const explanation = explanationOf(trial, verdict, (name) => world.machine(name)?.id ?? -1);
-  driver.note(`the comparison shows that ${args['harm']}`);
+  driver.note(`the comparison shows that ${args.harm}`);
   if (world.trace.recording) giveExplanation(world.trace.records.at(-1)!, explanation);
   engine.report(propertyOf(trial, verdict), site, args);
   return '';

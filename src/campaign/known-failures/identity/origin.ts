@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { kindOfLine, levelOf } from '../../../plan/line-kinds.ts';
-import { listIn } from '../../../plan/losses.ts';
 import { messageOf, saysWhy } from '../../../plan/messages.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { Finding } from '../../../plan/result.ts';
@@ -39,21 +39,21 @@ function shortened(message: string): string {
 }
 
 function lineOf({ property, site, args }: Finding): string {
-  if (property === 'INV-NO-EXCEPTION') return String(args[site.startsWith('fatal-line') ? 'line' : 'error'] ?? '');
+  const { line = '', error = '', printed = '', lastWords } = readFacts(args);
+  if (property === 'INV-NO-EXCEPTION') return site.startsWith('fatal-line') ? String(line) : error;
   if (property !== 'INV-RECOVERS') return '';
-  const printed = String(args['printed'] ?? '');
   // The circumstance has the first words of that line, which may all be the logger's own.
   const isCut = kindOfLine(`${printed} more`) === kindOfLine(printed);
-  return String(args['lastWords'] ?? (isCut ? printed : ''));
+  return lastWords ?? (isCut ? printed : '');
 }
 
 export function originOf(finding: Finding, hostNames: readonly string[]): Origin {
-  const { crashStack, linesAround } = finding.args;
+  const { crashStack = [], linesAround = [] } = readFacts(finding.args);
   const reduced = (line: string): string => shortened(messageOf(line, hostNames));
   return {
     message: reduced(lineOf(finding)),
-    lines: listIn(linesAround).map(reduced).filter(saysWhy),
-    stack: listIn(crashStack),
+    lines: linesAround.map(reduced).filter(saysWhy),
+    stack: crashStack,
   };
 }
 

@@ -4,6 +4,7 @@ import { systemOf } from '../../../engine/systems/known.ts';
 import { faultKind } from '../../../faults/kinds.ts';
 import { FAULT_MARK } from '../../../faults/triggers.ts';
 import { readCircumstance, writeCircumstance } from '../../../plan/circumstance.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { allNamesOf } from '../../../plan/former-finding.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
@@ -24,8 +25,8 @@ export function soughtOf({ property, site, args }: Finding): Sought {
   return {
     property,
     signature: failureSignature(property, site),
-    function: args['function']?.toString(),
-    circumstance: args['circumstance']?.toString(),
+    function: readFacts(args).function,
+    circumstance: readFacts(args).circumstance,
   };
 }
 

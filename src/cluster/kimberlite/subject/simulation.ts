@@ -2,6 +2,7 @@ import type { Engine } from '../../../engine/engine.ts';
 import type { Observer } from '../../../engine/system.ts';
 import type { Budget } from '../../../faults/budget.ts';
 import type { Nemesis } from '../../../faults/nemesis.ts';
+import type { OpenFacts } from '../../../plan/finding-facts.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { EVENT } from '../../../sim/core.ts';
@@ -195,10 +196,10 @@ export abstract class Simulation {
   // ---- What is this system's own ----
 
   /** Enters a finding; the loop ends after the present event unless findings are only recorded. */
-  report(property: string, site: string, args: Readonly<Record<string, number | string>>): void {
-    if (property === 'INV-COMMIT-LE-OP' && this.injectedViolations.has(Number(args['replica'] ?? -1))) {
+  report(property: string, site: string, args: OpenFacts): void {
+    if (property === 'INV-COMMIT-LE-OP' && this.injectedViolations.has(args.replica ?? -1)) {
       // The checker sees what was injected (R15); what must hold is that the replica's own assertion stops it.
-      this.cluster.world.mark('injected-violation-seen', Number(args['replica']));
+      this.cluster.world.mark('injected-violation-seen', args.replica!);
       return;
     }
     this.engine.report(property, site, args);

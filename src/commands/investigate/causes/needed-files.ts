@@ -1,5 +1,6 @@
 /** A power loss takes many writes that nobody misses, such as those of a debug log. Further runs show which ones a failure needs. */
 
+import { nonEmpty, writeFacts } from '../../../plan/finding-facts.ts';
 import { causesOf, listIn, SPARES, sparing } from '../../../plan/losses.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { findingAtCheck } from '../../../plan/same-failure.ts';
@@ -45,11 +46,8 @@ export async function withNeededFiles(failed: Failed, finding: Finding, run: Run
   };
   const files = (await fewest(await enough(lost, spare), spare)).filter((file) => lost.includes(file));
   const needs = files.length === 0 ? causes.hits : files.flatMap((file) => causes.files[file]!);
-  const { needs: _guessed, ...args } = finding.args;
-  return {
-    ...finding,
-    args: { ...args, files: files.join('\n'), ...(needs.length > 0 && { needs: needs.join('\n') }) },
-  };
+  const unguessed = writeFacts({ needs: undefined }, finding.args);
+  return { ...finding, args: writeFacts({ files, ...nonEmpty({ needs }) }, unguessed) };
 }
 
 type Spare = (files: readonly string[]) => Promise<{ hasPassed: boolean; findings: readonly Finding[] }>;

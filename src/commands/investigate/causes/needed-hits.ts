@@ -2,7 +2,8 @@
 
 import { withOnly } from '../../../faults/dropping.ts';
 import { isAtSite, pointsOf } from '../../../plan/crash-points.ts';
-import { hasNeeds, listIn } from '../../../plan/losses.ts';
+import { readFacts, writeFacts } from '../../../plan/finding-facts.ts';
+import { hasNeeds } from '../../../plan/losses.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { findingAtCheck } from '../../../plan/same-failure.ts';
@@ -15,8 +16,8 @@ const HIT = /^(?:a crash|an error) at the (.*)/;
  * It never drops only some, because that would silently widen an accepted entry.
  */
 export async function withoutNeedlessHits(failed: RunResult, finding: Finding, run: Run): Promise<Finding> {
-  const { needs, ...args } = finding.args;
-  const places = listIn(needs).flatMap((need) => HIT.exec(need)?.[1] ?? []);
+  const { needs = [] } = readFacts(finding.args);
+  const places = needs.flatMap((need) => HIT.exec(need)?.[1] ?? []);
   if (!hasNeeds(finding.property) || places.length === 0) return finding;
   const { plan } = failed;
   const { sites } = pointsOf(failed);
@@ -26,5 +27,7 @@ export async function withoutNeedlessHits(failed: RunResult, finding: Finding, r
   const faults = plan.faults.filter((fault) => !isNamed(fault));
   if (faults.length === plan.faults.length) return finding;
   const control = await resultOf(withOnly(plan, faults), run);
-  return control && findingAtCheck(control, finding) ? { ...finding, args } : finding;
+  return control && findingAtCheck(control, finding)
+    ? { ...finding, args: writeFacts({ needs: undefined }, finding.args) }
+    : finding;
 }

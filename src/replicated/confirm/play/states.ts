@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Engine } from '../../../engine/engine.ts';
 import type { Attempt } from '../../../engine/histories/workloads/attempt.ts';
-import type { Finding } from '../../../plan/result.ts';
+import type { FindingFacts } from '../../../plan/finding-facts.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { type NodeState, READY, type StatusRequest } from '../../../system/definition/cluster.ts';
 import type { World } from '../../../system/definition/definition.ts';
@@ -50,7 +50,7 @@ export class States {
       definition,
       false,
     );
-    const report = (_: string, site: string, { hint: _hint, ...args }: Finding['args']): void =>
+    const report = (_: string, site: string, { hint: _hint, ...args }: FindingFacts): void =>
       notes.fail(
         site,
         Object.entries(args)

@@ -1,6 +1,7 @@
 /** The chains of answers that contradict each other, and of replicas that differ. */
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { durationText } from '../../../report/duration.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
@@ -106,7 +107,7 @@ function ofLoss(scene: Scene, fate: Part, sinceUs: number, end: Link): Chain {
   const elections = electionsUntil(scene, sinceUs, end.atUs);
   const hasReason = fate.facts.length > 1;
   return {
-    symptom: site === 'lost' ? `An acknowledged write was lost: ${args['problem']}` : undefined,
+    symptom: site === 'lost' ? `An acknowledged write was lost: ${readFacts(args).problem}` : undefined,
     facts: [...fate.facts, ...(hasReason ? [] : elections.facts)],
     links: [...fate.links, ...(hasReason ? [] : markedCalls(scene, scene.nodes, RANK.context)), ...elections.links],
     end,

@@ -3,6 +3,7 @@
  * in that entry, so a run that shows no place and no words of a node gets none.
  */
 import { type Cause, type Chain, RANK } from '../../../engine/chain.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { hasLevel, levelOf } from '../../../plan/line-kinds.ts';
 import { listIn } from '../../../plan/losses.ts';
 import { messageOf, saysWhy } from '../../../plan/messages.ts';
@@ -95,8 +96,8 @@ function beginningOf(scene: Scene, chain: Chain): Cause | undefined {
 }
 
 export function causeOf(scene: Scene, chain: Chain): Cause | undefined {
-  const { crashStack, at, crashLine = at, lastWords, error, line } = scene.run.finding.args;
-  const stack = [...listIn(crashLine), ...listIn(crashStack)].join(' < ');
+  const { crashStack = [], at, crashLine = at, lastWords, error, line } = readFacts(scene.run.finding.args);
+  const stack = [...listIn(crashLine), ...crashStack].join(' < ');
   const said = reduced(scene, String(lastWords ?? error ?? line ?? ''));
   const beginning = beginningOf(scene, chain);
   const hasEnd = stack !== '' || saysWhy(said);

@@ -3,8 +3,8 @@
 import { posix } from 'node:path';
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import type { Placed } from '../../../engine/recorded-events.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { levelOf } from '../../../plan/line-kinds.ts';
-import { listIn } from '../../../plan/losses.ts';
 import { bareName } from '../../../plan/site-words.ts';
 import { durationText } from '../../../report/duration.ts';
 import { countText, cut } from '../../../report/explain/words.ts';
@@ -121,17 +121,17 @@ function removalFacts(scene: Scene, { host, startedUs, toUs }: Exit): string[] {
   ];
 }
 
-function callerFacts(what: string, stack: string | number | undefined, isWhole = false): string[] {
-  const callers = listIn(stack).filter((name) => isWhole || !REPORTS.test(name));
+function callerFacts(what: string, stack: readonly string[] = [], isWhole = false): string[] {
+  const callers = stack.filter((name) => isWhole || !REPORTS.test(name));
   return callers.length > 0 ? [`${what} in ${callers.slice(0, CALLERS_SHOWN).map(bareName).join(' < ')}.`] : [];
 }
 
 function exitOf(scene: Scene, first: Placed<unknown> | undefined): Exit | undefined {
   const { property, args, atUs } = scene.run.finding;
-  const host = first?.host ?? (property === 'INV-NO-EXCEPTION' ? scene.hostOf(args['on']) : undefined);
+  const { on, lastWords, error, line, printed, exitedUs } = readFacts(args);
+  const host = first?.host ?? (property === 'INV-NO-EXCEPTION' ? scene.hostOf(on) : undefined);
   if (host === undefined) return undefined;
-  const { lastWords, error, line, printed, exitedUs } = args;
-  const toUs = first?.atUs ?? Number(exitedUs ?? atUs);
+  const toUs = first?.atUs ?? exitedUs ?? atUs;
   const words = messageIn(
     String(lastWords ?? error ?? line ?? printed ?? scene.on(host, 0, toUs, 'print').at(-1)?.event.line ?? ''),
   );
@@ -154,7 +154,7 @@ export function ofExit(scene: Scene): Chain | undefined {
   const exit = exitOf(scene, first);
   if (exit === undefined) return undefined;
   const { host, startedUs, toUs, words, isLocal } = exit;
-  const { crashStack, reporterStack, at } = scene.run.finding.args;
+  const { crashStack, reporterStack, at } = readFacts(scene.run.finding.args);
   const opened = scene.on(host, startedUs, toUs, 'lookup').map(({ event }) => event.path);
   const named = filesNamed(opened, [words]);
   const paths = named.length > 0 ? named : opened.slice(-FILES_SHOWN);
@@ -176,7 +176,7 @@ export function ofExit(scene: Scene): Chain | undefined {
     : [];
   const details = [
     ...(first ? [callLink(scene, first, RANK.aside).text] : []),
-    ...(crashStack ? [`in ${listIn(reporterStack ?? crashStack).join(', from ')}`] : []),
+    ...(crashStack?.length ? [`in ${(reporterStack ?? crashStack).join(', from ')}`] : []),
     ...later
       .slice(-1)
       .map(({ atUs }) => `${countText(later.length, 'such exit')} followed, until ${secondsText(atUs)}`),

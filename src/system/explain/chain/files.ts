@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { type EventOf, isOfType, type Placed } from '../../../engine/recorded-events.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { bareName } from '../../../plan/site-words.ts';
 import { undoneText } from '../../../sim/disk/undone.ts';
 import { lossesOf } from '../losses.ts';
@@ -106,7 +107,7 @@ export function withLosses(scene: Scene, chain: Chain): Chain {
   const { firstWrong, links, end } = chain;
   const { property, args } = scene.run.finding;
   const restarted = firstWrong && AFTER_RESTART.includes(firstWrong.kind) ? firstWrong : undefined;
-  const wrong = restarted ?? (property === 'INV-ALWAYS' ? { node: args['on'], atUs: end.atUs } : undefined);
+  const wrong = restarted ?? (property === 'INV-ALWAYS' ? { node: readFacts(args).on, atUs: end.atUs } : undefined);
   const host = scene.hostOf(wrong?.node) ?? -1;
   // Only the last stop can have brought about the state of the present process.
   const stoppedUs = scene.on(host, 0, wrong?.atUs ?? 0, 'stop').at(-1)?.atUs ?? Infinity;

@@ -2,6 +2,7 @@
 
 import { type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { countText, stackText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import type { DurableCopy, OperationEvent } from '../../../sim/events.ts';
@@ -33,7 +34,7 @@ interface Life {
 
 /** Of the last acknowledged write that a later operation contradicts. One that the finding names is preferred. */
 export function lifeIn(scene: Scene): Life | undefined {
-  const named: readonly string[] = String(scene.run.finding.args['problem']).match(/\bv\d{3,}\b/g) ?? [];
+  const named: readonly string[] = String(readFacts(scene.run.finding.args).problem).match(/\bv\d{3,}\b/g) ?? [];
   const earlier = contradictionOf(scene.run).slice(0, -1);
   const written = earlier.flatMap(({ isWrite, value }) => (isWrite && value) || []);
   const value = written.findLast((each) => named.includes(each)) ?? written.at(-1) ?? named[0];

@@ -1,6 +1,7 @@
 /** The changes of the nodes' lists of voters. Each list is compared only with the one before it of the same node. */
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { READY } from '../../definition/cluster.ts';
 import { changesMembers, inOnlyOne } from '../../definition/hosts.ts';
 import { answerLink } from './calls.ts';
@@ -51,7 +52,7 @@ function actionsOn(
 
 /** Each action on a disputed node counts, whatever it is called and however it has ended. */
 function withDispute(scene: Scene, chain: Chain, changes: readonly Change[]): Chain {
-  const names = String(scene.run.finding.args['disputed']).split(', ');
+  const names = readFacts(scene.run.finding.args).disputed ?? [];
   const concerned = changes.filter(({ moved }) => moved.some((name) => names.includes(name)));
   const lastOfEach = [...new Map(concerned.map((each) => [each.state.host, each])).values()];
   const answers = scene.all('outcome').filter(({ event }) => event.op === 'action' && names.includes(event.node ?? ''));

@@ -1,5 +1,6 @@
 /** The errors that clients got from nodes which do not serve. They often name the cause. */
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { answerLink, errorIn } from './calls.ts';
 import type { Scene } from './scene.ts';
 
@@ -15,7 +16,7 @@ export function refusalLinks(scene: Scene, { end }: Chain): Link[] {
   const isOutage = property === 'INV-QUORUM-SERVES' || OF_CLUSTER.test(site);
   if (!isOutage && !OF_NODES.test(site)) return [];
   const isMeant = (op: string, node: string | undefined): boolean =>
-    op !== 'action' && (site === 'no-final-read' ? READS.test(op) : node === (args['on'] ?? node));
+    op !== 'action' && (site === 'no-final-read' ? READS.test(op) : node === (readFacts(args).on ?? node));
   const asked = scene.all('outcome').filter(({ atUs, event }) => atUs <= end.atUs && isMeant(event.op, event.node));
   const last = [...new Map(asked.map((each) => [`${each.event.node} ${each.event.op}`, each])).values()];
   const failed = last

@@ -2,6 +2,7 @@
 
 import { type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { termText } from '../../definition/terms.ts';
@@ -73,7 +74,7 @@ function advanceOf(scene: Scene, { election, received }: Tail, toUs: number): Li
  */
 function storyOf(scene: Scene, tail: Tail, fromUs: number, toUs: number): Part | undefined {
   const { election, values, received } = tail;
-  const quoted: readonly string[] = String(scene.run.finding.args['problem']).match(/\w+/g) ?? [];
+  const quoted: readonly string[] = String(readFacts(scene.run.finding.args).problem).match(/\w+/g) ?? [];
   const kept = values.find(([value, writes]) => quoted.includes(value) || writes.slice(1).some(isOfSnapshot));
   const [value, [first, ...later]] = kept ?? values[0]!;
   const [again, advance] = [later.find(isOfSnapshot), advanceOf(scene, tail, toUs)];

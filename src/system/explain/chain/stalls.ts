@@ -1,6 +1,7 @@
 /** The chains of a cluster that acknowledges no writes, and of a node that stays behind. */
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { levelOf } from '../../../plan/line-kinds.ts';
 import { durationText } from '../../../report/duration.ts';
 import { countText } from '../../../report/explain/words.ts';
@@ -108,7 +109,7 @@ const leaderAtEnd = (scene: Scene): number | undefined =>
 /** A node that does not apply its entries has committed as many as the one that it is compared with. */
 function laggingHost(scene: Scene, commitOf: (host: number) => number): number | undefined {
   const { site, args } = scene.run.finding;
-  if (site === READY.applied) return scene.hostOf(args['on']);
+  if (site === READY.applied) return scene.hostOf(readFacts(args).on);
   return namedHosts(scene.run).sort((one, other) => commitOf(one) - commitOf(other))[0];
 }
 
@@ -226,7 +227,7 @@ export function ofOtherCheck(scene: Scene): Chain {
   const { run, nodes } = scene;
   const refused = firstRefusedWrite(run);
   const toUs = refused?.atUs ?? run.finding.atUs;
-  const sinceUs = suspectFromUs(run) ?? toUs - Number(run.finding.args['waitedUs'] ?? RETRY_US);
+  const sinceUs = suspectFromUs(run) ?? toUs - (readFacts(run.finding.args).waitedUs ?? RETRY_US);
   const { facts, links } = electionsUntil(scene, sinceUs, toUs);
   const first = refused && callLink(scene, refused, RANK.symptom);
   return {

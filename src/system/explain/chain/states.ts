@@ -1,6 +1,7 @@
 /** The chain of states that cannot be right, such as two leaders in one term. */
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { neededFilesOf } from '../../../plan/losses.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
@@ -39,7 +40,7 @@ function beforeRestart(scene: Scene, host: number, fromUs: number, toUs: number)
 }
 
 function ofTwoLeaders(scene: Scene): Chain | undefined {
-  const { term, ballot } = scene.run.finding.args;
+  const { term, ballot } = readFacts(scene.run.finding.args);
   const both = scene
     .all('election')
     .filter(({ event }) => (ballot === undefined ? event.term === term : event.ballot === ballot))
@@ -95,7 +96,7 @@ export function lossesBehind(scene: Scene, host: number): Link[] {
 
 export function ofWrongState(scene: Scene): Chain | undefined {
   const { site, args, atUs } = scene.run.finding;
-  const host = scene.hostOf(args['on']);
+  const host = scene.hostOf(readFacts(args).on);
   if (site === READY.oneLeader) return ofTwoLeaders(scene);
   const [before, now] = scene
     .on(host ?? -1, 0, atUs, 'state')

@@ -1,5 +1,6 @@
 /** Asks of any failure when a node first differed from the others, and what it did just then. */
 import { type Chain, type Link, RANK } from '../../../../engine/chain.ts';
+import { readFacts } from '../../../../plan/finding-facts.ts';
 import { masked } from '../../../../plan/secrets/masking.ts';
 import { inFunction } from '../../../../plan/site-words.ts';
 import { cut } from '../../../../report/explain/words.ts';
@@ -92,11 +93,12 @@ export function withFirstWrong(scene: Scene, chain: Chain): Chain {
 /** The chain of unequal digests has only its end. The rest is the question above. */
 export function ofDigests(scene: Scene): Chain | undefined {
   const { site, args, atUs } = scene.run.finding;
-  const host = scene.hostOf(args['on']);
+  const { on, position, other } = readFacts(args);
+  const host = scene.hostOf(on);
   const report = scene.on(host ?? -1, atUs, atUs, 'digest').at(-1);
   if (site !== READY.digest || report === undefined) return undefined;
-  const text = `has another digest up to ${args['position']} than ${args['other']} had`;
+  const text = `has another digest up to ${position} than ${other} had`;
   const end = scene.linkOf(report, text, RANK.evidence);
   const sinceUs = firstDifference(scene)?.agreed?.atUs ?? 0;
-  return { facts: [], links: [], end, sinceUs, hosts: [report.host, scene.hostOf(args['other'])!] };
+  return { facts: [], links: [], end, sinceUs, hosts: [report.host, scene.hostOf(other)!] };
 }
