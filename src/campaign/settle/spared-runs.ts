@@ -5,7 +5,8 @@
  * last faults, and one that has broken an accepted invariant. What else fails then is another bug.
  */
 import type { RunFeedback } from '../../engine/deriver.ts';
-import { findSystem } from '../../engine/systems/known.ts';
+import { findSystem, systemOf } from '../../engine/systems/known.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import {
   hasNeeds,
   INVARIANT,
@@ -23,9 +24,18 @@ import type { Waiver } from '../known-failures/waivers.ts';
 export const SPARED = 'spared';
 const CRASH = 'INV-NO-EXCEPTION';
 
-/** Without a workload, the user's own checks would take the crash for a failure of its own. */
-function goingOn(plan: RunPlan): RunPlan | undefined {
-  if (plan.settings?.[SPARES_CRASH] || !findSystem(plan.system)?.hasWorkload) return undefined;
+/** The built-in models cannot go on behind a failure. */
+const hasSetting = (plan: RunPlan, name: string): boolean => findSystem(plan.system)?.settings?.[name] !== undefined;
+
+/** Without a workload, the user's checks rest on the work of the clients. They would only find that a crashed one has left it undone. */
+function endsTheWork(plan: RunPlan, findings: readonly Finding[]): boolean {
+  const system = systemOf(plan.system);
+  const clients = system.hosts(plan).flatMap(({ name, role }) => (role === 'client' ? name : []));
+  return !system.hasWorkload && findings.some(({ args }) => clients.includes(readFacts(args).on ?? ''));
+}
+
+function goingOn(plan: RunPlan, findings: readonly Finding[]): RunPlan | undefined {
+  if (plan.settings?.[SPARES_CRASH] || !hasSetting(plan, SPARES_CRASH) || endsTheWork(plan, findings)) return undefined;
   return { ...plan, settings: { ...plan.settings, [SPARES_CRASH]: 1 } };
 }
 
@@ -34,7 +44,7 @@ function behindInvariants(plan: RunPlan, findings: readonly Finding[]): RunPlan 
   const all = new Set([...passed, ...findings.flatMap(({ property, site }) => (property === INVARIANT ? site : []))]);
   // A name of several lines cannot be listed, and would be asked for again and again.
   const names = [...all].filter((name) => !name.includes('\n'));
-  if (names.length === passed.length || !findSystem(plan.system)?.hasWorkload) return undefined;
+  if (names.length === passed.length || !hasSetting(plan, SPARES_INVARIANTS)) return undefined;
   return sparing(plan, names, SPARES_INVARIANTS);
 }
 
@@ -54,7 +64,7 @@ export function sparedPlan(
   const properties = new Set([property, ...findings.map((each) => each.property)]);
   const isCutShort = !countsAsTried({ facts, isAccepted });
   const behind =
-    (isCutShort && property === CRASH ? goingOn(planOf()) : undefined) ??
+    (isCutShort && property === CRASH ? goingOn(planOf(), findings) : undefined) ??
     (isCutShort && properties.has(INVARIANT) ? behindInvariants(planOf(), findings) : undefined);
   if (behind !== undefined) return behind;
   // Another bug may break the same invariant in a run that has lost these files too.

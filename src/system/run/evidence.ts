@@ -52,7 +52,7 @@ export class Evidence {
   constructor(engine: Engine) {
     this.engine = engine;
     this.excuses = new Excuses(engine);
-    this.exits = new Exits(engine, this.excuses);
+    this.exits = new Exits(engine, this.excuses, this.exposure);
     engine.lastLines = () => this.lastLines();
   }
 

@@ -8,6 +8,7 @@ import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Excuses } from './excuses.ts';
 import { type Crash, PutOffCrashes, type Reported } from './put-off-crashes.ts';
+import type { Exposure } from './exposure.ts';
 
 /** A finding may have only the beginning of a long line. */
 const COMPARED_LENGTH = 100;
@@ -50,10 +51,10 @@ export class Exits {
   /** The decisions that wait until the run has learned what it can about an absence. */
   private readonly deferred: (() => void)[] = [];
 
-  constructor(engine: Engine, excuses: Excuses) {
+  constructor(engine: Engine, excuses: Excuses, exposure: Exposure) {
     this.engine = engine;
     this.excuses = excuses;
-    this.putOff = new PutOffCrashes(engine, excuses);
+    this.putOff = new PutOffCrashes(engine, excuses, exposure);
     engine.lastChecks.push(() => this.report());
   }
 

@@ -39,6 +39,11 @@ export class Exposure {
     };
   }
 
+  /** A crash that the run goes on through is reported by itself, so it counts as a fault for the requests that it breaks. */
+  noteCrash(host: number, atUs: Us, restartUs: Us): void {
+    this.hits.push({ hosts: [host], startUs: atUs, endUs: atUs + restartUs + AFTERMATH_US });
+  }
+
   /** Remembers when an operation of the history took place. */
   note(operation: object, span: Span): void {
     this.spans.set(operation, span);

@@ -6,6 +6,7 @@ import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Cover, Excuses, Suspicion } from './excuses.ts';
+import type { Exposure } from './exposure.ts';
 
 /** A node that has crashed so often may never get further. */
 const NODE_CRASHES_MAX = 8;
@@ -43,9 +44,11 @@ export class PutOffCrashes {
   nodes: readonly number[] = [];
   private readonly engine: Engine;
   private readonly excuses: Excuses;
+  private readonly exposure: Exposure;
   private readonly crashes: PutOff[] = [];
 
-  constructor(engine: Engine, excuses: Excuses) {
+  constructor(engine: Engine, excuses: Excuses, exposure: Exposure) {
+    this.exposure = exposure;
     this.engine = engine;
     this.excuses = excuses;
   }
@@ -57,6 +60,7 @@ export class PutOffCrashes {
 
   /** Crashes of one `kind` are the same failure. Returns whether the run can go on. */
   add(crash: Crash, kind: string): boolean {
+    this.exposure.noteCrash(crash.host, this.engine.world.nowUs, crash.restartUs ?? 0);
     const isRepeated = this.crashes.some((each) => each.host === crash.host && each.kind === kind);
     if (!isRepeated || this.nodes.includes(crash.host))
       this.crashes.push({ ...crash, kind, atUs: this.engine.world.nowUs, explained: [] });
