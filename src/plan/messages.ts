@@ -27,6 +27,16 @@ export function messageOf(line: string, hostNames: readonly string[] = []): stri
     .trim();
 }
 
+/** Keeps less than {@link messageOf}: `#` also replaces what is in quotes, and printed objects and lists are cut off. */
+export function withoutValues(error: string): string {
+  return error
+    .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
+    .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
+    .replace(/[\w.@-]*\d[\w.@-]*/g, '#')
+    .replace(/#(?:[\s,]+#)+/g, '#')
+    .replace(/\s+/g, ' ');
+}
+
 /** Whether a message says more than that a program has stopped. */
 export function saysWhy(message: string): boolean {
   return message.match(/[A-Za-z]+/g)?.some((word) => !COMMONPLACE.test(word)) === true;

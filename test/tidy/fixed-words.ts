@@ -21,6 +21,7 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
     'Permission denied',
   ]],
   [/system\/explain\/(excerpt|printed-words)/, ['could not', 'too long', 'fatal error:', 'not defined', 'is now']],
+  [/secrets\/printed-source/, ['evaluated to a falsy value:']],
   [/supervisor\/assertions/, ['Go application under test compiled with CGO enabled']],
   [/web\/init\/(complaints|repairs\/start|sender|symptoms|values|variables)/, [
     'cannot be', 'not found', 'does not exist', '" does not exist', '" does not', ' not allowed', 'is not allowed', 'one of',

@@ -8,6 +8,7 @@ import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { formerFinding } from '../../plan/former-finding.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
+import { withoutValues } from '../../plan/messages.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
@@ -306,12 +307,7 @@ function detailOf({ property, site, args }: Finding): string {
   const { error, pending } = readFacts(args);
   const said = isGeneral ? error : property === 'INV-RECOVERS' ? pending : undefined;
   // A secret counts as an id.
-  return withPlainMasks(said ?? '')
-    .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
-    .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
-    .replace(/[\w.@-]*\d[\w.@-]*/g, '#')
-    .replace(/#(?:[\s,]+#)+/g, '#')
-    .replace(/\s+/g, ' ')
+  return withoutValues(withPlainMasks(said ?? ''))
     .slice(0, TEXT_MAX)
     .trim();
 }

@@ -2,8 +2,10 @@
  * Finds the text of files, variables and arguments in what programs send, write and print. It compares characters, so it
  * does not matter what a value looks like or of which pieces it consists.
  */
+import { withoutValues } from '../messages.ts';
 import { isHarmless, LEFT_OUT, VALUE_LENGTH_MIN } from './harmless.ts';
 import { labelOf, MASK, masked, maskedData, withChangedTexts } from './masking.ts';
+import { FALSY_EXPRESSION, sourceAtEndOf } from './printed-source.ts';
 import { isScript } from './settings.ts';
 import { digestOf } from './source-lines.ts';
 import { hasHarmlessValue, statementsIn } from './statements.ts';
@@ -14,6 +16,8 @@ const TEXT_LENGTH_MIN = 16;
 const INNER_LENGTH_MIN = 10;
 /** Logs are prose, which has shorter values by chance. */
 const PRINTED_LENGTH_MIN = 12;
+/** The `detail` of an accepted failure has 120 characters, of which Node's own words about an assertion take 75. */
+const EXPRESSION_LENGTH_KEPT = 45;
 
 /** Programs change the spaces, quotes and commas of what they pass on. */
 const GAP = /\\[nrt]|[\s"'\\,]/g;
@@ -42,6 +46,8 @@ interface Known {
   readonly pieces: Set<string>;
   /** The whole values of settings, by their first letters. */
   readonly values: Map<string, { readonly mask: string; readonly text: string; readonly letters: string }[]>;
+  /** The lines of source that runtimes have quoted. */
+  readonly source: Set<string>;
 }
 
 const nothingKnown = (): Known => ({
@@ -49,6 +55,7 @@ const nothingKnown = (): Known => ({
   seen: new Set(),
   pieces: new Set(),
   values: new Map(),
+  source: new Set(),
 });
 
 /** A config may have loaded another copy of firedrill than the command did. */
@@ -67,6 +74,11 @@ export function declareQuotable(path: string, text: string): void {
 /** For the value of a variable or an argument. */
 export function declareValue(name: string, value: string): void {
   if (!isHarmless(value, name)) addPieces(value, VALUE_LENGTH_MIN);
+}
+
+/** For a log that has just got another line. */
+export function declarePrinted(log: readonly string[]): void {
+  for (const quote of sourceAtEndOf(log)) if (quote.length >= PRINTED_LENGTH_MIN) known.source.add(quote);
 }
 
 function addPieces(text: string, length: number): void {
@@ -193,11 +205,26 @@ function withoutSettings(text: string): string {
   return result + text.slice(from);
 }
 
+/** The mask depends only on what an accepted failure of 0.5.0 has kept of the expression, so that one gets the same mask. */
+export const withoutExpression = (text: string): string =>
+  text.replace(
+    FALSY_EXPRESSION,
+    (_, head: string, expression: string) =>
+      head + maskOf('source', withoutValues(expression).slice(0, EXPRESSION_LENGTH_KEPT)),
+  );
+
+function withoutSource(text: string): string {
+  let rest = withoutExpression(text);
+  for (const quote of known.source) if (rest.includes(quote)) rest = rest.replaceAll(quote, maskOf('source', quote));
+  return rest;
+}
+
 /** For what a program has printed or answered. Many servers log their settings, and errors quote the one that they reject. */
-export const maskedOutput = (text: string): string =>
-  allValues().size === 0 || text.length < PRINTED_LENGTH_MIN
-    ? masked(text)
-    : besideMasks(masked(text), withoutSettings);
+export function maskedOutput(text: string): string {
+  if (text.length < PRINTED_LENGTH_MIN) return masked(text);
+  const safe = masked(withoutSource(text));
+  return allValues().size === 0 ? safe : besideMasks(safe, withoutSettings);
+}
 
 /** Failures, faults and files are found again by these fields, also under their former names. A setting may be a part of such a name. */
 const NAMING_FIELD =
@@ -205,8 +232,7 @@ const NAMING_FIELD =
 
 /** For all that is said about a run. A program's words can reach any of it through an answer, an error or a state. */
 export function maskedOutputs<Value>(value: Value): Value {
-  const safe = maskedData(value);
-  return allValues().size === 0 ? safe : withChangedTexts(safe, maskedOutput, (_, key) => NAMING_FIELD.test(key));
+  return maskedData(withChangedTexts(value, maskedOutput, (_, key) => NAMING_FIELD.test(key)));
 }
 
 /** The fields of events that have a program's own words. Explanations compare the others with each other. */

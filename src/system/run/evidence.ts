@@ -7,7 +7,7 @@ import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { declarePrinted, maskedOutput } from '../../plan/secrets/quotes.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { withoutUsage } from '../../programs/linux/usage-text.ts';
 import { cut } from '../../report/explain/words.ts';
@@ -58,6 +58,7 @@ export class Evidence {
 
   print(host: number, line: string, starts = 0): void {
     const count = (this.lines[host] ??= []).push(line);
+    declarePrinted(this.lines[host]);
     const firstLines = (this.firstLines[host] ??= new Map());
     if (!firstLines.has(starts)) firstLines.set(starts, count - 1);
     sightingsOf(this.engine)?.line(host, line);

@@ -4,7 +4,7 @@ import { readPrinted } from '../../../plan/circumstance.ts';
 import { kindOfLine, WORDS_MAX } from '../../../plan/line-kinds.ts';
 import { messageOf } from '../../../plan/messages.ts';
 import { knownSecrets, MASK, masked, withPlainMasks } from '../../../plan/secrets/masking.ts';
-import { knownSettings } from '../../../plan/secrets/quotes.ts';
+import { knownSettings, withoutExpression } from '../../../plan/secrets/quotes.ts';
 
 type Replacement = readonly [words: string, standIn: string];
 
@@ -21,6 +21,7 @@ function replacements(reduce: (text: string) => string): Replacement[] {
 export function isSameMessage(stored: string, found: string | undefined): boolean {
   if (found === undefined) return false;
   if (stored === found || masked(stored).replace(MASK, '#') === found) return true;
+  if (withPlainMasks(withoutExpression(stored)) === found) return true;
   // The word before it keeps a `#` at the beginning of the secret.
   const reduced = replacements((text) => messageOf(`is ${text}`).slice('is '.length));
   const remains = reduced.filter(([words]) => words !== '#' && stored.includes(words));
