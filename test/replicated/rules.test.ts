@@ -161,6 +161,15 @@ describe.each(Object.entries(CASES))('%s', (name, { breaks, keeps }) => {
   });
 });
 
+it('a leader that was elected after its restart decides anew what it commits', () => {
+  const restart: Step[] = [
+    ['a', leader(1, '11', 2)],
+    ['a', 'dies'],
+    ['a', follower(1, '11')],
+  ];
+  expect(broken([...restart, ['a', leader(2, '112')], ['a', leader(2, '112', 2)]])).toEqual([READY.ownTerm]);
+});
+
 it('each rule on logs and votes has its case', () => {
   const older = [READY.bounded, READY.commit_number, READY.term, READY.oneLeader, READY.digest];
   expect([...Object.keys(CASES), ...older].sort()).toEqual(STATE_RULES.map(({ name }) => name).sort());

@@ -6,14 +6,15 @@ import { type Breach, type Context, isMajority, ledTerm, type Report } from './r
 export class RaftCommits {
   /** By term and peer: the highest match. A leader may reset a match, or drop it in the step that removes the peer. */
   private readonly matches = new Map<number, Map<string, number>>();
-  /** By node. A process may read its commit number from its disk, which is no decision. */
+  /** By process, and by node and term. A leader that restarts within its term may read its commit number from its disk. */
   private readonly highestCommits = new Map<string, number>();
 
   *take(report: Report, { before }: Context): Generator<Breach> {
     const { node, log, state } = report;
     const { commit_number: index = 0 } = state;
-    const highest = this.highestCommits.get(node) ?? 0;
-    this.highestCommits.set(node, Math.max(highest, index));
+    const keys = [`${node} life ${report.life}`, `${node} term ${state.term}`];
+    const highest = Math.max(...keys.map((key) => this.highestCommits.get(key) ?? 0));
+    for (const key of keys) this.highestCommits.set(key, Math.max(this.highestCommits.get(key) ?? 0, index));
     const term = ledTerm(report);
     if (term === undefined) return;
     const matches = this.matches.get(term) ?? new Map<string, number>();
