@@ -11,6 +11,7 @@
  *
  * The three that compare stored keys are beside those keys: in src/campaign/reduce/retest/sought.ts,
  * src/commands/investigate/same-listing.ts and src/campaign/known-failures/waivers.ts.
+ * A real run must meet all of these that need no further runs (src/replicated/confirm/expected.ts).
  */
 
 import { readCircumstance } from './circumstance.ts';
@@ -51,7 +52,7 @@ export function mainFinding(system: WithMutants, { plan, findings, property }: R
   return by(expected) ?? by(property) ?? findings[0];
 }
 
-export function failureAt(finding: Finding): Failure {
+export function failureAt(finding: Omit<Finding, 'atUs'>): Failure {
   const reason = reasonOf(finding);
   return { property: finding.property, site: finding.site, ...(reason === '' ? {} : { reason }) };
 }
@@ -64,7 +65,7 @@ export function findingOf(result: RunResult, { property, site, reason }: Failure
 }
 
 /** Numbers and quoted data are left out, because they change while the plan gets smaller. */
-function reasonOf({ property, args }: Finding): string {
+function reasonOf({ property, args }: Pick<Finding, 'property' | 'args'>): string {
   // Without its restart a failure may be that of another bug. The restart may become a milder one.
   const across = readCircumstance(readFacts(args).circumstance)?.restart ?? 'none';
   const restart = across === 'none' ? [] : ['across a restart'];

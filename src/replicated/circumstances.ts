@@ -32,6 +32,12 @@ interface Interrupted {
   readonly when: NonNullable<Circumstance['action']>['when'];
 }
 
+/** The time among the operations of an anomaly. */
+export const spanOf = ({ attempts, course }: Anomaly): { fromUs: Us; untilUs: Us } => ({
+  fromUs: course?.fromUs ?? attempts.at(-2)?.callUs ?? 0,
+  untilUs: course?.untilUs ?? attempts.at(-1)?.returnUs ?? Infinity,
+});
+
 export class Circumstances {
   areFaultsOver = false;
   private readonly endings: ({ readonly atUs: Us; readonly losesPower: boolean } & Partial<Interrupted>)[] = [];
@@ -103,9 +109,8 @@ export class Circumstances {
   }
 
   /** The time of the first restart that lies among the operations of an anomaly. */
-  firstRestartUs({ attempts, course }: Anomaly): Us | undefined {
-    const fromUs = course?.fromUs ?? attempts.at(-2)?.callUs ?? 0;
-    const untilUs = course?.untilUs ?? attempts.at(-1)?.returnUs ?? Infinity;
+  firstRestartUs(anomaly: Anomaly): Us | undefined {
+    const { fromUs, untilUs } = spanOf(anomaly);
     return this.endings.find(({ atUs }) => atUs >= fromUs && atUs <= untilUs)?.atUs;
   }
 

@@ -2,7 +2,7 @@ import type { Engine } from '../engine/engine.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { type NodeState, READY } from '../system/definition/cluster.ts';
-import { BALLOT_HINT, standingOf, termText } from '../system/definition/terms.ts';
+import { BALLOT_HINT, isSameTerm, standingOf, termText } from '../system/definition/terms.ts';
 import { Digests, LAG_HINT, mayBeApplying } from './digests.ts';
 import { propertyHint } from './switches.ts';
 
@@ -21,6 +21,14 @@ export class StateInvariants {
     this.engine = engine;
     this.properties = properties;
     this.digests = new Digests(engine.world);
+  }
+
+  /** Both states are of the same process. */
+  checkAll(node: Machine, state: NodeState, before: NodeState): void {
+    this.checkBound(node, state);
+    this.checkRise(node, state, before);
+    this.checkDigest(node, state, before);
+    if (before.role !== 'leader' || !isSameTerm(before, state)) this.checkLeader(node, state);
   }
 
   checkBound(node: Machine, { commit_number = -Infinity, op_number = Infinity }: NodeState): void {

@@ -8,11 +8,12 @@ import type { Us } from '../sim/time.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
-import { isSameTerm, standingOf, termText } from '../system/definition/terms.ts';
+import { isSameTerm } from '../system/definition/terms.ts';
 import { noteElection, noteState } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
+import { disagreementOf } from './disagreement.ts';
 import type { Membership } from './membership.ts';
 import { type Reading, RuleWatch } from './rules/watch.ts';
 import { StateInvariants } from './state-invariants.ts';
@@ -131,10 +132,7 @@ export class NodeStates {
   accept(node: Machine, life: number, state: NodeState, reading: Reading): void {
     const latest = this.latest.get(node);
     const before = latest?.life === life ? latest.state : {};
-    this.invariants.checkBound(node, state);
-    this.invariants.checkRise(node, state, before);
-    this.invariants.checkDigest(node, state, before);
-    if (before.role !== 'leader' || !isSameTerm(before, state)) this.invariants.checkLeader(node, state);
+    this.invariants.checkAll(node, state, before);
     this.show(node, life, state);
     this.rules.take(node, life, state, reading);
   }
@@ -225,27 +223,7 @@ export class NodeStates {
 
   /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */
   disagreement(members: readonly Machine[], committed: number): string {
-    if (this.properties[READY.converge] === false) return '';
-    const nodes = members.filter((node) => this.nodes.includes(node));
-    const unknown = nodes.find(({ name }) => !this.current.has(name));
-    if (unknown !== undefined) return `the state of ${unknown.name} is not known: ${this.errors.get(unknown.name)}`;
-    const leader = this.engine.world.machines[this.leader];
-    if (leader === undefined && nodes.some(({ name }) => this.current.get(name)!.role !== undefined))
-      return 'no node leads';
-    const newest = leader && this.current.get(leader.name)!;
-    for (const node of nodes) {
-      const { name } = node;
-      const state = this.current.get(name)!;
-      const { role, term, commit_number = committed } = state;
-      if (role === 'leader' && name !== leader?.name) return `both ${leader?.name} and ${name} lead`;
-      if (newest?.term !== undefined && term !== undefined && !isSameTerm(state, newest))
-        return `${name} is in ${termText(standingOf(state))}, and the leader in ${standingOf(newest).ballot ?? newest.term}`;
-      if (commit_number < committed) return `${name} has committed ${commit_number} of ${committed}`;
-      if (role === 'removed' || role === 'spare') return `${name} is a member, but reports the role ${role}`;
-      const votes = !this.members.isPassive(node) && !this.members.isLearner(node);
-      if (role === 'candidate' && votes) return `${name} is still a candidate`;
-    }
-    return '';
+    return this.properties[READY.converge] === false ? '' : disagreementOf(this, this.members, members, committed);
   }
 
   /** For a run without faults. No property would fail on a node that is never read. */

@@ -1,71 +1,84 @@
-/** Which failures a real run can show, and when it has shown the same one. */
-
-import { readFacts } from '../../plan/finding-facts.ts';
-import { messageOf, saysWhy } from '../../plan/messages.ts';
-import type { Finding } from '../../plan/result.ts';
+/**
+ * Which failures a real run can show, and when it has shown the same one. A real run words its findings as the simulation
+ * does, and one of them must be equal at each level of src/plan/same-failure.ts that needs no further runs.
+ */
+import { keysOf, type Origin, originOf } from '../../campaign/known-failures/identity/origin.ts';
+import { type Circumstance, readCircumstance } from '../../plan/circumstance.ts';
+import { type FindingFacts, writeFacts } from '../../plan/finding-facts.ts';
+import { failureAt } from '../../plan/same-failure.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { STATE_RULES } from '../../system/definition/state-rules.ts';
 import type { Expected } from './schedule.ts';
 
-/** The checks of a real run that fail when something does not happen in time. Their names are those of the simulation. */
-export const STALLS = {
-  down: 'service-stays-down',
-  write: 'no-progress',
-  converge: READY.converge,
-  read: 'no-final-read',
-  member: 'node-does-not-answer',
-} as const;
+export interface RealFinding {
+  readonly property: string;
+  readonly site: string;
+  readonly args: FindingFacts;
+}
 
-const STALL_SITES: readonly string[] = Object.values(STALLS);
-/** A scenario has this one name for all of them. */
-const ANY_STALL = 'not-healthy';
-const OF_STATES: readonly string[] = [READY.bounded, READY.commit_number, READY.term, READY.oneLeader, READY.digest];
-/** A finding may have only the beginning of a long line. */
-const COMPARED_LENGTH = 70;
+export const STAYS_DOWN = 'service-stays-down';
+export const NO_PROGRESS = 'no-progress';
+/** A scenario has this one name for all stalls, which differ in their reasons. */
+export const ANY_STALL = 'not-healthy';
 
-/** A real run can read states only through a socket. */
+const OF_CLIENTS: readonly string[] = [STAYS_DOWN, NO_PROGRESS, ANY_STALL, 'no-final-read', 'node-does-not-answer'];
+const OF_LAST_STATES: readonly string[] = [READY.converge, READY.voters];
+
+/** A real run cannot read states from memory, nor those of `exposeState`. */
 export const hasReadableStates = ({ state }: SystemDefinition): boolean =>
-  state === 'adapter' || (typeof state === 'object' && 'port' in state);
+  state === 'adapter' || state === 'hook' || (typeof state === 'object' && 'port' in state);
 
-export function expectedOf({ property, site, args }: Finding, hostNames: readonly string[]): Expected {
-  const { lastWords, printed, error } = readFacts(args);
-  const ofStall = lastWords ?? (site === STALLS.down ? printed : undefined);
-  const line = { 'INV-NO-EXCEPTION': error, 'INV-RECOVERS': ofStall }[property];
-  if (line === undefined) return { property, site };
-  const message = messageOf(line.replace(/(…|\.\.\.)$/, ''), hostNames);
-  return { property, site, message: message.slice(0, COMPARED_LENGTH) };
+/** What a program has printed at its end, or as a fatal line, if the finding is about that. */
+function endOf({ property, site, args }: RealFinding, hostNames: readonly string[]): Origin | undefined {
+  const lastWords = args.lastWords ?? (site === STAYS_DOWN ? args.printed : undefined);
+  if (property !== 'INV-NO-EXCEPTION' && (property !== 'INV-RECOVERS' || lastWords === undefined)) return undefined;
+  return originOf({ property, site, atUs: 0, args: writeFacts({ ...args, lastWords }) }, hostNames);
+}
+
+/** A colon begins the words of a client library or of Linux, which real ones choose differently. */
+function reasonOf({ property, site, args: { circumstance: _, ...args } }: RealFinding): string {
+  return failureAt({ property, site, args: writeFacts(args) }).reason?.split(': ')[0] ?? '';
+}
+
+/** The simulation does not say which kind of restart has met an action. Its last kill is played as a power loss that loses nothing. */
+function restartsOf({ args }: RealFinding): Circumstance['restart'][] {
+  const { restart, action } = readCircumstance(args.circumstance) ?? {};
+  const former = readCircumstance(args.formerCircumstance)?.restart;
+  if (restart === 'restart' && (action !== undefined || former === 'power-loss')) return [restart, 'power-loss'];
+  return restart === undefined ? [] : [restart];
+}
+
+export function expectedOf(finding: RealFinding, hostNames: readonly string[]): Expected {
+  const { property, site } = finding;
+  const end = endOf(finding, hostNames);
+  if (end !== undefined) {
+    const { message = '', lines = [] } = keysOf(end, site);
+    return { property, site, end: { message, lines, inFunction: end.stack[0] ?? '' } };
+  }
+  const [reason, restarts] = [reasonOf(finding), restartsOf(finding)];
+  return { property, site, ...(reason && { reason }), ...(restarts.length > 0 && { restarts }) };
 }
 
 /** Whether a real run makes the check that has failed. */
-export function isCheckable({ property, site, message }: Expected, definition: SystemDefinition): boolean {
+export function isCheckable({ property, site, end }: Expected, definition: SystemDefinition): boolean {
+  if (end !== undefined) return end.message !== '';
+  if (property === 'INV-WORKLOAD') return true;
   const hasStates = hasReadableStates(definition);
-  switch (property) {
-    case 'INV-WORKLOAD':
-      return true;
-    case 'INV-NO-EXCEPTION':
-      return Boolean(message) || site.startsWith('fatal-line');
-    case 'INV-ALWAYS':
-      return hasStates && (OF_STATES.includes(site) || Object(definition.properties?.[site]).when === 'always');
-    case 'INV-RECOVERS':
-      return site === STALLS.converge ? hasStates : [...STALL_SITES, ANY_STALL].includes(site) || Boolean(message);
-    default:
-      return false;
+  if (property === 'INV-RECOVERS') return OF_CLIENTS.includes(site) || (hasStates && OF_LAST_STATES.includes(site));
+  const isRule = STATE_RULES.some(({ name }) => name === site);
+  return property === 'INV-ALWAYS' && hasStates && (isRule || Object(definition.properties?.[site]).when === 'always');
+}
+
+export function isSame(expected: Expected, finding: RealFinding, hostNames: readonly string[]): boolean {
+  const { property, site, reason = '', restarts, end } = expected;
+  const real = endOf(finding, hostNames);
+  if (finding.property !== property || (real === undefined) !== (end === undefined)) return false;
+  if (real === undefined || end === undefined) {
+    const isAlike = restarts === undefined || restartsOf(finding).some((each) => restarts.includes(each));
+    return finding.site === site && reasonOf(finding) === reason && isAlike;
   }
-}
-
-/** Whether one of the lines with which a real program has ended is the expected one. */
-export function hasMessage({ message }: Expected, lines: readonly string[], hostNames: readonly string[]): boolean {
-  if (message === undefined) return false;
-  // A word such as `error` is in too many lines.
-  const matches = (own: string): boolean => (saysWhy(message) ? own.includes(message) : own === message);
-  return lines.some((line) => matches(messageOf(line, hostNames)));
-}
-
-/** The same check must have failed. If the failure is about the end of a program, one must have ended with the same message. */
-export function isSame({ property, site, message }: Expected, failed: readonly string[], hasEnded: boolean): boolean {
-  if (message !== undefined && !hasEnded) return false;
-  if (property !== 'INV-RECOVERS') return message !== undefined || failed.includes(site);
-  if (site === ANY_STALL) return failed.some((each) => STALL_SITES.includes(each));
-  // A service that nothing restarts has its exit code in the name of its finding.
-  return failed.includes(STALL_SITES.includes(site) ? site : STALLS.down);
+  // The site of an end names a place in the code. A real run knows only the functions that the program prints itself.
+  const isThere = end.inFunction === '' || real.stack.length === 0 || real.stack.includes(end.inFunction);
+  return real.message === end.message && end.lines.every((line) => real.lines.includes(line)) && isThere;
 }

@@ -27,6 +27,8 @@ export interface Outcome {
   readonly missed: readonly string[];
   /** Why the run could not be made, or was not finished. It then shows nothing. */
   readonly error?: string;
+  /** That error is a bug of this folder, or a failure of its tools. */
+  readonly isOurs?: boolean;
   /** The steps as they were played, between the lines of the programs. */
   readonly log: readonly string[];
 }

@@ -4,6 +4,7 @@
  * config: a real run reads those from the config itself.
  */
 import type { WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
+import type { Circumstance } from '../../plan/circumstance.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Us } from '../../sim/time.ts';
 
@@ -39,6 +40,8 @@ type Action =
     }
   | { readonly do: 'answer'; readonly id: number }
   | { readonly do: 'elect' | 'pause' | 'resume' | 'start' | 'power-on' | 'wipe'; readonly node: string }
+  /** The syncs of a node wait from the first of these until the second. */
+  | { readonly do: 'stall' | 'unstall'; readonly node: string }
   /** From now on these links are cut, and no others. */
   | { readonly do: 'cut'; readonly links: readonly Link[] }
   | { readonly do: 'signal'; readonly node: string; readonly signal: string }
@@ -82,8 +85,12 @@ export interface ScheduledHost {
 export interface Expected {
   readonly property: string;
   readonly site: string;
-  /** Of a program's end: its error, without times and numbers. */
-  readonly message?: string;
+  /** What is wrong, without data. */
+  readonly reason?: string;
+  /** One of these must lie between the operations that contradict each other. */
+  readonly restarts?: readonly Circumstance['restart'][];
+  /** Of a program's end, without times and numbers: its error, the lines that give its cause, and its function or ''. */
+  readonly end?: { readonly message: string; readonly lines: readonly string[]; readonly inFunction: string };
 }
 
 export interface Schedule {

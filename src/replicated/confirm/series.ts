@@ -51,12 +51,14 @@ async function playOnce({ folder, schedule, machine, seconds, signal }: Series, 
   const [report, errors, killedBy] = await Promise.all([text(child.stdio[3] as Readable), text(child.stderr!), ended]);
   signal?.removeEventListener('abort', stop);
   if (killedBy === 'SIGALRM') return brokenRun(outOfTime(limit));
-  return (
-    attempt((): Outcome => JSON.parse(report), undefined) ?? brokenRun(errors.trim() || `it ended with ${killedBy}`)
-  );
+  const unreported = { ...brokenRun(errors.trim() || `it ended with ${killedBy ?? 'no outcome'}`), isOurs: true };
+  return attempt((): Outcome => JSON.parse(report), unreported);
 }
 
-/** Controls come between the runs, so that both meet the same load of the machine. Without a fault they would not differ. */
+/**
+ * Controls come between the runs, so that both meet the same load of the machine. Without a fault they would not differ.
+ * An error of our own ends all runs and is thrown, because it must not become a verdict.
+ */
 export async function playSeries(series: Series, onRun: (run: Run) => void): Promise<Run[]> {
   const controls = series.schedule.steps.some(isFault) ? series.controls : 0;
   const waiting = Array.from({ length: Math.max(series.runs, controls) }, (_, at) => [
@@ -64,15 +66,19 @@ export async function playSeries(series: Series, onRun: (run: Run) => void): Pro
     ...(at < controls ? [{ name: `control-${at + 1}`, isControl: true }] : []),
   ]).flat();
   const runs: Run[] = [];
+  const crash = new AbortController();
+  const signal = AbortSignal.any([crash.signal, series.signal ?? []].flat());
   const work = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined && !series.signal?.aborted; next = waiting.shift()) {
+    for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
       const beganMs = performance.now();
-      const outcome = await playOnce(series, next.isControl);
-      if (series.signal?.aborted) return;
+      const outcome = await playOnce({ ...series, signal }, next.isControl);
+      if (signal.aborted) return;
       runs.push({ ...next, seconds: Math.round((performance.now() - beganMs) / 100) / 10, outcome });
       onRun(runs.at(-1)!);
+      if (outcome.isOurs) crash.abort(new Error(`${next.name}: ${outcome.error}`));
     }
   };
   await Promise.all(Array.from({ length: series.jobs }, work));
+  crash.signal.throwIfAborted();
   return runs;
 }

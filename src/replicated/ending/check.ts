@@ -35,6 +35,16 @@ export function markFinal(answers: readonly Attempt[]): void {
   for (const answer of answers) answer.isFinal = true;
 }
 
+export function unread(last: string, lacking?: readonly Attempt[]): Open {
+  return { site: 'no-final-read', args: { last }, ...(lacking && { lacking }) };
+}
+
+/** What a member does wrong that has not returned its data, while another one has. */
+export const UNHEARD = 'answers no client';
+export const REFUSING = 'serves no client, although other nodes do';
+
+export const noWrite = (last: string): string => `no write is acknowledged: ${last}`;
+
 export function unanswered({ name }: Machine, pending: string, last = ''): Open {
   return { site: 'node-does-not-answer', args: { on: name, pending, ...(last && { last }) } };
 }

@@ -16,6 +16,9 @@ export interface Nodes {
   excuseOf(node: Machine): Excuse | undefined;
 }
 
+/** What the checks of the states need to know. A real run has that too, and makes the same checks. */
+export type Members = Pick<Nodes, 'members' | 'excuseOf'>;
+
 /** What the checks of a system with a workload work with. */
 export interface CheckContext {
   readonly run: ClusterRun;

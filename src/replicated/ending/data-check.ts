@@ -1,7 +1,16 @@
 import { isNoMember } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { type Check, type CheckResult, type CheckResults, type Open, unanswered } from './check.ts';
+import {
+  type Check,
+  type CheckResult,
+  type CheckResults,
+  type Open,
+  REFUSING,
+  UNHEARD,
+  unanswered,
+  unread,
+} from './check.ts';
 import { type CheckContext, downtimeOf } from './context.ts';
 import type { Reading } from './reader.ts';
 
@@ -78,14 +87,13 @@ export class DataCheck implements Check {
     const { cluster, reader } = this.context;
     const { failed, lacking, part } = this.readings.get(node)!;
     const excuse = cluster.excuseOf(node);
-    const unread: Open = { site: 'no-final-read', args: { last: reader.clients.lastError } };
-    if (!this.isDataThere)
-      return lacking && !isNoMember(cluster.members.absenceOf(node)) ? { ...unread, lacking } : unread;
+    const { lastError } = reader.clients;
+    if (!this.isDataThere) return unread(lastError, isNoMember(cluster.members.absenceOf(node)) ? undefined : lacking);
     if (!failed && !lacking && part === 'answered') return reader.clients.script.readAll ? 'proved' : 'no-data';
     if (excuse === 'maybe-added' && lacking && !this.options.isPreliminary)
-      return isLast ? this.leaveUndecided(node) : unread;
+      return isLast ? this.leaveUndecided(node) : unread(lastError);
     if (excuse !== undefined) return excuse;
-    if (lacking) return { ...unread, lacking };
+    if (lacking) return unread(lastError, lacking);
     if (cluster.mayBeUnavailable) return 'damaged-quorum';
     if (isLast && this.options.isPreliminary) return 'not-asked';
     return this.judgeUnread(node, isLast);
@@ -116,15 +124,15 @@ export class DataCheck implements Check {
     const hasRunLong = run.engine.world.nowUs - node.startedUs >= startUs;
     const isSteady = isLast || this.failures.get(node)! > 1;
     if (members.isPassive(node))
-      return isLast || !failed || !pattern.servingNonVoters.has(node) ? 'passive' : open('answers no client');
-    if (!failed) return part === 'bypassed' || hasState ? 'not-asked' : open('answers no client');
+      return isLast || !failed || !pattern.servingNonVoters.has(node) ? 'passive' : open(UNHEARD);
+    if (!failed) return part === 'bypassed' || hasState ? 'not-asked' : open(UNHEARD);
     // A client library may fail at once for a while after it has found a node down.
     const isThere = hasState || part === 'answered' || (part === 'bypassed' && isLast);
-    if (!isThere) return open('answers no client');
+    if (!isThere) return open(UNHEARD);
     if (members.isLearner(node) && !pattern.servingNonVoters.has(node))
       return isLast || (isSteady && hasRunLong) ? 'learner' : open('serves no client');
     if (this.servers.length > 1 || members.isLearner(node) || pattern.followersServe(failed.input.op))
-      return open('serves no client, although other nodes do');
+      return open(REFUSING);
     pattern.onlyOneServes ||= isLast || (isSteady && hasRunLong);
     return pattern.onlyOneServes && isSteady ? 'leader-only' : open('serves no client');
   }

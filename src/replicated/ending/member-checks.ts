@@ -5,13 +5,13 @@ import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
-import type { NodeStates } from '../states.ts';
+import type { KnownStates } from '../disagreement.ts';
 import { propertyHint } from '../switches.ts';
 import type { Steps } from '../workloads/script.ts';
 import { type Ends, endsIn, type Watchers } from '../workloads/watchers.ts';
 import { isBlind } from './blind-dumps.ts';
-import { type Check, type CheckResult, type CheckResults, markFinal, unanswered } from './check.ts';
-import { type CheckContext, downtimeOf, type Nodes } from './context.ts';
+import { type Check, type CheckResult, type CheckResults, markFinal, type Open, unanswered, unread } from './check.ts';
+import { type CheckContext, downtimeOf, type Members } from './context.ts';
 
 /** A watch may break by chance, so only so many failures are a refusal. */
 const REFUSALS_MIN = 3;
@@ -21,7 +21,7 @@ function forEach(nodes: readonly Machine[], outcomeOf: (node: Machine) => CheckR
 }
 
 /** All members must follow one leader at the same time, with all that was committed when each had first been read. */
-export function stateCheck(cluster: Nodes, states: NodeStates): Check {
+export function stateCheck(cluster: Members, states: KnownStates): Check {
   const nodes = cluster.members.quorumGroup;
   let committed: number | undefined;
   const dueNodes = (): Machine[] => nodes.filter((node) => cluster.excuseOf(node) === undefined);
@@ -45,7 +45,14 @@ export function stateCheck(cluster: Nodes, states: NodeStates): Check {
   };
 }
 
-/** The dumps that are taken together must all be equal. */
+/** The dumps that are taken together must all be equal. They then become final. */
+export function judgeDumps(answered: readonly Attempt[], dueCount: number, lastError: string): Open | undefined {
+  if (answered.length < dueCount) return unread(lastError);
+  if (answered.some((each) => difference(answered[0]!, each) !== null)) return unread(lastError, answered);
+  markFinal(answered);
+  return undefined;
+}
+
 export function dumpCheck({ cluster, reader }: CheckContext): Check {
   const { clients } = reader;
   const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));
@@ -64,11 +71,8 @@ export function dumpCheck({ cluster, reader }: CheckContext): Check {
     attempt(open) {
       const due = nodes.filter((node) => cluster.excuseOf(node) === undefined);
       const dumps = due.flatMap((node) => reader.perform(dump(node)) ?? []).filter(isOk);
-      const unread = { site: 'no-final-read', args: { last: clients.lastError } };
-      if (dumps.length < due.length) return forEach(open, () => unread);
-      if (dumps.some((each) => difference(dumps[0]!, each) !== null))
-        return forEach(open, () => ({ ...unread, lacking: dumps }));
-      markFinal(dumps);
+      const unequal = judgeDumps(dumps, due.length, clients.lastError);
+      if (unequal !== undefined) return forEach(open, () => unequal);
       const outcome = dumps.length > 0 && isBlind(dumps[0]!, clients.checked) ? 'blind-dump' : 'proved';
       return forEach(open, (node) => (bypassed.has(node) ? 'not-asked' : outcome));
     },
@@ -115,13 +119,12 @@ export function leaseCheck({ cluster, reader, pattern }: CheckContext, leaseMs: 
   function look(node: Machine): CheckResult {
     const reads = reader.perform(reader.on(node, clients.script.readLeases!()));
     const last = reads?.at(-1);
-    const unread = { site: 'no-final-read', args: { last: clients.lastError } };
     if (reads?.every((read) => isOk(read) && read.output === null)) {
       haveEnded = true;
       return 'proved';
     }
-    if (last !== undefined && isOk(last)) return { ...unread, lacking: [last] };
-    if (!haveEnded) return unread;
+    if (last !== undefined && isOk(last)) return unread(clients.lastError, [last]);
+    if (!haveEnded) return unread(clients.lastError);
     if (members.isPassive(node)) return 'passive';
     if (members.isLearner(node)) return 'learner';
     return pattern.followersServe('get')

@@ -2,11 +2,11 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import { type NodeState, READY } from '../../system/definition/cluster.ts';
 import { inOnlyOne } from '../../system/definition/hosts.ts';
+import type { KnownStates } from '../disagreement.ts';
 import type { Listing } from '../member-changes.ts';
-import type { NodeStates } from '../states.ts';
 import { propertyHint } from '../switches.ts';
 import type { Check, Open } from './check.ts';
-import type { Nodes } from './context.ts';
+import type { Members } from './context.ts';
 
 interface Report {
   readonly name: string;
@@ -17,7 +17,7 @@ interface Report {
 const listOf = ({ voters }: Report): string => voters.toSorted().join(', ');
 
 /** The lists of the members, with the leader's first. In many systems only the leader has one. */
-function reportsOf(cluster: Nodes, states: NodeStates): Report[] {
+function reportsOf(cluster: Members, states: KnownStates): Report[] {
   const reportOf = ({ name }: Machine): Report[] => {
     const { voters = [], learners } = states.current.get(name) ?? {};
     return voters.length === 0 ? [] : [{ name, voters, learners }];
@@ -30,7 +30,7 @@ function reportsOf(cluster: Nodes, states: NodeStates): Report[] {
   return reports.length > 0 ? reports : leaders.flatMap(reportOf);
 }
 
-function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefined {
+function mismatchOf(cluster: Members, states: KnownStates): Open['args'] | undefined {
   const { members } = cluster;
   const [first, ...others] = reportsOf(cluster, states);
   if (first === undefined) return undefined;
@@ -57,7 +57,7 @@ function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefine
 }
 
 /** All members must report the same voters, and those must agree with the changes that were acknowledged. */
-export function votersCheck(cluster: Nodes, states: NodeStates): Check {
+export function votersCheck(cluster: Members, states: KnownStates): Check {
   return {
     item: 'voters',
     nodes: cluster.members.quorumGroup,

@@ -3,6 +3,7 @@ import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { ServiceTimes } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
+import { noWrite } from '../ending/check.ts';
 import { isOptional, MARK } from './terms.ts';
 
 /** Follows a cluster through a scenario: whether it is healthy, how long it gave no service, and how long it took to recover. */
@@ -93,7 +94,7 @@ export class Health {
     if (down !== undefined) return `${down.name} ${down.isUp ? 'has not restarted' : 'is down'}`;
     const ofPods = this.lackOfPods();
     if (ofPods !== '') return ofPods;
-    if (committed === undefined) return `no write is acknowledged: ${cluster.clients!.lastError}`;
+    if (committed === undefined) return noWrite(cluster.clients!.lastError);
     return cluster.states?.disagreement(nodes, committed) ?? '';
   }
 }

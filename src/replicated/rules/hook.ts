@@ -33,6 +33,23 @@ function merged(earlier: Fields, line: Fields): Fields {
   return Object.fromEntries(all.filter(([field, value]) => value !== null || field === 'vote'));
 }
 
+/** Adds a line to the fields of its process. A text says what is wrong with the line. */
+export function stateAfter(
+  source: { fields: Fields },
+  text: string,
+  names: readonly string[],
+): NodeState | null | string {
+  let line: unknown;
+  try {
+    line = JSON.parse(text);
+  } catch {
+    return 'it is not JSON';
+  }
+  if (typeof line !== 'object' || Array.isArray(line)) return 'it is neither an object nor null';
+  source.fields = line === null ? {} : merged(source.fields, line as Fields);
+  return line === null ? null : checkedState(source.fields, names);
+}
+
 export class StateHook {
   private readonly cluster: Cluster;
   private readonly states: NodeStates;
@@ -71,28 +88,14 @@ export class StateHook {
       this.sources.set(host, { writer, life: ++this.lives, lines: 0, fields: {} });
     const source = this.sources.get(host)!;
     source.lines++;
-    const state = this.stateAfter(source, text);
+    const state = stateAfter(source, text, this.states.names);
+    if (state === null) source.life = ++this.lives;
     if (typeof state === 'string') this.reject(node, source, state, text);
     else if (state === null) this.states.lose(node, 'its last line was null');
     else {
       this.states.accept(node, source.life, state, { stack });
       this.cluster.claims.check(host);
     }
-  }
-
-  /** A text says what is wrong with the line. */
-  private stateAfter(source: Source, text: string): NodeState | null | string {
-    let line: unknown;
-    try {
-      line = JSON.parse(text);
-    } catch {
-      return 'it is not JSON';
-    }
-    if (typeof line !== 'object' || Array.isArray(line)) return 'it is neither an object nor null';
-    source.fields = line === null ? {} : merged(source.fields, line as Fields);
-    if (line !== null) return checkedState(source.fields, this.states.names);
-    source.life = ++this.lives;
-    return null;
   }
 
   private reject({ name }: Machine, { lines }: Source, problem: string, text: string): void {

@@ -47,7 +47,8 @@ it('an error at an aimed call ends a node, which counts only with the same messa
   const steps = [...add(1, 0), unanswered(2, 20_000), fail];
   const outputs = await Promise.all(
     ['Error: EIO: i/o error, fsync', 'Error: ENOSPC: no space left on device'].map(async (message) => {
-      const project = await projectWith({ expected: { property: 'INV-NO-EXCEPTION', site: 'crash', message }, steps });
+      const expected = { property: 'INV-NO-EXCEPTION', site: 'crash', end: { message, lines: [], inFunction: '' } };
+      const project = await projectWith({ expected, steps });
       return repeat(project, ['--disk', 'model']).ended;
     }),
   );
@@ -116,4 +117,71 @@ it.for([
   expect(out).toMatch(/run-1 .* no check failed/);
   expect(out).toContain('The failure needs no fault, so there are no controls.');
   expect(logOf(project)).toMatch(expected);
+});
+
+const configWith = (keys: string): string => `import { defineSystem } from 'firedrill/node';
+  export default defineSystem({
+    name: 'one-set',
+    services: { n1: 'own.mjs' },
+    workload: { kind: 'set', adapter: 'adapter.mjs', clients: 1, timeoutMs: 10_000 },
+    ${keys}
+  });`;
+const OWN_HOSTS = [hostOf('n1', 1, 'own.mjs'), hostOf('workload-1', 2, 'adapter.mjs')];
+
+it('the lines of the hook go to the rules of states', async () => {
+  const files = {
+    'firedrill.config.mjs': configWith("state: 'hook',"),
+    // After a restart its committed entry has another term. The line comes in two writes.
+    'own.mjs': `import './server.mjs';
+      import { appendFileSync, readFileSync } from 'node:fs';
+      const term = readFileSync('values').length === 0 ? 1 : 2;
+      const line = JSON.stringify({ role: 'leader', term, op_number: 1, commit_number: 1, log_terms: [[1, term]] });
+      for (const part of [line.slice(0, 9), line.slice(9) + '\\n']) appendFileSync(process.env.FIREDRILL_STATE, part);`,
+  };
+  const expected = { property: 'INV-ALWAYS', site: 'committed entries agree' };
+  const project = await projectWith({ expected, hosts: OWN_HOSTS, steps: [...add(1, 0), ...powerLoss(20_000)] }, files);
+
+  const { code, out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toMatch(/control-1 .* no check failed/);
+  expect(code, out).toBe(1);
+});
+
+it('a stop meets the first call of a start, although a mkdir that fails comes before it', async () => {
+  const files = {
+    'firedrill.config.mjs': configWith(''),
+    'own.mjs': `import { mkdirSync } from 'node:fs';
+      try { mkdirSync('/app'); } catch {}
+      await import('./server.mjs');`,
+  };
+  const aim: Aim = { call: 'open of values', moment: 'before', fromStep: 4, by: { previous: '', nth: 1 } };
+  const steps = [...add(1, 0), ...powerLoss(20_000), ...powerLoss(40_000, { aim })];
+  const project = await projectWith({ hosts: OWN_HOSTS, steps }, files);
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toContain('a node was held before the open of values');
+});
+
+it('a sync waits while the disk stalls', async () => {
+  const steps: Step[] = [
+    { atUs: 0, do: 'stall', node: 'n1' },
+    unanswered(1, 0),
+    { atUs: 500_000, do: 'unstall', node: 'n1' },
+    { atUs: 500_000, do: 'answer', id: 1 },
+  ];
+  const project = await projectWith({ steps });
+
+  await repeat(project, ['--disk', 'model']).ended;
+
+  expect(logOf(project)).toMatch(/n1 {2}unstall.*add v101[^\n]*acknowledged/s);
+});
+
+it('an error of our own exits with 70, and gives no verdict', async () => {
+  const project = await projectWith({ steps: [{ atUs: 0, do: 'pause', node: 'no-such-node' }] });
+
+  const { code, out, err } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(err).toContain('run-1: TypeError');
+  expect([code, out.includes('CONFIRMED')]).toEqual([70, false]);
 });

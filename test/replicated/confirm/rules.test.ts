@@ -3,7 +3,7 @@ import type { Attempt, WorkloadInput } from '../../../src/engine/histories/workl
 import * as protocols from '../../../src/library/firedrill.ts';
 import * as programs from '../../../src/library/node.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
-import { expectedOf, hasMessage, isCheckable, isSame } from '../../../src/replicated/confirm/expected.ts';
+import { expectedOf, isCheckable, isSame, type RealFinding } from '../../../src/replicated/confirm/expected.ts';
 import * as standIn from '../../../src/replicated/confirm/folder/library.ts';
 import { brokenRun, type Outcome } from '../../../src/replicated/confirm/outcome.ts';
 import { Requests } from '../../../src/replicated/confirm/play/requests.ts';
@@ -55,25 +55,61 @@ describe('the verdict', () => {
 });
 
 describe('the same failure', () => {
-  const of = (property: string, site: string, args = {}) => expectedOf({ property, site, args, atUs: 0 }, ['n1', 'n2']);
+  const HOSTS = ['n1', 'n2'];
+  const finding = (property: string, site: string, args = {}): RealFinding => ({ property, site, args });
+  const lost = (circumstance: string, more = {}) => finding('INV-WORKLOAD', 'lost', { circumstance, ...more });
+  const stall = (pending: string, site = 'nodes converge') => finding('INV-RECOVERS', site, { pending });
+  const down = (lastWords: string, more = {}) => finding('INV-RECOVERS', 'service-stays-down', { lastWords, ...more });
+  const exiting = (...linesAround: string[]) => down('ERROR Exiting JVM with code 1', { linesAround });
+  const thrown = (...crashStack: string[]) => down('Caused by: java.io.EOFException', { crashStack });
+  const [KILL, POWER] = ['across a restart', 'across a power loss'];
 
-  it('is that of the same check', () => {
-    expect(isSame(of('INV-WORKLOAD', 'lost'), ['lost'], false)).toBe(true);
-    expect(isSame(of('INV-WORKLOAD', 'lost'), ['duplicate'], false)).toBe(false);
-    expect(isSame(of('INV-RECOVERS', 'nodes converge'), ['no-progress'], false)).toBe(false);
+  it.for([
+    ['another check', false, lost(POWER), finding('INV-WORKLOAD', 'duplicate', { circumstance: POWER })],
+    ['the same restart', true, lost(POWER), lost(POWER)],
+    ['another restart', false, lost(KILL), lost(POWER)],
+    ['no restart', false, lost(POWER), lost('without a restart')],
+    ['the last kill, which is played as a power loss', true, lost(KILL, { formerCircumstance: POWER }), lost(POWER)],
+    ['other numbers in the reason', true, stall('n1 has committed 3 of 9'), stall('n2 has committed 10 of 70')],
+    ['another reason', false, stall('n1 has committed 3 of 9'), stall('no node leads')],
+    ['another reason in a scenario', false, stall('no node leads', 'not-healthy'), stall('n1 is down', 'not-healthy')],
+    [
+      "a client's other words",
+      true,
+      stall('no write: ETIMEDOUT', 'not-healthy'),
+      stall('no write: EPIPE', 'not-healthy'),
+    ],
+    ['other numbers in the last words', true, down('n1 has a gap after 17'), down('n2 has a gap after 230')],
+    ['other last words', false, down('n1 has a gap after 17'), down('n1 has a bad checksum in 17')],
+    ['last words that only begin alike', false, down('cannot load'), down('cannot load the snapshot')],
+    [
+      'the same cause among more lines',
+      true,
+      exiting('no snapshot found'),
+      exiting('no snapshot found', 'closing failed'),
+    ],
+    ['another cause before the same last words', false, exiting('no snapshot found'), exiting('java.io.EOFException')],
+    ['another function', false, thrown('FileHeader.deserialize'), thrown('FileSnap.deserialize', 'ZKDatabase.load')],
+    [
+      'a function that only the simulation can know',
+      true,
+      down('bad entry', { crashStack: ['die'] }),
+      down('bad entry'),
+    ],
+    [
+      'an exit from which the node recovers',
+      false,
+      down('bad entry'),
+      finding('INV-NO-EXCEPTION', 'exit', { error: 'bad entry' }),
+    ],
+  ] as const)('with %s is the same: %s', ([, expected, simulated, real]) => {
+    expect(isSame(expectedOf(simulated, HOSTS), real, HOSTS)).toBe(expected);
   });
 
-  it('of a node that stays down needs its message too, whatever the numbers and the host in it are', () => {
-    const expected = of('INV-RECOVERS', 'service-stays-down', { lastWords: 'n1 has a gap after entry 17' });
-    expect(hasMessage(expected, ['n2 has a gap after entry 230'], ['n1', 'n2'])).toBe(true);
-    expect(hasMessage(expected, ['n2 has a bad checksum in entry 17'], ['n1', 'n2'])).toBe(false);
-    expect([true, false].map((hasEnded) => isSame(expected, ['service-stays-down'], hasEnded))).toEqual([true, false]);
-    expect(isSame(expected, [], true)).toBe(false);
-  });
-
-  it('cannot be shown by a run that reads no states', () => {
-    const [expected, definition] = [of('INV-ALWAYS', 'term never falls'), { services: {}, workload: WORKLOAD }];
-    expect(isCheckable(expected, { ...definition, state: 'adapter' })).toBe(true);
+  it('of a rule of states needs states that a real run can read', () => {
+    const expected = expectedOf(finding('INV-ALWAYS', 'a match is synced'), HOSTS);
+    const definition = { services: {}, workload: WORKLOAD };
+    expect(isCheckable(expected, { ...definition, state: 'hook' })).toBe(true);
     expect(isCheckable(expected, { ...definition, state: { memory: 'etcd/raft' } })).toBe(false);
   });
 });

@@ -6,6 +6,7 @@
 import { copyFileSync, lstatSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
+import { UserError } from '../../../plan/user-error.ts';
 import { EMPTY_FOLDERS, HIDDEN, SYSTEM_FOLDERS } from '../../../programs/linux/files/real-tree.ts';
 import { foldersFrom, isWithin } from '../../../programs/node/loading/mounts.ts';
 import type { GivenFile } from '../../../system/programs/files.ts';
@@ -84,7 +85,8 @@ function makeFolderIn(root: string, folder: string): void {
   for (const each of foldersFrom(folder).toReversed()) {
     const status = lstatSync(join(root, each), { throwIfNoEntry: false });
     if (status === undefined) mkdirSync(join(root, each));
-    else if (!status.isDirectory()) throw new Error(`\`files\` has a path in ${each}, which is a link or a file`);
+    else if (!status.isDirectory())
+      throw new UserError(`\`files\` has a path in ${each}, which is a link or a file`, 'choose another path');
   }
 }
 

@@ -1,6 +1,8 @@
 /** A host of a real run: its name, its address, its disk and the files that its programs see. */
 import { writeFileSync } from 'node:fs';
+import { UserError } from '../../../plan/user-error.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
+import { STATE_PATH, STATE_VARIABLE } from '../../../programs/kernel/state-file.ts';
 import type { Tools } from '../outcome.ts';
 import type { Disk } from './disk.ts';
 import { DEVICES, layOut, type Mount, type TreeWishes } from './file-tree.ts';
@@ -66,13 +68,14 @@ export class Host {
       ...Object.entries(env).map((pair) => ['variable', pair.join('=')]),
       ...this.mounts.map(([real, onHost]) => ['from', real, 'to', onHost]),
       ...DEVICES.map((device) => ['device', device]),
+      ...(env[STATE_VARIABLE] === STATE_PATH ? [['hook', STATE_PATH]] : []),
       ...(reportsCalls ? [['reports', '']] : []),
       ...(reportsCalls && disk.copies !== undefined ? [['copies', disk.copies]] : []),
     ];
     const words = pairs.flat();
     // The words after a NUL would be taken for keys.
     if (words.some((word) => word.includes('\0')))
-      throw new Error(`an argument or a variable on ${this.name} has a NUL`);
+      throw new UserError(`an argument or a variable on ${this.name} has a NUL`, 'remove it');
     const file = `${disk.folder}.launch-${++this.launchCount}`;
     writeFileSync(file, `${words.join('\0')}\0`);
     return [tools.sandbox, 'run', file];

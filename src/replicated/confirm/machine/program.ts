@@ -29,6 +29,8 @@ export interface HeldCall {
 export interface ProgramListener {
   onLine(line: string): void;
   onCall(call: HeldCall): void;
+  /** What it writes to the file of `state: 'hook'`. */
+  onState?(bytes: Buffer): void;
 }
 
 const signalNamed = (number: number): string =>
@@ -80,12 +82,19 @@ export class RealProgram {
 
   private onReport([type, thread = '', ...fields]: readonly string[]): void {
     if (type === 'call') this.onCall(thread, fields);
+    else if (type === 'state') this.onState(thread, fields[0]!);
     else if (type === 'done') this.afterCall.get(thread)?.();
     else {
       const signal = Number(thread) & 0x7f;
       this.ending =
         signal === 0 ? { code: Number(thread) >> 8, signal: '' } : { code: 128 + signal, signal: signalNamed(signal) };
     }
+  }
+
+  private onState(thread: string, hex: string): void {
+    if (this.isCutOff) return;
+    this.listener.onState?.(Buffer.from(hex, 'hex'));
+    this.order(`go ${thread}`);
   }
 
   private onCall(thread: string, [call = '', syncs, size, values = '', ...words]: readonly string[]): void {
@@ -105,6 +114,7 @@ export class RealProgram {
       this.order(`watch ${thread}`);
     };
     const go = (): void => {
+      if (this.isCutOff) return;
       // A write that syncs itself can be copied only afterwards.
       if (call === 'write' && syncs === '1') goAndHold(resume);
       else {

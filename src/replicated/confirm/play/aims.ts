@@ -70,8 +70,8 @@ export class Aims {
   }
 
   /** To be called before the step at `position` is played, because that step may cause the call. */
-  arm(): void {
-    for (const step of this.waiting.filter(({ aim }) => aim!.fromStep <= this.position)) {
+  arm(position = this.position, part?: string): void {
+    for (const step of this.waiting.filter(({ aim, node }) => aim!.fromStep <= position && node === (part ?? node))) {
       this.waiting.splice(this.waiting.indexOf(step), 1);
       this.armed.set(step, { aim: step.aim!, count: 0, urgency: 'early' });
     }
@@ -143,7 +143,8 @@ export class Aims {
       this.hold(node, 'before a sync that the simulated node did not make');
     else {
       life.unsynced.set(call.path, isSync ? [] : unsynced);
-      call.go();
+      if (isSync) node.whenDiskWorks(call.go);
+      else call.go();
     }
   }
 
@@ -159,6 +160,8 @@ export class Aims {
     const { notes, withDiskError } = this.cluster;
     const { result, aim } = step;
     withDiskError.add(node);
+    // The node may be ahead of the schedule, and its next fault may hit what it does about this error.
+    this.arm(this.steps.indexOf(step), step.node);
     notes.log(node.name, `gets ${typeof result === 'number' ? 'a short write' : result} at the ${aim.call}`);
     notes.add('errors of the disk were return values of calls, and the disk itself worked');
     if (result === 'ENOSPC') this.fullDisks.push(step);

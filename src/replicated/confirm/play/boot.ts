@@ -13,6 +13,15 @@ const BOOT_MS = 120_000;
 const PAUSE_MS = 250;
 const ATTEMPT_MS_MAX = 20_000;
 
+/** An error of the config's function is none of ours. */
+function holds(ready: () => boolean): boolean {
+  try {
+    return ready();
+  } catch (error) {
+    throw new RunProblem(`\`ready\` throws ${error}`);
+  }
+}
+
 export class Boot {
   private readonly cluster: Cluster;
   private readonly beganMs = nowMs();
@@ -40,7 +49,7 @@ export class Boot {
       cluster.clients.names.map((client) => this.repeat(`a read of ${client}`, (nth) => this.reads(client, nth))),
     );
     notes.add('a read from each client before the first step');
-    await this.repeat("reading the nodes' states", async () => states.disagreement(-1) === '');
+    await this.repeat("reading the nodes' states", async () => states.disagreement(states.due, -1) === '');
     cluster.patienceMs = Math.max(cluster.patienceMs, 2 * (nowMs() - this.beganMs));
     cluster.hasBooted = true;
     notes.log('all', 'the cluster is up');
@@ -63,7 +72,7 @@ export class Boot {
       for (const node of members) await this.repeat(`\`ready\` for ${node.name}`, () => this.succeeds(step, node));
     if (!isReadiness(ready) || ready === 'first-write') return;
     const isReady = (node: RealNode): boolean => {
-      if (typeof ready === 'function') return ready(states.view);
+      if (typeof ready === 'function') return holds(() => ready(states.view));
       return 'port' in ready
         ? node.listensOn(ready.port)
         : states.view.logs(node.name).some((line) => line.search(ready.line) >= 0);

@@ -1,22 +1,29 @@
 /** The user's unchanged adapter on each client's host, and the history of what it has done. */
 import { NEVER_RETURNED } from '../../../engine/histories/sequential-model.ts';
-import type { Attempt, WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
+import type { Anomaly, Attempt, WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
 import { checkData, checkWorkload, expectedOutput, hasOutput } from '../../../engine/histories/workloads/check.ts';
 import { furtherAnomalies, isAnomaly } from '../../../engine/histories/workloads/further.ts';
 import { attemptText } from '../../../engine/histories/workloads/words.ts';
+import { writeCircumstance } from '../../../plan/circumstance.ts';
 import type { ResolvedWorkload } from '../../../system/definition/defaults.ts';
 import { adapterName } from '../../../system/definition/hosts.ts';
 import { openBridge } from '../../adapters/bridge.ts';
+import { spanOf } from '../../circumstances.ts';
 import type { Perform, Result } from '../../messages.ts';
 import { ownPart, recorded } from '../../workloads/outputs.ts';
 import { Values } from '../../workloads/values.ts';
 import type { Host } from '../machine/host.ts';
 import type { Schedule } from '../schedule.ts';
 import type { HostProgram } from './config.ts';
-import { type Notes, nowMs, RunProblem } from './notes.ts';
+import { type Notes, nowUs, RunProblem } from './notes.ts';
 
 /** An action or a `fill` may take so many times as long as one operation. */
 const LONG_TIMEOUTS = 4;
+
+interface Stop {
+  readonly atUs: number;
+  readonly losesPower: boolean;
+}
 
 export class Clients {
   readonly history: Attempt[] = [];
@@ -25,6 +32,7 @@ export class Clients {
   private readonly notes: Notes;
   private readonly values: Values;
   private readonly adapters = new Map<string, Perform>();
+  private readonly stops: Stop[] = [];
   private sequence = 0;
 
   constructor(workload: ResolvedWorkload, { seed, settings }: Schedule, notes: Notes) {
@@ -49,13 +57,13 @@ export class Clients {
   async perform(client: string, operation: Parameters<Perform>[0]): Promise<Result> {
     const result = await this.adapters.get(client)!(operation);
     if (result.outcome === 'malformed') this.reject(result.error);
-    if (result.outcome === 'wrong') this.notes.fail('wrong answer', result.error);
+    if (result.outcome === 'wrong') this.fail('wrong answer', result.error);
     return result;
   }
 
   async send(client: string, node: string, input: WorkloadInput): Promise<Attempt> {
     const { workload, values, notes } = this;
-    const call = { client: this.names.indexOf(client), node, input, callSeq: this.sequence++, callUs: this.nowUs };
+    const call = { client: this.names.indexOf(client), node, input, callSeq: this.sequence++, callUs: nowUs() };
     const attempt: Attempt = {
       ...call,
       outcome: 'unknown',
@@ -69,12 +77,12 @@ export class Clients {
     const output = result.outcome === 'ok' && hasOutput(workload, input) ? recorded(input, result.output) : null;
     const expected = result.outcome === 'ok' ? expectedOutput(workload, input, output) : '';
     if (expected !== '')
-      notes.fail('malformed answer', `${input.op} returned ${JSON.stringify(output)}; expected ${expected}`);
+      this.fail('malformed answer', `${input.op} returned ${JSON.stringify(output)}; expected ${expected}`);
     else if (result.outcome === 'ok' || result.outcome === 'not-done') {
       attempt.outcome = result.outcome;
       attempt.output = values.received(ownPart(workload, input, output));
       attempt.returnSeq = this.sequence++;
-      attempt.returnUs = this.nowUs;
+      attempt.returnUs = nowUs();
     }
     if ('error' in result) this.lastError = `${input.op} on ${node}: ${result.error}`;
     notes.log(client, attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));
@@ -89,17 +97,31 @@ export class Clients {
 
   /** Reports what is wrong with the history so far, and returns whether it is valid. */
   check(): boolean {
-    const { workload, history, notes } = this;
+    const { workload, history } = this;
     const first = checkWorkload(workload, history);
     if (first === 'too-large') throw new RunProblem('the history is too large to check');
     if (first === null) return true;
-    for (const { name, text } of [first, ...furtherAnomalies(workload, history, first, undefined)])
-      notes.fail(name, text);
+    const further = furtherAnomalies(workload, history, first, this.stopsAmong(first)[0]?.atUs);
+    for (const anomaly of [first, ...further]) {
+      const stops = this.stopsAmong(anomaly);
+      const restart = stops.some(({ losesPower }) => losesPower) ? 'power-loss' : stops.length > 0 ? 'restart' : 'none';
+      this.fail(anomaly.name, anomaly.text, { circumstance: writeCircumstance({ restart }) });
+    }
     return false;
   }
 
-  private get nowUs(): number {
-    return Math.round(nowMs() * 1_000);
+  /** The restart between two operations tells one bug from another. */
+  onStop(losesPower: boolean): void {
+    this.stops.push({ atUs: nowUs(), losesPower });
+  }
+
+  private stopsAmong(anomaly: Anomaly): Stop[] {
+    const { fromUs, untilUs } = spanOf(anomaly);
+    return this.stops.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
+  }
+
+  private fail(site: string, text: string, args = {}): void {
+    this.notes.fail({ property: 'INV-WORKLOAD', site, args }, text);
   }
 
   private reject(problem: string): never {

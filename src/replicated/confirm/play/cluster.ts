@@ -1,11 +1,9 @@
 /** Builds the hosts of a real run, and checks the lines and the exits of its nodes. */
 import { join } from 'node:path';
 import { readableLine, withoutColours } from '../../../plan/log-line.ts';
-import { crashIn, exitIn } from '../../../programs/linux/last-words.ts';
 import { type Resolved, resolved } from '../../../system/definition/defaults.ts';
 import type { SystemDefinition } from '../../../system/definition/programs.ts';
 import { SETUP_HOST } from '../../../system/definition/startup.ts';
-import { hasMessage } from '../expected.ts';
 import { Ext4 } from '../machine/ext4.ts';
 import { Host } from '../machine/host.ts';
 import { ModelDisk } from '../machine/model-disk.ts';
@@ -15,13 +13,11 @@ import type { RunOrder } from '../outcome.ts';
 import type { Schedule } from '../schedule.ts';
 import { Clients } from './clients.ts';
 import { type HostProgram, programsOn } from './config.ts';
+import type { End } from './last-words.ts';
 import { type NodeListener, RealNode } from './node.ts';
 import type { Notes } from './notes.ts';
 import { Requests } from './requests.ts';
 import { States } from './states.ts';
-
-/** Other threads go on printing while a program ends, so its error need not be the very last line. */
-const LAST_LINES = 10;
 
 interface Placed {
   readonly host: Host;
@@ -69,7 +65,7 @@ export class Cluster implements NodeListener {
     });
     this.nodes = this.hosts
       .filter(({ host }) => isNode(host.name))
-      .map(({ host, programs }) => new RealNode(host, programs, this));
+      .map(({ host, programs }, id) => new RealNode(id, host, programs, this));
     this.clients = new Clients(this.definition.workload!, schedule, notes);
     this.requests = new Requests(this.clients.workload, this.clients.history, schedule.steps);
     this.states = new States(definition, this.nodes, this.clients, notes);
@@ -93,7 +89,6 @@ export class Cluster implements NodeListener {
 
   onStart(node: RealNode): void {
     this.notes.log(node.name, 'starts');
-    this.states.onStart(node);
     for (const listener of this.startListeners) listener(node);
   }
 
@@ -101,31 +96,35 @@ export class Cluster implements NodeListener {
     this.notes.log(node.name, `prints ${readableLine(line)}`);
     this.states.onLine(node, line);
     const fatal = this.matchOf('fatal', line);
-    if (fatal === undefined || this.matchOf('harmless', line) !== undefined) return;
-    this.notes.fail(`fatal-line: ${fatal.source}`, `${node.name} printed: ${readableLine(line)}`);
+    if (fatal === undefined || this.isHarmless(line)) return;
+    const args = { on: node.name, line: readableLine(line) };
+    this.notes.fail(
+      { property: 'INV-NO-EXCEPTION', site: `fatal-line: ${fatal.source}`, args },
+      `${node.name} printed: ${readableLine(line)}`,
+    );
   }
 
-  onExit(node: RealNode, { code, signal }: Ending, lines: readonly string[]): void {
+  hookOf(node: RealNode): (bytes: Buffer) => void {
+    return this.states.hookOf(node);
+  }
+
+  onGone(node: RealNode): void {
+    this.states.lose(node, 'it is down');
+  }
+
+  onFailure(node: RealNode, { error, origin }: End, ending?: Ending): void {
     const { notes } = this;
-    notes.log(node.name, `exits with ${signal || code}`);
-    if (code === 0) return;
-    const moment = { code, signal, diskError: '' };
-    const error = (crashIn(lines, moment) ?? exitIn(lines, moment)).error;
-    const last = lines.filter((line) => /^\S/.test(line)).slice(-LAST_LINES);
-    const isExpected = hasMessage(
-      notes.expected,
-      [error, ...last],
-      this.nodes.map(({ name }) => name),
-    );
-    notes.hasExpectedEnd ||= isExpected && this.states.isMember(node);
-    const isExcused =
-      this.definition.failOnCrash === 'none' || this.matchOf('harmless', error) || this.withDiskError.has(node);
-    if (this.states.isMember(node) && (isExpected || (this.hasBooted && !isExcused)))
-      notes.fail(
-        isExpected ? 'exit with the same message' : 'exit',
-        `${node.name} exits with ${signal || code}: ${error}`,
-      );
+    const text = `${ending ? `exits with ${ending.signal || ending.code}` : 'has a crash'}: ${error}`;
+    const finding = { property: 'INV-NO-EXCEPTION', site: ending ? 'exit' : 'crash', args: { error, ...origin } };
+    const isExcused = this.definition.failOnCrash === 'none' || this.isHarmless(error) || this.withDiskError.has(node);
+    notes.log(node.name, text);
+    if (this.states.isMember(node) && (notes.isExpected(finding) || (this.hasBooted && !isExcused)))
+      notes.fail(finding, `${node.name} ${text}`);
     notes.wake();
+  }
+
+  isHarmless(line: string): boolean {
+    return this.matchOf('harmless', line) !== undefined;
   }
 
   private matchOf(list: 'fatal' | 'harmless', line: string): RegExp | undefined {

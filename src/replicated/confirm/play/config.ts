@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { importConfig } from '../../../campaign/config.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
+import { STATE_PATH, STATE_VARIABLE } from '../../../programs/kernel/state-file.ts';
 import { Mounts } from '../../../programs/node/loading/mounts.ts';
 import { definitionOf } from '../../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../../system/definition/definition.ts';
@@ -65,6 +66,9 @@ export function programsOn(
 ): HostProgram[] {
   const filled = <Texts extends object>(texts: Texts): Texts => withSettings(texts, definition, schedule);
   const isAdapter = host.name !== SETUP_HOST && !Object.hasOwn(definition.services, host.name);
+  const hasHook = definition.state === 'hook' && Object.hasOwn(definition.services, host.name);
+  const hook = hasHook ? { [STATE_VARIABLE]: STATE_PATH } : {};
+  const hookFiles: GivenFile[] = hasHook ? [[STATE_PATH, Buffer.alloc(0)]] : [];
   const programOf = (defined: AnyProgram, { root: folder, entry }: Placement): HostProgram => {
     const { command = [], args = [], env = {}, tools = [], mounts = [] } = defined;
     const root = realpathSync(resolve(folder));
@@ -82,14 +86,14 @@ export function programsOn(
       launch: {
         executable: entry === undefined ? located[0]!.path : process.execPath,
         argv,
-        env: { ...usualVariables(located.map(({ path }) => path)), ...filled(env) },
+        env: { ...usualVariables(located.map(({ path }) => path)), ...filled(env), ...hook },
       },
       mounts: [
         ...projectMounts(root),
         ...[...visible, ...(entry === undefined ? [] : [process.execPath])].map((path): Mount => [path, path]),
         ...(entry === undefined ? [] : [[parts, PARTS] as const]),
       ],
-      given: givenFiles(defined).map(([path, content]) => [
+      given: [...givenFiles(defined), ...hookFiles].map(([path, content]) => [
         path,
         typeof content === 'string' ? content : filled(content),
       ]),

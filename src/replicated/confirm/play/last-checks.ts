@@ -1,26 +1,37 @@
 /**
- * The end of a real run. It makes the main checks of src/replicated/ending in their order, under their names, and with the
- * same time for each. Those cannot be used as they are, because they wait by advancing the simulated time.
+ * The end of a real run. The checks of states, voters and dumps are those of src/replicated/ending, and so are the words
+ * of all findings. Its loop waits by advancing the simulated time, and its check of the data asks the simulated packets
+ * who has answered, so those two are here in a simpler form.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Attempt, isOk, type WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
-import { difference } from '../../../engine/histories/workloads/replicas.ts';
-import { markFinal } from '../../ending/check.ts';
-import { STALLS } from '../expected.ts';
+import { READY } from '../../../system/definition/cluster.ts';
+import {
+  type Check,
+  isOpen,
+  markFinal,
+  noWrite,
+  type Open,
+  REFUSING,
+  UNHEARD,
+  unanswered,
+  unread,
+} from '../../ending/check.ts';
+import { judgeDumps, stateCheck } from '../../ending/member-checks.ts';
+import { votersCheck } from '../../ending/voters-check.ts';
+import { ANY_STALL, NO_PROGRESS, STAYS_DOWN } from '../expected.ts';
 import type { Cluster } from './cluster.ts';
 import type { RealNode } from './node.ts';
 import { nowMs } from './notes.ts';
+import { asMachine } from './states.ts';
 
 const PAUSE_MS = 200;
 /** A node that fails so often in a row, with all faults over, stays down. */
 const FAILURES_MAX = 5;
 
-/** A check that has not passed yet. If its time runs out, `lacking` become final, so that the checker can name the loss. */
-interface Open {
-  readonly site: string;
-  readonly text: string;
-  readonly lacking?: readonly Attempt[];
-}
+type Attempting = (nth: number) => Promise<Open | undefined> | Open | undefined;
+
+const openOf = (check: Check): Open | undefined => [...check.attempt(check.nodes, false).values()].find(isOpen);
 
 export class LastChecks {
   private readonly cluster: Cluster;
@@ -31,43 +42,65 @@ export class LastChecks {
 
   /** The first check that fails ends them. */
   async run(): Promise<void> {
-    const { clients, states } = this.cluster;
-    let committed: number | undefined;
-    const converge = async (): Promise<Open | undefined> => {
-      if (states.disagreement(-1) === '')
-        committed ??= Math.max(...states.quorumGroup.map((node) => states.of(node)?.commit_number ?? -1));
-      const text = states.disagreement(committed ?? -1);
-      return text === '' ? undefined : { site: STALLS.converge, text };
-    };
-    const checks = [
+    const { clients, states, definition } = this.cluster;
+    const [ofStates, ofVoters] = [stateCheck(states, states), votersCheck(states, states)];
+    const checks: (Attempting | false)[] = [
       // The one key of a register must be read before a write hides its value.
-      ...(clients.workload.kind === 'register' ? [() => this.read()] : []),
-      (nth: number) => this.write(nth),
-      converge,
+      clients.workload.kind === 'register' && (() => this.read()),
+      (nth) => this.write(nth),
+      () => openOf(ofStates),
       () => this.read(),
-      ...(clients.workload.dump ? [() => this.dump()] : []),
-      async () => this.downtime(),
+      clients.workload.dump === true && (() => this.dump()),
+      () => this.downtime(),
+      // A follower may hear only with the next write that a change of the members is committed.
+      definition.properties?.[READY.voters] !== false &&
+        (async (nth) => (ofVoters.isMet!() ? undefined : ((await this.write(nth)) ?? openOf(ofVoters)))),
     ];
-    for (const check of checks) if (!(await this.demand(check))) return;
+    for (const check of checks) if (check && !(await this.demand(check))) return;
   }
 
-  private async demand(check: (nth: number) => Promise<Open | undefined>): Promise<boolean> {
+  private async demand(check: Attempting): Promise<boolean> {
     const { clients, definition, notes, patienceMs } = this.cluster;
     const endMs = nowMs() + Math.max(definition.timeoutMs, patienceMs);
     for (let nth = 0; !notes.isSame; nth++) {
       const isLast = nowMs() >= endMs;
-      const down = this.members.find(({ failures, hasFailedForGood }) => failures >= FAILURES_MAX || hasFailedForGood);
-      const open = down === undefined ? await check(nth) : this.downtimeOf(down);
+      // A program that starts slowly does not fail as often in this time.
+      const down = this.members.find((node) => node.failures >= (isLast ? 2 : FAILURES_MAX) || node.hasFailedForGood);
+      if (down !== undefined) {
+        clients.check();
+        this.staysDown(down);
+        return false;
+      }
+      const open = await check(nth);
       if (open === undefined) return clients.check();
-      if (isLast || down !== undefined) {
+      if (isLast) {
         markFinal(open.lacking ?? []);
-        if (clients.check() || down !== undefined) notes.fail(open.site, open.text);
+        if (clients.check()) this.stall(open);
         return false;
       }
       if (open.lacking !== undefined && !clients.check()) return false;
       await sleep(Math.min(5, nth + 1) * PAUSE_MS);
     }
     return false;
+  }
+
+  private stall({ site, args }: Open): void {
+    const { notes } = this.cluster;
+    const last = String(args.last);
+    const { pending = site === NO_PROGRESS ? noWrite(last) : `no node returns its data: ${last}` } = args;
+    const isOfScenario = notes.expected.site === ANY_STALL;
+    notes.fail(
+      { property: 'INV-RECOVERS', ...(isOfScenario ? { site: ANY_STALL, args: { pending } } : { site, args }) },
+      pending,
+    );
+  }
+
+  private staysDown({ name, lastEnd }: RealNode): void {
+    const { error = '', origin = {} } = lastEnd ?? {};
+    this.cluster.notes.fail(
+      { property: 'INV-RECOVERS', site: STAYS_DOWN, args: { lastWords: error, ...origin } },
+      `${name} does not stay up, and has printed: ${[error, origin.nearbyLine ?? []].flat().join('; ')}`,
+    );
   }
 
   private get members(): RealNode[] {
@@ -80,19 +113,15 @@ export class LastChecks {
     return clients.send(clients.names[0]!, node.name, input);
   }
 
-  private downtimeOf({ name, lastLine }: RealNode): Open {
-    return { site: STALLS.down, text: `${name} does not stay up, and has printed: ${lastLine}` };
-  }
-
   private downtime(): Open | undefined {
     const down = this.members.find((node) => !node.isRunning && !this.cluster.states.isPassive(node));
-    return down && { site: STALLS.member, text: `${down.name} is down` };
+    return down && unanswered(asMachine(down), `${down.name} has exited`);
   }
 
   private async write(nth: number): Promise<Open | undefined> {
     const { clients, requests } = this.cluster;
     if (isOk(await this.send(this.cluster.anyNode(nth), requests.write()))) return undefined;
-    return { site: STALLS.write, text: `no write has succeeded; the last error was that of ${clients.lastError}` };
+    return { site: NO_PROGRESS, args: { last: clients.lastError } };
   }
 
   /** Some node must return all data, and none may return less. If several voters serve, all must. */
@@ -101,12 +130,11 @@ export class LastChecks {
     const asked = states.asked.filter((node) => states.isMember(node));
     const readings = await Promise.all(asked.map((node) => this.readAll(node)));
     const lacking = readings.find((reads) => reads.every(isOk) && !clients.passesAsFinal(reads));
-    if (lacking !== undefined) return { site: STALLS.read, text: 'a node lacks data', lacking };
     const serving = asked.filter((_, at) => readings[at]!.every(isOk));
-    if (serving.length === 0) return { site: STALLS.read, text: `no node returns its data: ${clients.lastError}` };
+    if (lacking !== undefined || serving.length === 0) return unread(clients.lastError, lacking);
     const silent = asked.find((node) => states.isVoter(node) && !serving.includes(node));
     if (silent === undefined || serving.length === 1) return undefined;
-    return { site: STALLS.member, text: `${silent.name} serves no client, although other nodes do` };
+    return unanswered(asMachine(silent), `${silent.name} ${states.of(silent) ? REFUSING : UNHEARD}`);
   }
 
   private async readAll(node: RealNode): Promise<Attempt[]> {
@@ -120,10 +148,6 @@ export class LastChecks {
     const { clients, states } = this.cluster;
     const due = states.asked.filter((node) => states.isMember(node) && !states.isPassive(node));
     const dumps = await Promise.all(due.map((node) => this.send(node, { op: 'dump' })));
-    if (!dumps.every(isOk)) return { site: STALLS.read, text: `a node returns no dump: ${clients.lastError}` };
-    if (dumps.some((each) => difference(dumps[0]!, each) !== null))
-      return { site: STALLS.read, text: 'the dumps differ', lacking: dumps };
-    markFinal(dumps);
-    return undefined;
+    return judgeDumps(dumps.filter(isOk), due.length, clients.lastError);
   }
 }

@@ -18,7 +18,7 @@ if (process.pid !== 1 || Object.keys(networkInterfaces()).length > 0)
 
 const order: RunOrder = JSON.parse(process.argv[2]!);
 const schedule: Schedule = JSON.parse(readFileSync(join(order.folder, 'schedule.json'), 'utf8'));
-const notes = new Notes(schedule.expected);
+const notes = new Notes(schedule);
 
 /** The config may print, so the outcome has a descriptor of its own. */
 function end(error?: unknown): never {
@@ -26,7 +26,7 @@ function end(error?: unknown): never {
   const outcome = notes.outcome(
     error === undefined ? undefined : String(isKnown ? error.message : (Object(error).stack ?? error)),
   );
-  writeFileSync(3, JSON.stringify(outcome));
+  writeFileSync(3, JSON.stringify(error === undefined || isKnown ? outcome : { ...outcome, isOurs: true }));
   process.exit(0);
 }
 

@@ -5,9 +5,9 @@ import { readableLine } from '../../../plan/log-line.ts';
 import type { Host } from '../machine/host.ts';
 import { type Ending, type HeldCall, RealProgram } from '../machine/program.ts';
 import type { HostProgram } from './config.ts';
+import { type End, LastWords } from './last-words.ts';
 import { nowMs, RunProblem } from './notes.ts';
 
-const LINES_MAX = 400;
 /** After so many failures in a row, the pause before a restart is at least this long. Starts cost real CPU time. */
 const [FAILURES_MAX, SLOW_RESTART_MS] = [5, 1_000];
 const STEADY_MS = 15_000;
@@ -16,13 +16,19 @@ export interface NodeListener {
   onStart(node: RealNode): void;
   onLine(node: RealNode, line: string): void;
   onCall(node: RealNode, call: HeldCall): void;
-  /** A program has ended although nobody has told it to. `lines` are the last ones of this life. */
-  onExit(node: RealNode, ending: Ending, lines: readonly string[]): void;
+  /** Returns what takes the bytes that a new program writes to the file of `state: 'hook'`. */
+  hookOf(node: RealNode): (bytes: Buffer) => void;
+  /** A program is gone, or has been frozen for its stop. */
+  onGone(node: RealNode): void;
+  /** A program or one of its threads has failed, although nobody has told it to end. */
+  onFailure(node: RealNode, end: End, ending?: Ending): void;
+  isHarmless(line: string): boolean;
 }
 
 export class RealNode {
   readonly host: Host;
   readonly name: string;
+  readonly id: number;
   /** It grows whenever a program starts. */
   life = 0;
   startedMs = 0;
@@ -38,13 +44,16 @@ export class RealNode {
   /** A program has failed, and nothing restarts it. */
   hasFailedForGood = false;
   lastLine = '';
+  lastEnd: End | undefined;
+  private stalledSyncs: (() => void)[] | undefined;
   private readonly programs: readonly HostProgram[];
   private readonly listener: NodeListener;
   private readonly running = new Map<HostProgram, RealProgram>();
   private readonly signalled = new Set<RealProgram>();
   private readonly restarts = new Set<NodeJS.Timeout>();
 
-  constructor(host: Host, programs: readonly HostProgram[], listener: NodeListener) {
+  constructor(id: number, host: Host, programs: readonly HostProgram[], listener: NodeListener) {
+    this.id = id;
     this.host = host;
     this.name = host.name;
     this.programs = programs;
@@ -71,6 +80,22 @@ export class RealNode {
     for (const program of this.programs) this.launch(program);
   }
 
+  /** From now on its syncs wait, or they go on. */
+  stall(isStalled: boolean): void {
+    const waiting = this.stalledSyncs ?? [];
+    this.stalledSyncs = isStalled ? waiting : undefined;
+    if (!isStalled) for (const go of waiting) go();
+  }
+
+  get isStalled(): boolean {
+    return this.stalledSyncs !== undefined;
+  }
+
+  whenDiskWorks(go: () => void): void {
+    if (this.stalledSyncs === undefined) go();
+    else this.stalledSyncs.push(go);
+  }
+
   /** Stops or continues all its processes. */
   signalAll(name: 'SIGSTOP' | 'SIGCONT'): void {
     for (const program of this.running.values()) program.signal(name, 'all');
@@ -91,6 +116,7 @@ export class RealNode {
     this.restarts.clear();
     for (const program of this.running.values()) program.isCutOff = true;
     this.signalAll('SIGSTOP');
+    this.listener.onGone(this);
   }
 
   async kill(): Promise<void> {
@@ -103,25 +129,36 @@ export class RealNode {
 
   private launch(program: HostProgram): void {
     const { listener } = this;
-    const lines: string[] = [];
+    const words = new LastWords(
+      (end) => listener.onFailure(this, end),
+      (error) => listener.isHarmless(error),
+    );
     const onLine = (line: string): void => {
-      if (lines.push(readableLine(line)) > 2 * LINES_MAX) lines.splice(0, LINES_MAX);
-      if (/^\S/.test(line)) this.lastLine = lines.at(-1)!;
+      words.print(line);
+      if (/^\S/.test(line)) this.lastLine = readableLine(line);
       listener.onLine(this, line);
     };
     const command = this.host.commandFor(program.launch, true);
-    const real = new RealProgram(command, this.host.disk, { onLine, onCall: (call) => listener.onCall(this, call) });
+    const real = new RealProgram(command, this.host.disk, {
+      onLine,
+      onCall: (call) => listener.onCall(this, call),
+      onState: listener.hookOf(this),
+    });
     this.running.set(program, real);
     this.life++;
     this.startedMs = nowMs();
     listener.onStart(this);
     void real.ended.then((ending) => {
       this.running.delete(program);
-      if (real.isCutOff) return;
-      if (ending === undefined) throw new RunProblem(`the host ${this.name} could not be set up: ${this.lastLine}`);
       const wasSignalled = this.signalled.delete(real);
       // Many programs pass the signal on in their exit code.
-      if (!wasSignalled || !/^(0|137|143)$/.test(`${ending.code}`)) listener.onExit(this, ending, lines);
+      const isTold = real.isCutOff || (wasSignalled && /^(0|137|143)$/.test(`${ending?.code}`));
+      const end = words.at(isTold ? undefined : ending);
+      if (end !== undefined) listener.onFailure(this, end, isTold ? undefined : ending);
+      if (real.isCutOff) return;
+      if (ending === undefined) throw new RunProblem(`the host ${this.name} could not be set up: ${this.lastLine}`);
+      this.lastEnd = end;
+      listener.onGone(this);
       this.restart(program, ending.code !== 0 && !wasSignalled, wasSignalled);
     });
   }

@@ -1,29 +1,34 @@
 /** What a run has found, added and missed so far, and the means to wait for any of it. */
-import { isSame } from '../expected.ts';
+import { expectedOf, isSame, type RealFinding } from '../expected.ts';
 import type { Outcome } from '../outcome.ts';
-import type { Expected } from '../schedule.ts';
+import type { Expected, Schedule } from '../schedule.ts';
 
 const LOG_LINES_MAX = 20_000;
 const LOOK_MS = 10;
 
 export const nowMs = (): number => performance.now();
 
+export const nowUs = (): number => Math.round(nowMs() * 1_000);
+
 export class Notes {
   readonly expected: Expected;
-  /** A program has ended with the expected message. */
-  hasExpectedEnd = false;
-  private readonly failures = new Map<string, string>();
+  /** The expected failure has come. */
+  isSame = false;
+  private readonly hostNames: readonly string[];
+  /** The first of each kind. */
+  private readonly failures = new Map<string, Outcome['failures'][number]>();
   private readonly added = new Set<string>();
   private readonly missed = new Set<string>();
   private readonly lines: string[] = [];
   private readonly sleepers = new Set<() => void>();
 
-  constructor(expected: Expected) {
+  constructor({ expected, hosts }: Schedule) {
     this.expected = expected;
+    this.hostNames = hosts.map(({ name }) => name);
   }
 
-  get isSame(): boolean {
-    return isSame(this.expected, [...this.failures.keys()], this.hasExpectedEnd);
+  isExpected(finding: RealFinding): boolean {
+    return isSame(this.expected, finding, this.hostNames);
   }
 
   log(actor: string, text: string): void {
@@ -31,10 +36,14 @@ export class Notes {
     if (count > LOG_LINES_MAX) this.lines.splice(0, LOG_LINES_MAX / 4);
   }
 
-  fail(site: string, text: string): void {
-    if (this.failures.has(site)) return;
-    this.failures.set(site, text);
-    this.log('check', `${site}: ${text}`);
+  fail(finding: RealFinding, text: string): void {
+    const [kind, isSame] = [JSON.stringify(expectedOf(finding, this.hostNames)), this.isExpected(finding)];
+    if (this.isSame || (this.failures.has(kind) && !isSame)) return;
+    this.isSame = isSame;
+    // The expected failure comes last.
+    this.failures.delete(kind);
+    this.failures.set(kind, { site: finding.site, text });
+    this.log('check', `${text}; ${isSame ? 'that is the same failure' : `that is ${kind}`}`);
   }
 
   add(what: string): void {
@@ -49,7 +58,7 @@ export class Notes {
   outcome(error?: string): Outcome {
     return {
       isSame: error === undefined && this.isSame,
-      failures: [...this.failures].map(([site, text]) => ({ site, text })),
+      failures: [...this.failures.values()],
       added: [...this.added],
       missed: [...this.missed],
       ...(error !== undefined && { error }),

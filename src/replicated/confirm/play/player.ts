@@ -81,6 +81,7 @@ export class Player {
       node.hasPower = true;
       node.isPaused = false;
       node.failures = 0;
+      node.stall(false);
       node.signalAll('SIGCONT');
     }
     await this.roles.cut([]);
@@ -150,11 +151,13 @@ export class Player {
 
   private async performOn(node: RealNode, step: Step): Promise<void> {
     if (step.do !== 'start') this.cluster.notes.log(node.name, step.do === 'signal' ? `gets ${step.signal}` : step.do);
+    if (step.do === 'signal' || step.do === 'wipe') this.cluster.clients.onStop(false);
     if (step.do === 'signal') node.signal(step.signal);
     if (step.do === 'pause' || step.do === 'resume') {
       node.isPaused = step.do === 'pause';
       node.signalAll(node.isPaused ? 'SIGSTOP' : 'SIGCONT');
     }
+    if (step.do === 'stall' || step.do === 'unstall') node.stall(step.do === 'stall');
     if (step.do === 'power-on') {
       node.hasPower = true;
       await this.roles.cut();
@@ -196,6 +199,7 @@ export class Player {
       node.name,
       loss ? `loses power, and of its unsynced changes keeps ${loss.keeps}` : 'is killed',
     );
+    this.cluster.clients.onStop(loss !== undefined);
     if (loss === undefined) return node.kill();
     await host.disk.losePower({
       keeps: loss.keeps,

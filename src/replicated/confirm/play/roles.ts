@@ -29,7 +29,7 @@ export class Roles {
       this.links.some(([a, b]) => a === swapped(from) && b === swapped(to)),
     );
     const isFree = (each: RealNode): boolean =>
-      each.isStarted && !each.isPaused && !each.isHeld && states.isVoter(each);
+      each.isStarted && !each.isPaused && !each.isHeld && !each.isStalled && states.isVoter(each);
     const areAlike = states.asked.includes(node) === states.asked.includes(other);
     if (!isSymmetric || !isFree(node) || !isFree(other) || !areAlike) return false;
     this.players.set(part, node).set(own, other);

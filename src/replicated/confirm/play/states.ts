@@ -3,41 +3,54 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Engine } from '../../../engine/engine.ts';
 import type { Attempt } from '../../../engine/histories/workloads/attempt.ts';
 import type { FindingFacts } from '../../../plan/finding-facts.ts';
+import type { Excuse } from '../../../plan/read-back.ts';
+import { JsonLines } from '../../../programs/kernel/json-lines.ts';
+import { STATE_PATH } from '../../../programs/kernel/state-file.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { type NodeState, READY, type StatusRequest } from '../../../system/definition/cluster.ts';
 import type { World } from '../../../system/definition/definition.ts';
 import { ADMIN, nodeHostsOf } from '../../../system/definition/hosts.ts';
 import type { SystemDefinition } from '../../../system/definition/programs.ts';
 import { isSameTerm } from '../../../system/definition/terms.ts';
+import { disagreementOf, type KnownStates } from '../../disagreement.ts';
+import type { Members } from '../../ending/context.ts';
 import { Membership } from '../../membership.ts';
+import { stateAfter } from '../../rules/hook.ts';
+import type { Report } from '../../rules/report.ts';
 import { StateInvariants } from '../../state-invariants.ts';
 import { readState } from '../../state-shape.ts';
 import { answerOf } from '../../status-requests.ts';
 import { hasReadableStates } from '../expected.ts';
 import type { Clients } from './clients.ts';
 import type { RealNode } from './node.ts';
-import { type Notes, nowMs, RunProblem } from './notes.ts';
+import { type Notes, nowUs, RunProblem } from './notes.ts';
+import { RealRules } from './rules.ts';
 import { askAt, askOnLoopback } from './status.ts';
 
 const [USUAL_MS, HASTY_MS] = [150, 30];
 const STATE_TIMEOUT_MS = 1_000;
 
 /** Those classes know a host by its name and identity alone. */
-const asMachine = (node: RealNode): Machine => node as unknown as Machine;
+export const asMachine = (node: RealNode): Machine => node as unknown as Machine;
 const asNodes = (machines: readonly Machine[]): RealNode[] => machines as unknown as RealNode[];
 
-export class States {
+export class States implements KnownStates, Members {
   readonly areReadable: boolean;
   /** While an election is awaited, the states are read more often. */
   isInHaste = false;
   /** What the config's functions see. */
   readonly view: World;
-  private readonly current = new Map<string, NodeState>();
+  readonly current = new Map<string, NodeState>();
+  readonly errors = new Map<string, string>();
+  readonly members: Membership;
   private readonly lines = new Map<string, string[]>();
   private readonly definition: SystemDefinition;
   private readonly clients: Clients;
   private readonly notes: Notes;
-  private readonly membership: Membership;
+  private readonly rules: RealRules;
+  /** By name, also of a process that has ended. */
+  private readonly latest = new Map<string, Pick<Report, 'life' | 'state'>>();
+  private hookLives = 0;
   private readonly invariants: StateInvariants;
 
   constructor(definition: SystemDefinition, nodes: readonly RealNode[], clients: Clients, notes: Notes) {
@@ -45,18 +58,16 @@ export class States {
     this.definition = definition;
     this.clients = clients;
     this.notes = notes;
-    this.membership = new Membership(
+    this.members = new Membership(
       nodeHostsOf(definition).map((host) => asMachine(nodes[host]!)),
       definition,
       false,
     );
-    const report = (_: string, site: string, { hint: _hint, ...args }: FindingFacts): void =>
-      notes.fail(
-        site,
-        Object.entries(args)
-          .map((pair) => pair.join(' '))
-          .join(', '),
-      );
+    this.rules = new RealRules(definition, this.members, this.current);
+    const report = (property: string, site: string, { hint: _, ...args }: FindingFacts): void => {
+      const facts = Object.entries(args).map((pair) => pair.join(' '));
+      notes.fail({ property, site, args }, args.breach ?? facts.join(', '));
+    };
     const engine = { report, world: { nowUs: 0, trace: { recording: false } } } as unknown as Engine;
     this.invariants = new StateInvariants(engine, definition.properties ?? {}, (problem) =>
       notes.log('check', problem),
@@ -66,12 +77,12 @@ export class States {
 
   /** The nodes that vote, or may. They have a state. */
   get quorumGroup(): RealNode[] {
-    return asNodes(this.membership.quorumGroup);
+    return asNodes(this.members.quorumGroup);
   }
 
   /** The nodes that clients ask. */
   get asked(): RealNode[] {
-    return asNodes(this.membership.asked);
+    return asNodes(this.members.asked);
   }
 
   /** Those that call themselves the leader, the one in the highest term first. */
@@ -82,37 +93,68 @@ export class States {
       .sort((one, other) => termOf(other) - termOf(one));
   }
 
+  get leader(): number {
+    return this.leaders[0]?.id ?? -1;
+  }
+
+  get committed(): number {
+    return Math.max(-1, ...[...this.current.values()].map(({ commit_number = -1 }) => commit_number));
+  }
+
+  /** The nodes whose states must agree. */
+  get due(): Machine[] {
+    return this.members.quorumGroup.filter((node) => this.excuseOf(node) === undefined);
+  }
+
   of(node: RealNode): NodeState | undefined {
-    return node.isRunning ? this.current.get(node.name) : undefined;
+    return this.current.get(node.name);
+  }
+
+  excuseOf(node: Machine): Excuse | undefined {
+    return this.members.mayBeAdded(node) ? 'maybe-added' : this.members.absenceOf(node);
   }
 
   /** False for a spare, and for a node that was removed or may have been. */
   isMember(node: RealNode): boolean {
-    return this.membership.absenceOf(asMachine(node)) === undefined;
+    return this.members.absenceOf(asMachine(node)) === undefined;
   }
 
   /** No system survives a voter that forgets its data. */
   mayBeWiped(node: RealNode): boolean {
-    return this.membership.isSurelyRemoved(asMachine(node));
+    return this.members.isSurelyRemoved(asMachine(node));
   }
 
   isPassive(node: RealNode): boolean {
-    return this.membership.isPassive(asMachine(node));
+    return this.members.isPassive(asMachine(node));
   }
 
   isVoter(node: RealNode): boolean {
-    return this.membership.voters.includes(asMachine(node)) && !this.isPassive(node);
+    return this.members.voters.includes(asMachine(node)) && !this.isPassive(node);
   }
 
   async duringAction(name: string, node: RealNode, act: () => Promise<Attempt>): Promise<Attempt> {
-    this.membership.onActionBegin(name, asMachine(node));
+    this.members.onActionBegin(name, asMachine(node));
     const attempt = await act();
-    this.membership.onActionEnd(name, asMachine(node), attempt.outcome);
+    this.members.onActionEnd(name, asMachine(node), attempt.outcome);
     return attempt;
   }
 
-  onStart({ name }: RealNode): void {
+  lose({ name }: RealNode, why: string): void {
     this.current.delete(name);
+    this.errors.set(name, why);
+  }
+
+  hookOf(node: RealNode): (bytes: Buffer) => void {
+    const source = { fields: {}, life: ++this.hookLives };
+    const lines = new JsonLines((line) => {
+      const state = stateAfter(source, line, this.names);
+      if (typeof state === 'string') throw new RunProblem(`state of ${node.name}: ${state}; the line was ${line}`);
+      if (state === null) {
+        source.life = ++this.hookLives;
+        this.lose(node, 'its last line was null');
+      } else this.take(node, { life: source.life, askedUs: undefined, state });
+    });
+    return (bytes) => void (this.quorumGroup.includes(node) && lines.write(bytes, STATE_PATH));
   }
 
   onLine({ name }: RealNode, line: string): void {
@@ -122,46 +164,32 @@ export class States {
 
   /** Reads the states until the process ends. */
   watch(): void {
-    if (this.areReadable) for (const node of this.quorumGroup) void this.observe(node);
+    if (this.areReadable && this.definition.state !== 'hook')
+      for (const node of this.quorumGroup) void this.observe(node);
   }
 
-  /** Why the members do not yet follow one leader, with all that was `committed`; '' when they do. */
-  disagreement(committed: number): string {
-    if (!this.areReadable || this.definition.properties?.[READY.converge] === false) return '';
-    const members = this.quorumGroup.filter((node) => this.isMember(node));
-    const unknown = members.find((node) => this.of(node) === undefined);
-    if (unknown !== undefined) return `the state of ${unknown.name} is not known`;
-    const [leader, second] = this.leaders.filter((node) => this.isMember(node));
-    if (leader === undefined && members.some((node) => this.of(node)!.role !== undefined)) return 'no node leads';
-    if (second !== undefined) return `both ${leader!.name} and ${second.name} lead`;
-    for (const node of members) {
-      const state = this.of(node)!;
-      const { role, term, commit_number = committed } = state;
-      if (leader !== undefined && term !== undefined && !isSameTerm(state, this.of(leader)))
-        return `${node.name} is in another term than the leader`;
-      if (commit_number < committed) return `${node.name} has committed ${commit_number} of ${committed}`;
-      if (role === 'candidate' && this.isVoter(node)) return `${node.name} is still a candidate`;
-    }
-    return '';
+  disagreement(nodes: readonly Machine[], committed: number): string {
+    const isOff = !this.areReadable || this.definition.properties?.[READY.converge] === false;
+    return isOff ? '' : disagreementOf(this, this.members, nodes, committed);
+  }
+
+  private get names(): string[] {
+    return Object.keys(this.definition.services);
   }
 
   private async observe(node: RealNode): Promise<never> {
-    let latest = { life: -1, state: {} as NodeState };
     for (const route = { viaLoopback: false }; ; await sleep(this.isInHaste ? HASTY_MS : USUAL_MS)) {
-      const { life } = node;
+      const [{ life }, askedUs] = [node, nowUs()];
       const state = node.isRunning && !node.isPaused ? await this.read(node, route) : undefined;
       if (life !== node.life || node.isPaused) continue;
-      if (state === undefined || !node.isRunning) this.current.delete(node.name);
-      else {
-        this.take(node, state, latest.life === life ? latest.state : undefined);
-        latest = { life, state };
-      }
+      if (state !== undefined && node.isRunning) this.take(node, { life, askedUs, state });
+      else this.lose(node, node.isRunning ? 'it gives none' : 'it is down');
     }
   }
 
   private async read(node: RealNode, route: { viaLoopback: boolean }): Promise<NodeState | undefined> {
     const { name, host } = node;
-    const names = Object.keys(this.definition.services ?? {});
+    const { names } = this;
     const valid = (state: ReturnType<typeof readState>): NodeState | undefined =>
       state === null || state instanceof Error ? undefined : state;
     if (this.definition.state === 'adapter') {
@@ -181,21 +209,22 @@ export class States {
     return text === undefined ? undefined : valid(readState(() => request.read(answerOf(name, text)), names));
   }
 
-  private take(node: RealNode, state: NodeState, before: NodeState | undefined): void {
-    const { invariants, membership, notes } = this;
-    const machine = asMachine(node);
+  private take(node: RealNode, report: Pick<Report, 'life' | 'askedUs' | 'state'>): void {
+    const { invariants, members, notes } = this;
+    const [machine, { state }, latest] = [asMachine(node), report, this.latest.get(node.name)];
+    const before = latest?.life === report.life ? latest.state : undefined;
     if (state.role !== before?.role || !isSameTerm(state, before))
       notes.log(node.name, `reports ${JSON.stringify(state)}`);
-    invariants.checkBound(machine, state);
-    invariants.checkRise(machine, state, before ?? {});
-    invariants.checkDigest(machine, state, before ?? {});
-    invariants.checkLeader(machine, state);
+    invariants.checkAll(machine, state, before ?? {});
     this.current.set(node.name, state);
-    membership.onState(machine, state, before !== undefined);
-    if (state.voters?.length && node === this.leaders[0]) membership.onLists(state.voters, state.learners ?? []);
+    this.latest.set(node.name, report);
+    members.onState(machine, state, before !== undefined);
+    if (state.voters?.length && node === this.leaders[0]) members.onLists(state.voters, state.learners ?? []);
+    for (const { node: blamed, rule, sentence } of this.rules.take({ ...report, node: node.name }))
+      invariants.fail(members.quorumGroup.find(({ name }) => name === blamed)!, rule, { breach: sentence });
     for (const [name, property] of Object.entries(this.definition.properties ?? {}))
       if (property && property.when === 'always' && !this.holds(property.holds))
-        notes.fail(name, `it does not hold on ${node.name}`);
+        notes.fail({ property: 'INV-ALWAYS', site: name, args: {} }, `it does not hold on ${node.name}`);
     notes.wake();
   }
 
@@ -216,7 +245,7 @@ function viewOf(nodes: World['nodes'], lines: ReadonlyMap<string, string[]>, cli
   };
   return {
     get nowUs() {
-      return Math.round(nowMs() * 1_000);
+      return nowUs();
     },
     get history() {
       return clients.history.filter(({ outcome }) => outcome !== 'not-done');

@@ -14,7 +14,7 @@ const PLAYED = [
   /^process\.(crash|crash-in-call|pause|terminate)$/,
   /^host\.(power-loss(-[a-z-]+)?|down|dead|site-down|crash-points)$/,
   /^net\.(partition|flap|clog)$/,
-  /^disk\.(full|full-in-call|no-space|error-in-call|fsync-error|write-error|short-write)$/,
+  /^disk\.(full|full-in-call|no-space|error-in-call|fsync-error|write-error|short-write|stall)$/,
   /^load\.(burst|idle|write|remove|reader|sustained|episode|quiet)$/,
   /^action\.|^cluster\.round$/,
 ];

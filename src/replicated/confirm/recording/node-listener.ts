@@ -25,10 +25,14 @@ export class NodeListener {
   private calls = new FileCalls();
   private seen: { isPowered: boolean; isPaused: boolean; life: number; disk: unknown; images: unknown[] };
   private isStopped = false;
+  private isStalled = false;
   private isInCall = false;
   private exitUs = -1;
   private stop: StepOf<'stop'> | undefined;
   private undone: Undone[] = [];
+  /** The kinds of files with a failed sync since the latest power loss. The next one loses what was not synced later. */
+  private readonly notSynced = new Set<string>();
+  private lostBySync: string[] = [];
   /** By call: the step of a full disk, until that call works again. */
   private readonly full = new Map<string, StepOf<'fail'>>();
 
@@ -48,6 +52,10 @@ export class NodeListener {
     if (!seen.isPowered && machine.powered) notes.steps.push({ atUs, do: 'power-on', node });
     if (seen.isPaused !== machine.paused && !this.isStopped)
       notes.steps.push({ atUs, do: machine.paused ? 'pause' : 'resume', node });
+    if (this.isStalled !== machine.disk.queue.stallUntilUs > atUs) {
+      this.isStalled = !this.isStalled;
+      notes.steps.push({ atUs, do: this.isStalled ? 'stall' : 'unstall', node });
+    }
     if (machine.incarnation > seen.life) this.start(atUs);
     if (installation.units.some(({ image }, at) => image !== seen.images[at])) notes.notPlayed.add('an upgrade');
     seen.isPowered = machine.powered;
@@ -129,6 +137,8 @@ export class NodeListener {
   private losePower(atUs: Us): void {
     if (this.stop?.atUs !== atUs) this.addStop(atUs);
     this.undone = [];
+    this.lostBySync = [...this.notSynced];
+    this.notSynced.clear();
     Object.assign(this.stop!, { loss: this.lossSoFar() });
   }
 
@@ -140,8 +150,8 @@ export class NodeListener {
 
   private lossSoFar(): Loss {
     const { undone } = this;
-    const files = [...new Set(undone.map(({ path }) => this.notes.kindOf(path)))];
-    if (undone.length === 0) return { keeps: 'all', files };
+    const files = [...new Set([...this.lostBySync, ...undone.map(({ path }) => this.notes.kindOf(path))])];
+    if (files.length === 0) return { keeps: 'all', files };
     return { keeps: undone.every(({ change }) => OF_CONTENTS.includes(change)) ? 'names' : 'nothing', files };
   }
 
@@ -155,7 +165,10 @@ export class NodeListener {
       return;
     }
     call.hasFailed = true;
-    if (call.call === 'fsync') notPlayed.add('the pages that a failed sync drops');
+    if (call.call === 'fsync') {
+      notPlayed.add('the pages that a failed sync drops, if a later sync of their file succeeds');
+      this.notSynced.add(this.notes.kindOf(call.path));
+    }
     const lasting = result === 'ENOSPC' ? this.full.get(call.name) : undefined;
     if (lasting !== undefined) {
       Object.assign(lasting, { untilUs: atUs });

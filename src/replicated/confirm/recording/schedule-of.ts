@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { posix, relative } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
 import { addressOn } from '../../../programs/kernel/packet.ts';
@@ -90,7 +91,7 @@ function lacksOf({ subject }: Listener, definition: SystemDefinition): string[] 
   const { state, clients, auditors, services } = definition;
   const programs = Object.values(services).flatMap(programsOf);
   const lacks: [boolean, string][] = [
-    [state !== undefined && !hasReadableStates(definition), "the reading of the nodes' states from memory"],
+    [state !== undefined && !hasReadableStates(definition), "the reading of the nodes' states"],
     [Object.keys({ ...clients, ...auditors }).length > 0, 'the programs under `clients` and `auditors`'],
     [programs.some(({ disks }) => disks !== undefined), 'separate `disks`'],
     [(subject.engine.plan.operator?.steps.length ?? 0) > 0, "the operator's commands, apart from stops and starts"],
@@ -124,7 +125,10 @@ export function scheduleOf(
     settings: Object.fromEntries(
       Object.entries(settings).filter(([name]) => name.startsWith(CHOSEN) || name === 'valueBytes'),
     ),
-    expected: expectedOf(finding, Object.keys(definition.services)),
+    expected: expectedOf(
+      { ...finding, args: readFacts(finding.args) },
+      hosts.map(({ name }) => name),
+    ),
     hosts,
     ...filesOf(listener.written, [...projects]),
     notPlayed: [...listener.notPlayed, ...lacksOf(listener, definition)],

@@ -4,7 +4,7 @@
  * disk are denied, as are the calls that would get around this file or around the network namespace.
  *
  * A call that changes a file is reported, and waits for an order.
- *   reports   call TID NAME SYNCS BYTES VALUES PATH, done TID, exit STATUS
+ *   reports   call TID NAME SYNCS BYTES VALUES PATH, state TID HEX, done TID, exit STATUS
  *   orders    go TID, watch TID (report `done` after the call), keep TID (copy the call's file), fail TID ERRNO,
  *             short TID BYTES, all SIGNAL, main SIGNAL
  */
@@ -193,9 +193,14 @@ static int syncs_itself(pid_t tid, const registers *r) {
 
 static int changes_disk(pid_t tid, const registers *r, const struct call *call) {
   if (r->orig_rax == SYS_open || r->orig_rax == SYS_openat) return (argument(r, call->path + 1) & (O_CREAT | O_TRUNC)) != 0;
-  if (call->path >= 0 || call->fd < 0) return 1;
-  char link[64];
+  if (call->fd < 0 && call->path < 0) return 1;
+  char link[64], path[2 * PATH_LENGTH];
   struct stat file;
+  if (call->path >= 0) {
+    /* The simulation does not count a call that fails at once, such as the mkdir of its data with which a node starts. */
+    path_of(tid, r, call, path);
+    return !strcmp(call->name, "open") || (lstat(path, &file) == 0) == (strcmp(call->name, "mkdir") != 0);
+  }
   sprintf(link, "/proc/%d/fd/%d", tid, (int)r->rdi);
   return stat(link, &file) == 0 && file.st_dev == disk && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode));
 }
@@ -210,6 +215,33 @@ static void report(pid_t tid, const registers *r, const struct call *call) {
   dprintf(CHANNEL, "call %d %s %d %llu %s %s\n", tid, call->name, syncs, is_plain_write(r) ? r->rdx : 0, values, path);
 }
 
+static int is_on_file(pid_t tid, const registers *r, const struct call *call, const char *file) {
+  char path[2 * PATH_LENGTH];
+  if (!file || !call || call->fd < 0 || call->path >= 0) return 0;
+  path_of(tid, r, call, path);
+  return !strcmp(path, file);
+}
+
+static void print_hex(FILE *line, pid_t tid, u64 address, size_t size) {
+  unsigned char bytes[4096];
+  for (long count; size > 0 && (count = peek(tid, address, bytes, size < sizeof bytes ? size : sizeof bytes)) > 0; size -= count, address += count)
+    for (long at = 0; at < count; at++) fprintf(line, "%02x", bytes[at]);
+}
+
+/* The rules compare the states of different nodes. So the thread waits, and no message of it can overtake its line. */
+static void report_state(pid_t tid, const registers *r) {
+  static FILE *line;
+  struct iovec piece;
+  if (!line) line = fdopen(CHANNEL, "w");
+  fprintf(line, "state %d ", tid);
+  if (is_plain_write(r)) print_hex(line, tid, r->rsi, r->rdx);
+  else
+    for (u64 at = 0; at < r->rdx && peek(tid, r->rsi + at * sizeof piece, &piece, sizeof piece) > 0; at++)
+      print_hex(line, tid, (u64)piece.iov_base, piece.iov_len);
+  fputc('\n', line);
+  fflush(line);
+}
+
 /* Returns whether the call waits for an order. */
 static int on_call(pid_t tid, const struct tracing *tracing) {
   registers r;
@@ -218,6 +250,12 @@ static int on_call(pid_t tid, const struct tracing *tracing) {
   if (reaches_out(tid, &r)) {
     end_call(tid, &r, -EACCES);
     return 0;
+  }
+  if (is_on_file(tid, &r, call, tracing->hook)) {
+    int is_write = !strcmp(call->name, "write");
+    if (is_write) report_state(tid, &r);
+    else end_call(tid, &r, 0);
+    return is_write;
   }
   int is_reported = tracing->reports && call && changes_disk(tid, &r, call);
   if (is_reported) report(tid, &r, call);

@@ -49,6 +49,7 @@ static void enter_root(void) {
   must(chdir(root), root);
   for (char **from = values_of("from"), **to = values_of("to"); *from; from++, to++) bind_read_only(*from, *to, NO_DEVICES);
   for (char **device = values_of("device"); *device; device++) bind_read_only(*device, *device, 0);
+  if (value_of("hook")) bind_read_only("/dev/null", value_of("hook"), 0);
   /* The owner of /proc/sys needs no privilege to change the machine's settings. */
   must(mount("proc", "proc", "proc", MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, 0), "mount /proc");
   must(syscall(SYS_pivot_root, ".", "."), "pivot_root");
@@ -86,7 +87,7 @@ static void become_program(const struct tracing *tracing, int gate) {
 
 static int become_init(void) {
   const char *copies = value_of("copies");
-  struct tracing tracing = {0, value_of("reports") != 0, copies ? must(open(copies, O_DIRECTORY | O_CLOEXEC), copies) : -1};
+  struct tracing tracing = {0, value_of("reports") != 0, copies ? must(open(copies, O_DIRECTORY | O_CLOEXEC), copies) : -1, value_of("hook")};
   int gate[2];
   must(setsid(), "setsid");
   enter_root();

@@ -24,6 +24,8 @@ struct tracing {
   int reports;
   /* The folder for the copies of synced files, or -1 on a real file system. */
   int copies;
+  /* The file to which the program writes its states, or null. */
+  const char *hook;
 };
 
 /* Ends the process with a message and the exit code 126 if `result` is negative. */
