@@ -88,7 +88,7 @@ export class Aims {
   private async awaitCall(step: AimedStep): Promise<void> {
     const { clients, requests, notes, patienceMs } = this.cluster;
     const [armed, node] = [this.armed.get(step), this.roles.nodeOf(step.node)];
-    const isOver = (): boolean => !this.armed.has(step) || node.isHeld || !node.isStarted;
+    const isOver = (): boolean => !this.armed.has(step) || node.isHeld || !node.isStarted || node.isInLoop;
     if (armed === undefined) return;
     const { aim } = armed;
     const endMs = nowMs() + patienceMs;
@@ -121,6 +121,7 @@ export class Aims {
     const [hit] =
       [...this.armed].find(([step, armed]) => !isFull && isOn(step) && isHit(armed, name, previous, values)) ?? [];
     if (hit !== undefined) this.armed.delete(hit);
+    if (isFull || hit?.do === 'fail') node.failures = 0;
     if (isFull) call.fail('ENOSPC');
     else if (hit?.do === 'fail') this.fail(node, call, hit);
     else if (hit?.aim?.moment === 'before') this.hold(node, `before the ${name}`);

@@ -46,7 +46,7 @@ export class Elections {
     const newcomers = (): RealNode[] => states.leaders.filter((node) => this.reignOf(node) !== this.reign);
     // The election that the boot has made may be noted among the steps.
     if (part !== this.leader || newcomers().length > 0 || !states.leaders.includes(this.roles.nodeOf(part)))
-      await notes.until(() => newcomers().length > 0, patienceMs);
+      await notes.until(() => newcomers().length > 0 || this.roles.nodeOf(part).isInLoop, patienceMs);
     const winner = [...newcomers(), ...states.leaders].find((node) => this.roles.give(part, node));
     if (winner === undefined) notes.miss(`the election of ${part}`);
     const [present = winner] = winner === undefined ? states.leaders : [];

@@ -19,7 +19,7 @@ import {
 } from '../../ending/check.ts';
 import { judgeDumps, stateCheck } from '../../ending/member-checks.ts';
 import { votersCheck } from '../../ending/voters-check.ts';
-import { ANY_STALL, NO_PROGRESS, STAYS_DOWN } from '../expected.ts';
+import { ANY_STALL, NO_PROGRESS } from '../expected.ts';
 import type { Cluster } from './cluster.ts';
 import type { RealNode } from './node.ts';
 import { nowMs } from './notes.ts';
@@ -65,7 +65,7 @@ export class LastChecks {
     for (let nth = 0; !notes.isSame; nth++) {
       const isLast = nowMs() >= endMs;
       // A program that starts slowly does not fail as often in this time.
-      const down = this.members.find((node) => node.failures >= (isLast ? 2 : FAILURES_MAX) || node.hasFailedForGood);
+      const down = this.members.find((node) => node.keepsFailing(isLast ? 2 : FAILURES_MAX));
       if (down !== undefined) {
         clients.check();
         this.staysDown(down);
@@ -95,12 +95,10 @@ export class LastChecks {
     );
   }
 
-  private staysDown({ name, lastEnd }: RealNode): void {
-    const { error = '', origin = {} } = lastEnd ?? {};
-    this.cluster.notes.fail(
-      { property: 'INV-RECOVERS', site: STAYS_DOWN, args: { lastWords: error, ...origin } },
-      `${name} does not stay up, and has printed: ${[error, origin.nearbyLine ?? []].flat().join('; ')}`,
-    );
+  private staysDown({ name, downtime }: RealNode): void {
+    const { lastWords, linesAround: [cause] = [] } = downtime.args;
+    const words = cause === undefined ? lastWords : `${lastWords}, beside: ${cause}`;
+    this.cluster.notes.fail(downtime, `${name} does not stay up, and has printed: ${words}`);
   }
 
   private get members(): RealNode[] {

@@ -2,14 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../plan/attempt.ts';
 import { readableLine } from '../../../plan/log-line.ts';
+import { type RealFinding, STAYS_DOWN } from '../expected.ts';
 import type { Host } from '../machine/host.ts';
 import { type Ending, type HeldCall, RealProgram } from '../machine/program.ts';
 import type { HostProgram } from './config.ts';
 import { type End, LastWords } from './last-words.ts';
 import { nowMs, RunProblem } from './notes.ts';
 
-/** After so many failures in a row, the pause before a restart is at least this long. Starts cost real CPU time. */
-const [FAILURES_MAX, SLOW_RESTART_MS] = [5, 1_000];
+/** A program that fails so often in a row is in a loop. */
+const FAILURES_MAX = 3;
+/** Starts cost real CPU time, so the pauses of such a loop are at least so long, and so many times as long as its lives. */
+const [SLOW_RESTART_MS, PAUSE_FACTOR] = [1_000, 2];
 const STEADY_MS = 15_000;
 
 export interface NodeListener {
@@ -39,12 +42,12 @@ export class RealNode {
   /** It waits in a file call for its stop. */
   isHeld = false;
   syncedMs = 0;
-  /** Its programs have failed so often in a row. */
+  /** Its programs have failed so often in a row, since the latest error of its disk. */
   failures = 0;
   /** A program has failed, and nothing restarts it. */
   hasFailedForGood = false;
   lastLine = '';
-  lastEnd: End | undefined;
+  private lastEnd: End | undefined;
   private stalledSyncs: (() => void)[] | undefined;
   private readonly programs: readonly HostProgram[];
   private readonly listener: NodeListener;
@@ -62,6 +65,21 @@ export class RealNode {
 
   get isRunning(): boolean {
     return this.isStarted && this.running.size > 0;
+  }
+
+  get isInLoop(): boolean {
+    return this.keepsFailing(FAILURES_MAX);
+  }
+
+  keepsFailing(count: number): boolean {
+    const isSteady = this.isRunning && nowMs() - this.startedMs > STEADY_MS;
+    return (this.failures >= count && !isSteady) || this.hasFailedForGood;
+  }
+
+  /** The finding if it does not come back. */
+  get downtime(): RealFinding {
+    const { error = '', origin = {} } = this.lastEnd ?? {};
+    return { property: 'INV-RECOVERS', site: STAYS_DOWN, args: { lastWords: error, ...origin } };
   }
 
   listensOn(port: number): boolean {
@@ -169,7 +187,8 @@ export class RealNode {
     this.isHeld = false;
     this.hasFailedForGood ||= hasFailed && restart === 'no';
     if (!wasSignalled && restart !== 'always' && !(restart === 'on-failure' && hasFailed)) return;
-    const pauseMs = this.failures > FAILURES_MAX ? Math.max(restartMs, SLOW_RESTART_MS) : restartMs;
+    const slowMs = Math.max(SLOW_RESTART_MS, PAUSE_FACTOR * (nowMs() - this.startedMs));
+    const pauseMs = Math.max(restartMs, this.isInLoop ? slowMs : 0);
     this.restarts.add(setTimeout(() => this.launch(program), pauseMs));
   }
 }

@@ -54,7 +54,7 @@ export class Player {
     this.shiftMs = nowMs() - beganUs / MS;
     this.elections.follow(this.firstLeader);
     aims.arm();
-    for (; aims.position < steps.length && !notes.isSame; aims.position++) {
+    for (; aims.position < steps.length && !notes.isSame && !this.isDownAsExpected(); aims.position++) {
       const step = steps[aims.position]!;
       this.prepareElection(step);
       if (step.do !== 'stop') aims.arm();
@@ -77,7 +77,7 @@ export class Player {
     await this.elections.help;
     states.isInHaste = false;
     for (const node of nodes) {
-      if (node.isHeld) await node.kill();
+      if (node.isHeld || node.isInLoop) await node.kill();
       node.hasPower = true;
       node.isPaused = false;
       node.failures = 0;
@@ -86,6 +86,14 @@ export class Player {
     }
     await this.roles.cut([]);
     for (const node of nodes) node.start();
+  }
+
+  /** The last checks then show whether that node also stays down without faults. */
+  private isDownAsExpected(): boolean {
+    const { nodes, notes } = this.cluster;
+    const isDown = nodes.some((node) => node.isInLoop && notes.isExpected(node.downtime));
+    if (isDown) notes.miss('the last steps, because a node already failed at each start');
+    return isDown;
   }
 
   private leftMs({ atUs }: Step): number {
