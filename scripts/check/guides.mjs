@@ -4,6 +4,7 @@
 //
 // The guides are the pages in docs/guides. A command must exit with 0, or with the code that its comment gives
 // ("# exits with 1"). A block after the words "Save this as `FILE`:" is written to that file.
+// The exit code is 1 when a page fails, and 77 when no page had commands to run.
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
@@ -99,14 +100,19 @@ export function commandsOf(text) {
   });
 }
 
+/** Whether this script can check the page. If not, it prints why. */
+function isChecked(path) {
+  const skipped = (reason) => {
+    console.log(`skipped ${path}, which ${reason}`);
+    return false;
+  };
+  if (TESTED_ELSEWHERE.includes(path)) return skipped('has a test of its own');
+  return commandsOf(read(path)).length > 0 || skipped('has no commands to run');
+}
+
 function passes(path) {
-  if (TESTED_ELSEWHERE.includes(path)) {
-    console.log(`skipped ${path}, which has a test of its own`);
-    return true;
-  }
   const text = read(path);
   const commands = commandsOf(text);
-  if (commands.length === 0) return true;
   const named = /the\s+folder\s+`([\w/-]+)`\s+of\s+a\s+clone/.exec(text)?.[1] ?? '.';
   // The fresh folder would hide this, because firedrill is installed there.
   if (named !== '.' && existsSync(join(root, named, 'package.json')))
@@ -129,5 +135,7 @@ if (import.meta.main) {
   const named = process.argv.slice(2);
   const leftOut = sweep([...REPETITIONS, FROM_TARBALL], []);
   const pages = named.length > 0 ? named : guides().filter((path) => !leftOut.includes(path));
-  process.exitCode = pages.map(passes).every(Boolean) ? 0 : 1;
+  const results = pages.filter(isChecked).map(passes);
+  if (results.length === 0) process.exitCode = 77;
+  else process.exitCode = results.every(Boolean) ? 0 : 1;
 }
