@@ -33,6 +33,20 @@ export const STRATEGY_NAMES = [
   'uniform',
 ] as const;
 
+/** The help lists those that a page tells users to type. */
+export const SHOWN_STRATEGIES = [
+  'portfolio',
+  'rounds',
+  'messages',
+  'sleep',
+  'members',
+  'replacement',
+  'crash-points',
+  'activities',
+  'maintenance',
+  'copies',
+];
+
 /** What a long night on many machines may ask for. */
 const SEED_COUNT_MAX = 1_000_000_000;
 
@@ -79,7 +93,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     flag('resume', 'continue the newest unfinished campaign in the database'),
     {
       ...value('strategy', 'how random faults are chosen (default: portfolio, a mixture of all ways)', STRATEGY_NAMES),
-      shown: ['portfolio', 'rounds', 'members', 'crash-points'],
+      shown: SHOWN_STRATEGIES,
     },
     flag('unrestricted', 'also generate plans beyond the fault budget, whose failures count as inconclusive'),
     ...ENGINE_OPTIONS,
