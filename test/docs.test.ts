@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -5,6 +6,7 @@ import { guides } from '../scripts/check/guides.mjs';
 import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
 import { readCommandLine } from '../src/cli/command-line.ts';
 import type { CommandLine } from '../src/cli/command-values.ts';
+import { SHOWN_STRATEGIES, STRATEGY_NAMES } from '../src/cli/fuzz/row.ts';
 import { diagnosticText } from '../src/plan/input/diagnostics.ts';
 import { EXCUSES } from '../src/plan/read-back.ts';
 import { STATE } from '../src/replicated/state-shape.ts';
@@ -42,6 +44,19 @@ const INDEXES = [
   'docs/runbooks.md',
   'docs/internals/README.md',
   'docs/findings/real-logs.md',
+];
+
+/** firedrill sets these for its own processes and its build, so users do not. */
+const OWN_VARIABLES = [
+  'FIREDRILL_BINARY_COVERAGE',
+  'FIREDRILL_CONFIG',
+  'FIREDRILL_COVERAGE',
+  'FIREDRILL_IMAGE_IDS',
+  'FIREDRILL_INITIALIZES',
+  'FIREDRILL_KNOWN_SYSTEMS',
+  'FIREDRILL_LINK',
+  'FIREDRILL_PREBUILT',
+  'FIREDRILL_PREBUILT_GUEST',
 ];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -177,6 +192,27 @@ describe('the pages', () => {
     const names = [...STATE.unwrap().keyof().options, ...items, ...Object.keys(EXCUSES)];
     const page = pageText('docs/internals/allowances.md');
     expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+  });
+
+  it('the page of environment variables has exactly those of the sources and the CI jobs that are for users', () => {
+    const variablesIn = (...paths: string[]): string[] =>
+      [...new Set(paths.flatMap((path) => pageText(path).match(/\bFIREDRILL_[A-Z_]+/g) ?? []))].sort();
+    const listed = [...variablesIn('docs/reference/environment.md'), ...OWN_VARIABLES];
+    expect(listed.sort()).toEqual(variablesIn(...['src', 'examples/ci'].flatMap(filesUnder)));
+  });
+
+  it('the help has each strategy that a page names in a command, and the table of the search has all', () => {
+    const written = PAGES.filter((path) => !['CHANGELOG.md', 'docs/reference/commands.md'].includes(path));
+    const named = written.flatMap((path) => pageText(path).match(/(?<=--strategy )[a-z][a-z-]*/g) ?? []);
+    expect(named.filter((name) => !SHOWN_STRATEGIES.includes(name))).toEqual([]);
+    const [, table] = pageText('docs/internals/search.md').split(/^## (?:Strategies of a cluster|Following values)/m);
+    expect(STRATEGY_NAMES.filter((name) => !new RegExp(`^\\| [^|]*\`${name}\``, 'm').test(table!))).toEqual([]);
+  });
+
+  it('a guide whose commands are not run counts as skipped, and not as passed', () => {
+    const pages = ['docs/guides/set-up.md', 'docs/guides/first-bug.md'];
+    const { status, stdout } = spawnSync(process.execPath, ['scripts/check/guides.mjs', ...pages], { cwd: ROOT });
+    expect([status, String(stdout).match(/^skipped /gm)?.length]).toEqual([77, 2]);
   });
 
   it('the README shows the two commands', () => {
