@@ -41,16 +41,27 @@ it.each(sweep(SINGLE_RUNS, SHOWN))('%s prints what the README shows', { timeout:
   for (const part of shown.split(/^\.\.\.\n/m)) expect(ended.at(-1)!.out).toContain(part);
 });
 
-const WITH_THE_BUG = /^\$ BUG=no-fsync npx firedrill (.*)\n([^`]*)/m;
-
-it("the README's first failure exits with 1, and prints what it shows", { ...REPETITION, timeout: 600_000 }, () => {
+/** Runs the README's first command with this bug in a copy of the example. It must fail, and print what the README shows. */
+function failureWith(bug: string): { readonly cwd: string; readonly out: string } {
   const cwd = userProject();
   for (const example of ['examples/log', 'examples/raft'])
     cpSync(join(import.meta.dirname, '..', example), join(cwd, example), { recursive: true });
-  vi.stubEnv('BUG', 'no-fsync');
+  vi.stubEnv('BUG', bug);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const [, typed, shown] = WITH_THE_BUG.exec(readFileSync(README, 'utf8'))!;
+  const block = new RegExp(`^\\$ BUG=${bug} npx firedrill (.*)\\n([^\`$]*)`, 'm');
+  const [, typed, shown] = block.exec(readFileSync(README, 'utf8'))!;
   const { code, out, err } = firedrillIn(cwd, ...typed!.split(' '));
   expect(code, err).toBe(1);
   for (const part of shown!.split(/^\.\.\.\n/m)) expect(out).toContain(part);
+  return { cwd, out };
+}
+
+it("the README's first failure prints what it shows, and needs a fault", { ...REPETITION, timeout: 600_000 }, () => {
+  const { cwd } = failureWith('early-ack');
+  const { code, err } = firedrillIn(cwd, 'boot', '--quiet', '--config', 'examples/log/firedrill.config.mjs');
+  expect(code, err).toBe(0);
+});
+
+it('the failure that the README confirms is a lost write', { ...REPETITION, timeout: 600_000 }, () => {
+  expect(failureWith('no-fsync').out).toContain('An acknowledged write was lost');
 });

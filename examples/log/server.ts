@@ -1,5 +1,6 @@
 // An append-only log on the Raft of ../raft, as an ordinary Node program. Nodes talk over UDP, and clients over HTTP.
 // With BUG=no-fsync, a node acknowledges entries that are not on its disk yet.
+// With BUG=early-ack, the leader acknowledges an entry as soon as its own disk has it.
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
@@ -18,6 +19,9 @@ function apply(command: Command): unknown {
   entries.push({ offset, value: command.value });
   return offset;
 }
+
+/** The offset that the last appended value will get, if it is committed. */
+const lastOffset = (): number => raft.log.filter(({ command }) => 'value' in Object(command)).length - 1;
 
 const socket = createSocket('udp4').bind(7000);
 const raft = new Raft({
@@ -39,7 +43,9 @@ createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://node');
   const answer = (result: unknown) => response.end(JSON.stringify(result));
   const propose = (command: Command): void => {
-    if (!raft.propose(command, answer)) response.writeHead(421).end('not the leader');
+    const isEarly = process.env['BUG'] === 'early-ack' && 'value' in command;
+    if (!raft.propose(command, isEarly ? () => {} : answer)) response.writeHead(421).end('not the leader');
+    else if (isEarly) answer(lastOffset());
   };
   if (pathname === '/append') propose({ value: searchParams.get('value') ?? '' });
   else if (pathname === '/read') propose({ from: Number(searchParams.get('from')) });
