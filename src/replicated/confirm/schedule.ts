@@ -114,8 +114,12 @@ export interface Schedule {
   readonly notPlayed: readonly string[];
 }
 
-/** A control run leaves these out. A node that is added again needs its wipe in any run. */
+/** It hits a host or a link. A wipe is a part of an action. */
 export const isFault = (step: Step): boolean => !['send', 'answer', 'elect', 'wipe'].includes(step.do);
+
+/** A control run leaves these out. Actions are among the faults of a plan, and some bugs need nothing else. */
+export const isDisturbance = (step: Step): boolean =>
+  isFault(step) || step.do === 'wipe' || (step.do === 'send' && step.input.op === 'action');
 
 export const aimOf = (step: Step): Aim | undefined => ('aim' in step ? step.aim : undefined);
 

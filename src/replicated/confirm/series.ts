@@ -8,7 +8,7 @@ import { attempt } from '../../plan/attempt.ts';
 import { SECOND } from '../../sim/time.ts';
 import { brokenRun, type Outcome, outOfTime, type RunOrder } from './outcome.ts';
 import { inSandbox, type Machine } from './preflight.ts';
-import { isFault, type Schedule } from './schedule.ts';
+import { isDisturbance, type Schedule } from './schedule.ts';
 
 /** Real runs mostly wait, but each has all nodes and adapters. */
 export const DEFAULTS = { runs: 5, controls: 3, jobs: Math.min(4, Math.max(2, availableParallelism() >> 1)) };
@@ -60,7 +60,7 @@ async function playOnce({ folder, schedule, machine, seconds, signal }: Series, 
  * An error of our own ends all runs and is thrown, because it must not become a verdict.
  */
 export async function playSeries(series: Series, onRun: (run: Run) => void): Promise<Run[]> {
-  const controls = series.schedule.steps.some(isFault) ? series.controls : 0;
+  const controls = series.schedule.steps.some(isDisturbance) ? series.controls : 0;
   const waiting = Array.from({ length: Math.max(series.runs, controls) }, (_, at) => [
     ...(at < series.runs ? [{ name: `run-${at + 1}`, isControl: false }] : []),
     ...(at < controls ? [{ name: `control-${at + 1}`, isControl: true }] : []),

@@ -2,7 +2,7 @@
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { DiskKind } from './outcome.ts';
-import { isFault, type Schedule } from './schedule.ts';
+import { isDisturbance, type Schedule } from './schedule.ts';
 import type { Run } from './series.ts';
 
 interface Tally {
@@ -42,7 +42,7 @@ function tallyOf(runs: readonly Run[]): Tally {
 export function verdictOf({ steps, expected, notPlayed }: Schedule, disk: DiskKind, all: readonly Run[]): Verdict {
   const withFaults = all.filter(({ isControl }) => !isControl);
   const runs = tallyOf(withFaults);
-  const controls = steps.some(isFault) ? tallyOf(all.filter(({ isControl }) => isControl)) : null;
+  const controls = steps.some(isDisturbance) ? tallyOf(all.filter(({ isControl }) => isControl)) : null;
   const described = withFaults.map(({ outcome }) => outcome).filter(({ isSame }) => isSame || runs.same === 0);
   return {
     isConfirmed: runs.same > 0 && (controls === null || (controls.count > 0 && controls.same === 0)),

@@ -102,6 +102,7 @@ it.for([
         name: 'one-set',
         services: { n1: 'server.mjs', n2: 'server.mjs' },
         workload: { kind: 'set', adapter: 'acting.mjs', clients: 1, timeoutMs: 10_000 },
+        timeoutMs: 1_000,
       });`,
     'acting.mjs': `export * from './adapter.mjs';
       export const actions = { remove: () => ${how === 'fails' ? "Promise.reject(new Error('no answer'))" : 'true'} };`,
@@ -115,7 +116,7 @@ it.for([
 
   // The two stores share nothing, so n2 would fail the last checks as a member.
   expect(out).toMatch(/run-1 .* no check failed/);
-  expect(out).toContain('The failure needs no fault, so there are no controls.');
+  expect(logOf(project, 'control-1')).not.toMatch(/remove|wipe/);
   expect(logOf(project)).toMatch(expected);
 });
 
@@ -133,7 +134,9 @@ it('the lines of the hook go to the rules of states', async () => {
     'firedrill.config.mjs': configWith("state: 'hook',"),
     // After a restart its committed entry has another term. The line comes in two writes.
     'own.mjs': `import './server.mjs';
-      import { appendFileSync, readFileSync } from 'node:fs';
+      import { appendFileSync, openSync, readFileSync } from 'node:fs';
+      import { isatty } from 'node:tty';
+      if (!isatty(openSync(process.env.FIREDRILL_STATE, 'a'))) throw new Error('stdio would keep the lines in its buffer');
       const term = readFileSync('values').length === 0 ? 1 : 2;
       const line = JSON.stringify({ role: 'leader', term, op_number: 1, commit_number: 1, log_terms: [[1, term]] });
       for (const part of [line.slice(0, 9), line.slice(9) + '\\n']) appendFileSync(process.env.FIREDRILL_STATE, part);`,
@@ -147,20 +150,23 @@ it('the lines of the hook go to the rules of states', async () => {
   expect(code, out).toBe(1);
 });
 
-it('a stop meets the first call of a start, although a mkdir that fails comes before it', async () => {
+it.for([
+  ['open of values', ''],
+  ['fsync of .', 'open of values'],
+])('a stop meets the %s in a start that begins with a mkdir that fails', async ([call = '', previous = '']) => {
   const files = {
     'firedrill.config.mjs': configWith(''),
     'own.mjs': `import { mkdirSync } from 'node:fs';
       try { mkdirSync('/app'); } catch {}
       await import('./server.mjs');`,
   };
-  const aim: Aim = { call: 'open of values', moment: 'before', fromStep: 4, by: { previous: '', nth: 1 } };
+  const aim: Aim = { call, moment: 'before', fromStep: 4, by: { previous, nth: 1 } };
   const steps = [...add(1, 0), ...powerLoss(20_000), ...powerLoss(40_000, { aim })];
   const project = await projectWith({ hosts: OWN_HOSTS, steps }, files);
 
   const { out } = await repeat(project, ['--disk', 'model']).ended;
 
-  expect(out).toContain('a node was held before the open of values');
+  expect(out).toContain(`a node was held before the ${call}`);
 });
 
 it('a sync waits while the disk stalls', async () => {

@@ -3,6 +3,7 @@
  * A node that has come to the call of a stop is held there until the schedule has come to that stop.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HOME } from '../../../programs/kernel/calls.ts';
 import { kindOfFile } from '../../../system/faults/crash-points/sites.ts';
 import type { HeldCall } from '../machine/program.ts';
 import { type Aim, aimOf, callName, type Step, type StepOf } from '../schedule.ts';
@@ -62,7 +63,9 @@ export class Aims {
   }
 
   kindOf(path: string): string {
-    return path.endsWith(' (deleted)') ? 'a deleted file' : kindOfFile(path, this.hostNames);
+    if (path.endsWith(' (deleted)')) return 'a deleted file';
+    // The simulation ends the path of a folder with a slash, which makes a difference only for this one.
+    return kindOfFile(path === HOME ? `${HOME}/` : path, this.hostNames);
   }
 
   nextStopOf(node: RealNode): StepOf<'stop'> | undefined {

@@ -49,7 +49,10 @@ export class Boot {
       cluster.clients.names.map((client) => this.repeat(`a read of ${client}`, (nth) => this.reads(client, nth))),
     );
     notes.add('a read from each client before the first step');
-    await this.repeat("reading the nodes' states", async () => states.disagreement(states.due, -1) === '');
+    await this.repeat("reading the nodes' states", async () => {
+      this.lastLine = states.disagreement(states.due, -1);
+      return this.lastLine === '';
+    });
     cluster.patienceMs = Math.max(cluster.patienceMs, 2 * (nowMs() - this.beganMs));
     cluster.hasBooted = true;
     notes.log('all', 'the cluster is up');

@@ -3,7 +3,7 @@
  * for each answer, election and aimed call. Each wait postpones all that follows.
  */
 import { MS, SECOND } from '../../../sim/time.ts';
-import { isFault, type Schedule, type Step, type StepOf } from '../schedule.ts';
+import { isDisturbance, type Schedule, type Step, type StepOf } from '../schedule.ts';
 import { Aims } from './aims.ts';
 import type { Cluster } from './cluster.ts';
 import { Elections } from './elections.ts';
@@ -35,7 +35,7 @@ export class Player {
 
   constructor(cluster: Cluster, { steps, leader }: Schedule, isControl: boolean) {
     this.cluster = cluster;
-    this.steps = isControl ? steps.filter((step) => !isFault(step) && step.do !== 'elect') : steps;
+    this.steps = isControl ? steps.filter((step) => !isDisturbance(step) && step.do !== 'elect') : steps;
     this.isControl = isControl;
     this.firstLeader = leader;
     this.roles = new Roles(cluster);

@@ -145,6 +145,7 @@ export class States implements KnownStates, Members {
   }
 
   hookOf(node: RealNode): (bytes: Buffer) => void {
+    this.lose(node, 'it has given none since its start');
     const source = { fields: {}, life: ++this.hookLives };
     const lines = new JsonLines((line) => {
       const state = stateAfter(source, line, this.names);

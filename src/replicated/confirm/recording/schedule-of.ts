@@ -15,7 +15,15 @@ import { programsOf } from '../../../system/definition/programs-form.ts';
 import { CHOSEN } from '../../../system/definition/settings.ts';
 import { SETUP_HOST, stepsOf } from '../../../system/definition/startup.ts';
 import { expectedOf, hasReadableStates } from '../expected.ts';
-import { aimOf, isFault, type Placement, type Schedule, type ScheduledHost, type Step } from '../schedule.ts';
+import {
+  aimOf,
+  isDisturbance,
+  isFault,
+  type Placement,
+  type Schedule,
+  type ScheduledHost,
+  type Step,
+} from '../schedule.ts';
 import type { Listener } from './listener.ts';
 
 /** The programs of each host as they are before the first event, when the host `setup` still has its own. */
@@ -45,8 +53,7 @@ export function hostsOf({ subject }: Listener, definition: SystemDefinition): Sc
 
 /** What follows the last fault may be only the simulation's own waiting, for which a real run has its last checks. */
 function withoutWaiting(steps: readonly Step[], { property, atUs }: Finding, timeoutMs: number): Step[] {
-  const isAction = (step: Step): boolean => step.do === 'send' && step.input.op === 'action';
-  const last = steps.findLast((step) => isFault(step) || isAction(step)) ?? steps.find((step) => step.do === 'answer');
+  const last = steps.findLast(isDisturbance) ?? steps.find((step) => step.do === 'answer');
   const lastUs = last?.do === 'fail' ? last.untilUs : (last?.atUs ?? 0);
   const isCut = (steps.findLast((step) => step.do === 'cut')?.links.length ?? 0) > 0;
   const hasWaited = property === 'INV-RECOVERS' || (atUs - lastUs >= timeoutMs * MS && !isCut);

@@ -15,6 +15,7 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
+#include <sys/ioctl.h>
 #include <sys/ptrace.h>
 #include <sys/sendfile.h>
 #include <sys/signalfd.h>
@@ -78,6 +79,7 @@ void filter_calls(const struct tracing *tracing) {
   if (tracing->copies >= 0) answer_if(SYS_io_setup, absent);
   for (size_t at = 0; at < sizeof GUARDED / sizeof *GUARDED; at++) answer_if(GUARDED[at], SECCOMP_RET_TRACE);
   for (int at = 0; tracing->reports && at < CHANGES_COUNT; at++) answer_if(CHANGES[at].number, SECCOMP_RET_TRACE);
+  if (tracing->hook) answer_if(SYS_ioctl, SECCOMP_RET_TRACE);
   /* Only a `sendto` with an address can choose its peer. */
   skip(BPF_JEQ, SYS_sendto, 0, 4);
   load(offsetof(struct seccomp_data, args[5]));
@@ -149,6 +151,7 @@ static int reaches_out(pid_t tid, const registers *r) {
   if (r->orig_rax == SYS_connect) return is_foreign_address(tid, r->rsi, (unsigned)r->rdx);
   if (r->orig_rax == SYS_sendto) return is_foreign_address(tid, r->r8, (unsigned)r->r9);
   if (call) return !strcmp(call->name, "open") && (path_of(tid, r, call, path), is_foreign(path, S_IFIFO));
+  if (r->orig_rax != SYS_sendmsg && r->orig_rax != SYS_sendmmsg) return 0;
   struct msghdr message;
   for (unsigned at = 0; at < (r->orig_rax == SYS_sendmmsg ? (unsigned)r->rdx : 1); at++) {
     if (peek(tid, r->rsi + at * sizeof(struct mmsghdr), &message, sizeof message) < 0) break;
@@ -215,11 +218,13 @@ static void report(pid_t tid, const registers *r, const struct call *call) {
   dprintf(CHANNEL, "call %d %s %d %llu %s %s\n", tid, call->name, syncs, is_plain_write(r) ? r->rdx : 0, values, path);
 }
 
-static int is_on_file(pid_t tid, const registers *r, const struct call *call, const char *file) {
+/* The file of the hook poses as a terminal, as in the simulation, because stdio then keeps no whole line in its buffer. */
+static int is_on_hook(pid_t tid, const registers *r, const struct call *call, const char *hook) {
   char path[2 * PATH_LENGTH];
-  if (!file || !call || call->fd < 0 || call->path >= 0) return 0;
-  path_of(tid, r, call, path);
-  return !strcmp(path, file);
+  int asks_for_terminal = r->orig_rax == SYS_ioctl && ((unsigned)r->rsi == TCGETS || (unsigned)r->rsi == TIOCGWINSZ);
+  if (!hook || !(asks_for_terminal || (call && call->fd == 0 && call->path < 0))) return 0;
+  resolve(tid, r->rdi, "", path);
+  return !strcmp(path, hook);
 }
 
 static void print_hex(FILE *line, pid_t tid, u64 address, size_t size) {
@@ -251,8 +256,8 @@ static int on_call(pid_t tid, const struct tracing *tracing) {
     end_call(tid, &r, -EACCES);
     return 0;
   }
-  if (is_on_file(tid, &r, call, tracing->hook)) {
-    int is_write = !strcmp(call->name, "write");
+  if (is_on_hook(tid, &r, call, tracing->hook)) {
+    int is_write = call && !strcmp(call->name, "write");
     if (is_write) report_state(tid, &r);
     else end_call(tid, &r, 0);
     return is_write;
