@@ -77,12 +77,15 @@ function briefStepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
   const source = frame?.source;
   const room = WIDTH - (source ? source.length + BEFORE_SOURCE : 0) - (mark ? mark.length + BEFORE_MARK : 0);
   const located = frame?.name ? text + inFunction(frame.name) : text;
+  // The reader looks for the bug in the function of a marked step, so that name is worth a second line.
+  const isLocated = located.length <= room || (Boolean(mark) && text.length <= room);
+  const shown = isLocated ? located : isWhole ? text : cut(text, TEXT_MAX);
   return {
     atUs,
     actor,
     kind: rank === RANK.symptom ? 'violation' : kind,
-    text: located.length <= room ? located : isWhole ? text : cut(text, TEXT_MAX),
-    ...(isWhole && text.length > room && { isWhole }),
+    text: shown,
+    ...((isWhole || isLocated) && shown.length > room && { isWhole: true }),
     ...(source && { source }),
     ...(mark && { mark }),
     ...(fault && { plannedAs: fault.plannedAs }),
