@@ -23,11 +23,13 @@ export interface RunOptions {
   /** Findings are recorded and never end the run (R27). */
   readonly recordOnly?: boolean;
   /** Ends the run at this finding even where findings are only recorded; without a site, at any of the property. */
-  readonly stopAt?: { readonly property: string; readonly site?: string };
+  readonly stopAt?: { readonly property: string; readonly site?: string } | undefined;
   /** Ends the run as out of budget when a limit of real time has passed. Such a result cannot be replayed, so nobody may keep it. */
   readonly mustStop?: (() => boolean) | undefined;
+  /** Lets a cluster's checks wait only this long for a recovery. See `RunOutcome.isHasty`. */
+  readonly waitUs?: Us | undefined;
   /** Collects `RunOutcome.decisions` of a plan that has no list of its own (R26). */
-  readonly recordDecisions?: boolean;
+  readonly recordDecisions?: boolean | undefined;
   /** Collects coverage (R25): costs a little, changes nothing. */
   readonly coverage?: boolean;
   /** Hears what the properties hear, after them. It must not report and cannot change the run. */
@@ -49,6 +51,8 @@ export interface RunOutcome {
   readonly invoked?: number;
   /** The labels of the faults that lasted, or were armed, when the run ended. */
   readonly faultsInForce?: readonly string[] | undefined;
+  /** A wait that `waitUs` had shortened has run out. Any other run equals the one without that option. */
+  readonly isHasty?: boolean;
   /** The run had to begin again, so an observer has heard its beginning twice. The next run of the plan will not. */
   readonly wasRepeated?: boolean;
 }
@@ -89,6 +93,7 @@ export function runSystem(
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,
     faultsInForce: engine.nemesis.activeLabels,
+    ...(engine.isHasty && { isHasty: true }),
     ...callsOf(engine),
   });
   return { subject: engine.subject, outcome: () => withoutSecrets(outcome()) };
@@ -147,9 +152,9 @@ function pause(engine: Engine, { atUs, act }: NonNullable<RunOptions['pauses']>)
 export function begin(system: RunnableSystem, plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
   const only = plan.endsOnlyAt === undefined ? null : { property: plan.endsOnlyAt };
   const { recordOnly = plan.mutant !== null || only !== null, stopAt = only } = options;
-  const { recording, coverage = false, observer = null } = options;
+  const { recording, coverage = false, observer = null, mustStop, waitUs } = options;
   const isBlind = plan.alerts?.blindIn?.includes(plan.profile) === true;
-  const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, { recordOnly, stopAt, mustStop: options.mustStop });
+  const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, { recordOnly, stopAt, mustStop, waitUs });
   const logging = recording || plan.operator !== null;
   const settings = { ...system.settings, ...plan.settings };
   engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }), system.faults);

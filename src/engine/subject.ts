@@ -33,8 +33,6 @@ export interface Subject {
   readonly properties: readonly Property[];
   /** How long a healed system may take to come to rest. */
   readonly restUsMax: Us;
-  /** Lowers that time for the waits that begin from now on. */
-  shortenWaits?(toUs: Us): void;
   /** How often it is asked whether it has, where that takes minutes. Absent: several times a second. */
   readonly sliceUs?: Us;
   readonly screen?: Screen;

@@ -12,6 +12,9 @@ export type Depth = (typeof DEPTHS)[number];
 /** The depth `faults` makes at most so many runs. */
 export const SHRINKING_RUNS_MAX = 40;
 
+/** How long a cluster's trial run waits for a recovery. A failing run spends up to half of its cost on the whole wait. */
+export const TRIAL_WAIT_US = 5_000_000;
+
 /** Whether the depth `faults` applies. A scenario keeps its incident, and a race is minimal when it is found. */
 export const isShrinkable = ({ variant, trial, faults }: RunPlan): boolean =>
   variant === 'swarm' && trial === undefined && faults.length > 0;

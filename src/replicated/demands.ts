@@ -26,13 +26,13 @@ export class Demands {
   /** Lets the clients work until a write that is sent from now on has been acknowledged. */
   write(site: string, isCalledOff = () => false, args: FindingFacts = {}): void {
     const { clients } = this.cluster;
-    const { world, subject } = this.run.engine;
+    const { world, patienceUs } = this.run.engine;
     if (clients === undefined) return;
     const sinceUs = world.nowUs;
     clients.isWorking = true;
     clients.pace.calm();
-    if (!this.wait(() => isCalledOff() || (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
-      this.stall(site, { waitedUs: subject.restUsMax, last: clients.lastError, ...args }, true);
+    if (!this.insist(() => isCalledOff() || (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
+      this.stall(site, { waitedUs: patienceUs, last: clients.lastError, ...args }, true);
   }
 
   /** Lets the clients end their work, and checks what they have seen. */
@@ -55,6 +55,14 @@ export class Demands {
     const logs = hosts.map((host) => evidence.logs(host));
     const own = logs[nodes.findIndex(({ name }) => name === args.on)];
     engine.report('INV-RECOVERS', site, { ...args, ...stallErrorOf(site, logs, own) });
+  }
+
+  /** As `wait`, for a check that fails if the time is over. */
+  insist(isOver: () => boolean): boolean {
+    const { engine } = this.run;
+    const hasEnded = this.wait(isOver, engine.patienceUs);
+    if (!hasEnded) engine.losePatience();
+    return hasEnded;
   }
 
   /** Returns false if the time is over while the run goes on. That time begins anew after each crash of a node. */

@@ -1,6 +1,7 @@
 /** How a campaign shrinks, on runs that a function stands in for. */
 
 import { afterAll, expect, it } from 'vitest';
+import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { shrinkFaults } from '../../src/campaign/reduce/shrink/faults-only.ts';
 import { attemptIn, Search } from '../../src/campaign/reduce/shrink/search.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
@@ -8,7 +9,6 @@ import { choice } from '../../src/faults/kind.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { ROUND } from '../../src/plan/rounds.ts';
 import { failureAt } from '../../src/plan/same-failure.ts';
-import { Variations } from '../../src/plan/variations.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 
 const LEVELS = { who: 'odd', how: 'odd', when: 'odd', load: 'odd' };
@@ -46,11 +46,11 @@ async function shrunk(fails: (begun: FaultPlan[]) => boolean, rules = {}) {
   };
   const first = outcomeOf(samplePlan({ system: 'own', variant: 'swarm', faults: ROUNDS }));
   const failure = failureAt(first.result.findings[0]);
-  const budget = { runsMax: 11, wallMs: 1, nowMs: () => 0, cancelled: () => false, async breathe() {}, ...rules };
-  const variations = new Variations(run);
-  const search = new Search(attemptIn(first, first.result.plan, failure), failure, variations, budget, 0);
+  const budget = { runsMax: 11, ...rules };
+  const runner = new Runner(run);
+  const search = new Search(attemptIn(first, first.result.plan, failure), failure, runner, budget);
   await shrinkFaults(search);
-  return { tried, search, variations, plan: search.best.plan };
+  return { tried, search, runner, plan: search.best.plan };
 }
 
 const inFourth = (begun: FaultPlan[]): boolean => begun.at(-1).label === 'r4' && begun.at(-1).params.how === 'odd';
@@ -74,8 +74,8 @@ it('takes no candidate that the caller rejects', async () => {
 });
 
 it('leaves its runs to the explanation, even when the time is over', async () => {
-  const { variations, plan } = await shrunk(inFourth);
-  const run = variations.until(() => true);
+  const { runner, plan } = await shrunk(inFourth);
+  const { run } = runner.within({ untilMs: 0 });
   expect((await run({ ...plan, faults: [] }, { recording: false })).result.verdict).toBe('passed');
   await expect(run({ ...plan, seed: 2, faults: [] }, { recording: false })).rejects.toThrow('no time');
 });

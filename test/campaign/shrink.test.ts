@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { withClients, withReplicas } from '../../src/campaign/reduce/shrink/hosts.ts';
 import { milliseconds, scalarsOf, smallerValues } from '../../src/campaign/reduce/shrink/scalars.ts';
-import type { ShrinkBudget } from '../../src/campaign/reduce/shrink/search.ts';
-import { type Shrunk, shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
+import { type ShrinkOptions, type Shrunk, shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { storyOf } from '../../src/cli/shrink/shrink.ts';
 import { shrunkText } from '../../src/cli/shrink/text.ts';
 import { pctPlan } from '../../src/cluster/kimberlite/drawn/pct.ts';
@@ -16,15 +16,13 @@ import { REPETITION } from '../support/sweep.ts';
 /** The storm in which a replica that forgot its log votes. */
 const PLAN: RunPlan = killingPlan('blank-voter');
 
-function budget(runsMax: number, changes: Partial<ShrinkBudget> = {}): ShrinkBudget {
-  return { runsMax, wallMs: 600_000, nowMs: () => 0, cancelled: () => false, breathe: async () => {}, ...changes };
-}
+const shrunkWith = (options: ShrinkOptions, plan = PLAN) => shrink(plan, new Runner(runPlan), options);
 
 describe('shrinking a planted bug', () => {
   let shrunk: Shrunk;
 
   beforeAll(async () => {
-    const found = await shrink(PLAN, runPlan, { ...budget(90), onPass: () => {} });
+    const found = await shrunkWith({ runsMax: 90 });
     if (found === null) throw new Error('the plan of blank-voter does not fail: run node scripts/generate/kills.mjs');
     shrunk = found;
   });
@@ -70,9 +68,12 @@ describe('shrinking a planted bug', () => {
 
   it('removes faults before decisions where runs are slow', async () => {
     const passes = [];
-    const cancelled = () => passes.at(-2) === 'rates';
-    const onPass = ({ pass }) => passes.push(pass);
-    await shrink(PLAN, runPlan, { ...budget(8, { cancelled }), hasSlowRuns: true, onPass });
+    const interrupt = new AbortController();
+    const onPass = ({ pass }) => {
+      if (passes.at(-1) === 'rates') interrupt.abort();
+      passes.push(pass);
+    };
+    await shrunkWith({ runsMax: 8, signal: interrupt.signal, hasSlowRuns: true, onPass });
     expect(passes.slice(-2)).toEqual(['rates', 'faults']);
   });
 
@@ -80,33 +81,29 @@ describe('shrinking a planted bug', () => {
     'gives the same plan for the same number of runs, and the best so far when it is cut off',
     REPETITION,
     async () => {
-      const few = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
-      const again = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
+      const few = await shrunkWith({ runsMax: 14 });
+      const again = await shrunkWith({ runsMax: 14 });
       expect(few?.minimal.plan).toEqual(again?.minimal.plan);
       expect(few?.ended).toBe('runs');
-      let runs = 0;
-      const cancelled = (): boolean => runs >= 8;
-      const breathe = async (): Promise<void> => void runs++;
-      const cut = await shrink(PLAN, runPlan, { ...budget(1_000, { cancelled, breathe }), onPass: () => {} });
+      const interrupt = new AbortController();
+      const onRun = async (_: unknown, runs: number) => void (runs >= 8 && interrupt.abort());
+      const cut = await shrunkWith({ signal: interrupt.signal, onRun });
       expect(cut).toMatchObject({ ended: 'cancelled', neighbours: [] });
       expect(cut?.runs).toBeLessThan(20);
-      const late = await shrink(PLAN, runPlan, {
-        ...budget(1_000, { nowMs: () => runs++ * 100_000 }),
-        onPass: () => {},
-      });
+      const late = await shrunkWith({ untilMs: 0 });
       expect(late?.ended).toBe('time');
     },
   );
 
   it('has nothing to do for a plan that does not fail', async () => {
-    expect(await shrink({ ...PLAN, mutant: null }, runPlan, { ...budget(50), onPass: () => {} })).toBeNull();
+    expect(await shrunkWith({ runsMax: 50 }, { ...PLAN, mutant: null })).toBeNull();
   });
 });
 
 describe('shrinking a plan with an order of hosts', () => {
   it('leaves the order out where the failure does not need it', async () => {
     const unfair: RunPlan = { ...pctPlan(1), mutant: 'ack-before-sync' };
-    const shrunk = await shrink(unfair, runPlan, { ...budget(12), onPass: () => {} });
+    const shrunk = await shrunkWith({ runsMax: 12 }, unfair);
     expect(unfair.scheduling).toBeDefined();
     expect(shrunk?.minimal.plan.scheduling).toBeUndefined();
   });

@@ -1,6 +1,7 @@
 /** Explanations blame only what a changed run has shown to be needed. */
 
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { shortestPrefix } from '../../src/campaign/reduce/shrink/prefix.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Run } from '../../src/commands/investigate/causes/changed-runs.ts';
@@ -12,7 +13,6 @@ import { checkLog } from '../../src/engine/histories/workloads/log.ts';
 import { systemOf as findSystemOf } from '../../src/engine/systems/known.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { Variations } from '../../src/plan/variations.ts';
 import { explanationLines } from '../../src/report/explanation.ts';
 import { rarityHappens } from '../../src/sim/rarity.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
@@ -115,7 +115,7 @@ describe('a node that hangs after any restart, and loses a file that it does not
         return run(plan, how);
       };
       const given = { system: findSystemOf(recorded.result.plan.system), first: recorded, recording: { recorded } };
-      const budget = { runs: new Variations(counting), untilMs: runs + 1 };
+      const budget = { runs: new Runner(counting), untilMs: runs + 1 };
       const { tested, notes } = (await investigate(given, 'none', budget))!.shown!.explanation;
       return [tested?.needed.length ?? 0, notes.filter((note) => note.includes('too short'))];
     };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -84,8 +85,7 @@ describe('the episodes of a cluster', () => {
     register(system);
     const left = new Map<string, number>();
     const onPass = ({ pass, counts }) => left.set(pass, counts.faults);
-    const budget = { runsMax: 25, wallMs: 1, nowMs: () => 0, cancelled: () => false, async breathe() {} };
-    const { minimal } = (await shrink(plan, run, { ...budget, onPass, hasSlowRuns: true }))!;
+    const { minimal } = (await shrink(plan, new Runner(run), { runsMax: 25, onPass, hasSlowRuns: true }))!;
     const labels = minimal.plan.faults.filter(({ kind }) => kind !== 'load.episode').map(({ label }) => label);
     expect(labels).toEqual(needed);
     expect(left.get('episodes') ?? left.get('last faults')).toBe(needed.length === 1 ? 1 : 5);

@@ -3,7 +3,7 @@ import type { TestedCommit } from '../../src/campaign/reduce/bisect/users-step.t
 import type { StoredFailure } from '../../src/campaign/reduce/retest/experiments.ts';
 import type { Sites } from '../../src/campaign/reduce/retest/moved-sites.ts';
 import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
-import type { Runner } from '../../src/campaign/reduce/retest/runner.ts';
+import type { Setting } from '../../src/campaign/reduce/retest/setting.ts';
 import { withCircumstance } from '../../src/campaign/reduce/retest/sought.ts';
 import { certaintyLines, certaintyOf } from '../../src/cli/bisect/users.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -25,7 +25,7 @@ afterEach(() => register());
 type Failure = (site: string, nth: number, plan: RunPlan) => string | false;
 
 /** A crash at the second pass of the site `old`, and a later build that has these sites and passes each 20 times. */
-async function retested(sites: Sites, failure: Failure, more: Partial<Runner> = {}, ofHit: Partial<FaultPlan> = {}) {
+async function retested(sites: Sites, failure: Failure, more: Partial<Setting> = {}, ofHit: Partial<FaultPlan> = {}) {
   const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
   register(system);
   const { result: sample } = await runOn(system, { ...system.draw(1), faults: [] }, { recording: false });

@@ -1,12 +1,12 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
 import { AddedHits } from '../../src/campaign/reduce/retest/added-hits.ts';
 import { measure } from '../../src/campaign/reduce/retest/measure.ts';
 import { movedSites } from '../../src/campaign/reduce/retest/moved-sites.ts';
 import { repeated } from '../../src/campaign/reduce/retest/repetition.ts';
 import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
-import { oneByOne } from '../../src/campaign/reduce/retest/runner.ts';
 import { isVariationOf, rewritesOf, variationOf } from '../../src/campaign/reduce/retest/variations.ts';
+import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -16,8 +16,8 @@ import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
-import { Variations } from '../../src/plan/variations.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { oneByOne } from '../support/one-by-one.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { adapter, keyValue, REFUSED, serverOf, storeSystem } from './stores.ts';
 
@@ -78,7 +78,7 @@ const restart = (atUs: number, target: FaultPlan['target'] = { kind: 'hosts', ho
 const variations = (plan: RunPlan): RunPlan[] => [1, 2, 3, 4, 5, 6].map((number) => variationOf(plan, number));
 const failedOf = (results: readonly RunResult[]) => results.filter(({ verdict }) => verdict === 'failed');
 const LEADER_TWICE: Bug = ([first, second], leader) => first === leader && second === leader;
-const BUDGET = { runsMax: 20, wallMs: 1, nowMs: () => 0, cancelled: () => false, async breathe() {}, onPass() {} };
+const BUDGET = { runsMax: 20 };
 
 describe('a plan is tied to roles', () => {
   it.each<[string, Bug]>([
@@ -180,7 +180,10 @@ it('a fault is repeated although the one that it follows is not', async () => {
 
 it.each([[[1]], [[0, 2]], [[0, 1, 2]]])('shrinking leaves the nodes %j, if the failure needs them', async (hosts) => {
   const { runPlan, planWith } = await clusterWith((restarted) => hosts.every((host) => restarted.includes(host)));
-  const shrunk = await shrink(planWith(restart(2_100_000, EVERYBODY)), runPlan, { ...BUDGET, hasSlowRuns: true });
+  const shrunk = await shrink(planWith(restart(2_100_000, EVERYBODY)), new Runner(runPlan), {
+    ...BUDGET,
+    hasSlowRuns: true,
+  });
   expect(shrunk!.minimal.plan.faults[0]!.target).toEqual(hosts.length === 3 ? EVERYBODY : { kind: 'hosts', hosts });
 });
 
@@ -220,9 +223,11 @@ describe('a time limit', () => {
 
   it('ends shrinking and the checks of an explanation in the middle of a run', async () => {
     const { runPlan, endings, nowMs, plan } = await timed(() => true);
-    const shrunk = await shrink(plan, runPlan, { ...BUDGET, wallMs: 3_000, nowMs, hasSlowRuns: true });
+    const now = vi.spyOn(performance, 'now').mockImplementation(nowMs);
+    onTestFinished(() => now.mockRestore());
+    const shrunk = await shrink(plan, new Runner(runPlan), { ...BUDGET, untilMs: 2_000, hasSlowRuns: true });
     expect([shrunk!.ended, shrunk!.minimal.plan]).toEqual(['time', plan]);
-    await expect(new Variations(runPlan).until(() => nowMs() > 2_500)(plan, { recording: false })).rejects.toThrow(
+    await expect(new Runner(runPlan).within({ untilMs: 2_500 }).run(plan, { recording: false })).rejects.toThrow(
       'no time',
     );
     expect(endings).toEqual(['failed', 'out-of-budget', 'out-of-budget']);

@@ -4,7 +4,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
 import type { RetestRunner } from '../reduce/retest/progress.ts';
 import { isRetested, retest, retestDocument } from '../reduce/retest/retest.ts';
-import type { Execute } from '../reduce/retest/runner.ts';
+import type { Execute } from '../reduce/runner.ts';
 import { entrySignature, type KeptEntry, storedFailure } from './corpus.ts';
 import { covers, signatureOf } from './signature.ts';
 

@@ -65,6 +65,10 @@ export class Pool {
     this.idle = [...this.workers];
   }
 
+  get jobs(): number {
+    return this.workers.length;
+  }
+
   /** Returns the runs in the order of their plans, whatever `jobs` is. From now on, Ctrl-C ends this process and its workers. */
   async run(
     plans: readonly RunPlan[],

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import type { RunOutcome } from '../../engine/run.ts';
+import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -21,6 +21,8 @@ export interface RunRequest {
   readonly coverage?: boolean;
   /** A property whose failure ends the run in any case. */
   readonly stopAt?: string | undefined;
+  /** Further options of the run. The answer then has what shrinking needs besides the result. */
+  readonly trial?: Pick<RunOptions, 'stopAt' | 'recordDecisions' | 'waitUs'>;
   /** A time of `Date.now()` at which the run is given up. */
   readonly endsAtMs?: number | undefined;
   /** Leaves out what a campaign does not store: commands, and the checkpoints of a run that passed. */
@@ -76,6 +78,8 @@ export interface PoolRun {
   readonly files?: FilesRead;
   /** The answer to `RunRequest.reachedFor`. */
   readonly code?: SentNews | undefined;
+  /** The answer to `RunRequest.trial`. */
+  readonly trial?: Pick<RunOutcome, 'decisions' | 'invoked' | 'faultsInForce' | 'isHasty'>;
   /** The answer to `RunRequest.explain`. */
   readonly explained?: unknown;
   /** Of a failed run. */
@@ -123,9 +127,10 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
     const plan = JSON.parse(planJson) as RunPlan;
     const takeReached = collectFor(request.reachedFor);
     const startedMs = performance.now();
-    const how = { recording: false, coverage: coverage ?? false, mustStop, ...until };
-    const { result, explained, calls, faultsInForce }: Awaited<ReturnType<Explainer>> =
+    const how = { recording: false, coverage: coverage ?? false, mustStop, ...until, ...request.trial };
+    const outcome: Awaited<ReturnType<Explainer>> & Partial<RunOutcome> =
       request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
+    const { result, explained, calls, records: _, ...trial } = outcome;
     const wallMs = Math.round(performance.now() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
     const rewritten = result.plan !== plan && { plan: result.plan };
@@ -137,7 +142,8 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
       ...read,
       code: takeReached?.(result),
       explained,
-      ...(result.verdict === 'failed' && { faultsInForce }),
+      ...(request.trial && { trial }),
+      ...(result.verdict === 'failed' && { faultsInForce: trial.faultsInForce }),
       ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan.system).realFiles?.takeNew() ?? [] }),
     };
   } catch (error) {

@@ -38,7 +38,7 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
     throw new UserError(`--expires ${expires} is not today or a later day`, 'write it as YYYY-MM-DD');
   const accepted = await Accepted.read(activeConfig()?.file);
   const { file } = accepted;
-  const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, () => engine.runPlan());
+  const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, engine);
   const { key } = failure;
   const comparison = await compare(key, failure, bundle, db);
   const width = widthOf(key) ?? (comparison.alsoCovered.length > 0 ? COVERS_OTHERS : undefined);

@@ -10,14 +10,14 @@ import {
   matchedOf,
   waives,
 } from '../../campaign/known-failures/waivers.ts';
+import type { Runner } from '../../campaign/reduce/runner.ts';
 import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
-import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
-import type { Run } from '../../commands/investigate/causes/changed-runs.ts';
 import { withNeededFiles } from '../../commands/investigate/causes/needed-files.ts';
 import { withoutNeedlessHits } from '../../commands/investigate/causes/needed-hits.ts';
+import type { Engine } from '../../commands/runner/engine.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 
@@ -37,45 +37,34 @@ const REPLAYED = /^INV-(WORKLOAD|ALWAYS|NO-EXCEPTION|RECOVERS|QUORUM-SERVES) /;
  * `explore` names the failure in its bundles, because the system of a test cannot be loaded by a command. Where a run has
  * several failures and its bundle names none, the first that is not accepted yet is meant.
  */
-export async function failureIn(
-  path: string,
-  accepted: Accepted,
-  runPlan: () => Promise<RunPlanFunction>,
-): Promise<Chosen> {
+export async function failureIn(path: string, accepted: Accepted, engine: Engine): Promise<Chosen> {
   const { content } = readIntact(path);
   refusePlanted(Object(content['plan']), path);
   const { data: named } = FAILURE_KEY.safeParse(content['failure']);
-  if (named === undefined) return replayed(path, accepted, await runPlan());
+  if (named === undefined) return replayed(path, accepted, engine);
   const isReplayed = REPLAYED.test(named.signature) && named.files === undefined;
-  const again = isReplayed ? await replayed(path, accepted, await runPlan(), named).catch(ignoreUserError) : undefined;
+  const again = isReplayed ? await replayed(path, accepted, engine, named).catch(ignoreUserError) : undefined;
   return again ?? { failure: matchedOf(named), others: 0 };
 }
 
-async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, named?: FailureKey): Promise<Chosen> {
+async function replayed(path: string, accepted: Accepted, engine: Engine, named?: FailureKey): Promise<Chosen> {
   const bundle = readBundle(path);
-  return withKnownRuns(path, bundle.plan.system, run, (runs) =>
-    chosenIn(
-      path,
-      bundle,
-      accepted,
-      runs.until(() => false),
-      named,
-    ),
-  );
+  return withKnownRuns(path, bundle.plan.system, engine, (runner) => chosenIn(path, bundle, accepted, runner, named));
 }
 
 async function chosenIn(
   path: string,
   bundle: BundleContent,
   accepted: Accepted,
-  run: Run,
+  runner: Runner,
   named?: FailureKey,
 ): Promise<Chosen> {
   const { plan, expected, environment } = bundle;
   if (expected.verdict !== 'failed')
     throw new UserError(`${path}: nothing failed in this run`, 'name the bundle of a failure');
-  if (environment !== undefined && run.known?.(plan) === undefined)
+  if (environment !== undefined && runner.known(plan) === undefined)
     announceWait('running the bundle again, to find what distinguishes its failure');
+  const { run } = runner;
   const { result } = await run(plan, { recording: false });
   const system = systemOf(plan.system);
   const isSame = result.verdict === 'failed' && result.property === expected.property;

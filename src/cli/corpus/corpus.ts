@@ -14,8 +14,9 @@ import { siteOf } from '../../campaign/known-failures/signature.ts';
 import { plannedRuns } from '../../campaign/reduce/retest/experiments.ts';
 import { measure } from '../../campaign/reduce/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
-import { endOf, type Limits, oneByOne, type Runner } from '../../campaign/reduce/retest/runner.ts';
+import { endOf, type RetestLimits, type Setting } from '../../campaign/reduce/retest/setting.ts';
 import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts';
+import { Runner } from '../../campaign/reduce/runner.ts';
 import { type BundleContent, readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
@@ -34,7 +35,7 @@ import { plainText } from '../../report/plain-text.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type CorpusRunOptions, runEntries } from './run.ts';
 
-export interface CorpusOptions extends Limits, CorpusRunOptions {
+export interface CorpusOptions extends RetestLimits, CorpusRunOptions {
   readonly action: 'add' | 'list' | 'run';
   /** Only for `add`. */
   readonly bundle: string | null;
@@ -61,12 +62,12 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
 }
 
 /** For a bug that is fixed already. Returns undefined unless the bundle's pack has other programs, and the plan fails on them. */
-async function entryFromPack(bundle: BundleContent, options: CorpusOptions, runner: Runner, engine: Engine) {
+async function entryFromPack(bundle: BundleContent, options: CorpusOptions, runner: Setting, engine: Engine) {
   const { onProgramsOfPack } = await import('../../commands/runner/pack-programs.ts');
   const tell = (text: string): void => runner.say?.(plainText(text));
   return onProgramsOfPack(options.bundle!, bundle, tell, async () => {
     // Workers would load the programs of this machine.
-    const onPack = { ...runner, ...oneByOne(await engine.runPlan()) };
+    const onPack = { ...runner, execute: new Runner(await engine.runPlan()).execute, width: 1 };
     const result = (await onPack.execute([bundle.plan]))[0]!;
     if (soughtFinding(result, soughtIn(bundle))) return measuredEntry(bundle, result, options, onPack);
     tell('the plan does not have the failure on the programs of the pack either');
@@ -75,7 +76,7 @@ async function entryFromPack(bundle: BundleContent, options: CorpusOptions, runn
 }
 
 /** The entry of a bundle, with a measurement if this build has the failure. */
-async function measuredEntry(bundle: BundleContent, result: RunResult, options: CorpusOptions, runner: Runner) {
+async function measuredEntry(bundle: BundleContent, result: RunResult, options: CorpusOptions, runner: Setting) {
   const entry = entryOf(bundle, result, options);
   const { plan, property } = entry;
   if (entry.expect === 'fails' || !isRetested(plan) || keptAs(options.folder, entry)?.entry.measured) return entry;
@@ -129,14 +130,14 @@ const LONG_RETEST_RUNS = 60;
 const TOO_RARE =
   'so a pass in another build will be inconclusive: delete the entry, and add a shrunk bundle or raise --runs';
 
-async function add(options: CorpusOptions, out: CommandOutput, runner: Runner, engine: Engine): Promise<number> {
+async function add(options: CorpusOptions, out: CommandOutput, runner: Setting, engine: Engine): Promise<number> {
   const bundle = readBundle(options.bundle!);
   refusePlanted(bundle.plan, options.bundle!);
-  const [given, runPlan] = [options.bundle!, await engine.runPlan()];
-  const results = await withKnownRuns(given, bundle.plan.system, runPlan, (runs) =>
-    runs.batch([bundle.plan], runner.execute),
-  );
-  const result = results[0]!;
+  const result = await withKnownRuns(options.bundle!, bundle.plan.system, engine, async (runs) => {
+    const own = runs.known(bundle.plan) ?? (await runner.execute([bundle.plan]))[0]!;
+    runs.keep(bundle.plan, own);
+    return own;
+  });
   const mayBeFixed = result.verdict !== 'failed' && bundle.files !== undefined && isRetested(bundle.plan);
   const fromPack = mayBeFixed ? await entryFromPack(bundle, options, runner, engine) : undefined;
   const entry = fromPack ?? (await measuredEntry(bundle, result, options, runner));

@@ -5,7 +5,7 @@ import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { type Progress, progressLines } from '../../campaign/reduce/retest/progress.ts';
 import { isRetested, type Retest, retest, retestText } from '../../campaign/reduce/retest/retest.ts';
-import type { Limits } from '../../campaign/reduce/retest/runner.ts';
+import type { RetestLimits } from '../../campaign/reduce/retest/setting.ts';
 import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts';
 import { isVariationOf } from '../../campaign/reduce/retest/variations.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
@@ -27,7 +27,7 @@ export interface Retested extends Retest {
   readonly advice?: readonly string[];
 }
 
-interface Replayed extends Limits {
+interface Replayed extends RetestLimits {
   readonly file: string;
   readonly bundle: BundleContent;
   readonly result: RunResult;

@@ -1,6 +1,6 @@
 import { DEPTHS, type Depth } from '../../plan/shrinking.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { readInteger, readTimeUs } from '../argument-values.ts';
+import { readInteger, readJobs, readTimeUs } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, VERBOSE_FLAG, value } from '../row.ts';
 import type { ShrinkCommandOptions } from './shrink.ts';
 
@@ -18,6 +18,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
       'for',
       'the limit of real time for the whole command, such as 5m (default: no smaller plan is begun after 60s)',
     ),
+    value('jobs', 'worker processes that try smaller plans (default: 1); the plan does not depend on their number'),
     value('out', 'file for the bundle of the small plan (default: reports/runs/...-shrunk.json)'),
     value('save-scenario', 'write the small plan as a scenario file, too'),
     value('reports', 'folder of the reports (default: reports)'),
@@ -29,7 +30,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
     ['$0 shrink reports/runs/b.json --for 5m --save-scenario lost.yaml', 'also save the smallest run as a scenario'],
   ],
   notes: [
-    'A smaller plan counts only if the same check fails for the same reason. Shrinking uses one core, and Ctrl-C',
+    'A smaller plan counts only if the same check fails for the same reason. Ctrl-C',
     'keeps the best plan so far. If this build of firedrill wrote the bundle and it does not reproduce, the exit code',
     'is 3.',
   ].join(' '),
@@ -39,6 +40,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
       bundle: text(values, 'bundle') ?? '',
       depth: readDepth(text(values, 'depth') ?? 'whole'),
       runsMax: readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000),
+      jobs: readJobs(text(values, 'jobs')) ?? 1,
       seconds: readFor(text(values, 'for') ?? '60s'),
       forMs: text(values, 'for') === undefined ? undefined : readFor(text(values, 'for')!) * 1_000,
       out: text(values, 'out') ?? null,

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { firedrill } from '../../campaign/project.ts';
+import type { Runner } from '../../campaign/reduce/runner.ts';
 import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
 import type { Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
 import { shrunkPath } from '../../campaign/storage/bundle-form.ts';
@@ -15,11 +16,12 @@ import {
   writeBundle,
 } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
-import { keepKnownRuns, knownRunsBeside } from '../../campaign/storage/bundles/known-runs.ts';
+import { keepKnownRuns } from '../../campaign/storage/bundles/known-runs.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
 import type { Budget, Investigation, Shown } from '../../commands/investigate/investigation.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
@@ -36,7 +38,6 @@ import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
 import type { Depth } from '../../plan/shrinking.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
 import { type Account, faultsInAccount, isAccount } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
@@ -54,6 +55,7 @@ export interface ShrinkCommandOptions {
   readonly bundle: string;
   readonly depth: Depth;
   readonly runsMax: number;
+  readonly jobs: number;
   readonly seconds: number;
   /** Only if the user has given `--for`. It then covers the preparation and every run. */
   readonly forMs?: number | undefined;
@@ -110,8 +112,9 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     announceWait(
       `trying smaller plans for at most ${Math.max(0, Math.round((endsMs - performance.now()) / 1_000))} s, and then recording the smallest`,
     );
-  const runs = new Variations(runPlan, knownRunsBeside(options.bundle, bundle.plan.system));
-  const investigated = await search(whole, bundle, options, { runs, untilMs: endsMs, lastMs, recordingMs }, out);
+  const inquire = async (runs: Runner) =>
+    [runs, await search(whole, bundle, options, { runs, untilMs: endsMs, lastMs, recordingMs }, out)] as const;
+  const [runs, investigated] = await withKnownRuns(options.bundle, bundle.plan.system, engine, inquire, options.jobs);
   if (investigated === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;

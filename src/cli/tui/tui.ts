@@ -1,3 +1,4 @@
+import { Runner } from '../../campaign/reduce/runner.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { otherBuildOf } from '../../commands/report/other-build.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
@@ -123,14 +124,9 @@ async function otherRun(
   if (run.facts.result.verdict !== 'failed') {
     throw new UserError('this run does not fail, so it has no passing neighbour', 'leave out --compare, or use --with');
   }
-  const { nearestPassing } = await import('../../report/recording/neighbour.ts');
+  const { planToCompare } = await import('./compare.ts');
   out.stderr('firedrill tui: looking for the nearest run that passes ...\n');
-  const found = await nearestPassing(
-    run.facts.result.plan,
-    run.facts.result,
-    await engine.runPlan(),
-    await engine.source(),
-  );
+  const found = await planToCompare(run.facts.result, new Runner(await engine.runPlan()), await engine.source());
   if (found === null) {
     throw new UserError(
       'whatever single thing is taken out of this plan, it still fails',

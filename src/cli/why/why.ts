@@ -1,16 +1,13 @@
 import { performance } from 'node:perf_hooks';
-import { setImmediate } from 'node:timers/promises';
 import { firedrill } from '../../campaign/project.ts';
-import { oneByOne } from '../../campaign/reduce/retest/runner.ts';
-import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
+import type { Runner } from '../../campaign/reduce/runner.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
-import { keepKnownRuns, knownRunsBeside } from '../../campaign/storage/bundles/known-runs.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
-import { Pool } from '../../campaign/workers/pool.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
 import { findOdds } from '../../commands/investigate/why/jumps.ts';
 import { findNoReturn } from '../../commands/investigate/why/no-return.ts';
@@ -21,12 +18,11 @@ import { lastMsOf } from '../../commands/runner/time-limit.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
+import type { Finding } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { slowdown } from '../../plan/slowdown.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
 import type { Recorded } from '../../report/explain/explain.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
 import { painter } from '../../report/paint.ts';
@@ -74,15 +70,20 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     );
   }
   const secondsMax = given.secondsMax * (given.forMs === undefined ? slowdown() : 1);
-  const variations = new Variations(await engine.runPlan(), knownRunsBeside(path, system.id));
-  variations.keep(bundle.plan, result);
-  const { odds, runs } = await search(recorded, finding, { ...given, secondsMax }, variations, out, engine);
-  keepKnownRuns(path, system.id, variations.knownRuns);
-  const untilMs = (engine.beganMs ?? performance.now()) + secondsMax * 1_000;
-  const saved = save(path, result.traceHash, odds, out);
-  const failed = { system, first: recorded, recording: { recorded, traced }, finding, odds, isWatched: false };
-  const { explanation, account } = (await investigate(failed, 'none', { runs: variations, untilMs }))!.shown!;
-  keepKnownRuns(path, system.id, variations.knownRuns);
+  const { beganMs = performance.now() } = engine;
+  const untilMs = beganMs + secondsMax * 1_000;
+  const inquire = async (runs: Runner) => {
+    runs.keep(bundle.plan, result);
+    const progress = progressOn(out, given.json);
+    const beforeRun = (done: number): void =>
+      progress.show({ label: 'continuing the run', total: given.runsMax, done, latest: '' });
+    const runner = runs.within({ runsMax: given.runsMax, untilMs, beforeRun });
+    const odds = await search(recorded, finding, runner, beganMs + given.seconds * 1_000).finally(() => progress.end());
+    const saved = save(path, result.traceHash, odds, out);
+    const failed = { system, first: recorded, recording: { recorded, traced }, finding, odds, isWatched: false };
+    return { ...(await investigate(failed, 'none', { runs, untilMs }))!.shown!, odds, saved, runs: runner.runs };
+  };
+  const { explanation, account, odds, saved, runs } = await withKnownRuns(path, system.id, engine, inquire, given.jobs);
   if (saved !== null && parted.length === 0) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, account, engine);
@@ -109,53 +110,11 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
 /** An operator's steps go on after a turn, and need the faults of their incident. */
 const hasTurns = (plan: RunPlan): boolean => systemOf(plan.system).hasWorkload === true && plan.operator === null;
 
-async function search(
-  recorded: Recorded,
-  finding: Finding,
-  { runsMax, jobs, seconds, secondsMax, json }: WhyOptions,
-  variations: PlanVariations,
-  out: CommandOutput,
-  engine: Engine,
-): Promise<{ odds: Odds; runs: number }> {
+function search(recorded: Recorded, finding: Finding, runner: Runner, enoughMs: number): Promise<Odds> {
   const { plan } = recorded.result;
-  const progress = progressOn(out, json);
-  const runPlan = await engine.runPlan();
-  const { beganMs = performance.now(), worker, watchdogMs } = engine;
-  const leftMs = (allowed = secondsMax): number => beganMs + allowed * 1_000 - performance.now();
-  const isOver = (): boolean => leftMs() <= 0;
-  let runs = 0;
-  const mayCount = (): boolean => {
-    progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });
-    if (runs >= runsMax) return false;
-    runs++;
-    return true;
-  };
-  const pool = jobs > 1 && hasTurns(plan) ? new Pool({ jobs, worker, watchdogMs }) : undefined;
-  const execute = async (plans: readonly RunPlan[]): Promise<readonly RunResult[]> => {
-    const endsAtMs = Date.now() + leftMs();
-    if (pool === undefined) return oneByOne(runPlan).execute(plans, endsAtMs);
-    return (await pool.run(plans, endsAtMs)).map(({ result }) => result);
-  };
-  const run = async (plans: readonly RunPlan[]): Promise<RunResult[] | null> => {
-    await setImmediate();
-    const results = isOver() || runs >= runsMax ? null : await variations.batch(plans, execute);
-    return isOver() ? null : results;
-  };
-  try {
-    const bootUs = recorded.records.find(({ event }) => event?.type === 'origin')?.atUs ?? 0;
-    const odds = hasTurns(plan)
-      ? await findNoReturn(plan, finding, bootUs, { width: jobs, run, mayCount })
-      : await findOdds(systemOf(plan.system), recorded, finding, {
-          run: (each, how) => runPlan(each, { ...how, mustStop: isOver }),
-          isOver,
-          mayGoOn: async (hasResult) =>
-            (await setImmediate(true)) && leftMs(hasResult ? seconds : secondsMax) > 0 && mayCount(),
-        });
-    return { odds, runs };
-  } finally {
-    pool?.close();
-    progress.end();
-  }
+  if (!hasTurns(plan)) return findOdds(systemOf(plan.system), recorded, finding, runner, enoughMs);
+  const bootUs = recorded.records.find(({ event }) => event?.type === 'origin')?.atUs ?? 0;
+  return findNoReturn(plan, finding, bootUs, runner);
 }
 
 /** A folder that cannot be written costs the other views their curve, and nothing else. */

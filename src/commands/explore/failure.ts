@@ -1,6 +1,7 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
 
 import { type KeyedFailure, keyText } from '../../campaign/known-failures/waivers.ts';
+import { Runner } from '../../campaign/reduce/runner.ts';
 import type { Attempt } from '../../campaign/reduce/shrink/search.ts';
 import type { Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
 import { differenceInReruns } from '../../campaign/settle/differing-call.ts';
@@ -12,8 +13,8 @@ import type { System } from '../../engine/system.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
+import { findingAtCheck } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
 import { countText } from '../../report/explain/words.ts';
 import { explanationLines } from '../../report/explanation.ts';
 import { recordingOf } from '../../report/recording/save.ts';
@@ -129,7 +130,7 @@ async function explained(
   const { seed, trial } = result.plan;
   const isShrunk = source.shrink !== false && hasRoom;
   const run = watchableRuns(system);
-  const runs = new Variations(run);
+  const runs = new Runner(run);
   const beganMs = performance.now();
   const untilMs = Math.min(lastMs, beganMs + (shrinkMs || Infinity));
   const first = isShrunk
@@ -140,12 +141,7 @@ async function explained(
   const budget = {
     ...{ runs, untilMs, lastMs, signal: watcher.signal, recordingMs: performance.now() - beganMs },
     runsMax: isShrunk && shrinkMs > 0 ? shrinkRuns : 0,
-    onRun: progressOf(
-      result,
-      saved,
-      runs.until(() => watcher.signal?.aborted === true || performance.now() >= untilMs),
-      options,
-    ),
+    onRun: progressOf(result, saved, runs.within({ untilMs, signal: watcher.signal }).run, options),
   };
   const given = { system, first, recording, finding: failure.finding, isWatched };
   const isRepeated = first.result.traceHash === result.traceHash;
@@ -193,10 +189,11 @@ function progressOf(
   const beganMs = performance.now();
   let shownMs = beganMs;
   let savedFaults = result.plan.faults.length;
-  return async ({ plan, counts }: Attempt, runs: number): Promise<void> => {
+  return async ({ plan, counts, finding }: Attempt, runs: number): Promise<void> => {
     if (performance.now() - shownMs < PROGRESS_MS) return;
-    if (counts.faults < savedFaults)
-      await run(plan, { recording: false }).then((outcome) => saved.write(outcome.result), ignoreUserError);
+    const outcome =
+      counts.faults < savedFaults ? await run(plan, { recording: false }).catch(ignoreUserError) : undefined;
+    if (outcome && findingAtCheck(outcome.result, finding)) saved.write(outcome.result);
     savedFaults = counts.faults;
     shownMs = performance.now();
     const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;

@@ -1,4 +1,5 @@
 import type { Triage, TriagedSignature } from '../../campaign/known-failures/triage.ts';
+import { Runner } from '../../campaign/reduce/runner.ts';
 import { hasRecording } from '../../campaign/storage/bundles/recording-file.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
@@ -10,7 +11,6 @@ import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isShrinkable } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import { isRecorded, type TracedRun } from '../../report/recording/trace-of-run.ts';
@@ -149,12 +149,7 @@ async function explainHere(row: RunRow, again: Again): Promise<ExplainedNow | nu
   const lastMs = endsMs + GRACE_MS;
   const traced = again.traces?.get(row.traceHash);
   if (traced !== undefined)
-    return explainTraced(
-      traced,
-      new Variations(await own.runPlan()),
-      own,
-      signal?.aborted ? 0 : Math.min(untilMs, lastMs),
-    );
+    return explainTraced(traced, new Runner(await own.runPlan()), own, signal?.aborted ? 0 : Math.min(untilMs, lastMs));
   const isTooLong = needsHandOver(row) && performance.now() + RECORDING_FACTOR * row.wallMs > lastMs;
   if (engine === null || signal?.aborted || isTooLong) return undefined;
   const plan = JSON.parse(row.planJson) as RunPlan;

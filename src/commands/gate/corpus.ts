@@ -3,7 +3,7 @@
 import { type CorpusEntry, type KeptEntry, storedFailure } from '../../campaign/known-failures/corpus.ts';
 import { plannedRuns } from '../../campaign/reduce/retest/experiments.ts';
 import { isRetested, type Retest, retest, retestText } from '../../campaign/reduce/retest/retest.ts';
-import type { Execute } from '../../campaign/reduce/retest/runner.ts';
+import type { Execute } from '../../campaign/reduce/runner.ts';
 import { WINDOW_DEFAULT } from '../../campaign/search/window.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import type { RunPlan } from '../../plan/plan.ts';

@@ -1,19 +1,22 @@
-import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
+import { Runner } from '../../campaign/reduce/runner.ts';
 import { keepKnownRuns, knownRunsBeside } from '../../campaign/storage/bundles/known-runs.ts';
-import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
-import { Variations } from '../../plan/variations.ts';
+import { Pool } from '../../campaign/workers/pool.ts';
+import type { Engine } from '../runner/engine.ts';
 
 /** Gives `work` a runner that knows the runs of earlier commands about this bundle, and keeps its own for later ones. */
 export async function withKnownRuns<Result>(
   bundle: string,
   system: string,
-  run: RunPlanFunction,
-  work: (runs: PlanVariations) => Promise<Result>,
+  engine: Engine,
+  work: (runner: Runner) => Promise<Result>,
+  jobs = 1,
 ): Promise<Result> {
-  const runs = new Variations(run, knownRunsBeside(bundle, system));
+  const pool = jobs > 1 ? new Pool({ jobs, worker: engine.worker, watchdogMs: engine.watchdogMs }) : undefined;
+  const runner = new Runner(await engine.runPlan(), knownRunsBeside(bundle, system), pool);
   try {
-    return await work(runs);
+    return await work(runner);
   } finally {
-    keepKnownRuns(bundle, system, runs.knownRuns);
+    pool?.close();
+    keepKnownRuns(bundle, system, runner.knownRuns);
   }
 }

@@ -1,6 +1,5 @@
 /** What the stages of one investigation share: which failure is meant, and how its runs are made. */
-import { setImmediate } from 'node:timers/promises';
-import type { ShrinkBudget } from '../../campaign/reduce/shrink/search.ts';
+import type { Runner } from '../../campaign/reduce/runner.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { failureAt, findingOf, mainFinding } from '../../plan/same-failure.ts';
@@ -15,8 +14,10 @@ export class Inquiry {
   /** The failed run, named after the failure that is meant. */
   readonly result: RunResult;
   readonly finding: Finding;
-  /** Whether a test of a cause has been left out for lack of time. */
-  isCutShort = false;
+  /** Makes the runs that test causes. */
+  readonly tester: Runner;
+  /** Makes the runs that may be shown. */
+  readonly recorder: Runner;
   private readonly listing: Listing | undefined;
   private readonly recordings = new WeakMap<RunResult, Recording>();
 
@@ -25,6 +26,8 @@ export class Inquiry {
     this.failed = failed;
     this.budget = budget;
     this.listing = listing;
+    this.tester = budget.runs.within({ untilMs: budget.untilMs, signal: budget.signal });
+    this.recorder = budget.runs.within({ untilMs: budget.lastMs });
     this.result = named;
     this.finding = failed.finding ?? mainFinding(failed.system, named)!;
   }
@@ -37,21 +40,9 @@ export class Inquiry {
     return this.listing?.isSame(result) ?? this.findingIn(result) !== null;
   }
 
-  readonly isLate = (): boolean => performance.now() >= (this.budget.lastMs ?? Infinity);
-
-  /** In a test no timer gets a turn, because the runner's timeout would take the place of the explanation. */
-  private readonly breathe = async (): Promise<void> => this.budget.signal && setImmediate();
-
-  searchBudget(wallMs: number): ShrinkBudget {
-    const { runsMax = Infinity, signal } = this.budget;
-    const cancelled = (): boolean => signal?.aborted === true;
-    return { runsMax, wallMs, nowMs: () => performance.now(), cancelled, breathe: this.breathe };
-  }
-
   /** Rejects with a `UserError` if the time ends. */
-  async record(plan: RunPlan, isOver = this.isLate): Promise<Recording> {
-    const limited = this.budget.runs.until(isOver);
-    const run: typeof limited = (each, how) => limited(each, { ...how, recordDecisions: true });
+  async record(plan: RunPlan, runner = this.recorder): Promise<Recording> {
+    const run: Runner['run'] = (each, how) => runner.run(each, { ...how, recordDecisions: true });
     const traced = this.failed.isWatched ? await traceRun(plan, run) : undefined;
     const recording = { recorded: traced?.recorded ?? (await run(plan, { recording: true })), traced };
     this.recordings.set(recording.recorded.result, recording);
@@ -62,15 +53,11 @@ export class Inquiry {
     return this.recordings.get(result);
   }
 
-  /** The runner for the tests of causes. With `mayBeShown`, it records in such a way that a run can take the place of the failed one. */
-  runner(mayBeShown: boolean): Run {
-    const { runs, untilMs, signal } = this.budget;
-    const isOver = (): boolean => (this.isCutShort = signal?.aborted === true || performance.now() >= untilMs);
-    const limited = runs.until(isOver);
-    const run: Run = async (plan, how) => {
-      await this.breathe();
-      return how.recording && mayBeShown ? (await this.record(plan, isOver)).recorded : limited(plan, how);
-    };
-    return Object.assign(run, { known: limited.known! });
+  /** With `mayBeShown`, it records in such a way that a run can take the place of the failed one. */
+  testRun(mayBeShown: boolean): Run {
+    const { tester } = this;
+    const run: Run = async (plan, how) =>
+      how.recording && mayBeShown ? (await this.record(plan, tester)).recorded : tester.run(plan, how);
+    return Object.assign(run, { known: (plan: RunPlan) => tester.known(plan) });
   }
 }

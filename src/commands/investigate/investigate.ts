@@ -3,8 +3,8 @@
 import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
-import type { Depth } from '../../plan/shrinking.ts';
-import { ignoreUserError, isUserError } from '../../plan/user-error.ts';
+import { type Depth, TRIAL_WAIT_US } from '../../plan/shrinking.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import { accountOf } from '../../system/explain/account.ts';
 import { checkCauses } from './causes/checks.ts';
@@ -23,11 +23,20 @@ export async function investigate(failed: FailedPlan, depth: Depth, budget: Budg
   const named = failed.finding ? first : (listing?.named ?? (await namedAfterOpenFailure(first)));
   const inquiry = new Inquiry(failed, budget, named, listing);
   budget.runs.keep(first.plan, first);
-  const reduced = await REDUCTIONS[depth](inquiry);
+  // A hasty result is lost unless there is time to record it.
+  const hasRoom = budget.untilMs - performance.now() > 2 * (budget.recordingMs ?? 0);
+  return concluded(inquiry, depth, failed.system.hasWorkload && hasRoom ? TRIAL_WAIT_US : undefined);
+}
+
+async function concluded(inquiry: Inquiry, depth: Depth, waitUs?: number): Promise<Investigation | null> {
+  const reduced = await REDUCTIONS[depth](inquiry, waitUs);
   if (reduced === null) return null;
   const { result, search, runs = search?.runs ?? 1 } = reduced;
   const putOff: FurtherWork[] = search === undefined || search.ended === 'done' ? [] : ['shrinking'];
   const recording = reduced.recording ?? (await recordSmallest(reduced, inquiry));
+  const isHasty = search?.minimal.isHasty === true;
+  // A slow recovery looks like a failure to a hasty run. Only the recorded run, which waits for the whole time, confirms it.
+  if (isHasty && !(recording && inquiry.isSame(recording.recorded.result))) return concluded(inquiry, depth);
   if (recording === undefined)
     return { result, runs, search, shown: undefined, putOff: [...putOff, 'recording', 'checks'] };
   const { traceHash } = recording.recorded.result;
@@ -35,13 +44,13 @@ export async function investigate(failed: FailedPlan, depth: Depth, budget: Budg
   const shown = await explained(recording, inquiry, depth, reduced);
   const { recorded } = shown;
   const isReplaced = search !== undefined && recorded.result.plan.faults.length < search.minimal.plan.faults.length;
-  const smaller = isReplaced && attemptIn(recorded, recorded.result.plan, search.failure);
+  const smaller = (isReplaced || isHasty) && attemptIn(recorded, recorded.result.plan, search.failure);
   return {
     result: recorded.result,
     runs,
-    search: smaller ? { ...search, minimal: smaller, neighbours: [] } : search,
+    search: smaller ? { ...search, minimal: smaller, ...(isReplaced && { neighbours: [] }) } : search,
     shown,
-    putOff: inquiry.isCutShort ? [...putOff, 'checks'] : putOff,
+    putOff: inquiry.tester.isCutShort ? [...putOff, 'checks'] : putOff,
   };
 }
 
@@ -52,7 +61,7 @@ async function recordSmallest({ plans }: Reduced, inquiry: Inquiry): Promise<Rec
     if (recording !== undefined && inquiry.isSame(recording.recorded.result)) return recording;
   }
   return inquiry.record(plans.at(-1)!).catch((error: unknown) => {
-    if (isUserError(error) && inquiry.isLate()) return undefined;
+    if (inquiry.recorder.isCutShort) return undefined;
     throw error;
   });
 }
@@ -64,14 +73,14 @@ async function explained(recording: Recording, inquiry: Inquiry, depth: Depth, {
   const isShrunk = search !== undefined;
   const isFirst = !isShrunk && result.traceHash === inquiry.result.traceHash;
   const finding = isFirst ? inquiry.finding : (inquiry.findingIn(result) ?? mainFinding(system, result)!);
-  const checked = await checkCauses(system, { ...recorded, result }, finding, inquiry.runner(isShrunk), {
+  const checked = await checkCauses(system, { ...recorded, result }, finding, inquiry.testRun(isShrunk), {
     odds,
     testsFaults: inquiry.budget.runsMax !== 0,
     isMinimal: !LISTED.includes(depth) && search?.ended === 'done',
     mayShow: (smaller) => isShrunk && inquiry.isSame(smaller),
   });
   const shown = (checked.smaller && inquiry.recordingOf(checked.smaller)) ?? recording;
-  const notes = [...checked.explanation.notes, ...(inquiry.isCutShort ? [uncheckedNote(result.plan)] : [])];
+  const notes = [...checked.explanation.notes, ...(inquiry.tester.isCutShort ? [uncheckedNote(result.plan)] : [])];
   const explanation = { ...checked.explanation, notes };
   return { ...shown, finding: checked.finding, explanation, account: accountOf(system, shown.recorded, explanation) };
 }

@@ -1,5 +1,5 @@
 /** What a command gives to an investigation, and what it gets back. */
-import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
+import type { Runner } from '../../campaign/reduce/runner.ts';
 import type { ShrinkOptions, Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
@@ -32,7 +32,7 @@ export interface FailedPlan {
 
 /** Times are those of `performance.now()`. */
 export interface Budget {
-  readonly runs: PlanVariations;
+  readonly runs: Runner;
   /** The end of the reduction and of the tests of causes. */
   readonly untilMs: number;
   /** The end for the run that is shown, which may be a cut one. The default is no limit. */
@@ -52,7 +52,7 @@ export type FurtherWork = 'shrinking' | 'recording' | 'checks';
 /** The smallest run that has been found. */
 export interface Reduced {
   readonly result: RunResult;
-  /** Plans to record. The first whose run has the failure is shown, and the last is known to have it. */
+  /** Plans to record. The first whose run has the failure is shown, and the last has it unless its run was hasty. */
   readonly plans: readonly RunResult['plan'][];
   readonly recording?: Recording | undefined;
   /** Of the depths from `faults` on. */

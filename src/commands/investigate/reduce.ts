@@ -17,13 +17,16 @@ import type { Reduced } from './investigation.ts';
 
 /** The rest of the time is for the tests of causes, which a built-in model does not get. */
 const SHARE_BESIDE_CHECKS = 0.75;
+/** A run that waits for its whole time costs up to so many times as much as a hasty one. */
+const WHOLE_WAIT_FACTOR = 2;
 
-export const REDUCTIONS: Record<Depth, (inquiry: Inquiry) => Promise<Reduced | null>> = {
+/** With `waitUs`, trial runs wait only so long for a recovery. */
+export const REDUCTIONS: Record<Depth, (inquiry: Inquiry, waitUs?: number) => Promise<Reduced | null>> = {
   none: async ({ failed }) => unchanged(failed),
   cut: cutShort,
   faults: fewerFaults,
-  coarse: (inquiry) => shrunk(inquiry, true),
-  whole: (inquiry) => shrunk(inquiry, false),
+  coarse: (inquiry, waitUs) => shrunk(inquiry, waitUs, true),
+  whole: (inquiry, waitUs) => shrunk(inquiry, waitUs, false),
 };
 
 const unchanged = ({ first: { result }, recording }: Inquiry['failed']): Reduced => ({
@@ -53,21 +56,24 @@ async function cutShort(inquiry: Inquiry): Promise<Reduced> {
 }
 
 /** Its candidates run to their ends, so that the tests of causes need not repeat them. */
-async function fewerFaults(inquiry: Inquiry): Promise<Reduced> {
+async function fewerFaults(inquiry: Inquiry, waitUs?: number): Promise<Reduced> {
   const { failed, budget, finding } = inquiry;
   const { plan } = failed.first.result;
   const failure = failureAt(finding);
   const original = attemptIn({ ...failed.first, records: [] }, plan, failure)!;
   const rules = {
-    ...inquiry.searchBudget(budget.untilMs - performance.now()),
+    untilMs: budget.untilMs,
+    signal: budget.signal,
+    waitUs,
     runsMax: Math.min(budget.runsMax ?? Infinity, SHRINKING_RUNS_MAX) + 1,
     runsToEnd: true,
     keeps: ({ result }: Attempt) => inquiry.isSame(result),
     reservedMs: reserveFor(original, inquiry),
   };
-  const search = new Search(original, failure, budget.runs, rules, performance.now());
+  const search = new Search(original, failure, budget.runs, rules);
   if (isShrinkable(plan)) await shrinkFaults(search, namedIn(inquiry));
-  const { best, runs, over } = search;
+  const { best, runner, over } = search;
+  const { runs } = runner;
   // The recorded run also shows whether the faults that never began can go. They seldom matter, but a run may wait for one.
   const faults = isShrinkable(plan) ? begunFaults(best) : best.plan.faults;
   const ended = (isShrinkable(plan) && over) || 'done';
@@ -82,31 +88,27 @@ async function fewerFaults(inquiry: Inquiry): Promise<Reduced> {
 function reserveFor(original: Attempt, { budget: { untilMs, recordingMs = 0 } }: Inquiry): (best: Attempt) => number {
   const allowedMs = untilMs - performance.now();
   const msPerCost = recordingMs / Math.max(1, costOf(original.result));
-  // The search asks at every event.
-  const costs = new WeakMap<Attempt, number>();
   return (best) => {
-    const neededMs = costs.get(best) ?? costs.set(best, msPerCost * costOf(best.result)).get(best)!;
+    const neededMs = msPerCost * costOf(best.result) * (best.isHasty ? WHOLE_WAIT_FACTOR : 1);
     // A plan that is too costly to record can only gain by shrinking.
     return best === original || neededMs > allowedMs ? 0 : neededMs;
   };
 }
 
-async function shrunk(inquiry: Inquiry, isQuick: boolean): Promise<Reduced | null> {
+async function shrunk(inquiry: Inquiry, waitUs: number | undefined, isQuick: boolean): Promise<Reduced | null> {
   const { failed, budget, finding } = inquiry;
   const { system, first, enough } = failed;
-  const { untilMs, recordingMs = 0, onPass = () => {}, onRun } = budget;
+  const { untilMs, recordingMs = 0, runsMax, signal, onPass, onRun } = budget;
+  const nowMs = performance.now();
   const share = system.digest === undefined ? 1 : SHARE_BESIDE_CHECKS;
-  const search = await shrink(first.result.plan, budget.runs.until(inquiry.isLate), {
-    variations: budget.runs,
-    ...inquiry.searchBudget(share * (untilMs - performance.now() - recordingMs)),
+  const search = await shrink(first.result.plan, inquiry.recorder, {
+    ...{ runsMax, signal, waitUs, isQuick, onPass, onRun },
+    untilMs: nowMs + share * (untilMs - nowMs - recordingMs),
     whole: { ...first, records: [] },
     failure: failureAt(finding),
     enough,
     named: namedIn(inquiry),
     hasSlowRuns: system.environment !== undefined,
-    isQuick,
-    onPass,
-    ...(onRun && { onRun }),
   });
   if (search === null) return null;
   const { plan, result } = search.minimal;

@@ -1,5 +1,6 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { completeSystem } from '../../campaign/config.ts';
+import { Runner } from '../../campaign/reduce/runner.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { type BundleContent, readBundle, readIntact, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
@@ -10,7 +11,6 @@ import { isExpected } from '../../plan/expected.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { maskedOutputs } from '../../plan/secrets/quotes.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
 import { isAccount } from '../../report/account.ts';
 import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
@@ -43,9 +43,9 @@ async function recordedDetail(
   { engine }: ReportContext,
   rerun: boolean,
 ): Promise<Omit<ReportDetail, 'run'>> {
-  const variations = new Variations(await engine.runPlan());
+  const runner = new Runner(await engine.runPlan());
   const odds = savedOdds(path, bundle.expected.hash);
-  const { detail, recording } = await explainTraced(traced, variations, engine, rerun ? Infinity : 0, odds);
+  const { detail, recording } = await explainTraced(traced, runner, engine, rerun ? Infinity : 0, odds);
   // A report can also be made of a folder that cannot be written.
   unlessUserError(() => writeRecording(path, bundle, recording), undefined);
   return detail;

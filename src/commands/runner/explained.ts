@@ -1,4 +1,4 @@
-import type { PlanVariations } from '../../campaign/reduce/shrink/search.ts';
+import { Runner } from '../../campaign/reduce/runner.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
@@ -7,7 +7,6 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { progressTitle } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
-import { Variations } from '../../plan/variations.ts';
 import type { Account } from '../../report/account.ts';
 import type { Odds } from '../../report/explanation.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
@@ -60,7 +59,7 @@ export async function explainAgain(
   const runPlan = await engine.runPlan();
   const traced = await traceAgain(plan, runPlan);
   if (traced.result.traceHash !== traceHash) return null;
-  return explainTraced(traced, new Variations(runPlan), engine, untilMs, savedOdds(bundle, traceHash));
+  return explainTraced(traced, new Runner(runPlan), engine, untilMs, savedOdds(bundle, traceHash));
 }
 
 export function traceAgain(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
@@ -70,7 +69,7 @@ export function traceAgain(plan: RunPlan, runPlan: RunPlanFunction): Promise<Tra
 
 export async function explainTraced(
   traced: TracedRun,
-  runs: PlanVariations,
+  runs: Runner,
   engine: Engine,
   untilMs: number,
   odds?: Odds,

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { setActiveConfig } from '../../campaign/active-config.ts';
 import { needSystem } from '../../campaign/config.ts';
+import { type KnownRuns, Runner } from '../../campaign/reduce/runner.ts';
 import { workerEntry } from '../../campaign/workers/pool.ts';
 import { reportFurtherRun } from '../../campaign/workers/run-progress.ts';
 import type { ExplainRequest, RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
@@ -10,7 +11,6 @@ import type { RunOutcome } from '../../engine/run.ts';
 import { addedSystems, register, systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { type KnownRuns, Variations } from '../../plan/variations.ts';
 import { runPlan } from '../../scenarios/run.ts';
 import { investigate } from '../investigate/investigate.ts';
 import { type Engine, engineWith } from './engine.ts';
@@ -59,7 +59,7 @@ export async function explainingRun(
   const traced = await traceAgain(plan, run);
   if (traced.result.traceHash !== traceHash || traced.result.verdict !== 'failed') return traced.recorded;
   const endedMs = performance.now();
-  const runs = new Variations(run);
+  const runs = new Runner(run);
   const lastMs = Math.max(untilMs, endedMs + CUTTING_RUNS * (endedMs - startedMs));
   const depth = allowedMs === 0 ? 'none' : 'cut';
   const { shown: smallest = { traced }, result } = (await investigate(failedIn(traced), depth, {
@@ -85,7 +85,7 @@ async function shrinkingRun(
   const first = given ?? (await run(plan, { recording: false, mustStop: () => performance.now() >= untilMs }));
   const isRepeated = first.result.traceHash === traceHash && first.result.verdict === 'failed';
   const failed = { system: systemOf(plan.system), first, named: inSteps, isWatched: true };
-  const budget = { runs: new Variations(run), untilMs, lastMs: untilMs, recordingMs };
+  const budget = { runs: new Runner(run), untilMs, lastMs: untilMs, recordingMs };
   const investigated = isRepeated ? await investigate(failed, 'faults', budget) : null;
   if (investigated === null) return { result: first.result };
   const { result, runs, shown, putOff } = investigated;

@@ -142,9 +142,9 @@ export class QuietStretches {
     const term = termNow();
     const lagging = (): Machine | undefined => followers.find((node) => commitOf(node) < committed);
     const isVoid = (): boolean => isHit() || states!.leader !== leader.id || termNow() !== term;
-    const hasEnded = demands.wait(() => isVoid() || lagging() === undefined);
+    const hasEnded = demands.insist(() => isVoid() || lagging() === undefined);
     const node = lagging();
     if (hasEnded || commitOf(node!) < 0) return undefined;
-    return { on: node!.name, has: commitOf(node!), committed, waitedUs: engine.subject.restUsMax };
+    return { on: node!.name, has: commitOf(node!), committed, waitedUs: engine.patienceUs };
   }
 }

@@ -70,7 +70,7 @@ export class FinalChecks {
     const { engine, evidence, waitFor } = this.run;
     const { world } = engine;
     const outcomes = this.outcomes.get(check)!;
-    const [fromUs, forUs] = [world.nowUs, engine.subject.restUsMax + (check.extraMs ?? 0) * MS];
+    const [fromUs, forUs] = [world.nowUs, engine.patienceUs + (check.extraMs ?? 0) * MS];
     const pendingAtFirst = this.pending(check).length;
     for (let attempt = 1; engine.running; attempt++) {
       const untilUs = Math.max(fromUs, evidence.exits.putOff.restartedUs) + forUs;
@@ -87,6 +87,7 @@ export class FinalChecks {
       }
       const pauseUs = Math.min(attempt * PAUSE_US, PAUSE_US_MAX);
       waitFor(() => check.isMet?.() === true, Math.min(untilUs, world.nowUs + pauseUs));
+      if (world.nowUs >= untilUs) engine.losePatience();
       if (this.pending(check).length !== pendingAtFirst) return;
     }
   }

@@ -357,9 +357,10 @@ export class Phases {
   demand(hosts: readonly number[], site: string, isCalledOff = () => false): boolean {
     const { subject } = this;
     const { engine, world } = subject;
-    this.waitFor(() => isCalledOff() || subject.pending(hosts) === '', world.nowUs + subject.restUsMax);
+    this.waitFor(() => isCalledOff() || subject.pending(hosts) === '', world.nowUs + engine.patienceUs);
     if (isCalledOff()) return false;
     const pending = subject.pending(hosts);
+    if (engine.running && pending !== '') engine.losePatience();
     // A client may wait for a node that rightly refuses to start. What it has seen until then is still checked.
     if (pending !== '' && subject.cluster?.excusesStall(pending, hosts)) return engine.running;
     if (engine.running && pending !== '')

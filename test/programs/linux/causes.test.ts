@@ -1,5 +1,7 @@
 /** Explanations of short runs of the benchmark's store, in which one fault is the cause and the others are not. */
+
 import { expect, it } from 'vitest';
+import { Runner } from '../../../src/campaign/reduce/runner.ts';
 import { shrink } from '../../../src/campaign/reduce/shrink/shrink.ts';
 import { systemOf } from '../../../src/commands/explore/seeds.ts';
 import { explainChecked } from '../../../src/commands/investigate/causes/checks.ts';
@@ -67,9 +69,8 @@ it('ends at the first fatal line, and blames a fault and a file only after runs 
     /After .*the host.power-loss fault on n1 and the loss of unsynced changes to data\/snapshot,/,
   );
   expect(headline).not.toMatch(/crash|shrink/);
-  const budget = { runsMax: 3, wallMs: Infinity, nowMs: () => 0, cancelled: () => false, breathe: async () => {} };
-  const options = { ...budget, onPass() {}, isQuick: true, hasSlowRuns: true, enough: tested!.faults };
-  const shrunk = await shrink(recorded.result.plan, run, options);
+  const options = { runsMax: 3, isQuick: true, hasSlowRuns: true, enough: tested!.faults };
+  const shrunk = await shrink(recorded.result.plan, new Runner(run), options);
   expect(shrunk!.minimal.plan.faults.map(({ kind }) => kind)).toEqual(['load.burst', 'host.power-loss']);
 });
 

@@ -1,9 +1,11 @@
 /** The search for the point of no return, on runs that a function stands in for. */
+
 import { expect, it } from 'vitest';
+import { Runner } from '../../../src/campaign/reduce/runner.ts';
 import { findNoReturn } from '../../../src/commands/investigate/why/no-return.ts';
-import type { Turn } from '../../../src/plan/plan.ts';
+import type { RunPlan, Turn } from '../../../src/plan/plan.ts';
 import { withNoReturn } from '../../../src/report/explain/no-return.ts';
-import { runPlan } from '../../../src/scenarios/run.ts';
+import { type RunOptions, runPlan } from '../../../src/scenarios/run.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { failedResult, samplePlan, sampleResult } from '../../support/sample-plan.ts';
 import { REMOVE_NODE } from './kit.ts';
@@ -15,14 +17,20 @@ const ENDS = {
   doubt: sampleResult({ verdict: 'inconclusive', reason: 'undecided' }),
 };
 
-async function searched(endOf: (turn: Turn) => keyof typeof ENDS, { width = 1, runsMax = 500 } = {}) {
-  let runs = 0;
-  const odds = await findNoReturn(samplePlan(), { ...ENDS.fails.findings[0]!, atUs: 20 * SECOND }, SECOND, {
-    width,
-    run: async (plans) => plans.map(({ turns }) => ENDS[endOf(turns!.at(-1)!)]),
-    mayCount: () => runs++ < runsMax,
-  });
-  return { ...odds, runs };
+type Ending = (turn: Turn, waitsShortly: boolean) => keyof typeof ENDS;
+
+async function searched(endOf: Ending, { jobs = 1, runsMax = 500 } = {}) {
+  const run = async ({ turns }: RunPlan, { waitUs }: RunOptions) => {
+    const result = ENDS[endOf(turns!.at(-1)!, waitUs !== undefined)];
+    return { result, records: [], isHasty: waitUs !== undefined && result !== ENDS.passes };
+  };
+  const runOne = async (plan: RunPlan, { trial }) => {
+    const { result, isHasty } = await run(plan, trial);
+    return { result, trial: { isHasty } };
+  };
+  const runner = new Runner(run, [], { jobs, runOne } as never).within({ runsMax });
+  const odds = await findNoReturn(samplePlan(), { ...ENDS.fails.findings[0]!, atUs: 20 * SECOND }, SECOND, runner);
+  return { ...odds, runs: runner.runs };
 }
 
 const certainFrom7 = ({ atUs }: Turn) => (atUs >= 7 * SECOND ? 'fails' : 'passes');
@@ -35,13 +43,13 @@ it('finds the moment in few runs, and the same one with any number of workers', 
   const odds = await searched(certainFrom7);
   expect(odds).toMatchObject({ isClear: true, noReturn: { ...AROUND_7, runs: 5 } });
   expect(odds.runs).toBeLessThan(20);
-  expect(await searched(certainFrom7, { width: 4 })).toEqual(odds);
+  expect(await searched(certainFrom7, { jobs: 4 })).toEqual(odds);
 });
 
 it.each(['fails', 'other'] as const)(
   'is not misled by a slow recovery that a short wait ends with: %s',
   async (end) => {
-    const endOf = (turn: Turn) => (turn.waitUs && turn.atUs > 3 * SECOND ? end : certainFrom7(turn));
+    const endOf: Ending = (turn, waitsShortly) => (waitsShortly && turn.atUs > 3 * SECOND ? end : certainFrom7(turn));
     expect((await searched(endOf)).noReturn).toMatchObject(AROUND_7);
   },
 );

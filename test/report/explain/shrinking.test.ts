@@ -1,22 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import { Runner } from '../../../src/campaign/reduce/runner.ts';
 import { shrink } from '../../../src/campaign/reduce/shrink/shrink.ts';
 import type { OperatorStep, RunPlan } from '../../../src/plan/plan.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { REMOVE_NODE } from './kit.ts';
 
-const BUDGET = {
-  runsMax: 40,
-  wallMs: Infinity,
-  nowMs: () => 0,
-  cancelled: () => false,
-  async breathe() {},
-  onPass() {},
-};
 const [REMOVE] = REMOVE_NODE.operator!.steps as [OperatorStep];
 
 async function shrunkWith(steps: readonly OperatorStep[]) {
   const plan: RunPlan = { ...REMOVE_NODE, operator: { ...REMOVE_NODE.operator!, steps } };
-  const { minimal, neighbours } = (await shrink(plan, runPlan, BUDGET))!;
+  const { minimal, neighbours } = (await shrink(plan, new Runner(runPlan), { runsMax: 40 }))!;
   return {
     ids: minimal.plan.operator?.steps.map(({ id }) => id),
     pending: minimal.finding.args['pending'],

@@ -11,8 +11,9 @@ import { Accepted } from '../../known-failures/accepted.ts';
 import { readBundle } from '../../storage/bundles/bundle.ts';
 import { type Measurement, measure } from '../retest/measure.ts';
 import { type Retest, retest, retestText } from '../retest/retest.ts';
-import { endOf, oneByOne } from '../retest/runner.ts';
+import { endOf } from '../retest/setting.ts';
 import { soughtIn } from '../retest/sought.ts';
+import { Runner } from '../runner.ts';
 import { git, STEP } from './bisect.ts';
 import { buildProject, cleanProject, type UsersProject } from './project.ts';
 
@@ -60,7 +61,8 @@ async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<O
   // An older commit lacks the entries that were accepted since.
   const accepted = await Accepted.read(resolve(step.project.repository, step.project.config));
   const { runsMax, mayExceedRuns, forMs } = step;
-  const runner = { ...oneByOne(runPlan), runs: runsMax, mayExceedRuns, forMs, waivers: accepted.inForce };
+  const { execute, width } = new Runner(runPlan);
+  const runner = { execute, width, runs: runsMax, mayExceedRuns, forMs, waivers: accepted.inForce };
   const endsAtMs = endOf(runner);
   const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
   const { failure } = tested;

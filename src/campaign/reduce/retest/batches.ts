@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RunResult } from '../../../plan/result.ts';
 import type { Experiment, Experiments } from './experiments.ts';
-import type { Runner } from './runner.ts';
+import type { Setting } from './setting.ts';
 
 export interface MadeRun {
   readonly experiment: Experiment;
@@ -13,13 +13,13 @@ export interface MadeRun {
 
 export class Batches {
   private readonly experiments: Experiments;
-  private readonly runner: Runner;
+  private readonly runner: Setting;
   private readonly endsAtMs: number;
   /** The runs that have been made, and whose turn has not come. */
   private readonly waiting: MadeRun[] = [];
 
   /** `own` is the result of the first experiment, if that has run already. */
-  constructor(experiments: Experiments, runner: Runner, endsAtMs: number, own: RunResult | undefined) {
+  constructor(experiments: Experiments, runner: Setting, endsAtMs: number, own: RunResult | undefined) {
     this.experiments = experiments;
     this.runner = runner;
     this.endsAtMs = endsAtMs;

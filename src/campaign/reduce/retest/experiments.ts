@@ -9,7 +9,7 @@ import { HiddenNearby, type NearbyPlan } from './hidden-nearby.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
 import { Neighbours, wasHit } from './neighbours.ts';
 import { Outline } from './outline.ts';
-import type { Runner } from './runner.ts';
+import type { Setting } from './setting.ts';
 import { plannedAtSites } from './site-candidates.ts';
 import type { Sought } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
@@ -105,7 +105,7 @@ export class Experiments {
   private readonly runs = { usual: 0, nearby: 0, extra: 0 };
   private nearbyPassed = 0;
 
-  constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, release }: Runner) {
+  constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, release }: Setting) {
     const { plan, sought, measured, quick } = stored;
     this.stored = stored;
     this.runsMax = runsMax ?? Infinity;

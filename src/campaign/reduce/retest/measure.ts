@@ -13,7 +13,7 @@ import { placesOf } from './code-places.ts';
 import { sitesIn } from './moved-sites.ts';
 import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
-import { endOf, type Runner, resultsOf } from './runner.ts';
+import { endOf, resultsOf, type Setting } from './setting.ts';
 import { SOUGHT, type Sought, soughtFinding, soughtOf, withCircumstance } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
@@ -57,7 +57,7 @@ export function firedIn({ plan, faultsFired }: RunResult): Set<string> {
 
 interface Sampling {
   readonly sought: Sought;
-  readonly runner: Runner;
+  readonly runner: Setting;
   readonly endsAtMs: number;
 }
 
@@ -176,7 +176,7 @@ function shortRun(failed: RunResult, named: readonly string[], { sought, runner,
 export async function measure(
   failed: RunResult,
   given: Sought,
-  runner: Runner,
+  runner: Setting,
   endsAtMs = endOf(runner),
   named: readonly string[] = [],
 ) {

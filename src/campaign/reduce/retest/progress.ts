@@ -3,7 +3,7 @@ import { countText } from '../../../plan/count-text.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import type { Waiver } from '../../known-failures/waivers.ts';
-import type { Runner } from './runner.ts';
+import type { Setting } from './setting.ts';
 
 /** The runs that retests of one failure have made on this build. */
 export interface KeptRuns {
@@ -28,7 +28,7 @@ export interface Progress {
   readonly canGoOn: boolean;
 }
 
-export interface RetestRunner extends Runner {
+export interface RetestRunner extends Setting {
   readonly keeping?: Keeping | undefined;
   /** The real time of the stored plan's run, if that has been made already. */
   readonly ownMs?: number | undefined;

@@ -43,13 +43,14 @@ import { signatureOf } from '../../known-failures/signature.ts';
 import type { Waiver } from '../../known-failures/waivers.ts';
 import { outcomeAlone, type Settled, settle } from '../../settle/settle.ts';
 import { SPARED } from '../../settle/spared-runs.ts';
+import type { Execute } from '../runner.ts';
 import { Batches } from './batches.ts';
 import { MISS_CHANCE_MAX, missChance, rulesOutHidden } from './chance.ts';
 import { type Counts, Experiments, type StoredFailure } from './experiments.ts';
 import { hasWorkload } from './measure.ts';
 import { costText, goingOnText, type KeptRuns, type Progress, type RetestRunner, shareText } from './progress.ts';
 import { isHidden, RetestTally, standsAgainstPass, type Tallied } from './retest-tally.ts';
-import { type Execute, endOf, type Runner } from './runner.ts';
+import { endOf, type Setting } from './setting.ts';
 import { soughtFinding } from './sought.ts';
 
 /** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
@@ -79,7 +80,7 @@ export function isRetested(plan: RunPlan): boolean {
 function settleRun(
   result: RunResult,
   waivers: readonly Waiver[],
-  { execute }: Runner,
+  { execute }: Setting,
   endsAtMs: number,
 ): Promise<Settled> {
   return settle(result.plan, {

@@ -1,8 +1,8 @@
 /**
  * Asks whether a part of the list still shows what the whole shows. The answer null: no. A list: yes, and it may hold
- * less than was asked for, when the test itself found parts that play no role.
+ * less than was asked for, when the test itself found parts that play no role. `next` has the parts that follow a no.
  */
-export type Test<T> = (part: readonly T[]) => Promise<readonly T[] | null>;
+export type Test<T> = (part: readonly T[], next: Iterable<readonly T[]>) => Promise<readonly T[] | null>;
 
 /**
  * Delta debugging (Zeller and Hildebrandt, TSE 2002): a part of `items` that still shows it and, unless `stop` cut the
@@ -17,7 +17,7 @@ export async function ddmin<T>(
   partsMax = items.length,
 ): Promise<readonly T[]> {
   if (items.length === 0) return items;
-  const none = await test([]);
+  const none = await test([], []);
   if (none !== null) return none;
   let rest = items;
   let parts = 2;
@@ -41,14 +41,17 @@ async function smaller<T>(
 ): Promise<{ readonly rest: readonly T[]; readonly parts: number } | null> {
   const bounds = Array.from({ length: parts + 1 }, (_, part) => Math.floor((items.length * part) / parts));
   // Of large lists the last part first: what leads to a failure mostly stands close before it.
-  for (let part = parts - 1; part >= 0 && !stop(); part--) {
-    const rest = await test(items.slice(bounds[part], bounds[part + 1]));
-    if (rest !== null) return { rest, parts: 2 };
+  const partAt = (step: number): T[] =>
+    step < parts
+      ? items.slice(bounds[parts - 1 - step], bounds[parts - step])
+      : [...items.slice(0, bounds[step - parts]), ...items.slice(bounds[step - parts + 1])];
+  const steps = parts === 2 ? parts : 2 * parts;
+  function* after(step: number): Iterable<T[]> {
+    for (let later = step + 1; later < steps; later++) yield partAt(later);
   }
-  if (parts === 2) return null;
-  for (let part = 0; part < parts && !stop(); part++) {
-    const rest = await test([...items.slice(0, bounds[part]), ...items.slice(bounds[part + 1])]);
-    if (rest !== null) return { rest, parts: parts - 1 };
+  for (let step = 0; step < steps && !stop(); step++) {
+    const rest = await test(partAt(step), after(step));
+    if (rest !== null) return { rest, parts: step < parts ? 2 : parts - 1 };
   }
   return null;
 }

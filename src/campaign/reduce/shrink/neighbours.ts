@@ -1,41 +1,53 @@
 import { withoutFaultsNamed } from '../../../faults/dropping.ts';
 import { keepingSteps, withFault } from '../../../plan/changes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
+import type { RunResult } from '../../../plan/result.ts';
 import { findingOf } from '../../../plan/same-failure.ts';
 import type { Change, Neighbour } from '../../../plan/shrinking.ts';
 import { beginnings } from '../../../scenarios/rehearsal/moments.ts';
-import type { Search } from './search.ts';
+import type { Runner } from '../runner.ts';
+import type { Attempt, Search } from './search.ts';
 
 /** More than this many elements are not each run without: a plan that large is no story yet. */
 const NEIGHBOURS_MAX = 24;
+
+type TimedChange = Pick<Neighbour, 'change' | 'fromUs'>;
 
 /**
  * Runs the minimal plan without each element that is left. Those that pass stand first, and among them the one whose run
  * stays equal to the failing one for longest: removing a fault changes nothing before its first effect (R20), so the
  * latest element is the nearest neighbour.
  */
-export async function nearestPassing(search: Search): Promise<Neighbour[]> {
-  const { plan } = search.best;
-  const shown = await search.look(plan, true);
-  const beganUs = beginnings(plan, shown?.records ?? []);
+export async function allNeighbours(search: Search): Promise<Neighbour[]> {
+  const { best, failure, runner } = search;
+  const shown = await search.look(best.plan, true);
+  const changes = changesOf(best, beginnings(best.plan, shown?.records ?? []));
   const neighbours: Neighbour[] = [];
-  for (const { change, fromUs } of changesOf(search, beganUs).slice(0, NEIGHBOURS_MAX)) {
-    if (search.over !== '') break;
-    const outcome = await search.look(changed(plan, change), false);
-    if (outcome === null) continue;
-    const { verdict, reason, pending } = outcome.result;
-    const passes = verdict === 'passed';
+  for await (const { change, fromUs, result } of runsWith(best.plan, changes, runner)) {
+    const { verdict, reason, pending } = result;
     const inconclusive = verdict === 'inconclusive' ? `${reason}${pending === '' ? '' : `: ${pending}`}` : '';
-    const alike = findingOf(outcome.result, search.failure) !== null;
-    const instead = alike || verdict !== 'failed' ? '' : outcome.result.property;
-    neighbours.push({ change, fromUs, passes, inconclusive, instead });
+    const instead = verdict !== 'failed' || findingOf(result, failure) !== null ? '' : result.property;
+    neighbours.push({ change, fromUs, passes: verdict === 'passed', inconclusive, instead });
   }
   return neighbours.sort((left, right) => Number(right.passes) - Number(left.passes) || right.fromUs - left.fromUs);
 }
 
-function changesOf(search: Search, beganUs: ReadonlyMap<string, number>): { change: Change; fromUs: number }[] {
-  const { plan, taken, result } = search.best;
-  const changes: { change: Change; fromUs: number }[] = [];
+/** The one search for a passing neighbour. It runs the plan with each of these changes, for as long as the caller asks. */
+export async function* runsWith<Item extends { readonly change: Change }>(
+  plan: RunPlan,
+  items: readonly Item[],
+  runner: Runner,
+): AsyncGenerator<Item & { readonly result: RunResult }> {
+  const plans = items.slice(0, NEIGHBOURS_MAX).map(({ change }) => changed(plan, change));
+  for (const [at, each] of plans.entries()) {
+    if (runner.over !== '') return;
+    const outcome = await runner.run(each, { recording: false }, plans.slice(at + 1)).catch(() => null);
+    if (outcome !== null) yield { ...items[at]!, result: outcome.result };
+  }
+}
+
+function changesOf({ plan, taken, result }: Attempt, beganUs: ReadonlyMap<string, number>): TimedChange[] {
+  const changes: TimedChange[] = [];
   if (plan.mutant !== null) changes.push({ change: { kind: 'without-bug', mutant: plan.mutant }, fromUs: -1 });
   for (const fault of plan.faults) {
     const fromUs = beganUs.get(fault.label) ?? -1;

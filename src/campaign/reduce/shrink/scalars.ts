@@ -47,9 +47,9 @@ export async function shrinkScalars(search: Search, thorough: boolean, isQuick =
 }
 
 async function shrinkOne(search: Search, scalar: Scalar, isQuick: boolean): Promise<boolean> {
-  for (const value of smallerValues(scalar).slice(0, isQuick ? TRIES_QUICK : TRIES_MAX)) {
-    if (await search.simplify(scalar.put(search.best.plan, value))) return true;
-  }
+  const values = smallerValues(scalar).slice(0, isQuick ? TRIES_QUICK : TRIES_MAX);
+  const plans = values.map((value) => scalar.put(search.best.plan, value));
+  for (const [at, plan] of plans.entries()) if (await search.simplify(plan, plans.slice(at + 1))) return true;
   return false;
 }
 

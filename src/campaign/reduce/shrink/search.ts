@@ -5,32 +5,19 @@ import type { Finding, RunResult } from '../../../plan/result.ts';
 import { type Failure, findingOf } from '../../../plan/same-failure.ts';
 import type { Counts, Ended } from '../../../plan/shrinking.ts';
 import { ignoreUserError } from '../../../plan/user-error.ts';
-import type { Variations } from '../../../plan/variations.ts';
 import { hasBegun } from '../../../scenarios/controls/edits.ts';
-import type { RunOptions, RunOutcome } from '../../../scenarios/run.ts';
-import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
-import { ddmin } from './ddmin.ts';
+import type { RunOutcome } from '../../../scenarios/run.ts';
+import type { Limits, Runner } from '../runner.ts';
+import { ddmin, type Test } from './ddmin.ts';
 
-/** How long a search may go on; the first bound that is reached ends it. */
-export interface ShrinkBudget {
-  readonly runsMax: number;
-  readonly wallMs: number;
-  readonly nowMs: () => number;
-  /** A user's Ctrl-C: the best plan so far stands. */
-  readonly cancelled: () => boolean;
-  /** Lets signals and screens have their turn; called between runs. */
-  readonly breathe: () => Promise<void>;
-}
-
-/** A search shares its runner with the explanation of its result, which then need not repeat those runs. */
-export type PlanVariations = Variations<RunOptions, RunOutcome>;
-
-interface SearchRules extends ShrinkBudget {
+export interface SearchRules extends Limits {
+  /** How long candidates wait for a recovery, if not as long as the config says. */
+  readonly waitUs?: number | undefined;
   /** Candidates run to their ends. That costs more, but one that passes then shows what the failure needs. */
   readonly runsToEnd?: boolean;
   /** A further demand on a candidate that fails alike. */
   readonly keeps?: (attempt: Attempt) => boolean;
-  /** The part of `wallMs` that the caller needs afterwards, if this plan stays the best. */
+  /** The part of the time that the caller needs afterwards, if this plan stays the best. */
   readonly reservedMs?: (best: Attempt) => number;
 }
 
@@ -44,6 +31,8 @@ export interface Attempt {
   readonly taken: Taken;
   readonly faultsInForce: readonly string[];
   readonly counts: Counts;
+  /** Its run has waited only shortly for a recovery, so the plan may pass after all. */
+  readonly isHasty: boolean;
 }
 
 /** A candidate may fail this much later than the best plan and still count; times shrink afterwards. */
@@ -57,54 +46,49 @@ const EVENTS_SLACK = 5_000;
  */
 export class Search {
   best: Attempt;
-  runs: number;
   /** Steps of the operator that every candidate must still run, by id. */
   keptSteps: ReadonlySet<string> = new Set();
-  private readonly runPlan: RunPlanFunction;
   readonly failure: Failure;
-  private readonly budget: SearchRules;
-  private readonly startMs: number;
-  private readonly rejected: Set<string>;
-  private runsMax: number;
-  private wallMs: number;
+  readonly runner: Runner;
+  private readonly rules: SearchRules;
+  private readonly startMs = performance.now();
+  private readonly rejected = new Set<string>();
+  private share = 1;
 
-  constructor(first: Attempt, failure: Failure, runs: PlanVariations, budget: SearchRules, startMs: number) {
+  /** The run of `first` counts as one of the search. */
+  constructor(first: Attempt, failure: Failure, runner: Runner, rules: SearchRules) {
     this.best = first;
-    this.runs = 1;
     this.failure = failure;
-    this.runPlan = runs.until(() => this.isLate);
-    this.budget = budget;
-    this.startMs = startMs;
-    this.rejected = new Set();
-    this.runsMax = budget.runsMax;
-    this.wallMs = budget.wallMs;
+    this.rules = rules;
+    this.runner = runner.within(rules);
+    this.runner.runs = 1;
+    this.allow(1);
   }
 
   /** Why the search must stop now; '' while it may go on. */
   get over(): Exclude<Ended, 'done'> | '' {
-    if (this.budget.cancelled()) return 'cancelled';
-    if (this.runs >= this.runsMax) return 'runs';
-    return this.isLate ? 'time' : '';
-  }
-
-  private get isLate(): boolean {
-    return this.budget.nowMs() - this.startMs >= this.wallMs - (this.budget.reservedMs?.(this.best) ?? 0);
+    return this.runner.over;
   }
 
   /** Leaves only a share (0 to 1) of the budget as a whole to what follows; 1 gives it all free. */
   allow(share: number): void {
-    this.runsMax = Math.floor(this.budget.runsMax * share);
-    this.wallMs = this.budget.wallMs * share;
+    const { runsMax = Infinity, untilMs = Infinity, reservedMs } = this.rules;
+    this.share = share;
+    this.runner.limits = {
+      ...this.rules,
+      runsMax: Math.floor(runsMax * share),
+      untilMs: this.startMs + (untilMs - this.startMs) * share - (reservedMs?.(this.best) ?? 0),
+    };
   }
 
-  /** Runs a candidate and takes it when it fails alike and tells a shorter story than the best one. */
-  async improve(plan: RunPlan): Promise<boolean> {
-    return this.consider(plan, (counts) => compare(counts, this.best.counts) < 0);
+  /** Runs a candidate and takes it when it fails alike and tells a shorter story. `next` would follow if it is not taken. */
+  async improve(plan: RunPlan, next?: Iterable<RunPlan>): Promise<boolean> {
+    return this.consider(plan, (counts) => compare(counts, this.best.counts) < 0, next);
   }
 
   /** As {@link improve}, for candidates that are simpler in themselves: an equally long story is good enough. */
-  async simplify(plan: RunPlan): Promise<boolean> {
-    return this.consider(plan, (counts) => compare(counts, this.best.counts) <= 0);
+  async simplify(plan: RunPlan, next?: Iterable<RunPlan>): Promise<boolean> {
+    return this.consider(plan, (counts) => compare(counts, this.best.counts) <= 0, next);
   }
 
   /** For a candidate whose faults do less harm. That matters more to a reader than the length of its run. */
@@ -116,7 +100,7 @@ export class Search {
   async leap(plan: RunPlan, operationsMax: number, untilUs: number): Promise<boolean> {
     const takes = ({ faults, steps, operations }: Counts): boolean =>
       faults + steps <= this.best.counts.faults + this.best.counts.steps && operations <= operationsMax;
-    return this.consider(plan, takes, untilUs);
+    return this.consider(plan, takes, [], untilUs);
   }
 
   /** Tries new forms of the best plan's faults all at once, and else one at a time. True if any was taken. */
@@ -133,56 +117,57 @@ export class Search {
     planWith: (part: readonly Item[]) => RunPlan,
     partsMax?: number,
   ): Promise<void> {
-    const test = async (part: readonly Item[]) => ((await this.improve(planWith(part))) ? list() : null);
+    const test: Test<Item> = async (part, next) =>
+      (await this.improve(planWith(part), mapped(next, planWith))) ? list() : null;
     await ddmin(list(), test, () => this.over !== '', partsMax);
   }
 
   /** A run with nothing cut off, for looking at; counts against the budget. Null if the plan is refused or the time ends. */
   async look(plan: RunPlan, recording: boolean): Promise<RunOutcome | null> {
-    this.runs++;
-    await this.budget.breathe();
-    try {
-      return await this.runPlan(plan, { recording, recordDecisions: true });
-    } catch {
-      return null;
-    }
+    return this.runner.run(plan, { recording, recordDecisions: true }).catch(() => null);
   }
 
   private async consider(
     candidate: RunPlan,
     takes: (counts: Counts) => boolean,
+    next: Iterable<RunPlan> = [],
     untilUs: number = Number.MAX_SAFE_INTEGER,
   ): Promise<boolean> {
     if (this.over !== '') return false;
     const key = JSON.stringify(candidate);
     if (this.rejected.has(key) || readPlan(JSON.parse(key)).kind !== 'plan') return false;
-    const attempt = await this.attempt(candidate, untilUs);
+    const attempt = await this.attempt(candidate, next, untilUs);
     if (
       attempt === null ||
       !takes(attempt.counts) ||
-      this.budget.keeps?.(attempt) === false ||
+      this.rules.keeps?.(attempt) === false ||
       !this.runsKeptSteps(attempt) ||
       !(await this.honestPasses(attempt)) ||
-      this.isLate
+      this.runner.isLate()
     ) {
       this.rejected.add(key);
       return false;
     }
     this.best = attempt;
+    this.allow(this.share);
     return true;
   }
 
-  private async attempt(candidate: RunPlan, untilUs: number): Promise<Attempt | null> {
-    this.runs++;
-    await this.budget.breathe();
+  private async attempt(candidate: RunPlan, next: Iterable<RunPlan>, untilUs: number): Promise<Attempt | null> {
     const { finding, counts } = this.best;
-    const latestUs = this.budget.runsToEnd ? untilUs : Math.floor((finding.atUs * 5) / 4) + SLACK_US;
-    const limits = {
-      ...candidate.limits,
-      eventsMax: Math.min(candidate.limits.eventsMax, counts.events * 3 + EVENTS_SLACK),
-      virtualUsMax: Math.min(candidate.limits.virtualUsMax, latestUs, untilUs),
-    };
-    return attemptOf(candidate, limits, this.failure, this.runPlan);
+    const latestUs = this.rules.runsToEnd ? untilUs : Math.floor((finding.atUs * 5) / 4) + SLACK_US;
+    const limited = (plan: RunPlan): RunPlan => ({
+      ...plan,
+      limits: {
+        ...plan.limits,
+        eventsMax: Math.min(plan.limits.eventsMax, counts.events * 3 + EVENTS_SLACK),
+        virtualUsMax: Math.min(plan.limits.virtualUsMax, latestUs, untilUs),
+      },
+    });
+    const how = { recording: false, recordDecisions: true, stopAt: this.failure, waitUs: this.rules.waitUs };
+    // A candidate that contradicts itself (a host that is gone, a journal too small) is no smaller plan.
+    const outcome = await this.runner.run(limited(candidate), how, mapped(next, limited)).catch(() => null);
+    return outcome && attemptIn(outcome, candidate, this.failure);
   }
 
   /** A step can also be lost by never being reached, as when no alert calls the operator any more. */
@@ -192,33 +177,20 @@ export class Search {
 
   private async honestPasses({ plan, finding }: Attempt): Promise<boolean> {
     if (plan.mutant === null) return true;
-    this.runs++;
     const withoutBug = endingBy({ ...plan, mutant: null }, finding.atUs + SLACK_US);
-    const honest = await this.runPlan(withoutBug, { recording: false }).catch(ignoreUserError);
+    const honest = await this.runner.run(withoutBug, { recording: false }).catch(ignoreUserError);
     return honest !== undefined && honest.result.verdict !== 'failed';
   }
 }
 
-/** Runs a plan up to the failure; null when it does not come, or when the engine refuses the plan. */
-export async function attemptOf(
-  candidate: RunPlan,
-  limits: RunPlan['limits'],
-  failure: Failure,
-  runPlan: RunPlanFunction,
-): Promise<Attempt | null> {
-  let outcome: RunOutcome;
-  try {
-    outcome = await runPlan({ ...candidate, limits }, { recording: false, recordDecisions: true, stopAt: failure });
-  } catch {
-    // A candidate that contradicts itself (a host that is gone, a journal too small) is no smaller plan.
-    return null;
-  }
-  return attemptIn(outcome, candidate, failure);
+/** Without workers nobody asks for the items, so they are made only on demand. */
+function* mapped<Item>(items: Iterable<Item>, planOf: (item: Item) => RunPlan): Iterable<RunPlan> {
+  for (const item of items) yield planOf(item);
 }
 
-/** The same for a run that has been made, has recorded its decisions, and has ended at its failure. */
+/** For a run that has recorded its decisions, and has ended at its failure. Null if that has not come. */
 export function attemptIn(outcome: RunOutcome, candidate: RunPlan, failure: Failure): Attempt | null {
-  const { result, decisions: taken = [], invoked = 0, faultsInForce = [] } = outcome;
+  const { result, decisions: taken = [], invoked = 0, faultsInForce = [], isHasty = false } = outcome;
   const finding = findingOf(result, failure);
   if (finding === null) return null;
   // Decisions that nothing asked for before the failure play no role.
@@ -233,7 +205,7 @@ export function attemptIn(outcome: RunOutcome, candidate: RunPlan, failure: Fail
     replicas: plan.cluster.replicaCount,
     events: result.events,
   };
-  return { plan, finding, result, taken, faultsInForce, counts };
+  return { plan, finding, result, taken, faultsInForce, counts, isHasty };
 }
 
 /** Below 0 when `left` is the shorter story. Events do not count: they vary with every breath. */

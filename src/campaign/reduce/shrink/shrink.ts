@@ -15,8 +15,8 @@
  *   - With a mutant, the same candidate without the mutant must not fail. Otherwise a cluster could be shrunk into one
  *     that fails by itself.
  *   - The best plan so far always has the failure, so the budget or the user may end the search at any point. The
- *     result is small, but it is not proved to be the smallest.
- *   - The same budget in runs gives the same plan. A limit in real time does not.
+ *     result is small, but it is not proved to be the smallest. With `waitUs`, the caller must confirm a hasty result.
+ *   - The same budget in runs gives the same plan, with any number of workers. A limit in real time does not.
  *
  * Read search.ts next, whose `compare` says what is smaller, and then ddmin.ts and the passes. faults-only.ts is the
  * short form that a campaign uses. The folder retest looks for a stored failure in another build, and the folder bisect
@@ -28,8 +28,8 @@ import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { type Failure, failureAt, mainFinding } from '../../../plan/same-failure.ts';
 import type { Counts, Ended, Neighbour } from '../../../plan/shrinking.ts';
-import { Variations } from '../../../plan/variations.ts';
-import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
+import type { RunOutcome } from '../../../scenarios/run.ts';
+import type { Runner } from '../runner.ts';
 import { resetChoices } from './choices.ts';
 import { cutFirst } from './cut.ts';
 import { moveToEarlierOperations } from './earlier.ts';
@@ -40,24 +40,16 @@ import { keepLastFaults } from './last-faults.ts';
 import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
 import { reduceOperations, reduceReplicas, tighten } from './load.ts';
 import { softenFaults } from './milder.ts';
-import { nearestPassing } from './neighbours.ts';
+import { allNeighbours } from './neighbours.ts';
 import { LONG, tryOtherSeeds } from './reseed.ts';
 import { shrinkScalars } from './scalars.ts';
 import { calmScheduling } from './scheduling.ts';
-import {
-  type Attempt,
-  attemptIn,
-  attemptOf,
-  compare,
-  type PlanVariations,
-  Search,
-  type ShrinkBudget,
-} from './search.ts';
+import { type Attempt, attemptIn, compare, Search, type SearchRules } from './search.ts';
 import { asTriggers, pullTogether } from './times.ts';
 
-export interface ShrinkOptions extends ShrinkBudget {
+export interface ShrinkOptions extends Pick<SearchRules, 'runsMax' | 'untilMs' | 'signal' | 'waitUs'> {
   /** Hears how far the search is, after each pass. */
-  readonly onPass: (progress: ShrinkProgress) => void;
+  readonly onPass?: ((progress: ShrinkProgress) => void) | undefined;
   /** For a test that waits for its message: numbers only shrink by large steps, and no neighbours are run. */
   readonly isQuick?: boolean;
   /** Where runs are slow, the time may end before the decisions are few. Faults matter more to a reader, so they go first. */
@@ -69,11 +61,9 @@ export interface ShrinkOptions extends ShrinkBudget {
   /** The labels of the faults among the steps of that explanation. */
   readonly named?: readonly string[] | undefined;
   /** A run of the plan that the caller has just made. */
-  readonly whole?: Awaited<ReturnType<RunPlanFunction>>;
-  /** The runner of the candidates, if the caller wants to know them afterwards. */
-  readonly variations?: PlanVariations;
+  readonly whole?: RunOutcome;
   /** Hears of the best plan so far, before each run of the search. */
-  readonly onRun?: (best: Attempt, runs: number) => Promise<void>;
+  readonly onRun?: ((best: Attempt, runs: number) => Promise<void>) | undefined;
 }
 
 interface ShrinkProgress {
@@ -108,25 +98,19 @@ const SEEDS_MANY = 30;
  * Makes a failing plan small by running smaller ones, in the order of R26. The failure keeps its property, site and reason. Null
  * when the plan does not fail. The same budget in runs gives the same plan; a bound in time may cut the search anywhere.
  */
-export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
-  const { variations = new Variations(runPlan) } = options;
-  const startMs = options.nowMs();
-  const whole = options.whole ?? (await runPlan(plan, { recording: false, recordDecisions: true }));
-  // The caller runs the result once more, which takes about as long as this run.
-  const wallMs = options.wallMs - (options.nowMs() - startMs);
+export async function shrink(plan: RunPlan, runner: Runner, options: ShrinkOptions): Promise<Shrunk | null> {
+  const how = { recording: false, recordDecisions: true };
+  const whole = options.whole ?? (await runner.run(plan, how));
   const main = mainFinding(systemOf(plan.system), whole.result);
   const failure = options.failure ?? (main && failureAt(main));
   if (failure === undefined) return null;
-  const first =
-    options.hasSlowRuns && whole.decisions !== undefined
-      ? attemptIn(whole, whole.result.plan, failure)
-      : await attemptOf(whole.result.plan, plan.limits, failure, runPlan);
+  const isEnough = options.hasSlowRuns && whole.decisions !== undefined;
+  const again = { ...whole.result.plan, limits: plan.limits };
+  const stopped = isEnough ? undefined : await runner.runInTime(again, { ...how, stopAt: failure });
+  const first = attemptIn(stopped ?? whole, whole.result.plan, failure);
   if (first === null) return null;
-  const breathe = async (): Promise<void> => {
-    await options.onRun?.(search.best, search.runs);
-    await options.breathe();
-  };
-  const search: Search = new Search(first, failure, variations, { ...options, breathe, wallMs }, startMs);
+  const beforeRun = (runs: number) => options.onRun?.(search.best, runs);
+  const search: Search = new Search(first, failure, runner, { ...options, beforeRun });
   search.allow(SEARCH);
   search.keptSteps = await guiltySteps(search);
   const materialised = await passes(whole.result.plan, search, options);
@@ -134,8 +118,8 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   search.allow(1);
   await dropBriefFaults(search);
   const neighbours =
-    search.over === 'cancelled' || search.over === 'time' || options.isQuick ? [] : await nearestPassing(search);
-  const { best: minimal, runs } = search;
+    search.over === 'cancelled' || search.over === 'time' || options.isQuick ? [] : await allNeighbours(search);
+  const [minimal, { runs }] = [search.best, search.runner];
   return { failure, original: first.counts, minimal, runs, ended, materialised, neighbours };
 }
 
@@ -144,7 +128,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   const pass = async (name: string, run: () => Promise<unknown>): Promise<void> => {
     if (search.over !== '') return;
     await run();
-    options.onPass({ pass: name, runs: search.runs, counts: search.best.counts });
+    options.onPass?.({ pass: name, runs: search.runner.runs, counts: search.best.counts });
   };
   const otherSeeds = (cycle: number, seeds: number): Promise<void> =>
     pass('other seeds', async () => {

@@ -10,7 +10,7 @@ import { findSystem } from '../../../engine/systems/known.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
 import { leaving } from '../../../plan/secrets/leaving.ts';
-import type { KnownRuns } from '../../../plan/variations.ts';
+import type { KnownRuns } from '../../reduce/runner.ts';
 import { ownBuild } from '../../workers/bullmq/build.ts';
 import { writeIfRoom } from '../spare-room.ts';
 

@@ -6,10 +6,13 @@ import { withOnly } from '../../../faults/dropping.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { ignoreUserError } from '../../../plan/user-error.ts';
-import type { VariationRun } from '../../../plan/variations.ts';
 import type { FaultMoment } from '../../../report/explain/fault-moments.ts';
 
-export type Run = VariationRun<RunOptions, Pick<RunOutcome, 'result' | 'records' | 'decisions'>>;
+export interface Run {
+  (plan: RunPlan, options: RunOptions): Promise<Pick<RunOutcome, 'result' | 'records' | 'decisions'>>;
+  /** The result of this plan, if it has already run to its end. */
+  known?(plan: RunPlan): RunResult | undefined;
+}
 
 /** Undefined if the time is over or the run meets something unsupported, so that it shows nothing. */
 export async function resultOf(plan: RunPlan, run: Run): Promise<RunResult | undefined> {

@@ -1,8 +1,8 @@
+import type { Runner } from '../../../campaign/reduce/runner.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
-import type { RunOptions, RunOutcome } from '../../../engine/run.ts';
+import type { RunOptions } from '../../../engine/run.ts';
 import type { System } from '../../../engine/system.ts';
 import { countText } from '../../../plan/count-text.ts';
-import type { RunPlan } from '../../../plan/plan.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { failureAt, findingOf, isInDoubt } from '../../../plan/same-failure.ts';
 import { failedRun, momentsOf, type Recorded } from '../../../report/explain/explain.ts';
@@ -24,19 +24,20 @@ import {
   shareOf,
 } from './odds.ts';
 
-export interface WhyTools {
-  /** Whether the time is over. The run that it has cut off counts for nothing. */
-  isOver?(): boolean;
-  run(plan: RunPlan, options: RunOptions): Promise<RunOutcome>;
-  /** Is asked before each run. `hasResult` says whether a jump has been placed, so that further runs only look for others. */
-  mayGoOn(hasResult: boolean): Promise<boolean>;
-}
-
 /** Besides faults, commands and defects, so many of the weightiest moments are tried. */
 const EVENTS_MAX = 40;
 
-/** Finds when a failure became inevitable, by keeping the run up to a moment and continuing it in other ways. */
-export async function findOdds(system: System, recorded: Recorded, finding: Finding, tools: WhyTools): Promise<Odds> {
+/**
+ * Finds when a failure became inevitable, by keeping the run up to a moment and continuing it in other ways. Once a jump has
+ * been placed, further runs only look for others, and none begins after `enoughMs`.
+ */
+export async function findOdds(
+  system: System,
+  recorded: Recorded,
+  finding: Finding,
+  runner: Runner,
+  enoughMs = Infinity,
+): Promise<Odds> {
   const run = failedRun(system, recorded, finding);
   const all = momentsOf(system, recorded, run);
   const links = system.narrator?.chain?.(run, all)?.links.filter(({ place }) => place < run.records.length) ?? [];
@@ -58,16 +59,18 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
     hashes.set(atUs, world.trace.hash());
     originUs = nemesis.originUs;
   };
-  await tools.run(plan, { recording: false, stopAt, pauses: { atUs: times, act } });
+  await runner
+    .within({ untilMs: runner.limits.untilMs })
+    .runInTime(plan, { recording: false, stopAt, pauses: { atUs: times, act } });
   let discarded = 0;
   const sample: Sample = async (atUs, first, count, hasResult) => {
     let [runs, failures] = [0, 0];
     for (let variant = first; variant < first + count; variant++) {
-      if (!(await tools.mayGoOn(hasResult))) return null;
+      if (runner.over !== '' || (hasResult && performance.now() >= enoughMs)) return null;
       let hash: string | undefined;
       const next = continuation(plan, fired, atUs, variant, (atFork) => (hash = atFork), originUs);
-      const { result } = await tools.run(next.plan, { recording: false, stopAt, pauses: next.pauses });
-      if (tools.isOver?.()) return null;
+      const { result } = (await runner.runInTime(next.plan, { recording: false, stopAt, pauses: next.pauses })) ?? {};
+      if (result === undefined) return null;
       const failsAlike = result.verdict === 'failed' && findingOf(result, failureAt(finding)) !== null;
       // A continuation has a limit of its own, and the result speaks only of the time before it.
       const isOpen = !failsAlike && isInDoubt(result) && (result.reason !== 'out-of-budget' || result.isGivenUp);

@@ -2,30 +2,23 @@
  * Finds the moment from which a failure is certain. A trial run equals the failed one up to a moment, and then takes a
  * turn: its faults end, and it goes on with another seed. One run that passes shows that the moment is still early enough.
  */
+
+import type { Runner } from '../../../campaign/reduce/runner.ts';
+import type { RunOutcome } from '../../../engine/run.ts';
 import { countText } from '../../../plan/count-text.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { isInDoubt } from '../../../plan/same-failure.ts';
+import { TRIAL_WAIT_US } from '../../../plan/shrinking.ts';
 import { type Odds, type OddsPoint, secondsText } from '../../../report/explanation.ts';
 import { stream } from '../../../sim/random.ts';
-import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { MS, type Us } from '../../../sim/time.ts';
 
 const PRECISION_US: Us = 100 * MS;
 /** The failures that let the search go on to earlier moments, and those that its result needs. */
 const [LIKELY, CERTAIN] = [2, 5];
-/** A failing run spends up to half of its cost on waiting for a recovery that never comes. */
-const SHORT_WAIT_US: Us = 5 * SECOND;
 /** After so many runs without a verdict at one moment, the search gives up. */
 const OPEN_MAX = 4;
-
-export interface Trials {
-  /** How many plans can run at once. The result does not depend on it. */
-  readonly width: number;
-  /** The results in the order of the plans. Null if the budget does not allow them. */
-  run(plans: readonly RunPlan[]): Promise<readonly RunResult[] | null>;
-  /** Is asked before each result is used. */
-  mayCount(): boolean;
-}
 
 interface Tried {
   failures: number;
@@ -39,15 +32,15 @@ class Bisection {
   readonly moments = new Map<Us, Tried>();
   /** The runs that had no verdict, or that failed in another way. */
   open = 0;
-  private waitsShortly = true;
+  private waitUs: Us | undefined = TRIAL_WAIT_US;
   private readonly plan: RunPlan;
   private readonly finding: Finding;
-  private readonly trials: Trials;
+  private readonly runner: Runner;
 
-  constructor(plan: RunPlan, finding: Finding, trials: Trials) {
+  constructor(plan: RunPlan, finding: Finding, runner: Runner) {
     this.plan = plan;
     this.finding = finding;
-    this.trials = trials;
+    this.runner = runner;
   }
 
   /** The latest moment at which a run has passed, and the next one that has been tried. */
@@ -81,42 +74,40 @@ class Bisection {
   private async settle(atUs: Us, failures: number): Promise<boolean> {
     const tried = this.triedAt(atUs);
     while (!tried.hasPassed && tried.failures < failures) {
-      const { waitsShortly } = this;
-      const length = Math.min(this.trials.width, failures - tried.failures);
-      const plans = Array.from({ length }, (_, at) =>
-        this.turned(atUs, tried.failures + tried.open + at, waitsShortly),
-      );
-      const results = await this.trials.run(plans);
-      for (const result of results ?? []) {
-        if (!this.trials.mayCount()) return false;
-        this.count(tried, result, waitsShortly);
-        if (tried.open === OPEN_MAX) return false;
-        if (tried.hasPassed || this.waitsShortly !== waitsShortly) break;
-      }
-      if (results === null) return false;
+      const nth = tried.failures + tried.open;
+      const plans = Array.from({ length: failures - tried.failures }, (_, at) => this.turned(atUs, nth + at));
+      const outcome = await this.run(plans, this.waitUs);
+      if (outcome === undefined) return false;
+      this.count(tried, outcome);
+      if (tried.open === OPEN_MAX) return false;
     }
     return true;
   }
 
-  /** A slow recovery looks like a failure to a run that waits shortly. If this one shows that, the search begins anew. */
+  /** A slow recovery looks like a failure to a hasty run. If this one shows that, the search begins anew. */
   private async confirm(atUs: Us): Promise<boolean> {
-    const [result] = (await this.trials.run([this.turned(atUs, 0, false)])) ?? [];
-    if (result === undefined || !this.trials.mayCount()) return false;
-    if (this.fails(result)) this.triedAt(atUs).hasWaited = true;
+    const outcome = await this.run([this.turned(atUs, 0)], undefined);
+    if (outcome === undefined) return false;
+    if (this.fails(outcome.result)) this.triedAt(atUs).hasWaited = true;
     else {
-      this.waitsShortly = false;
+      this.waitUs = undefined;
       for (const [each, { hasPassed }] of this.moments) if (!hasPassed) this.moments.delete(each);
     }
     return true;
   }
 
-  private count(tried: Tried, result: RunResult, hasWaitedShortly: boolean): void {
+  /** Runs the first plan, while workers may run the others. Undefined if the budget does not allow that. */
+  private async run([plan, ...next]: readonly RunPlan[], waitUs: Us | undefined): Promise<RunOutcome | undefined> {
+    return this.runner.over === '' ? this.runner.runInTime(plan!, { recording: false, waitUs }, next) : undefined;
+  }
+
+  private count(tried: Tried, { result, isHasty }: RunOutcome): void {
     if (this.fails(result)) {
       tried.failures++;
-      tried.hasWaited ||= !hasWaitedShortly;
+      tried.hasWaited ||= !isHasty;
     } else if (result.verdict !== 'failed' && !isInDoubt(result)) tried.hasPassed = true;
     // The short wait may be to blame, so the same turn runs again with the whole one.
-    else if (hasWaitedShortly) this.waitsShortly = false;
+    else if (isHasty) this.waitUs = undefined;
     else {
       tried.open++;
       this.open++;
@@ -128,17 +119,17 @@ class Bisection {
     return verdict === 'failed' && findings.some(({ property }) => property === this.finding.property);
   }
 
-  private turned(atUs: Us, nth: number, waitsShortly: boolean): RunPlan {
+  private turned(atUs: Us, nth: number): RunPlan {
     const { plan } = this;
     const seed = stream(plan.seed, `turn ${nth} at ${atUs}`).int(0, 0x7fff_ffff);
     const earlier = plan.turns?.filter((turn) => turn.atUs < atUs) ?? [];
-    return { ...plan, turns: [...earlier, { atUs, seed, ...(waitsShortly && { waitUs: SHORT_WAIT_US }) }] };
+    return { ...plan, turns: [...earlier, { atUs, seed }] };
   }
 }
 
 /** `fromUs` is the end of the boot. */
-export async function findNoReturn(plan: RunPlan, finding: Finding, fromUs: Us, trials: Trials): Promise<Odds> {
-  const bisection = new Bisection(plan, finding, trials);
+export async function findNoReturn(plan: RunPlan, finding: Finding, fromUs: Us, runner: Runner): Promise<Odds> {
+  const bisection = new Bisection(plan, finding, runner);
   const lastUs = Math.max(0, finding.atUs - 1);
   const isDone = await bisection.search(Math.min(fromUs, lastUs), lastUs);
   const points = [...bisection.moments]

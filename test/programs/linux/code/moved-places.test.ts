@@ -2,13 +2,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StoredFailure } from '../../../../src/campaign/reduce/retest/experiments.ts';
 import { MEASUREMENT, measure } from '../../../../src/campaign/reduce/retest/measure.ts';
 import { retest, retestText } from '../../../../src/campaign/reduce/retest/retest.ts';
-import { oneByOne, type Runner } from '../../../../src/campaign/reduce/retest/runner.ts';
+import type { Setting } from '../../../../src/campaign/reduce/retest/setting.ts';
 import { systemOf } from '../../../../src/commands/explore/seeds.ts';
 import { register } from '../../../../src/engine/systems/known.ts';
 import { defineSystem } from '../../../../src/library/node.ts';
 import type { FaultPlan, RunPlan } from '../../../../src/plan/plan.ts';
 import type { RunResult } from '../../../../src/plan/result.ts';
 import { runOn } from '../../../../src/system/prepare/system.ts';
+import { oneByOne } from '../../../support/one-by-one.ts';
 import { compiled, needs } from '../kit.ts';
 
 const FLAGS = {
@@ -49,7 +50,7 @@ const sleeper = (name: string, place: string, more: Partial<FaultPlan> = {}): Fa
   ...more,
 });
 
-async function stored(runner: Runner, plan: RunPlan): Promise<StoredFailure> {
+async function stored(runner: Setting, plan: RunPlan): Promise<StoredFailure> {
   const [failed] = await runner.execute([plan]);
   const { measurement } = await measure(failed!, sought, runner);
   expect(MEASUREMENT.safeParse(JSON.parse(JSON.stringify(measurement))).error).toBeUndefined();

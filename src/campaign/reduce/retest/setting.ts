@@ -1,26 +1,22 @@
-/** How a command makes the runs of a retest, and for how long. */
+/** What a command gives to a retest or a measurement. */
+
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { slowdown } from '../../../plan/slowdown.ts';
 import type { Waiver } from '../../known-failures/waivers.ts';
-import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
+import type { Runner } from '../runner.ts';
 
 const LIMIT_MS = 15 * 60_000;
 
-/** Gives the results in the order of the plans. Runs are given up at `endsAtMs`, which is a time of `Date.now()`. */
-export type Execute = (plans: readonly RunPlan[], endsAtMs?: number) => Promise<readonly RunResult[]>;
-
-export interface Limits {
+export interface RetestLimits {
   /** What the user has given as `--runs`. */
   readonly runs?: number | undefined;
   /** The real time for one failure. */
   readonly forMs?: number | undefined;
 }
 
-export interface Runner extends Limits {
-  readonly execute: Execute;
-  /** How many plans can run at once. The answers do not depend on it. */
-  readonly width: number;
+/** The answers do not depend on `width`. A gate has an `execute` of its own, because its runs may go to a queue. */
+export interface Setting extends RetestLimits, Pick<Runner, 'execute' | 'width'> {
   /** The accepted failures. The default is the project's file. */
   readonly waivers?: readonly Waiver[];
   /** `runs` is only a default, so the runs without which there is no pass come on top. */
@@ -30,24 +26,13 @@ export interface Runner extends Limits {
   say?(progress: string): void;
 }
 
-export const endOf = ({ forMs = LIMIT_MS * slowdown() }: Limits): number => Date.now() + forMs;
-
-/** Runs the plans in this process. */
-export function oneByOne(runPlan: RunPlanFunction): Runner {
-  const execute: Execute = async (plans, endsAtMs = Infinity) => {
-    const how = { recording: false, mustStop: () => Date.now() >= endsAtMs };
-    const results: RunResult[] = [];
-    for (const plan of plans) results.push((await runPlan(plan, how)).result);
-    return results;
-  };
-  return { execute, width: 1 };
-}
+export const endOf = ({ forMs = LIMIT_MS * slowdown() }: RetestLimits): number => Date.now() + forMs;
 
 /** Runs the plan of each item, in batches, for as long as the caller wants results and time is left. */
 export async function* resultsOf<Item>(
   items: readonly Item[],
   planOf: (item: Item) => RunPlan,
-  { execute, width }: Runner,
+  { execute, width }: Setting,
   endsAtMs: number,
 ): AsyncGenerator<readonly [Item, RunResult]> {
   for (let from = 0; from < items.length && Date.now() < endsAtMs; from += width) {
