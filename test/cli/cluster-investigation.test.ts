@@ -58,10 +58,10 @@ async function failed(silentS: string) {
   const fuzz = await inProcess(cwd, 'fuzz', '--seeds', '1', '--jobs', '1', '--reports', 'night');
   expect(fuzz.code, fuzz.out + fuzz.err).toBe(1);
   const [original, ofFuzz] = bundlesIn(cwd, 'night') as [string, string];
-  const shrunkTo = async (depth: string, ...words: string[]): Promise<string> => {
+  const shrunkTo = async (depth: string, from = original, ...words: string[]): Promise<string> => {
     const out = join(cwd, `${depth}${words.join('')}.json`);
     const limits = ['--for', '1h', '--runs', '200', ...words];
-    const { code, err } = await inProcess(cwd, 'shrink', original, '--depth', depth, '--out', out, ...limits);
+    const { code, err } = await inProcess(cwd, 'shrink', from, '--depth', depth, '--out', out, ...limits);
     expect(code, err).toBe(0);
     return out;
   };
@@ -81,7 +81,8 @@ it('fuzz, explore and a gate give the steps of `shrink` at their depths', async 
   writeFileSync(join(cwd, 'policy.yaml'), 'version: 1\nname: x\ndrawn: {runs: 1}\n');
   const gate = await inProcess(cwd, 'gate', '--policy', 'policy.yaml', '--jobs', '1', '--reports', 'gated');
   expect(gate.code, gate.out + gate.err).toBe(1);
-  expect(stepsIn(await shrunkTo('cut'))).toEqual(stepsIn(bundlesIn(cwd, 'gated').at(-1)!));
+  const ofGate = bundlesIn(cwd, 'gated');
+  expect(stepsIn(await shrunkTo('cut', ofGate[0]))).toEqual(stepsIn(ofGate.at(-1)!));
 }, 300_000);
 
 it('trial runs wait shortly, the shown run waits the whole time, and workers change nothing', async () => {
@@ -94,7 +95,7 @@ it('trial runs wait shortly, the shown run waits the whole time, and workers cha
   expect((await inProcess(cwd, 'replay', alone)).code).toBe(1);
 
   const runOne = vi.spyOn(Pool.prototype, 'runOne');
-  expect(stepsIn(await shrunkTo('whole', '--jobs', '3'))).toEqual(stepsIn(await shrunkTo('whole')));
+  expect(stepsIn(await shrunkTo('whole', undefined, '--jobs', '3'))).toEqual(stepsIn(await shrunkTo('whole')));
   expect(runOne).toHaveBeenCalled();
 }, 300_000);
 

@@ -102,7 +102,12 @@ async function shrunk(inquiry: Inquiry, waitUs: number | undefined, isQuick: boo
   const nowMs = performance.now();
   const share = system.digest === undefined ? 1 : SHARE_BESIDE_CHECKS;
   const search = await shrink(first.result.plan, inquiry.recorder, {
-    ...{ runsMax, signal, waitUs, isQuick, onPass, onRun },
+    runsMax,
+    signal,
+    waitUs,
+    isQuick,
+    onPass,
+    onRun,
     untilMs: nowMs + share * (untilMs - nowMs - recordingMs),
     whole: { ...first, records: [] },
     failure: failureAt(finding),

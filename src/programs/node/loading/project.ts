@@ -6,6 +6,7 @@ import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
 import { memo } from './memo.ts';
 import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
+import { isOwnOutput, noteOwnOutput } from './own-output.ts';
 
 /** Secrets and the state of tools belong to one machine, so a run must not depend on them. */
 const PRIVATE =
@@ -16,11 +17,11 @@ const CODE = /\.[cm]?[jt]sx?$/;
 const FOLDER_BYTES = 4_096;
 
 /**
- * `init`, `accept` and `corpus` add these to a project. A program that lists its folder, as Python does for an import,
- * would then run differently, and earlier bundles would no longer reproduce.
+ * `init`, `accept` and `corpus` add these to a project, and so does a command whose output goes to a file there.
+ * A program that lists its folder, as Python does for an import, would then run differently, and earlier bundles would no longer reproduce.
  */
 function isWrittenByCommands(root: string, name: string): boolean {
-  if (name !== 'corpus') return WRITTEN_BY_COMMANDS.test(name);
+  if (name !== 'corpus') return WRITTEN_BY_COMMANDS.test(name) || isOwnOutput(join(root, name));
   return attempt(() => readdirSync(join(root, name)), []).some((entry) => CORPUS_ENTRY.test(entry));
 }
 
@@ -37,6 +38,7 @@ export class Project {
   private readonly exclude: readonly string[];
 
   constructor(root: string, exclude: readonly string[]) {
+    noteOwnOutput();
     this.mounts = new Mounts(root);
     this.exclude = exclude.map((pattern) => posix.join(HOME, pattern).replace(/\/$/, ''));
   }
