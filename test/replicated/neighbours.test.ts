@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { TestedCommit } from '../../src/campaign/reduce/bisect/users-step.ts';
 import type { StoredFailure } from '../../src/campaign/reduce/retest/experiments.ts';
 import type { Sites } from '../../src/campaign/reduce/retest/moved-sites.ts';
+import type { Progress } from '../../src/campaign/reduce/retest/progress.ts';
 import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
 import type { Setting } from '../../src/campaign/reduce/retest/setting.ts';
 import { withCircumstance } from '../../src/campaign/reduce/retest/sought.ts';
@@ -106,7 +107,13 @@ describe('a sync that an edit has added', () => {
   const ALLOWED: PointFault[] = ['kill', 'power-before'];
 
   /** Gives the answer, and the hits that were tried. The bug needs a power loss before the second pass of the sync. */
-  async function tried(hasBug: boolean, allowed: PointFault[], stored: Partial<FaultPlan>[] = [], more = {}) {
+  async function tried(
+    hasBug: boolean,
+    allowed: PointFault[],
+    stored: Partial<FaultPlan>[] = [],
+    more = {},
+    isPassed = (_variation: number) => true,
+  ) {
     const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
     register(system);
     const { result: sample } = await runOn(system, { ...system.draw(1), faults: [] }, { recording: false });
@@ -126,7 +133,9 @@ describe('a sync that an edit has added', () => {
       const fails = hasBug && own.includes('host.power-loss-in-call before sync 2');
       const failed = fails && { verdict: 'failed', property: CRASH, findings };
       const faultsFired = each.faults.map(({ label }) => label);
-      return { ...sample, plan: each, reached: [], facts, faultsFired, ...failed } as RunResult;
+      const number = Number(each.derived?.replace('variation-', '') ?? 0);
+      const seen = own.length > stored.length || isPassed(number) ? facts : {};
+      return { ...sample, plan: each, reached: [], facts: seen, faultsFired, ...failed } as RunResult;
     };
     const runner = { execute: async (plans: readonly RunPlan[]) => plans.map(run), width: 1, ...more };
     return [(await retest({ plan, sought, measured }, runner)).answer, ...hits];
@@ -136,6 +145,20 @@ describe('a sync that an edit has added', () => {
     expect(await tried(true, ALLOWED)).toEqual(['fails', ...BOTH]);
     expect((await tried(true, ALLOWED, [afterWrite]))[0]).toBe('fails');
     expect(await tried(false, ALLOWED)).toEqual(['passes', ...BOTH]);
+  });
+
+  it('gets none if far fewer variations pass it than have failed, but one that most of them pass does', async () => {
+    const passedBy = (isPassed: (variation: number) => boolean) => tried(true, ALLOWED, [], {}, isPassed);
+    expect(await passedBy((variation) => variation === 2)).toEqual(['passes']);
+    expect(await passedBy((variation) => variation !== 2)).toEqual(['fails', ...BOTH]);
+  });
+
+  it('makes the retest correct the number of runs that it has announced', async () => {
+    const [said, progress]: [string[], Progress[]] = [[], []];
+    await tried(false, ALLOWED, [], { say: said.push.bind(said), onProgress: progress.push.bind(progress) });
+    const announced = said.map((text) => Number(/needs about (\d+) runs/.exec(text)![1]));
+    expect(announced[0]).toBeLessThan(progress.at(-1)!.runs);
+    expect(announced.slice(1)).toEqual([progress.at(-1)!.runs]);
   });
 
   it('gets only the faults that the config allows', async () => {

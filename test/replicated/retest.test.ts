@@ -284,7 +284,7 @@ it('a retest adds crashes at the new sites of its variations, and not at those t
       passedPoints: [{ point: `${id} power-before`, count: 1 }],
     },
   });
-  const added = new AddedHits(plan, sought, { known: 'fsync of log in known' }, 1);
+  const added = new AddedHits(plan, sought, { known: 'fsync of log in known' }, 1, () => false);
   for (const id of ['known', 'fix']) added.observe(passing(id) as never, false);
   added.observe(passing('recovery') as never, true);
   expect(added.candidates.map(({ words }) => words)).toEqual(['fsync of log in fix']);

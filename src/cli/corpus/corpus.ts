@@ -21,7 +21,7 @@ import { type BundleContent, readBundle } from '../../campaign/storage/bundles/b
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
-import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
+import { withKnownRuns } from '../../commands/runner/beside-bundle.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { withWorkers } from '../../commands/runner/retest-workers.ts';
 import { countText } from '../../plan/count-text.ts';

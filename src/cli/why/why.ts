@@ -7,11 +7,11 @@ import { differences, fingerprint } from '../../campaign/storage/bundles/diverge
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
-import { withKnownRuns } from '../../commands/investigate/beside-bundle.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
 import { findOdds } from '../../commands/investigate/why/jumps.ts';
 import { findNoReturn } from '../../commands/investigate/why/no-return.ts';
 import { shareOf } from '../../commands/investigate/why/odds.ts';
+import { withKnownRuns } from '../../commands/runner/beside-bundle.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { recordingFor } from '../../commands/runner/explained.ts';
 import { lastMsOf } from '../../commands/runner/time-limit.ts';

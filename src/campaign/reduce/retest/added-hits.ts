@@ -9,7 +9,7 @@ import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { readSiteWords } from '../../../plan/site-words.ts';
 import { MS } from '../../../sim/time.ts';
-import { type Candidate, type CandidateSource, inTurns } from './candidate.ts';
+import { type Candidate, type CandidateSource, type IsRare, inTurns } from './candidate.ts';
 import { hasWorkload } from './measure.ts';
 import { type Sites, sitesIn } from './moved-sites.ts';
 import { nodesOf, powerLossOfAll } from './repetition.ts';
@@ -54,15 +54,17 @@ export class AddedHits implements CandidateSource {
   private readonly hitsAllNodes: boolean;
   private readonly former: Sites;
   private readonly runsEach: number;
+  private readonly isRare: IsRare;
 
   /** Without a record of the former sites, any site may be new. */
-  constructor(plan: RunPlan, sought: Sought, former: Sites | undefined, runsEach: number) {
+  constructor(plan: RunPlan, sought: Sought, former: Sites | undefined, runsEach: number, isRare: IsRare) {
     this.plan = (hasWorkload(plan) && closelyWatched(plan)) || plan;
     this.crashes = crashesFor(plan, sought);
     // The other nodes would hide what one has lost.
     this.hitsAllNodes = readCircumstance(sought.circumstance)?.restart === 'power-loss' && nodesOf(plan).length > 1;
     this.former = former ?? {};
     this.runsEach = runsEach;
+    this.isRare = isRare;
   }
 
   observe(result: RunResult, hasOtherFaults: boolean): void {
@@ -79,7 +81,7 @@ export class AddedHits implements CandidateSource {
   get candidates(): Candidate[] {
     return Object.keys(this.sites).flatMap((site) => {
       const crash = this.crashes.find(({ fault }) => this.passes.has(pointKey(site, fault)));
-      if (crash === undefined || site in this.former) return [];
+      if (crash === undefined || site in this.former || this.isRare(site)) return [];
       const mayKill = crash === BEFORE_SYNC && this.passes.has(pointKey(site, KILL.fault));
       return (mayKill ? [UNFINISHED_SYNC, crash] : [crash]).flatMap((each) => this.runsAt(site, each));
     });

@@ -22,6 +22,9 @@ export interface Candidate {
 /** Says whether runs have hit a place of the candidates, or have never come to it. Undefined while that is open. */
 export type IsReached = (place: string) => boolean | undefined;
 
+/** Says whether so few variations pass a new site that it gets no runs (rare-sites.ts). */
+export type IsRare = (site: string) => boolean;
+
 export interface CandidateSource {
   readonly candidates: readonly Candidate[];
   /** The words of the places that stand in for stored ones which are gone. */

@@ -5,6 +5,9 @@ export const MISS_CHANCE_WANTED = 0.01;
 /** With a greater chance of a missed failure, the answer is inconclusive. */
 export const MISS_CHANCE_MAX = 0.1;
 
+/** The same for the runs at one call that may have become the failing one. */
+export const MISS_CHANCE_AT_CALL = MISS_CHANCE_MAX / 2;
+
 export interface Rate {
   readonly runs: number;
   readonly failing: readonly number[];

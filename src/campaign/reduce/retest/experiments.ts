@@ -1,14 +1,16 @@
 /** The runs of one retest: which come next, and what those so far have shown. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate, rulesOutHidden } from './chance.ts';
+import { MISS_CHANCE_AT_CALL, MISS_CHANCE_WANTED, missChance, type Rate, rulesOutHidden } from './chance.ts';
 import { HiddenNearby, type NearbyPlan } from './hidden-nearby.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
 import { Neighbours, wasHit } from './neighbours.ts';
 import { Outline } from './outline.ts';
+import { RareSites } from './rare-sites.ts';
 import type { Setting } from './setting.ts';
 import { plannedAtSites } from './site-candidates.ts';
 import type { Sought } from './sought.ts';
@@ -21,6 +23,8 @@ const RUNS_USUAL = 30;
 const RUNS_MAX = 100;
 /** A variation of a quick form can miss the trigger, as the first does when that has moved. So many others may then step in. */
 const QUICK_SPARES = 2;
+/** So many variations may run to show that a new site is rare. That is cheaper than the runs at one sync. */
+const RUNS_FOR_SITES = 10;
 /** The runs at a call that may have become the failing one. */
 const RUNS_AT_CALL = { min: 2, max: 8 };
 /** The runs of the neighbourhood have numbers, and so seeds, of their own. */
@@ -85,7 +89,7 @@ function rewritten(plan: RunPlan, sought: Sought): RunPlan[] {
 
 function runsAtCall(measured: Rate | undefined): number {
   let runs = RUNS_AT_CALL.min;
-  while (measured && runs < RUNS_AT_CALL.max && missChance(measured, runs) > MISS_CHANCE_MAX / 2) runs++;
+  while (measured && runs < RUNS_AT_CALL.max && missChance(measured, runs) > MISS_CHANCE_AT_CALL) runs++;
   return runs;
 }
 
@@ -94,6 +98,7 @@ export class Experiments {
   private readonly runsMax: number;
   private readonly mayExceedRuns: boolean;
   private readonly neighbours: Neighbours;
+  private readonly rareSites: RareSites;
   /** The plans whose variations take turns, and the numbers of the variations that are left. */
   private readonly stems: readonly RunPlan[];
   private numbers: number[];
@@ -115,12 +120,14 @@ export class Experiments {
     this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
     const otherPlans = measured ? rewritten(measured.plan, sought) : [];
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
+    this.rareSites = new RareSites(measured);
     this.neighbours = new Neighbours(
       this.stems[0]!,
       measured?.sought ?? sought,
       measured,
       new Outline(plan, release),
       runsAtCall(measured),
+      (site) => this.rareSites.has(site),
     );
     // The stored plan comes first, and then the variations that failed before.
     const count = runsMax ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
@@ -155,6 +162,8 @@ export class Experiments {
       this.numbers.shift();
       if (isHidden) this.hidden++;
       if (hasPassed) this.passes.push({ number, events: result.events, fired: firedIn(result) });
+      if (number > 0) this.rareSites.add(result, this.reached.at(-1)?.number === number);
+      this.rareSites.mayWait = this.mayTellRareSites;
       return;
     }
     this.runs.nearby++;
@@ -210,7 +219,8 @@ export class Experiments {
     const passed = this.passedVariations.length;
     let left = 0;
     while (left < this.numbers.length && missChance(measured, passed + left, this.hidden) > MISS_CHANCE_WANTED) left++;
-    return left;
+    const forSites = this.mayTellRareSites && this.rareSites.hasDoubt ? RUNS_FOR_SITES + 1 - this.runs.usual : 0;
+    return Math.max(left, forSites);
   }
 
   /** The passes with the trigger. If a stored site turns up after all, the passes at the one that took its place no longer count. */
@@ -247,8 +257,13 @@ export class Experiments {
     return stored.measured !== undefined && !rulesOutHidden(stored.measured, this.reached.length, hidden);
   }
 
+  /** With `--runs`, the end could come while a site still waits. */
+  private get mayTellRareSites(): boolean {
+    return this.runsMax === Infinity && this.runs.usual <= RUNS_FOR_SITES && this.numbers.length > 0;
+  }
+
   private get needsVariations(): boolean {
-    if (this.mayHideFailure) return true;
+    if (this.mayHideFailure || (this.mayTellRareSites && this.rareSites.hasDoubt)) return true;
     const { stored, runs, runsMax } = this;
     const passed = this.reached.length;
     if (passed === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;

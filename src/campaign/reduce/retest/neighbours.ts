@@ -5,7 +5,7 @@
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { AddedHits } from './added-hits.ts';
-import type { Candidate, CandidateSource } from './candidate.ts';
+import type { Candidate, CandidateSource, IsRare } from './candidate.ts';
 import { CodeCandidates } from './code-candidates.ts';
 import type { Measurement } from './measure.ts';
 import type { Outline } from './outline.ts';
@@ -38,13 +38,20 @@ export class Neighbours {
   private readonly atPlaces = new Map<string, Attempt[]>();
 
   /** `runsEach` runs at the right place rule the bug out. */
-  constructor(plan: RunPlan, sought: Sought, measured: Measurement | undefined, outline: Outline, runsEach: number) {
+  constructor(
+    plan: RunPlan,
+    sought: Sought,
+    measured: Measurement | undefined,
+    outline: Outline,
+    runsEach: number,
+    isRare: IsRare,
+  ) {
     const isReached = (place: string): boolean | undefined => this.isReached(place);
-    this.sites = new SiteCandidates(plan, measured?.sites, runsEach);
+    this.sites = new SiteCandidates(plan, measured?.sites, runsEach, isRare);
     this.sources = [
       this.sites,
       new CodeCandidates(plan, { outline, former: measured?.code, runsEach, isReached }),
-      new AddedHits(plan, sought, measured?.sites, runsEach),
+      new AddedHits(plan, sought, measured?.sites, runsEach, isRare),
     ];
   }
 

@@ -62,7 +62,7 @@ export interface Cost {
   readonly leftMs: number;
 }
 
-/** What a retest says once the stored plan has passed. `kept` of the runs that are left need not be made. */
+/** What a retest says once the stored plan has passed, and whenever that has become wrong. `kept` of the runs that are left need not be made. */
 export function costText({ runs, needed }: Progress, kept: number, { runMs, width, leftMs }: Cost): string {
   const left = Math.max(0, needed - runs - kept);
   const ms = Math.ceil(left / width) * runMs;
@@ -71,6 +71,6 @@ export function costText({ runs, needed }: Progress, kept: number, { runMs, widt
     ...(kept > 0 ? [`${kept} more ${kept === 1 ? 'is' : 'are'} kept from an earlier command`] : []),
     ...(left > 0 ? [`the ${left} still to make will take about ${timeText(ms)}`] : []),
     ...(ms > leftMs ? ['that is more than its time limit, which --for raises'] : []),
-    ...(left > 0 ? ['it needs more runs if these show further places to try'] : []),
+    ...(left > 0 ? ['it says so if these show further places to try'] : []),
   ].join('; ');
 }

@@ -8,7 +8,7 @@
  *     them fail on the build with the bug. That rate says how many must pass now (chance.ts).
  *   - The neighbourhood aims the faults at other passes and places, because the edit may have moved the dangerous call
  *     (neighbours.ts, with site-candidates.ts for crash points, added-hits.ts for new file calls, and
- *     code-candidates.ts for places in the code).
+ *     code-candidates.ts for places in the code). rare-sites.ts leaves out the calls that are merely seldom made.
  *
  * These rules always hold:
  *   - One run with the failure is enough for `fails`. sought.ts recognises it, although lines and addresses have
@@ -55,6 +55,8 @@ import { soughtFinding } from './sought.ts';
 
 /** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
 const IN_QUESTION_MAX = 5;
+/** By this share the runs that a retest needs may differ from those that it has announced. */
+const ESTIMATE_SLACK = 0.25;
 
 export interface Retest extends Counts, Tallied {
   /** `unsure`: no run had the failure, but these runs do not rule it out. */
@@ -91,23 +93,29 @@ function settleRun(
   });
 }
 
-/** What the stored plan's run has cost is the best guess for the others, unless earlier ones are kept. */
-function tellCost(
-  progress: Progress,
-  kept: KeptRuns | undefined,
-  runner: RetestRunner,
-  ownMs: number,
-  endsAtMs: number,
-) {
+/** What the stored plan's run has cost is the best guess for the others, until some of them are kept. */
+function costOf(progress: Progress, kept: KeptRuns | undefined, width: number, ownMs: number, endsAtMs: number) {
   const times = kept?.wallTimesMs ?? [];
   const runMs = times.length === 0 ? ownMs : times.reduce((sum, ms) => sum + ms) / times.length;
-  const cost = costText(progress, kept?.unused ?? 0, { runMs, width: runner.width, leftMs: endsAtMs - Date.now() });
-  runner.say?.(`the plan itself does not have the failure, so variations of it run: ${cost}`);
+  return costText(progress, kept?.unused ?? 0, { runMs, width, leftMs: endsAtMs - Date.now() });
+}
+
+/** Returns a function that says what the retest needs: at first, and then whenever its runs have changed that much. */
+function teller({ say, width, ownMs }: RetestRunner, kept: KeptRuns | undefined, endsAtMs: number) {
+  const beganMs = Date.now();
+  let [told, runMs] = [0, ownMs];
+  return (progress: Progress): void => {
+    if (Math.abs(progress.needed - told) <= told * ESTIMATE_SLACK) return;
+    const first = 'the plan itself does not have the failure, so variations of it run';
+    const why = told === 0 ? first : `${countText(progress.runs, 'run')} have shown the places to try`;
+    say?.(`${why}: ${costOf(progress, kept, width, (runMs ??= Date.now() - beganMs), endsAtMs)}`);
+    told = progress.needed;
+  };
 }
 
 /** `own` is the result of the stored plan in this build, if it has run already. */
 export async function retest(stored: StoredFailure, given: RetestRunner, own?: RunResult): Promise<Retest> {
-  const [beganMs, endsAtMs] = [Date.now(), endOf(given)];
+  const endsAtMs = endOf(given);
   const waivers = given.waivers ?? (await Accepted.read(activeConfig()?.file)).inForce;
   const kept = given.keeping?.(stored.measured?.plan ?? stored.plan, waivers);
   const execute: Execute = (plans, atMs) => Promise.all(plans.map((plan) => kept!.resultOf(plan, atMs)));
@@ -122,6 +130,7 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
     needed: experiments.needed,
     canGoOn: Boolean(kept?.wallTimesMs.length),
   });
+  const tell = teller(runner, kept, endsAtMs);
   runner.onProgress?.(progress());
   let failure: Retest['failure'];
   let mayRun = true;
@@ -138,8 +147,7 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
     if (failed === undefined) tally.add(settled);
     else failure ??= { number: experiment.number, result: failed };
     if (failed || isLost(result) || (stored.measured && tally.inQuestion >= IN_QUESTION_MAX)) mayRun = false;
-    if (mayRun && experiment.number === 0 && experiments.next(1).length > 0)
-      tellCost(progress(), kept, runner, runner.ownMs ?? Date.now() - beganMs, endsAtMs);
+    if (mayRun && !stored.quick && experiments.next(1).length > 0) tell(progress());
     if (failure === undefined) runner.onProgress?.(progress());
   }
   const counts = { ...experiments.counts, ...tally.result(), keptRuns: kept?.taken ?? 0 };

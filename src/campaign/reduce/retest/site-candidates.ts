@@ -4,7 +4,7 @@ import { isAtSend } from '../../../plan/message-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { isOfSend } from '../../../plan/site-words.ts';
-import { type Candidate, type CandidateSource, inTurns } from './candidate.ts';
+import { type Candidate, type CandidateSource, type IsRare, inTurns } from './candidate.ts';
 import { atMovedSites, movedSites, possibleSites, type Sites, sitesIn } from './moved-sites.ts';
 
 /** Most failures need one hit, or a few that lead into the recovery. The last ones of the plan are varied. */
@@ -46,14 +46,16 @@ export class SiteCandidates implements CandidateSource {
   private readonly plan: RunPlan;
   private readonly former: Sites | undefined;
   private readonly runsEach: number;
+  private readonly isRare: IsRare;
   /** The last hit at each site that is varied. */
   private readonly hits: readonly FaultPlan[];
 
   /** `former` has the sites of the build with the bug, if that was measured. `runsEach` runs at the right call rule the bug out. */
-  constructor(plan: RunPlan, former: Sites | undefined, runsEach: number) {
+  constructor(plan: RunPlan, former: Sites | undefined, runsEach: number, isRare: IsRare) {
     this.plan = plan;
     this.former = former;
     this.runsEach = runsEach;
+    this.isRare = isRare;
     const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(other) - timeOfHit(one));
     this.hits = [...Map.groupBy(hits, siteOfHit).values()].slice(0, HITS_VARIED).map(([last]) => last!);
   }
@@ -84,7 +86,9 @@ export class SiteCandidates implements CandidateSource {
       const similar = possibleSites(siteOfHit(hit), former ?? sites, sites);
       // Which messages are sent differs much from run to run, so a new site of a send says nothing about an edit.
       const ofFiles = isAtSend(hit) ? [] : Object.keys(sites).filter((site) => !isOfSend(sites[site]!));
-      const others = ofFiles.filter((site) => former?.[site] === undefined && !similar.includes(site));
+      // Where the stored site is gone, any new one may have its call.
+      const mayHaveCall = (site: string): boolean => !(siteOfHit(hit) in sites && this.isRare(site));
+      const others = ofFiles.filter((site) => !former?.[site] && !similar.includes(site) && mayHaveCall(site));
       return [
         ...similar.flatMap((site) => this.atSimilar(hit, site)),
         ...others.flatMap((site) => this.atNew(hit, site)),

@@ -80,6 +80,16 @@ export async function findOdds(
     return { runs, failures };
   };
   const searched = await searchOdds(times, sample);
+  return { ...oddsOf(searched, times, run, suspects, discarded), untilUs };
+}
+
+function oddsOf(
+  searched: Searched,
+  times: readonly number[],
+  run: FailedRun,
+  suspects: readonly Moment[],
+  discarded: number,
+): Omit<Odds, 'untilUs'> {
   const points = searched.points.filter(({ runs }) => runs > 0);
   const jumps = points.slice(1).flatMap((to, index): OddsJump[] => {
     const from = points[index] as OddsPoint;
@@ -92,10 +102,10 @@ export async function findOdds(
   if (from !== undefined && to !== undefined) {
     const rise = { from, to, what: whatHappened(run, suspects, from, to) };
     const summary = `No single moment decides this failure. Its odds rise in several steps, and significantly ${spanText(rise)}.${certainText(points)}`;
-    return { points, jumps: [rise], isClear: true, summary: `${summary}${doubt}`, untilUs };
+    return { points, jumps: [rise], isClear: true, summary: `${summary}${doubt}` };
   }
   const [isClear, summary] = summaryOf({ ...searched, points }, jumps, locatedJumps(points, times)[0]);
-  return { points, jumps, isClear, summary: `${summary}${doubt}`, untilUs };
+  return { points, jumps, isClear, summary: `${summary}${doubt}` };
 }
 
 function timeOf({ records }: FailedRun, { place }: Moment): number {

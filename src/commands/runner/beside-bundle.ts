@@ -1,7 +1,7 @@
 import { Runner } from '../../campaign/reduce/runner.ts';
 import { keepKnownRuns, knownRunsBeside } from '../../campaign/storage/bundles/known-runs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
-import type { Engine } from '../runner/engine.ts';
+import type { Engine } from './engine.ts';
 
 /** Gives `work` a runner that knows the runs of earlier commands about this bundle, and keeps its own for later ones. */
 export async function withKnownRuns<Result>(
