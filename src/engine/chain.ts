@@ -92,6 +92,8 @@ export interface Chain {
   readonly firstWrong?: FirstWrong;
   /** The places of the requests for actions that belong to the story, also if they are long over. */
   readonly actions?: readonly number[];
+  /** The node that has answered as the leader although another had been elected. A lease may have let it, so its clock counts. */
+  readonly deposed?: number | undefined;
   /** Of a broken rule of the log. */
   readonly logs?: LogsAround | undefined;
   readonly cause?: Cause | undefined;

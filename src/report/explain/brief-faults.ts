@@ -55,7 +55,7 @@ function textOf(nameOf: FailedRun['nameOf'], fault: FaultMoment, atUs: number, s
   return `${words}; ${listText(down)} ${down.length > 1 ? 'stay' : 'stays'} down`;
 }
 
-/** The effects of disk errors are steps of their own, and slow disks seldom matter. No event shows that a node has used its clock, so only a further run can make that a step. */
+/** The effects of disk errors are steps of their own, and slow disks seldom matter. No event shows that a node has used its clock, so that is a step only after a further run, or on a deposed leader. */
 function isStrong({ traits }: FaultMoment, { isLocal }: Chain): boolean {
   if (traits.stops || traits.restarts) return true;
   return !isLocal && !traits.isMild && traits.disturbs !== undefined && traits.disturbs !== 'clock';
@@ -98,6 +98,10 @@ export function faultLinks(
     RANK.detail,
   );
   for (const each of faults) if (chain.actions?.includes(each.place)) add(each, RANK.evidence);
+  const clocks = faults.filter(
+    ({ traits, hosts }) => traits.disturbs === 'clock' && hosts.includes(chain.deposed ?? -1),
+  );
+  add(clocks.findLast(isNear), RANK.context);
   if ([...ranks.values()].every((rank) => rank === RANK.aside))
     add(
       faults.findLast((each) => isNear(each) && each.traits.disturbs !== 'clock'),

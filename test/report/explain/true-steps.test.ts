@@ -186,6 +186,13 @@ it('a wrong clock is a step only if a further run has needed it', () => {
   expect([clocks(), clocks(new Set(['round/2000']))]).toMatchObject([[], [{ mark: 'needed' }]]);
 });
 
+it('or if its node has answered as the leader after the election of another', () => {
+  const elections = [...leads(100, N2, 1), ...leads(900, N1, 2)];
+  const rows = [...elections, fault(2_000, N2, 'clock.step'), ...contradiction(N1, N2, N3)];
+  const { steps } = explanationOf('INV-WORKLOAD', 'not linearizable', { problem: 'v100 is stale' }, rows);
+  expect(steps.filter(({ text }) => text.includes('clock'))).toMatchObject([{ host: N2 }]);
+});
+
 it('a recipe with strace says how to spell a path, and ends strace after a kill', () => {
   const noteOf = (call: string): string =>
     recipeOf({ kind: 'process.crash-in-call', params: { call, when: 'after' } }).note!;

@@ -82,6 +82,11 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
   return facts;
 }
 
+function wasDeposed(scene: Scene, host: number, wrong: OperationEvent): boolean {
+  const newest = scene.all('election').findLast((each) => wonUs(scene, each) <= endOf(wrong));
+  return newest !== undefined && newest.host !== host && scene.stateOf(host, wrong.callUs)?.role === 'leader';
+}
+
 /** The value was on enough disks, or that is not known, so the chain is about the node that has answered without it. */
 function aroundAnswer(scene: Scene, host: number, wrong: OperationEvent, sinceUs: number): Part {
   const toUs = endOf(wrong);
@@ -150,6 +155,7 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
     end: { ...linkOf(wrong), afterFaultOn: isDuplicate(scene) ? undefined : host },
     sinceUs,
     hosts,
+    deposed: !isDuplicate(scene) && wasDeposed(scene, host, wrong) ? host : undefined,
     // Where the disks cannot be read, only a single voter is known to have had no other copy.
     lostValue:
       !life && scene.votersAt(sinceUs).length === 1 ? others.findLast(({ isWrite }) => isWrite)?.value : undefined,
