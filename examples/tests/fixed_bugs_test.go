@@ -27,7 +27,7 @@ func TestFixedBugs(t *testing.T) {
 	entries, err := filepath.Glob(filepath.Join(project, "corpus", "*.json"))
 	must(t, err)
 	if len(entries) == 0 {
-		t.Skip("the corpus has no entries yet")
+		t.Skip("the corpus has no files yet")
 	}
 	// Otherwise the nodes would run the code of an earlier build.
 	if out, stderr, err := shell("sh firedrill.build.sh"); err != nil {

@@ -217,13 +217,13 @@ describe('firedrill corpus', () => {
     const added = await start(folder, { action: 'add', bundle, note: ' lost a vote ' });
     expect(added.out).toMatch(/^kept: .*\.json \(a regression test for INV-DURABLE-ACK @ .*\)\nit still fails: /);
     expect((await start(folder, { action: 'add', bundle, note: 'again' })).out).toContain('already kept, unchanged: ');
-    expect((await start(folder, { action: 'list' })).out).toMatch(/\n {2}lost a vote\n1 entry in /);
+    expect((await start(folder, { action: 'list' })).out).toMatch(/\n {2}lost a vote\n1 file in /);
     const listed = JSON.parse((await start(folder, { action: 'list', json: true })).out);
     expect(listed).toMatchObject([{ expect: 'passes', note: 'lost a vote', scenario: 'fake-broken', faults: 1 }]);
     const { code, out } = await start(folder, {});
     expect(code).toBe(1);
     expect(out).toContain('must pass (INV-DURABLE-ACK @ ');
-    expect(out).toContain('\n  lost a vote\n0 of 1 corpus entry passed\n');
+    expect(out).toContain('\n  lost a vote\n0 of 1 corpus file passed\n');
   });
 
   it('marks the signature as known in a campaign database that is there', async () => {
@@ -255,7 +255,7 @@ describe('firedrill corpus', () => {
     expect((await start(folder, { action: 'add', bundle, note: 'mended' })).out).toContain(
       '(a regression test for INV-RECOVERS @ )',
     );
-    expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 corpus entry passed\n' });
+    expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 corpus file passed\n' });
   });
 
   it('keeps a literal variant as one that must fail', async () => {

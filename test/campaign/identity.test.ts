@@ -86,7 +86,7 @@ it('lint warns about a wide entry, and fails nothing', async () => {
   const { code, out } = await firedrill('lint', `${userProject({ 'a.yaml': text })}/a.yaml`, '--no-config');
   expect([code, out]).toEqual([
     0,
-    expect.stringMatching(/a\.yaml:3:.*warning: the entry is not specific.*\(accepted\)/s),
+    expect.stringMatching(/a\.yaml:3:.*warning: the accepted failure is not specific.*\(accepted\)/s),
   ]);
 });
 

@@ -245,7 +245,7 @@ it('estimates its runs, its retests and its explanations', () => {
   estimate.addRun('search', 6_000);
   estimate.addPlannedRun();
   expect(estimate.announcement(0)).toBe(
-    'at the pace of the first 1 of 11 runs, the gate needs about 30 s for the other runs, 1 min 30 s to retest 2 corpus entries, 11 s to explain failures, if it finds any',
+    'at the pace of the first 1 of 11 runs, the gate needs about 30 s for the other runs, 1 min 30 s to retest 2 corpus files, 11 s to explain failures, if it finds any',
   );
   expect([estimate.announcement(0), estimate.leftText(0)]).toEqual([undefined, 'about 2 min left']);
   // The short runs of a retest have a pace of their own.

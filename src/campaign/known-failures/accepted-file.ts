@@ -14,7 +14,7 @@ const WHAT = 'list of accepted failures';
 /** Removing the last entry by hand leaves `waivers:` without a value. */
 const FORM = z.strictObject({ version: z.literal(1), waivers: z.array(WAIVER).nullish() });
 const EMPTY = `# Known failures, which explore, the tests, fuzz and gate count apart and do not fail for.
-# \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove an entry when its bug is fixed.
+# \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
 version: 1
 `;
 
@@ -28,7 +28,7 @@ export function wideEntriesIn(file: string): Diagnostic[] {
   return (value.waivers ?? []).flatMap((waiver, at) => {
     const width = widthOf(waiver);
     return width
-      ? [located.at(['waivers', at], `the entry is not specific: it covers ${width.covers}`, width.remedy)]
+      ? [located.at(['waivers', at], `the accepted failure is not specific: it covers ${width.covers}`, width.remedy)]
       : [];
   });
 }

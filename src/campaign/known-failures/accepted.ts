@@ -90,7 +90,9 @@ export class Accepted {
 export function wideWarnings(counts: readonly AcceptedCount[]): string[] {
   return counts.flatMap((count) => {
     const width = count.runs > 0 ? widthOf(count) : undefined;
-    return width ? [`the entry ${count.signature} is not specific: it covers ${width.covers}; ${width.remedy}`] : [];
+    return width
+      ? [`the accepted failure ${count.signature} is not specific: it covers ${width.covers}; ${width.remedy}`]
+      : [];
   });
 }
 

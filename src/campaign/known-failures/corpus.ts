@@ -124,11 +124,11 @@ export function keptAs(folder: string, { property, site, plan }: CorpusEntry): K
 
 /** Reads one entry. Throws a `UserError` that names the file and the field. */
 export function readEntry(path: string): CorpusEntry {
-  const value = parseJson(readText(path, 'corpus entry'), path).value;
+  const value = parseJson(readText(path, 'corpus file'), path).value;
   const read = form.safeParse(value);
   if (!read.success) {
     const issue = read.error.issues[0]!;
-    const place = issue.path.length === 0 ? 'entry' : issue.path.join('.');
+    const place = issue.path.length === 0 ? 'top level' : issue.path.join('.');
     throw new UserError(`${path}: ${place}: ${issue.message}`, 'write it as the other files of the corpus are');
   }
   const { plan: unread, measured, ...head } = read.data;
@@ -193,7 +193,7 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
   const former = keptAs(folder, entry);
   if (former !== undefined && entry.measured === undefined) return { name: former.name, isNew: false };
   const remedy = 'free or unlock the folder, or name another one with --corpus FOLDER';
-  orCannotWrite(`the corpus entry ${path}`, remedy, () => {
+  orCannotWrite(`the corpus file ${path}`, remedy, () => {
     mkdirSync(folder, { recursive: true });
     writeWhole(path, entryText(entry));
     if (former !== undefined && former.name !== name) rmSync(join(folder, former.name));
@@ -203,8 +203,8 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
 
 /** Adds one field, and leaves the others as an earlier release may have written them. Throws a `UserError` if it cannot. */
 export function keepQuickForm(path: string, quick: readonly number[]): true {
-  const { value } = parseJson(readText(path, 'corpus entry'), path);
+  const { value } = parseJson(readText(path, 'corpus file'), path);
   const text = `${JSON.stringify({ ...Object(value), quick }, null, 1)}\n`;
-  orCannotWrite(`the corpus entry ${path}`, 'free or unlock the folder', () => writeWhole(path, text));
+  orCannotWrite(`the corpus file ${path}`, 'free or unlock the folder', () => writeWhole(path, text));
   return true;
 }

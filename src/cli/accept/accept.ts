@@ -25,7 +25,7 @@ export interface AcceptOptions {
 const FEW_FAULTS = 6;
 
 const NEEDLESS =
-  'The same failure comes without the crash points that this run has hit near it, so the entry names none.';
+  'The same failure comes without the crash points that this run has hit near it, so the accepted failure names none.';
 
 const COVERS_OTHERS: Width = {
   covers: 'other failures of the search, which look like other bugs',
@@ -48,7 +48,7 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   else out.stdout(shown);
   if (width !== undefined && !force)
     throw new UserError(
-      `the entry is not specific, and was not written: it covers ${width.covers}`,
+      `the description of the failure is not specific, and was not written: it covers ${width.covers}`,
       `${width.remedy}; or add --force to accept all of that`,
     );
   const waiver = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
@@ -56,10 +56,11 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   const document = { version: 1, file, added, waiver, covers, comparison, wide: width?.covers ?? null };
   if (json) out.stdout(`${JSON.stringify(document, null, 2)}\n`);
   else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${waiverText(key)}\n`);
-  if (width !== undefined) out.stderr(`firedrill: warning: the entry is not specific: it covers ${width.covers}\n`);
+  if (width !== undefined)
+    out.stderr(`firedrill: warning: the accepted failure is not specific: it covers ${width.covers}\n`);
   if (faults > FEW_FAULTS && key.needs !== undefined && key.files === undefined)
     out.stderr(
-      `This run has ${countText(faults, 'fault')}, so its entry may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,
+      `This run has ${countText(faults, 'fault')}, so its description may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,
     );
   if (others > 0)
     out.stderr(`This run has ${countText(others, 'further failure')}. Each \`accept\` of its bundle adds one.\n`);

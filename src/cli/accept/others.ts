@@ -107,7 +107,7 @@ export async function compare(
 export function comparisonLines(comparison: Comparison): string[] {
   const { source, failures, covered, alsoCovered, notCovered, sameCause } = comparison;
   const further = sameCause.map(
-    (path) => `Another symptom of its cause needs an entry of its own: ${commandOn('accept', path)}`,
+    (path) => `Another symptom of its cause must be accepted by itself: ${commandOn('accept', path)}`,
   );
   if (source === '') return ['There is no other failure of a search to test it against.', ...further];
   const some = (head: string, names: readonly string[]): string[] => [

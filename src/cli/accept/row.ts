@@ -17,15 +17,15 @@ export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOpti
     value('reason', 'why the failure is accepted (required)'),
     value('owner', 'who answers for it'),
     value('expires', 'the last day on which it is accepted, such as 2027-03-31'),
-    value('db', 'the campaigns whose failures the entry is tested against (default: those beside the bundle)'),
-    flag('force', 'write the entry even if it is not specific'),
+    value('db', 'the campaigns with other failures that it must not cover (default: those beside the bundle)'),
+    flag('force', 'accept the failure even if its description is not specific'),
     JSON_FLAG,
   ],
   examples: [['$0 accept aa6d6e0d --reason "the view counter is approximate"', 'accept one failure']],
   notes: [
-    'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. An entry holds no line',
+    'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. Its description has no line',
     'number and no seed, so it survives unrelated edits. To take it back, remove it from the file.',
-    'The command first shows what the entry covers. It exits with 64 if nothing tells the failure from other bugs.',
+    'The command first shows what that description covers. It exits with 64 if nothing tells the failure from other bugs.',
   ].join(' '),
   read(values) {
     const reason = text(values, 'reason')?.trim() ?? '';

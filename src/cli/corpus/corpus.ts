@@ -110,7 +110,7 @@ function stateLines(entry: CorpusEntry, { verdict, reason }: RunResult): string[
   }
   if (verdict === 'failed') return [stillFails];
   if (verdict === 'passed')
-    return ['the plan does not fail in this build, so nothing shows that this entry can find the bug'];
+    return ['the plan does not fail in this build, so nothing shows that this corpus file can find the bug'];
   return [`it proves nothing (${reason}), so firedrill corpus run may reject it: keep a plan that passes`];
 }
 
@@ -128,7 +128,7 @@ function packLines(entry: CorpusEntry): string[] {
 const LONG_RETEST_RUNS = 60;
 
 const TOO_RARE =
-  'so a pass in another build will be inconclusive: delete the entry, and add a shrunk bundle or raise --runs';
+  'so a pass in another build will be inconclusive: delete the corpus file, and add a shrunk bundle or raise --runs';
 
 async function add(options: CorpusOptions, out: CommandOutput, runner: Setting, engine: Engine): Promise<number> {
   const bundle = readBundle(options.bundle!);
@@ -230,7 +230,7 @@ function list({ folder, json }: CorpusOptions, out: CommandOutput): number {
       `${name}\n  must ${entry.expect === 'passes' ? 'pass' : 'fail'}${needs}: ${entrySignature(entry)}\n  ${entry.note}\n`,
     );
   }
-  out.stdout(`${kept.length} ${kept.length === 1 ? 'entry' : 'entries'} in ${folder}\n`);
+  out.stdout(`${kept.length} ${kept.length === 1 ? 'file' : 'files'} in ${folder}\n`);
   return EXIT.expected;
 }
 

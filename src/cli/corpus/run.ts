@@ -48,7 +48,7 @@ function entriesNamed(word: string, all: readonly KeptEntry[], folder: string): 
   const exact = all.filter(({ name }) => name === file);
   const found = exact.length > 0 ? exact : all.filter(({ name }) => name.endsWith(`-${file}`));
   if (found.length > 0) return found;
-  throw new UserError(`the corpus ${folder} has no entry ${word}`, 'give a name that firedrill corpus list prints');
+  throw new UserError(`the corpus ${folder} has no file ${word}`, 'give a name that firedrill corpus list prints');
 }
 
 function chosenEntries({ folder, entries }: CorpusRunOptions): KeptEntry[] {
@@ -137,7 +137,7 @@ function verdictLines(verdicts: readonly Shown[], kept: readonly KeptEntry[]): s
   );
   const mustPass = verdicts.every(({ expect }) => expect === 'passes');
   const outcome = mustPass ? 'passed' : 'passed, or failed where they must';
-  const total = countText(verdicts.length, 'corpus entry', 'corpus entries');
+  const total = countText(verdicts.length, 'corpus file');
   return [...passes, ...lines, `${verdicts.length - off.length} of ${total} ${outcome}`];
 }
 

@@ -39,7 +39,7 @@ export async function corpusOf(system: System, given: string | undefined, config
   const omissions = [...Map.groupBy(omitted, ({ why }) => why)].map(([why, files]) => {
     const more = files.length > NAMES_MAX ? ` and ${files.length - NAMES_MAX} more` : '';
     const names = files.slice(0, NAMES_MAX).map(({ path }) => basename(path));
-    return `not run, ${why}: corpus ${files.length === 1 ? 'entry' : 'entries'} ${names.join(', ')}${more}`;
+    return `not run, ${why}: corpus ${files.length === 1 ? 'file' : 'files'} ${names.join(', ')}${more}`;
   });
   return { entries, omissions };
 }

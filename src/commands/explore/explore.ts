@@ -24,7 +24,7 @@ export async function replay(system: DefinedSystem | URL, seed: number): Promise
 
 /**
  * Runs the quick forms of the fixed bugs in the config's corpus, as `firedrill corpus run --quick` does. That is no full
- * retest. Rejects if an entry fails or is inconclusive, and if there is none.
+ * retest. Rejects if a corpus file fails or is inconclusive, and if there is none.
  */
 export async function testCorpus(system: DefinedSystem | URL, options?: CorpusTestOptions): Promise<TestedEntry[]> {
   return (await import('./test-corpus.ts')).testEntries(system, options ?? {});

@@ -8,17 +8,17 @@ import { UserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../system/definition/definition.ts';
 
-/** Which entries `testCorpus` runs, and how. */
+/** Which corpus files `testCorpus` runs, and how. */
 export interface CorpusTestOptions {
-  /** The file name of one entry, or the eight digits at its end. The default is all entries. */
+  /** The name of one corpus file, or the eight digits at its end. The default is all files. */
   readonly entry?: string;
   /** Makes the full retests, as the gate does. */
   readonly full?: boolean;
-  /** The folder of the entries. The default is `corpus`, in the working folder or else beside the config. */
+  /** The folder of the corpus. The default is `corpus`, in the working folder or else beside the config. */
   readonly corpus?: string | URL;
 }
 
-/** An entry that has passed. */
+/** A corpus file that has passed. */
 export interface TestedEntry {
   readonly name: string;
   /** Whether only its quick form has run, which is no full retest. */
@@ -75,6 +75,6 @@ export async function testEntries(system: DefinedSystem | URL, options: CorpusTe
     return entries.map(({ name, retest }) => ({ name, isQuick: retest?.quick === true, text: retest?.text ?? '' }));
   const lines = entries
     .filter(({ outcome }) => outcome !== 'kept')
-    .map(({ name, instead, bundle }) => `corpus entry ${name}: ${instead}${bundle ? `\n  saved as ${bundle}` : ''}`);
+    .map(({ name, instead, bundle }) => `corpus file ${name}: ${instead}${bundle ? `\n  saved as ${bundle}` : ''}`);
   throw new Error(lines.join('\n') || stderr.trim() || error.message);
 }

@@ -24,7 +24,7 @@ function omissionOf({ expect, plan }: CorpusEntry, systems: ReadonlySet<string>)
 
 function omissionLine(omission: string, entries: readonly KeptEntry[]): string {
   const names = entries.map(({ name }) => name).join(', ');
-  return `not retested, ${omission}: corpus ${entries.length === 1 ? 'entry' : 'entries'} ${names}`;
+  return `not retested, ${omission}: corpus ${entries.length === 1 ? 'file' : 'files'} ${names}`;
 }
 
 const groupsOf = ({ corpus, systems }: GateWork): Map<string, KeptEntry[]> =>
@@ -67,7 +67,7 @@ export async function retestCorpus(
   for (const [number, { name, entry }] of entries.entries()) {
     if (!isInShard(number, records.shard)) continue;
     checkPlanNames(entry.plan, `${name}: plan`);
-    announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
+    announceWait(`retesting corpus file ${name} with variations of its plan; corpus_time in the policy limits that`);
     const release = entry.plan.system === upgrade?.system.id ? upgrade.to : undefined;
     const attempt = (): Promise<Retest> =>
       retest(storedFailure(entry), { execute, width, forMs, waivers, release, keeping });

@@ -75,7 +75,7 @@ export class Estimate {
     const left = this.left(searchedMs);
     if (left === undefined || this.hasSaid || left.searchMs + left.retestsMs === 0) return undefined;
     this.hasSaid = true;
-    const entries = `${this.retests.length} corpus ${this.retests.length === 1 ? 'entry' : 'entries'}`;
+    const entries = `${this.retests.length} corpus ${this.retests.length === 1 ? 'file' : 'files'}`;
     const parts = [
       ...(left.searchMs > 0 ? [`${roughText(left.searchMs)} for the other runs`] : []),
       ...(left.retestsMs > 0 ? [`${roughText(left.retestsMs)} to retest ${entries}`] : []),

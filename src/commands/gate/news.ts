@@ -34,6 +34,6 @@ export function withNews(
   const kept = entries.get(row.signature) ?? [...entries].find(([signature]) => isSame(signature))?.[1];
   const likeness = entries.has(row.signature) ? 'the same signature' : 'this signature with another line or folder';
   if (kept !== undefined)
-    return { ...row, known: true, note: `corpus entry ${kept.name} has ${likeness}, but this may be another bug` };
+    return { ...row, known: true, note: `corpus file ${kept.name} has ${likeness}, but this may be another bug` };
   return { ...row, known: false, note: last === null ? 'new (there is no earlier gate to compare with)' : 'new' };
 }

@@ -45,6 +45,6 @@ await explore(shopWith('./bank.ts'), { corpus: false, shrinkRuns: 0 });`,
   writeFileSync(join(cwd, 'corpus/input.json'), '{"system": "linux"}');
   const said = node('a.test.mjs');
   expect(said).toMatch(/This failure is kept in corpus\//);
-  expect(said.match(/not run, .*/g)).toEqual(['not run, because the system is former: corpus entry renamed.json']);
+  expect(said.match(/not run, .*/g)).toEqual(['not run, because the system is former: corpus file renamed.json']);
   expect(node('b.test.mjs')).toMatch(/Replay it: FIREDRILL_SEED=\d+ node b\.test\.mjs\n/);
 });

@@ -83,7 +83,7 @@ it('shards in folders of their own make every retest, find the canary, and give 
   copyFileSync(join(root, 'sound'), join(root, 'kv'));
   for (const [at, folder] of others.entries()) {
     const { code, err } = await run(folder, `gate --commit a --jobs 1 --shard ${at + 1}/2`);
-    expect([code, err.match(/retesting corpus entry/g)?.length], err).toEqual([0, 1]);
+    expect([code, err.match(/retesting corpus file/g)?.length], err).toEqual([0, 1]);
   }
   const merge = `gate --verbose --commit a --merge ${others.map((folder) => join(folder, 'reports')).join(' ')}`;
   const { code, out, err } = await run(home, merge);

@@ -97,7 +97,7 @@ it('accept refuses an entry that nothing distinguishes, and the gate warns if th
   expect(() => readFileSync(join(cwd, 'firedrill.accepted.yaml'))).toThrow('ENOENT');
   expect((await inProcess(cwd, 'accept', bundle, '--reason', 'x', '--force')).code).toBe(0);
   const gate = await inProcess(cwd, 'gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
-  expect(gate.out).toMatch(/warning: the entry .* is not specific/s);
+  expect(gate.out).toMatch(/warning: the accepted failure .* is not specific/s);
 });
 
 /** A project whose service exits once with each of these texts, and a function that changes them. */

@@ -54,7 +54,7 @@ it('a fixed bug gets a quick form, which fails when the bug is back', { timeout:
   expect(await retests('other')).toMatchObject([{ runs: 10, before: { runs: 7, failed: 7 } }]);
   expect(await run('corpus run missing')).toMatchObject({
     code: 64,
-    err: expect.stringContaining('no entry missing'),
+    err: expect.stringContaining('no file missing'),
   });
 
   const entry = JSON.parse(readFileSync(join(cwd, path), 'utf8'));

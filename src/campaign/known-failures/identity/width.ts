@@ -54,7 +54,7 @@ function ofUntestedLoss({ needs = [], files }: FailureKey): Width | undefined {
   if (files !== undefined || needs.every((need) => readLostChange(need) === undefined)) return undefined;
   return {
     covers: 'every run that loses these writes, and no run has shown that the failure needs them',
-    remedy: 'remove the entry, and accept a bundle of the failure again',
+    remedy: 'remove it, and accept a bundle of the failure again',
   };
 }
 
@@ -115,7 +115,7 @@ export function coverageLines(key: FailureKey): string[] {
     ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),
     ...(isSymptom
       ? [
-          `The entry names no lost file, so it would also cover any other bug that shows in the same way.${signature.startsWith(INVARIANT) ? '' : ' No run is repeated to look behind it.'}`,
+          `The accepted failure names no lost file, so it would also cover any other bug that shows in the same way.${signature.startsWith(INVARIANT) ? '' : ' No run is repeated to look behind it.'}`,
         ]
       : []),
   ];

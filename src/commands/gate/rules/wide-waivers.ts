@@ -11,7 +11,7 @@ export function wideWaivers(waivers: readonly Waiver[], runs: readonly GateRun[]
   const failures = runs.flatMap(({ failures = [], expected }) => (expected ? [] : failures));
   return waivers.flatMap((waiver) => {
     if (!runs.some(({ scenario }) => scenario === waiver.scenario)) return [];
-    const head = `the entry ${waiverText(withoutSourceLine(waiver))} is not specific: it covers`;
+    const head = `the accepted failure ${waiverText(withoutSourceLine(waiver))} is not specific: it covers`;
     const width = widthOf(waiver);
     if (width !== undefined) return [`${head} ${width.covers}; ${width.remedy}`];
     const kinds = [

@@ -76,7 +76,7 @@ it('a gate names the corpus entries that it leaves out, and rejects one of an un
   const keep = (system: string) =>
     writeFileSync(join(corpus, `${system}.json`), entryText({ ...head, plan: samplePlan({ system }) }));
   keep('other');
-  const line = 'not retested, because the gate has no run of other: corpus entry other.json';
+  const line = 'not retested, because the gate has no run of other: corpus file other.json';
   expect(await gateIn(folder)).toMatchObject({ code: 0, out: expect.stringContaining(line) });
   keep('renamed');
   const error = expect.stringMatching(/renamed\.json: plan: system: the config has no system renamed/);
