@@ -42,7 +42,8 @@ export function useToy(): void {
     let seed = 1_000;
     return [{ kind: 'crash', share: { weight: 64, from: 1, every: 1 }, derive: () => draw(seed++) }];
   };
-  register({ ...model, id: 'toy', digest: 'one', hasWorkload: true, faults: CALL_FAULTS, draw, derivers });
+  const settings = { ...model.settings, [SPARES_INVARIANTS]: '' };
+  register({ ...model, id: 'toy', digest: 'one', hasWorkload: true, settings, faults: CALL_FAULTS, draw, derivers });
 }
 
 const sought = { property: 'INV-NO-EXCEPTION' };
