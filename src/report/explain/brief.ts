@@ -104,7 +104,7 @@ function chosenLinks(run: FailedRun, all: readonly Candidate[], end: Link, most:
   const ranked = all.filter(({ atUs }) => atUs <= end.atUs).sort((one, other) => one.rank - other.rank);
   // Several rules may find one call, and several nodes may do the same at once.
   const distinct = ranked.filter(
-    (link, at) => link.place >= run.records.length || ranked.findIndex(({ place }) => place === link.place) === at,
+    (link, at) => !(link.place in run.records) || ranked.findIndex(({ place }) => place === link.place) === at,
   );
   const eligible = distinct.filter(({ rank }) => rank < RANK.aside);
   const shown = [...Map.groupBy(eligible, ({ atUs, text }) => `${secondsText(atUs)} ${text}`).values()]

@@ -221,10 +221,10 @@ export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
     holdersAt(scene, life, atUs).filter((node) => voters.includes(node)),
   );
   const share = `${holders.length} of ${countText(voters.length, 'disk')}`;
-  // Where messages are not recorded, the client's outcome is the record of that node's answer.
+  // Where messages are not recorded, the client's outcome is the record of that node's answer, which came before all else of that instant.
   const link = answer
     ? callLink(scene, answer, RANK.evidence)
-    : scene.linkAfter({ ...life.outcome, host }, '', RANK.evidence);
+    : { ...scene.linkAfter({ ...life.outcome, host }, '', RANK.evidence), place: -1 };
   const own = contradictionOf(scene.run).find((each) => each.isWrite && each.value === value);
   const acknowledged = {
     ...link,
