@@ -11,7 +11,7 @@ import { inSandbox, type Machine } from './preflight.ts';
 import { isDisturbance, type Schedule } from './schedule.ts';
 
 /** Real runs mostly wait, but each has all nodes and adapters. */
-export const DEFAULTS = { runs: 5, controls: 3, jobs: Math.min(4, Math.max(2, availableParallelism() >> 1)) };
+export const DEFAULTS = { runs: 5, controls: 3, jobs: Math.min(4, Math.max(3, availableParallelism() >> 1)) };
 /** For the boot, the last checks and the waits. The steps add three times their simulated time. */
 const LIMIT_SECONDS = 480;
 /** A run ends itself at its limit, so that its log is kept. One that cannot is killed so much later. */

@@ -12,6 +12,10 @@ const FRESH_READ = 4;
 const LEASES_MAX = 4;
 const LIVE_LEASES_MAX = 2;
 
+/** The workload names no other keys than those from k1 to this number, and a store may rely on that. */
+export const keysMaxOf = (workload: WorkloadKind & { kind: 'key-value' | 'register' }): number =>
+  workload.kind === 'register' ? 1 : KEYS_MAX + (workload.delete || workload.dump ? RETIRED_MAX : 0);
+
 export class KeyValueScript implements Script {
   leaseMs: number | undefined;
   private readonly offeredLeaseMs: number | undefined;

@@ -6,9 +6,10 @@ import type { RunPlan } from '../../../src/plan/plan.ts';
 import { expectedOf, isCheckable, isSame, type RealFinding } from '../../../src/replicated/confirm/expected.ts';
 import * as standIn from '../../../src/replicated/confirm/folder/library.ts';
 import { brokenRun, type Outcome } from '../../../src/replicated/confirm/outcome.ts';
+import { Losses } from '../../../src/replicated/confirm/play/losses.ts';
 import { Requests } from '../../../src/replicated/confirm/play/requests.ts';
 import { requireSupported } from '../../../src/replicated/confirm/recording/support.ts';
-import type { Schedule } from '../../../src/replicated/confirm/schedule.ts';
+import type { Loss, Schedule } from '../../../src/replicated/confirm/schedule.ts';
 import { exitCodeOf, summaryLines, verdictOf } from '../../../src/replicated/confirm/verdict.ts';
 import type { SystemDefinition } from '../../../src/system/definition/programs.ts';
 
@@ -134,4 +135,32 @@ it('recorded requests are fitted to the real answers', () => {
   expect(requests.fitted(poll)).toBeUndefined();
   answer({ ...poll, op: 'watch', from: 2 }, null);
   expect(requests.fitted(poll)).toEqual({ ...poll, from: 2 });
+});
+
+it.for([
+  ['k3', {}, 'k4', false],
+  ['k8', {}, 'k1', true],
+  ['k8', { dump: true }, 'k9', false],
+] as const)(
+  'after a put of %s with %o, a further write has a key that the simulation may use too',
+  ([key, options, spare, overwrites]) => {
+    const input = { op: 'put', key, value: 'v105' } as const;
+    const step = { atUs: 0, do: 'send', id: 0, client: 'c', node: 'n1', input, isAnswered: true } as const;
+    const requests = new Requests({ kind: 'key-value', ...options }, [], [step]);
+    expect([requests.write(), requests.overwrites]).toEqual([{ op: 'put', key: spare, value: 'v106' }, overwrites]);
+  },
+);
+
+it('a node that was killed in one part loses what that part loses, also after a swap', () => {
+  const stop = (node: string, loss?: Loss) =>
+    ({ atUs: 0, do: 'stop', node, unsynced: [], ...(loss && { loss }) }) as const;
+  const [whole, withoutLog] = [
+    { keeps: 'all', files: [] },
+    { keeps: 'names', files: ['log'] },
+  ] as const;
+  const together = [stop('n1', whole), stop('n3', withoutLog)];
+  const losses = new Losses();
+  expect(losses.of('n2', stop('n3'), [stop('n3')])).toBeUndefined();
+  expect(losses.of('n2', together[0]!, together)).toEqual(withoutLog);
+  expect(losses.of('n2', together[0]!, together)).toEqual(whole);
 });

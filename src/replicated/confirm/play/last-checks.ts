@@ -42,11 +42,11 @@ export class LastChecks {
 
   /** The first check that fails ends them. */
   async run(): Promise<void> {
-    const { clients, states, definition } = this.cluster;
+    const { clients, requests, states, definition } = this.cluster;
     const [ofStates, ofVoters] = [stateCheck(states, states), votersCheck(states, states)];
     const checks: (Attempting | false)[] = [
-      // The one key of a register must be read before a write hides its value.
-      clients.workload.kind === 'register' && (() => this.read()),
+      // A write must not hide a value that is lost.
+      requests.overwrites && (() => this.read()),
       (nth) => this.write(nth),
       () => openOf(ofStates),
       () => this.read(),

@@ -7,6 +7,7 @@ import { isDisturbance, type Schedule, type Step, type StepOf } from '../schedul
 import { Aims } from './aims.ts';
 import type { Cluster } from './cluster.ts';
 import { Elections } from './elections.ts';
+import { Losses } from './losses.ts';
 import type { RealNode } from './node.ts';
 import { nowMs } from './notes.ts';
 import { Operations } from './operations.ts';
@@ -26,6 +27,7 @@ export class Player {
   private readonly elections: Elections;
   private readonly operations: Operations;
   private readonly aims: Aims;
+  private readonly losses = new Losses();
   private readonly isControl: boolean;
   private readonly firstLeader: string | undefined;
   /** The requests whose answers say that a leader was at work. */
@@ -194,14 +196,17 @@ export class Player {
     }
     // A host without power must not close its connections.
     await roles.cut();
-    await Promise.all([...new Map(stops.map((step) => [step.node, step])).values()].map((step) => this.stop(step)));
+    await Promise.all(
+      [...new Map(stops.map((step) => [step.node, step])).values()].map((step) => this.stop(step, stops)),
+    );
     for (const step of group) if (step.do === 'power-on') await this.performOn(roles.nodeOf(step.node), step);
     aims.position += group.length - 1;
     aims.arm();
   }
 
-  private async stop({ node: part, loss }: StepOf<'stop'>): Promise<void> {
-    const node = this.roles.nodeOf(part);
+  private async stop(step: StepOf<'stop'>, together: readonly StepOf<'stop'>[]): Promise<void> {
+    const node = this.roles.nodeOf(step.node);
+    const loss = this.losses.of(node.name, step, together);
     const { host } = node;
     this.cluster.notes.log(
       node.name,

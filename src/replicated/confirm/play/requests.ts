@@ -14,12 +14,19 @@ import {
 import type { WorkloadKind } from '../../../engine/histories/workloads/check.ts';
 import { stream } from '../../../sim/random.ts';
 import { scriptOf } from '../../scripts.ts';
+import { keysMaxOf } from '../../workloads/key-value.ts';
 import { positionAfter, type Steps } from '../../workloads/script.ts';
 import type { Step } from '../schedule.ts';
 
 const VALUE = /"v(\d+)"/g;
-/** A key that no workload has, so that a further write hides no lost one. */
-const SPARE_KEY = 'k999';
+const KEY = /"k(\d+)"/g;
+
+/** A key that the steps do not use, so that a further write hides no lost one. The workload may have none left. */
+function spareKeyOf(workload: WorkloadKind, steps: string): string | undefined {
+  const highest = [...steps.matchAll(KEY)].reduce((most, [, number]) => Math.max(most, Number(number)), 0);
+  const isLimited = workload.kind === 'key-value' || workload.kind === 'register';
+  return isLimited && (highest >= keysMaxOf(workload) || workload.kind === 'register') ? undefined : `k${highest + 1}`;
+}
 
 export class Requests {
   private readonly workload: WorkloadKind;
@@ -32,13 +39,20 @@ export class Requests {
   private readonly positions = new Map<string, number>();
   /** By partition: the highest offset that a read has returned. */
   private readonly consumed = new Map<number | undefined, number>();
+  private readonly spareKey: string | undefined;
   private lastValue = 100;
 
   constructor(workload: WorkloadKind, history: readonly Attempt[], steps: readonly Step[]) {
     this.workload = workload;
     this.history = history;
-    for (const [, number] of JSON.stringify(steps).matchAll(VALUE))
-      this.lastValue = Math.max(this.lastValue, Number(number));
+    const text = JSON.stringify(steps);
+    this.spareKey = spareKeyOf(workload, text);
+    for (const [, number] of text.matchAll(VALUE)) this.lastValue = Math.max(this.lastValue, Number(number));
+  }
+
+  /** Whether a further write replaces a recorded one. */
+  get overwrites(): boolean {
+    return this.spareKey === undefined;
   }
 
   originalOf(value: string): string {
@@ -92,9 +106,9 @@ export class Requests {
     return ['put', 'cas', 'delete', 'append', 'add', 'transact', 'trim', 'commit', 'fill'].includes(op);
   }
 
-  /** A write that changes nothing of what the recorded ones have stored, except in a register. It may stand for a recorded value. */
+  /** A write that changes nothing of what the recorded ones have stored, unless it `overwrites`. It may stand for a recorded value. */
   write(original?: string): WorkloadInput {
-    const { workload } = this;
+    const { workload, spareKey: key = 'k1' } = this;
     const value = this.newValue(original);
     switch (workload.kind) {
       case 'log':
@@ -102,11 +116,11 @@ export class Requests {
       case 'set':
         return { op: 'add', value };
       case 'transactions':
-        return { op: 'transact', steps: [{ op: 'append', key: SPARE_KEY, value }] };
+        return { op: 'transact', steps: [{ op: 'append', key, value }] };
       case 'lock':
         return { op: 'release', owner: `o${value.slice(1)}` };
       default:
-        return { op: 'put', key: workload.kind === 'register' ? 'k1' : SPARE_KEY, value };
+        return { op: 'put', key, value };
     }
   }
 
