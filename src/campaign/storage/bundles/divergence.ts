@@ -37,7 +37,8 @@ export function differences(first: Fingerprint, second: Fingerprint): string[] {
     ['hash', first.hash, second.hash],
     ['verdict', first.verdict, second.verdict],
     ['property', first.property, second.property],
-    ['events', first.events, second.events],
+    // The trace numbers other events than these, and the same screen names one of those.
+    ['scheduler steps', first.events, second.events],
   ];
   return rows.flatMap(([name, left, right]) => (left === right ? [] : [`${name} ${left || '-'} and ${right || '-'}`]));
 }
