@@ -7,8 +7,8 @@ import { messageOf } from '../../plan/messages.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Excuses } from './excuses.ts';
-import { type Crash, PutOffCrashes, type Reported } from './put-off-crashes.ts';
 import type { Exposure } from './exposure.ts';
+import { type Crash, PutOffCrashes, type Reported } from './put-off-crashes.ts';
 
 /** A finding may have only the beginning of a long line. */
 const COMPARED_LENGTH = 100;
