@@ -6,6 +6,7 @@ import { settle } from '../../src/campaign/settle/settle.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { defineSystem } from '../../src/library/node.ts';
+import { countsAsTried } from '../../src/plan/tried.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -58,14 +59,17 @@ async function openFailures(server: string, client: string) {
   const plan = system.draw(1);
   const waivers = [{ ...failuresOf(system, (await run(plan)).result)[0].key, reason: 'known' }];
   const settled = await settle(plan, { waivers, sparedName: 'spared', run, confirm: async () => null });
-  return settled.map(({ isAccepted, result }) => (isAccepted ? 'accepted' : result.findings[0]?.site));
+  return settled.map(({ isAccepted, result }) => {
+    if (!isAccepted) return result.findings[0]?.site;
+    return countsAsTried({ ...result, isAccepted }) ? 'accepted' : 'cut short';
+  });
 }
 
 it.each([CRASH, BROKEN])('a service with `%s` hides no later failure, and causes none', async (known) => {
-  expect(await openFailures(serverWith(known, true), clientWith(''))).toEqual(['accepted', 'the count went back']);
-  expect(await openFailures(serverWith(known, false), clientWith(''))).toEqual(['accepted', 'accepted']);
+  expect(await openFailures(serverWith(known, true), clientWith(''))).toEqual(['cut short', 'the count went back']);
+  expect(await openFailures(serverWith(known, false), clientWith(''))).toEqual(['cut short', 'accepted']);
 });
 
 it('the work that a crashed client has left undone is no further failure', async () => {
-  expect(await openFailures(serverWith('', false), clientWith(CRASH))).toEqual(['accepted']);
+  expect(await openFailures(serverWith('', false), clientWith(CRASH))).toEqual(['cut short']);
 });

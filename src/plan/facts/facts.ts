@@ -100,7 +100,7 @@ export interface Flags {
   hasFailedInWatch: true;
   /** A check that only a plan with `endsEarly` makes has ended the run. */
   hasEndedEarly: true;
-  /** `atEnd` has found a failure, and has gone on to its end. */
+  /** `atEnd` has gone on to its end in a run that has a failure. */
   hasFinishedAtEnd: true;
   hasPlantedBugFired: true;
   /** After `old-disks`, a read has returned a value that no disk has any more. */

@@ -6,6 +6,7 @@ import { factsIn } from '../../plan/facts/fact-log.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
+import { SPARES_CRASH, SPARES_INVARIANTS } from '../../plan/losses.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
 import { declarePrinted, maskedOutput } from '../../plan/secrets/quotes.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
@@ -241,10 +242,12 @@ export class Evidence {
     );
   }
 
-  /** An `atEnd` that calls `fail` goes on with its other checks, unlike one that throws. */
+  /** An `atEnd` that calls `fail` goes on with its other checks, unlike one that throws. So does a run behind an accepted failure. */
   private noteFinished(): void {
-    const { findings, world } = this.engine;
-    if (findings.some(({ property }) => property === 'INV-AT-END')) factsIn(world).flags.add('hasFinishedAtEnd');
+    const { findings, world, plan } = this.engine;
+    const goesOn = plan.settings?.[SPARES_CRASH] || plan.settings?.[SPARES_INVARIANTS];
+    if (goesOn || findings.some(({ property }) => property === 'INV-AT-END'))
+      factsIn(world).flags.add('hasFinishedAtEnd');
   }
 }
 

@@ -69,11 +69,11 @@ it(
     const bundle = /replay: npx firedrill replay (\S+)/.exec(firedrillIn(cwd, ...FUZZ).out)[1];
     expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'known').code).toBe(0);
     edit(`// moved\n\n${handler(`  throw new Error("pid " + Date.now())`)}`);
-    // Every run has this crash, so the search shows nothing else.
+    // Every seed has this crash, so only the runs behind it reach the last checks.
     for (const command of [EXPLORE, FUZZ])
       expect(firedrillIn(cwd, ...command)).toMatchObject({
-        code: 2,
-        out: expect.stringContaining('no run reached its last checks, because an accepted failure'),
+        code: 0,
+        out: expect.stringMatching(/Accepted: INV-NO-EXCEPTION @ crash at server\.js.*may hide others/s),
       });
     edit(handler(`throw new Error('pid ' + process.pid);`));
     expect(firedrillIn(cwd, ...EXPLORE).code).toBe(1);
