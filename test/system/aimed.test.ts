@@ -20,7 +20,9 @@ function search(faults: Fault[], seeds: number) {
 }
 
 it('finds a hang that needs a loss of power in the middle of a handshake', async () => {
-  await expect(search(['net.degrade', 'host.power-loss'], 300)).rejects.toThrow(/client-does-not-end[\s\S]*net\.hold/);
+  await expect(search(['net.degrade', 'host.power-loss'], 300)).rejects.toThrow(
+    /client-does-not-end.*from s to c is lost.*fault host\.power-loss/s,
+  );
 });
 
 it('adds no fault of a kind that the definition leaves out', async () => {
