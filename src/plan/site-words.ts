@@ -31,6 +31,13 @@ export const withInnermost = (words: string, count: number): string => words.spl
 /** A function without its package and type. */
 export const bareName = (name: string): string => name.split(/\.(?=[\w(])|::/).at(-1)!;
 
+/** A method with its class, as Java writes it. Such methods often share a name like `close`. */
+const METHOD = /(?<=^|\.)[A-Z][\w$]*\.[\w$]+$/;
+
+/** Callers for a sentence, without their packages. Nothing is matched by this form. */
+export const callersText = (names: readonly string[]): string =>
+  names.map((name) => METHOD.exec(name)?.[0] ?? bareName(name)).join(CALLER);
+
 /** The end of a step that names its function. */
 export const inFunction = (name: string): string => `, in ${bareName(name)}`;
 

@@ -200,3 +200,15 @@ it('a recipe with strace says how to spell a path, and ends strace after a kill'
   expect(noteOf('write')).not.toContain('Spell');
   expect(recipeOf({ kind: 'clock.skew', params: { ms: -500 } }).commands.join()).toMatch(/now -0.5 .*now \+0.5 /);
 });
+
+it.each([
+  [
+    ['org.raft.State.lambda$close', 'org.raft.Log$Worker.close', 'Server.main'],
+    'State.lambda$close < Log$Worker.close < Server.main',
+  ],
+  [['example.com/raft.(*Log).close', 'raft::Log::open', 'main.main'], 'close < open < main'],
+])('a crash in %j has the classes of Java, and no packages', (stack, callers) => {
+  const args = { on: 'n1', error: 'the log is closed', crashStack: stack.join('\n') };
+  const text = explained('INV-NO-EXCEPTION', 'crash', args, [[100, N1, { type: 'exit' }]]);
+  expect(text).toContain(`It failed in ${callers}.`);
+});

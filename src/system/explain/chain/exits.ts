@@ -5,7 +5,7 @@ import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import type { Placed } from '../../../engine/recorded-events.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { levelOf } from '../../../plan/line-kinds.ts';
-import { bareName } from '../../../plan/site-words.ts';
+import { callersText } from '../../../plan/site-words.ts';
 import { durationText } from '../../../report/duration.ts';
 import { countText, cut } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
@@ -112,18 +112,16 @@ function removalFacts(scene: Scene, { host, startedUs, toUs }: Exit): string[] {
   const marked = markedCalls(scene, [host], RANK.detail).map(({ place }) => place);
   const removal = scene.on(host, startedUs, toUs, 'remove').findLast(({ place }) => marked.includes(place));
   if (removal === undefined) return [];
-  const callers = (callLink(scene, removal, RANK.detail).stack ?? [])
-    .slice(0, REMOVERS_SHOWN)
-    .map(({ name }) => bareName(name));
+  const callers = (callLink(scene, removal, RANK.detail).stack ?? []).slice(0, REMOVERS_SHOWN).map(({ name }) => name);
   const when = `${durationText(removal.atUs - startedUs)} after its restart`;
   return [
-    `It had removed ${fileName(removal.event.path)} ${when}${callers.length > 0 ? `, in ${callers.join(' < ')}` : ''}.`,
+    `It had removed ${fileName(removal.event.path)} ${when}${callers.length > 0 ? `, in ${callersText(callers)}` : ''}.`,
   ];
 }
 
 function callerFacts(what: string, stack: readonly string[] = [], isWhole = false): string[] {
   const callers = stack.filter((name) => isWhole || !REPORTS.test(name));
-  return callers.length > 0 ? [`${what} in ${callers.slice(0, CALLERS_SHOWN).map(bareName).join(' < ')}.`] : [];
+  return callers.length > 0 ? [`${what} in ${callersText(callers.slice(0, CALLERS_SHOWN))}.`] : [];
 }
 
 function exitOf(scene: Scene, first: Placed<unknown> | undefined): Exit | undefined {

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { type EventOf, isOfType, type Placed } from '../../../engine/recorded-events.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
-import { bareName } from '../../../plan/site-words.ts';
+import { callersText } from '../../../plan/site-words.ts';
 import { undoneText } from '../../../sim/disk/undone.ts';
 import { lossesOf } from '../losses.ts';
 import { programLines } from '../story.ts';
@@ -43,10 +43,10 @@ function afterError(scene: Scene, error: Placed<EventOf<'failure'>>, toUs: numbe
   if (isOfType(next?.event, 'remove', 'truncate')) return [];
   if (hasExited) return [callLink(scene, error, RANK.detail)];
   const failed = callLink(scene, error, RANK.evidence);
-  const callers = (failed.stack ?? []).slice(0, CALLERS_SHOWN).map(({ name }) => bareName(name));
+  const callers = (failed.stack ?? []).slice(0, CALLERS_SHOWN).map(({ name }) => name);
   const facts = [
     `The ${call} of ${fileName(path)} on ${scene.names(host)} had failed with ${errno}${next ? ', and it went on with that file' : ''}.`,
-    ...(callers.length > 1 ? [`That error was returned to ${callers.join(' < ')}.`] : []),
+    ...(callers.length > 1 ? [`That error was returned to ${callersText(callers)}.`] : []),
   ];
   return [
     { ...failed, blame: { path, facts, isError: true, mark: next ? undefined : 'disk error' }, beforeStop: true },
