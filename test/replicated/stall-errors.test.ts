@@ -20,8 +20,8 @@ async function failureWith(ofBehind: string[], ofHealthy: string[]) {
 }
 
 it.each([
-  [[], [PEER], 'without a printed error'],
-  [[PEER], [PEER], 'without a printed error'],
+  [[], [PEER], 'without an identifying error'],
+  [[PEER], [PEER], 'without an identifying error'],
   [[DISK, PEER, PEER], [PEER], `printing ${DISK}`],
 ])('a node that stays behind after %j, beside one that printed %j, fails %s', async (own, other, circumstance) => {
   const failure = await failureWith(own, other);
@@ -31,4 +31,14 @@ it.each([
   // Earlier versions stored this circumstance.
   expect(waives({ ...failure.key, circumstance: `printing ${PEER}` }, failure)).toBe(true);
   expect(waives({ ...failure.key, circumstance: 'printing ERROR other' }, failure)).toBe(false);
+});
+
+it('a stall that was accepted "without a printed error" is still covered, unless an error identifies it', async () => {
+  const [shared, identified] = [await failureWith([PEER], [PEER]), await failureWith([DISK], [])];
+  const { scenario, signature } = shared.key;
+  for (const stored of [
+    { scenario, signature, circumstance: 'without a printed error' },
+    { scenario, signature: `${signature}: without a printed error` },
+  ])
+    expect([waives(stored, shared), waives(stored, identified)]).toEqual([true, false]);
 });

@@ -4,6 +4,7 @@
  */
 
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import { storedWordings } from '../../plan/circumstance.ts';
 import { allNamesOf } from '../../plan/former-finding.ts';
 import type { CampaignStore } from '../storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../storage/database/rows.ts';
@@ -134,7 +135,8 @@ export class Triage {
   private namesOf(signature: string): string[] {
     const [run] = this.hasKeys && this.earlier.size + this.entries.size > 0 ? this.ownRuns(signature) : [];
     const failure = run && this.openFailuresOf(run).find(({ finding }) => narrowSignatureAt(finding) === signature);
-    return failure === undefined ? [signature] : allNamesOf(failure.finding).map(narrowSignatureAt).reverse();
+    const names = failure === undefined ? [signature] : allNamesOf(failure.finding).map(narrowSignatureAt).reverse();
+    return names.flatMap(storedWordings);
   }
 
   private openFailuresOf({ campaign, index }: { campaign: number; index: number }): readonly KeyedFailure[] {

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import { writePrinted } from '../../plan/circumstance.ts';
+import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
 import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { formerFinding } from '../../plan/former-finding.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
@@ -274,7 +274,7 @@ function circumstanceOf({ property, site, args }: Finding): string {
   // The reason why a service cannot start often has no level, as with `perror` or the cause of a Java exception.
   const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
   if (isReason || levelOf(printed) === 'error') return writePrinted(kindOfLine(printed));
-  return /no-(progress|final-read)$|^nodes converge$/.test(site) ? 'without a printed error' : '';
+  return /no-(progress|final-read)$|^nodes converge$/.test(site) ? UNIDENTIFIED : '';
 }
 
 function formerNamesOf(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): FormerNames<KeyedFailure> {

@@ -102,3 +102,16 @@ it('a database stays within its limit, and still knows each failure from its fir
   expect(triage(add([crash(0, 'no such segment')]))).toEqual({ seen: 'new' });
   expect(await report(ids[0])).toContain('of its 60 runs');
 });
+
+it('a stall that an earlier release has stored "without a printed error" is not new', () => {
+  const { add, triage } = nights();
+  const finding = { property: 'INV-RECOVERS', site: 'nodes converge', atUs: 1, args: { on: 'n1' } };
+  const stall = (circumstance: string): RunRow => ({
+    ...failedRow(0, finding.property, finding.site),
+    signature: `INV-RECOVERS @ nodes converge: ${circumstance}`,
+    planJson: JSON.stringify(samplePlan({ system: 'kv' })),
+    detail: JSON.stringify({ findings: [finding] }),
+  });
+  const campaign = add([stall('without a printed error')]);
+  expect(triage(add([stall('without an identifying error')]))).toEqual({ seen: 'earlier', campaign });
+});

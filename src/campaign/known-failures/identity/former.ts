@@ -1,5 +1,7 @@
 /** Earlier versions named some failures differently. The entries that users have stored since then must still match. */
 
+import { storedWordings } from '../../../plan/circumstance.ts';
+
 export interface FormerNames<Failure> {
   readonly signature?: string | undefined;
   readonly circumstance?: string | undefined;
@@ -29,7 +31,7 @@ export function identitiesOf<Failure extends Named<Failure>>(failure: Failure): 
   const own = {
     ...failure,
     aliases: former.signature === undefined ? [] : [former.signature],
-    circumstances: [failure.key.circumstance, former.circumstance],
+    circumstances: [failure.key.circumstance, former.circumstance].flatMap((each) => each && storedWordings(each)),
     detail: failure.key.detail ?? former.detail,
   };
   return [
