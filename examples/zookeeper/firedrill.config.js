@@ -56,7 +56,7 @@ export default defineSystem({
     // A leader keeps 500 transactions in memory for its followers.
     burstMax: 900,
   },
-  faults: [...USUAL_FAULTS, 'action.logout', 'action.demote', 'action.promote'],
+  faults: [...USUAL_FAULTS, 'thread.sleep', 'action.logout', 'action.demote', 'action.promote'],
   state: {
     port: 2181,
     body: 'srvr',
