@@ -156,6 +156,8 @@ interface ConfiguredSystem {
   needsOneProcess?(): boolean;
   /** Whether a user's definition has one of the ready workloads. */
   readonly hasWorkload?: boolean;
+  /** How long its clients work at least. */
+  readonly durationMs?: number;
   /** Of a user's system of programs. */
   readonly scope?: Scope;
 }

@@ -26,7 +26,13 @@ afterEach(() => register());
 type Failure = (site: string, nth: number, plan: RunPlan) => string | false;
 
 /** A crash at the second pass of the site `old`, and a later build that has these sites and passes each 20 times. */
-async function retested(sites: Sites, failure: Failure, more: Partial<Setting> = {}, ofHit: Partial<FaultPlan> = {}) {
+async function retested(
+  sites: Sites,
+  failure: Failure,
+  more: Partial<Setting> = {},
+  ofHit: Partial<FaultPlan> = {},
+  ofRecovery: Sites = {},
+) {
   const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
   register(system);
   const { result: sample } = await runOn(system, { ...system.draw(1), faults: [] }, { recording: false });
@@ -43,15 +49,16 @@ async function retested(sites: Sites, failure: Failure, more: Partial<Setting> =
   const sought = { property: CRASH };
   const rate = { runs: 7, failing: [1, 2, 3, 4, 5, 6, 7] };
   const measured = { ...rate, sought, plan, sites: FORMER, trigger: [`${hit.kind} at old`] };
-  const facts = {
-    sites: Object.entries(sites).map(([id, words]) => ({ id, words, count: 20 })),
-    passedPoints: Object.keys(sites).map((id) => ({ point: pointKey(id, 'kill'), count: 20 })),
-  };
+  const factsOf = (passed: Sites) => ({
+    sites: Object.entries(passed).map(([id, words]) => ({ id, words, count: 20 })),
+    passedPoints: Object.keys(passed).map((id) => ({ point: pointKey(id, 'kill'), count: 20 })),
+  });
   const run = (each: RunPlan): RunResult => {
     const { site, nth } = each.faults.find(isAtSite)!.params;
     const isHit = `${site}` in sites;
     const property = isHit && failure(`${site}`, Number(nth), each);
     const failed = property && { verdict: 'failed', property, findings: [{ property, site: 'x', atUs: 0, args: {} }] };
+    const facts = factsOf({ ...sites, ...(isHit && ofRecovery) });
     return { ...sample, plan: each, reached: [], facts, faultsFired: isHit ? ['hit'] : [], ...failed } as RunResult;
   };
   const stored: StoredFailure = { plan, sought, measured };
@@ -91,6 +98,14 @@ describe('a retest finds a bug that an edit has kept', () => {
     expect(retestText(tested)).toMatch(
       /^the failure's faults took effect in 3 runs, .* 7 of 7 .* \d+ runs with changed faults passed too/,
     );
+  });
+
+  it('and gives up all sites that only the stored hit leads to after six runs, but no other', async () => {
+    const ofRecovery = Object.fromEntries([...'wxyz'].map((id) => [id, `write of ${id} in recover`]));
+    const sites = { ...FORMER, b: 'write of data in flush < loop' };
+    const { runs } = await retested(sites, () => false);
+    expect(await retested(sites, () => false, {}, {}, ofRecovery)).toMatchObject({ answer: 'passes', runs: runs + 6 });
+    expect((await retested(sites, crashAt('b', 20, 3), {}, {}, ofRecovery)).answer).toBe('fails');
   });
 
   it('or names the site for which its runs were too few', async () => {

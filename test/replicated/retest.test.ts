@@ -119,6 +119,47 @@ it('a measurement counts the trial of a plan that fails often enough, and runs n
   expect(measurement.failing.map((number) => variationOf(measurement.plan, number))).toEqual(made);
 });
 
+describe('a measurement ends the work when the faults have long been over', () => {
+  async function measuredWith(hasFailed: (result: RunResult) => boolean) {
+    const { execute, planWith } = await clusterWith(() => true);
+    const [failed] = await execute([{ ...planWith(restart(500_000)), settings: { calmUs: 300_000 } }]);
+    const judged = async (plans: readonly RunPlan[]) =>
+      (await execute(plans)).map((each) => (hasFailed(each) ? each : { ...each, verdict: 'passed', findings: [] }));
+    return { failed: failed!, ...(await measure(failed!, sought, { execute: judged, width: 1 })) };
+  }
+
+  it('and its retest also has a variation with all of the work', async () => {
+    const { failed, measurement: measured } = await measuredWith(() => true);
+    const { execute } = await clusterWith(() => false);
+    const made: RunResult[] = [];
+    const keeping = async (plans: readonly RunPlan[]) =>
+      made.slice(-plans.length, made.push(...(await execute(plans))));
+    const tested = await retest({ plan: failed.plan, sought, measured }, { execute: keeping, width: 1 });
+    expect(tested.answer).toBe('passes');
+    const [own, first, ...later] = made.map(({ virtualUs }) => virtualUs);
+    expect(first).toBeLessThan(own! - 1_500_000);
+    expect(later[0]).toBeGreaterThan(own! - 500_000);
+  });
+
+  it('unless the failure needs that work', async () => {
+    const { failed, measurement } = await measuredWith(({ plan }) => !plan.settings?.['leastWorkMs']);
+    expect([measurement.plan, measurement.failing.length]).toEqual([failed.plan, 7]);
+  });
+});
+
+it('the trial of a plan begins with the variations that the best one has passed, and ends when it cannot win', async () => {
+  const { execute, planWith } = await clusterWith(() => true);
+  const [failed] = await execute([planWith(restart(2_100_000))]);
+  const judged = ({ derived }: RunPlan) =>
+    /10000[0-2]/.test(derived!) ? failed! : { ...failed!, verdict: 'passed', findings: [] };
+  const said: string[] = [];
+  await measure(failed!, sought, { execute: async (plans) => plans.map(judged), width: 1, say: said.push.bind(said) });
+  expect(said.slice(0, 2)).toEqual([
+    'trying the plan as it is: 3 of 8 variations fail',
+    'trying the plan aimed at the leader: 0 of 4 variations fail',
+  ]);
+});
+
 it('the sites of the run without faults are not new, although no failing run has come to them', async () => {
   const { system, planWith, ...runner } = await clusterWith(() => true);
   const sites = [{ id: 'late', words: 'fsync of data in recover', count: 1 }];

@@ -5,6 +5,7 @@ import { episodesIn } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { MS } from '../../sim/time.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
+import { leastWorkUs } from '../../system/planner/strategy.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
@@ -37,7 +38,7 @@ export function workInEpisodes(run: ClusterRun, cluster: Working): void {
   for (const { faults, next } of episodesIn(engine.plan)) {
     const firedBefore = nemesis.fired.length;
     const beganUs = Math.max(world.nowUs, subject.bootUs ?? 0);
-    const untilUs = world.nowUs + definition.durationMs * MS;
+    const untilUs = world.nowUs + leastWorkUs(engine.plan, definition);
     if (stretches === undefined) engine.advanceUntil(hasFailed, LOOK_US, untilUs);
     else waitFor(() => false, untilUs);
     outlastFaults({ ...run, waitFor }, { faults, beganUs, writesBefore }, () => clients.writes.at(-1)?.callUs ?? 0);

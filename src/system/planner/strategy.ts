@@ -2,6 +2,7 @@ import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import { SPARES_INVARIANTS } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { MS, type Us } from '../../sim/time.ts';
 import type { Resolved } from '../definition/defaults.ts';
 import type { Traffic } from './aimed.ts';
 import type { Baseline, Generated } from './draw.ts';
@@ -66,12 +67,21 @@ export const RETRY = 'retryMs';
 /** With this setting, clients read what a failed operation has left in doubt before they write again. Retests use it. */
 export const READS_BACK = 'readsBack';
 
+/** With this setting and `calmUs`, the workload may end after so many milliseconds, before `durationMs`. Retests use it. */
+export const LEAST_WORK = 'leastWorkMs';
+
 export const PLANNER_SETTINGS = {
   [SPARES_INVARIANTS]: '',
   [RETRY]: 0,
   [READS_BACK]: 0,
+  [LEAST_WORK]: 0,
   [WATCH_SKIPS]: 0,
   [KEEPS_LEASE]: 0,
   [CALM]: 0,
   [ACTION_TIMEOUT]: 20_000,
 };
+
+/** How long the clients work, even if all faults are over. */
+export function leastWorkUs({ settings }: RunPlan, { durationMs }: Resolved): Us {
+  return Math.min(durationMs, Number(settings?.[LEAST_WORK]) || Infinity) * MS;
+}

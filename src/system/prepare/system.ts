@@ -89,6 +89,7 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
     draw: blank,
     faults: replication?.faults(definition) ?? [],
     hasWorkload: definition.workload !== undefined,
+    durationMs: resolved(definition).durationMs,
     settings: { ...usualSettings(definition), ...PLANNER_SETTINGS },
     zones: [DATA_ZONE],
     history: () => historyOf(definition.workload),

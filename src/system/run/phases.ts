@@ -43,6 +43,7 @@ import type { CrashPoints } from '../faults/crash-points/crash-points.ts';
 import { hasOwnClients } from '../planner/crash-plans.ts';
 import { endOf } from '../planner/draw.ts';
 import { CLIENTS_START, episodesOf, HEAD_START_US, inEpisode } from '../planner/episodes.ts';
+import { leastWorkUs } from '../planner/strategy.ts';
 import type { Evidence } from './evidence.ts';
 import type { ClusterPhases } from './replication.ts';
 
@@ -197,9 +198,9 @@ export class Phases {
     const { nemesis } = engine;
     const { strikes, workload, given } = definition;
     // The episodes of a workload keep to its default duration themselves.
-    const durationMs = workload && given.durationMs === undefined ? 0 : definition.durationMs;
+    const workUs = workload && given.durationMs === undefined ? 0 : leastWorkUs(engine.plan, definition);
     cluster?.work();
-    engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map((each) => nemesis.originUs + endOf(each))));
+    engine.advance(Math.max(beganUs + workUs, ...strikes.map((each) => nemesis.originUs + endOf(each))));
     // Each fault gets its whole duration. Otherwise a shrunk trace could show its end while it still holds requests back.
     const { faults, faultPhaseUs } = engine.plan;
     const ends = faults.map(

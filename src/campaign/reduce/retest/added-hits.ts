@@ -97,6 +97,7 @@ export class AddedHits implements CandidateSource {
       place,
       pass: `${place} ${crash.fault} ${pass}`,
       words: this.sites[site]!,
+      site,
       rank,
       isNeeded: rank < CALLS_USUAL,
       labels: [[LABEL]],

@@ -9,6 +9,8 @@ export interface Candidate {
   readonly place: string;
   readonly pass: string;
   readonly words: string;
+  /** The site at which its crash point waits. */
+  readonly site?: string;
   /** Its position among the candidates at its place, the nearest first. */
   readonly rank: number;
   /** Without this run the answer is no pass, even if the user has limited the runs. */

@@ -10,6 +10,7 @@ import { shownBy } from '../../../plan/same-failure.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { cut } from '../shrink/cut.ts';
 import { placesOf } from './code-places.ts';
+import { withoutIdleWork } from './idle-work.ts';
 import { sitesIn } from './moved-sites.ts';
 import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
@@ -116,23 +117,29 @@ async function improve(given: RunPlan, whole: RunPlan | undefined, sampling: Sam
   if (whole === undefined && rewrites.every(({ apply }) => apply(given, sought) === undefined))
     return emptySample(given);
   const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
-  const trial = async (plan: RunPlan, words: string): Promise<Sample> => {
-    const tried = await extended(emptySample(plan), numbers, sampling, (failed, runs) => isClear(plan, failed, runs));
+  let best = emptySample(given);
+  /** It also ends as soon as the plan cannot reach the rate that `wins` demands. The best plan's passes show that soonest. */
+  const trial = async (plan: RunPlan, words: string, wins = (_rate: number) => true): Promise<Sample> => {
+    const ordered = [...numbers.filter((number) => !best.failing.includes(number)), ...best.failing];
+    const isOver = (failed: number, runs: number): boolean =>
+      isClear(plan, failed, runs) || !wins((failed + numbers.length - runs) / numbers.length);
+    const tried = await extended(emptySample(plan), ordered, sampling, isOver);
     const { failing, results } = tried;
     if (results.size > 0)
       runner.say?.(`trying the plan ${words}: ${failing.length} of ${countText(results.size, 'variation')} fail`);
     return tried;
   };
-  let best = await trial(given, whole === undefined ? 'as it is' : 'cut to the part that the failure needs');
+  best = await trial(given, whole === undefined ? 'as it is' : 'cut to the part that the failure needs');
   if (isGoodEnough(best.plan, rateOf(best))) return best;
   // The cut may have failed by luck. The whole plan costs about twice as much, so it must fail more than twice as often.
-  const uncut = whole && (await trial(whole, 'as it is'));
-  if (uncut !== undefined && rateOf(uncut) > 2 * rateOf(best)) best = uncut;
+  const isTwice = (rate: number): boolean => rate > 2 * rateOf(best);
+  const uncut = whole && (await trial(whole, 'as it is', isTwice));
+  if (uncut !== undefined && isTwice(rateOf(uncut))) best = uncut;
   for (const { apply, words, onlyAdds } of rewrites) {
     if (isGoodEnough(best.plan, rateOf(best)) || Date.now() >= endsAtMs) break;
     const plan = apply(best.plan, sought);
     if (plan === undefined) continue;
-    const tried = await trial(plan, words);
+    const tried = await trial(plan, words, (rate) => (onlyAdds ? rate >= rateOf(best) : rate > rateOf(best)));
     const isMostlyValid = 2 * (tried.failing.length + passedIn(tried)) > tried.results.size;
     if (rateOf(tried) > rateOf(best) || (onlyAdds && rateOf(tried) === rateOf(best) && isMostlyValid)) best = tried;
   }
@@ -161,15 +168,17 @@ function codeOf(plan: RunPlan, failed: readonly RunResult[], all: readonly RunRe
   return outline.kept(fired.flatMap(placesOf));
 }
 
-/** The run of the round or episode that the failure needs, or else `failed`. */
-function shortRun(failed: RunResult, named: readonly string[], { sought, runner, endsAtMs }: Sampling) {
+/** The run of the round or episode that the failure needs, or of fewer seconds of work, or else `failed`. */
+async function shortRun(failed: RunResult, named: readonly string[], { sought, runner, endsAtMs }: Sampling) {
   const finding = soughtFinding(failed, sought)!;
   const trial = async (plan: RunPlan): Promise<RunResult | undefined> => {
     for await (const [, result] of resultsOf([plan], (each) => each, runner, endsAtMs))
       if (soughtFinding(result, sought) && shownBy(result, finding) === 'same') return result;
     return undefined;
   };
-  return cut(failed, trial, { named });
+  const short = await cut(failed, trial, { named });
+  const shorter = withoutIdleWork({ ...short, plan: withoutIdleFaults(short) });
+  return (shorter && (await trial(shorter))) ?? short;
 }
 
 /** `failed` is a run that has the failure, and `named` are the labels of the faults among its steps. */

@@ -8,6 +8,7 @@ import { AddedHits } from './added-hits.ts';
 import type { Candidate, CandidateSource, IsRare } from './candidate.ts';
 import { CodeCandidates } from './code-candidates.ts';
 import type { Measurement } from './measure.ts';
+import { type Sites, sitesIn } from './moved-sites.ts';
 import type { Outline } from './outline.ts';
 import { SiteCandidates } from './site-candidates.ts';
 import type { Sought } from './sought.ts';
@@ -36,6 +37,8 @@ export class Neighbours {
   private readonly sources: readonly CandidateSource[];
   private readonly attempts = new Map<string, Attempt[]>();
   private readonly atPlaces = new Map<string, Attempt[]>();
+  /** For the labels of a crash point, the sites of each run in which it has waited in vain. */
+  private readonly unhit = new Map<string, Sites[]>();
 
   /** `runsEach` runs at the right place rule the bug out. */
   constructor(
@@ -66,6 +69,8 @@ export class Neighbours {
     const attempt = wasHit(neighbour, result) || verdict === 'failed' ? ofHit : 'missed';
     this.attempts.set(id, [...(this.attempts.get(id) ?? []), attempt]);
     this.atPlaces.set(place, [...(this.atPlaces.get(place) ?? []), attempt]);
+    const key = neighbour.labels.join();
+    if (attempt === 'missed') this.unhit.set(key, [...(this.unhit.get(key) ?? []), sitesIn([result])]);
   }
 
   /** For each stored site that is gone, the most similar one. */
@@ -116,15 +121,26 @@ export class Neighbours {
     return attempts.length >= MISSES_MAX && !attempts.includes('failed') ? false : undefined;
   }
 
+  /**
+   * A crash point that never hits leaves the run as it is, wherever it waits. So such a run has also missed every site that
+   * it has not passed, such as those of the recovery from the stored hit.
+   */
+  private isNeverPassed({ site, labels, place }: Candidate): boolean {
+    const runs = this.unhit.get(labels.join()) ?? [];
+    const isOnlyMissed = (this.atPlaces.get(place) ?? []).every((attempt) => attempt === 'missed');
+    return site !== undefined && isOnlyMissed && runs.length >= MISSES_MAX && runs.every((sites) => !(site in sites));
+  }
+
   private get all(): Candidate[] {
     return this.sources.flatMap(({ candidates }) => candidates).sort((one, other) => one.rank - other.rank);
   }
 
   private get open(): Candidate[] {
-    return this.all.filter(({ id, place }) => {
+    return this.all.filter((candidate) => {
+      const { id, place } = candidate;
       const attempts = this.attempts.get(id) ?? [];
       const isDone = attempts.includes('passed') || attempts.length >= ATTEMPTS_MAX || countOf(attempts, 'missed') > 1;
-      return !isDone && this.isReached(place) !== false;
+      return !isDone && this.isReached(place) !== false && !this.isNeverPassed(candidate);
     });
   }
 }

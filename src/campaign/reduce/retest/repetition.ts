@@ -52,9 +52,12 @@ function extended(plan: RunPlan, faults: readonly FaultPlan[], calmUsMin = 0): R
 }
 
 /** A site such as that of a snapshot comes later in some runs, when their workload would be over. */
-export function withLongerWorkload(plan: RunPlan): RunPlan | undefined {
+export function withLongerWorkload(given: RunPlan): RunPlan | undefined {
+  const { leastWorkMs, ...settings } = given.settings ?? {};
+  const plan = { ...given, settings };
   const hits = plan.faults.filter(isAtSite);
-  return hits.length === 0 ? undefined : extended(plan, [], Math.min(...hits.map(timeOfHit)) + WAIT_FOR_SITE_US);
+  if (hits.length > 0) return extended(plan, [], Math.min(...hits.map(timeOfHit)) + WAIT_FOR_SITE_US);
+  return leastWorkMs ? plan : undefined;
 }
 
 export const powerLossOfAll = (label: string, trigger: Trigger): FaultPlan => ({

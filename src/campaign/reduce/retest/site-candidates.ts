@@ -136,6 +136,7 @@ export class SiteCandidates implements CandidateSource {
         place: `${stored} ${site}`,
         pass: name,
         words: this.sites[site]!,
+        site,
         rank,
         isNeeded: rank < CALLS_USUAL,
         labels,
