@@ -25,6 +25,8 @@ export interface Loss {
   readonly keeps: 'all' | 'names' | 'nothing';
   /** The kinds of files that lose something. */
   readonly files: readonly string[];
+  /** The latest call whose change is lost. */
+  readonly lastCall?: string;
 }
 
 export type Link = readonly [from: string, to: string];

@@ -42,6 +42,7 @@ it('confirms a lost write, tells the text report, and leaves a folder that needs
   expect((await inProcess(project, ...words)).err).toContain('--out repeat is not empty');
   const files = globSync(join(project, 'repeat/**')).filter((path) => statSync(path).isFile());
   const published = files.map((path) => readFileSync(path, 'utf8')).join('');
+  expect(published).toContain('"lastCall":"write of values"');
   for (const secret of [PASSWORD, 'unlisted-argument', project]) expect(published).not.toContain(secret);
 
   // Ctrl-C ends the runs, and gives no verdict.

@@ -169,6 +169,29 @@ it.for([
   expect(out).toContain(`a node was held before the ${call}`);
 });
 
+it('a power loss waits until a node that starts slowly has made the change that it takes', async () => {
+  const files = {
+    'firedrill.config.mjs': configWith(''),
+    'own.mjs': `import './server.mjs';
+      import { readFileSync, writeFileSync } from 'node:fs';
+      if (readFileSync('values').length > 0)
+        setTimeout(() => {
+          console.log('has come to the copy');
+          writeFileSync('copy', 'x');
+        }, 300);`,
+  };
+  const loss = { keeps: 'nothing', files: ['copy'], lastCall: 'write of copy' } as const;
+  const ofBoot = { ...loss, lastCall: 'open of values' };
+  const steps = [...add(1, 0), ...powerLoss(20_000, { loss: ofBoot }), ...powerLoss(40_000, { loss })];
+  const project = await projectWith({ hosts: OWN_HOSTS, steps }, files);
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toContain('a power loss waited for the write of copy');
+  expect(out).not.toContain('open of values');
+  expect(logOf(project)).toMatch(/has come to the copy.*loses power, and of its unsynced changes keeps nothing/s);
+});
+
 it('a sync waits while the disk stalls', async () => {
   const steps: Step[] = [
     { atUs: 0, do: 'stall', node: 'n1' },

@@ -15,6 +15,8 @@ import type { Roles } from './roles.ts';
 const SOON_MS = 300;
 const WRITE_MS = 500;
 const WRITE_PAUSE_MS = 40;
+/** A node that has made no call for so long has finished its update. One that is never idle is stopped after the second time. */
+const [IDLE_MS, UPDATE_MS] = [80, 1_000];
 const UNSYNCED_MAX = 200;
 
 type AimedStep = StepOf<'stop' | 'fail'>;
@@ -30,10 +32,20 @@ interface Armed {
 /** What a node has done in its present life. */
 interface Life {
   previous: string;
+  previousMs: number;
+  readonly calls: Set<string>;
   mayOnlyWrite: boolean;
   /** By file: the recorded values that have been written since its last sync. */
   readonly unsynced: Map<string, string[]>;
 }
+
+const newLife = (): Life => ({
+  previous: '',
+  previousMs: 0,
+  calls: new Set(),
+  mayOnlyWrite: false,
+  unsynced: new Map(),
+});
 
 export class Aims {
   /** The index of the step that is being played. */
@@ -49,12 +61,15 @@ export class Aims {
   private readonly underWay = new Set<AimedStep>();
   private readonly fullDisks: StepOf<'fail'>[] = [];
   private readonly lives = new Map<RealNode, Life>();
+  /** The calls of a boot that has been awaited are not in `lives`. */
+  private readonly bootedMs: number;
 
   constructor(cluster: Cluster, roles: Roles, steps: readonly Step[]) {
     const names = cluster.nodes.map(({ name }) => name);
     this.cluster = cluster;
     this.roles = roles;
     this.steps = steps;
+    this.bootedMs = cluster.hasBooted ? nowMs() : 0;
     this.stops = steps.flatMap((step, at) => (step.do === 'stop' ? [[at, step] as const] : []));
     this.hostNames = new Set(names.length > 1 ? names : []);
     this.waiting = steps.filter((step): step is AimedStep => aimOf(step) !== undefined);
@@ -83,8 +98,21 @@ export class Aims {
   /** Waits until a node has come to the moment of a step. */
   async reach(step: AimedStep): Promise<void> {
     const node = this.roles.nodeOf(step.node);
+    if (step.do === 'stop' && step.aim === undefined) return this.awaitLostChange(node, step.loss?.lastCall);
     await this.awaitCall(step);
     if (this.underWay.delete(step)) await this.cluster.notes.until(() => node.isHeld, this.cluster.patienceMs);
+  }
+
+  /** A real start is slower than a simulated one, and a power loss cannot take a change that the node has not made yet. */
+  private async awaitLostChange(node: RealNode, call: string | undefined): Promise<void> {
+    const { notes, patienceMs } = this.cluster;
+    const life = (): Life | undefined => this.lives.get(node);
+    const isOver = (): boolean => life()?.calls.has(call!) || !node.isRunning || node.isHeld || node.isPaused;
+    const leftMs = node.startedMs + patienceMs - nowMs();
+    if (call === undefined || isOver() || leftMs <= 0 || node.startedMs < this.bootedMs) return;
+    notes.add(`a power loss waited for the ${call}`);
+    if (!(await notes.until(isOver, leftMs))) return notes.miss(`the ${call} before a power loss`);
+    await notes.until(() => nowMs() - (life()?.previousMs ?? 0) > IDLE_MS, UPDATE_MS);
   }
 
   /** A call that is late may need a longer log, so further writes go on meanwhile. */
@@ -111,12 +139,14 @@ export class Aims {
   }
 
   private onCall(node: RealNode, call: HeldCall): void {
-    const life = this.lives.get(node) ?? { previous: '', mayOnlyWrite: false, unsynced: new Map() };
+    const life = this.lives.get(node) ?? newLife();
     const [name, previous] = [callName(call.call, this.kindOf(call.path)), life.previous];
     const values = call.values.map((value) => this.cluster.requests.originalOf(value));
     const isOn = ({ node: part }: AimedStep): boolean => this.roles.nodeOf(part) === node;
     this.lives.set(node, life);
     life.previous = name;
+    life.previousMs = nowMs();
+    life.calls.add(name);
     if (call.call === 'fsync') node.syncedMs = nowMs();
     if (node.isHeld) return;
     const atUs = this.steps[this.position]?.atUs ?? Infinity;

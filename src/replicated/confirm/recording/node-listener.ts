@@ -152,7 +152,11 @@ export class NodeListener {
     const { undone } = this;
     const files = [...new Set([...this.lostBySync, ...undone.map(({ path }) => this.notes.kindOf(path))])];
     if (files.length === 0) return { keeps: 'all', files };
-    return { keeps: undone.every(({ change }) => OF_CONTENTS.includes(change)) ? 'names' : 'nothing', files };
+    const keeps = undone.every(({ change }) => OF_CONTENTS.includes(change)) ? 'names' : 'nothing';
+    const last = this.calls.all.findLast(
+      ({ call, path }) => call !== 'fsync' && undone.some((each) => each.path === path),
+    );
+    return { keeps, files, ...(last && { lastCall: last.name }) };
   }
 
   /** A Node program names a call by its function, such as `appendFile`, and a file as it has written it. */
