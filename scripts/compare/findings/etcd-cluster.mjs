@@ -1,14 +1,14 @@
-// Real nodes of etcd on loopback, for the scripts beside this file. Their first argument is etcd's executable.
+// Real nodes of etcd on loopback, for etcd-kills.mjs. Its first argument is etcd's executable.
 import { start, until } from './processes.mjs';
 
 const executable = process.argv[2] ?? 'etcd';
 
 export const NODES = [1, 2, 3];
-export const clientUrl = (node) => `http://127.0.0.1:2381${node}`;
-export const peerUrl = (node) => `http://127.0.0.1:2382${node}`;
+const clientUrl = (node) => `http://127.0.0.1:2381${node}`;
+const peerUrl = (node) => `http://127.0.0.1:2382${node}`;
 export const fileOf = (folder, node, name) => `${folder}/n${node}/etcd/member/${name}`;
 
-export async function call(node, path, body = {}) {
+async function call(node, path, body = {}) {
   const request = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(20_000) };
   const response = await fetch(`${clientUrl(node)}/v3/${path}`, request);
   if (!response.ok) throw new Error((await response.json()).message);
@@ -25,7 +25,7 @@ export async function count(node, prefix) {
 }
 
 /** `launcher` is the beginning of the command, such as that of strace. */
-export const startNode = (folder, node, flags = [], launcher = []) =>
+export const startNode = (folder, node, launcher = []) =>
   start([
     ...launcher,
     executable,
@@ -36,12 +36,11 @@ export const startNode = (folder, node, flags = [], launcher = []) =>
     `--listen-peer-urls=${peerUrl(node)}`,
     `--initial-advertise-peer-urls=${peerUrl(node)}`,
     `--initial-cluster=${NODES.map((each) => `n${each}=${peerUrl(each)}`)}`,
-    ...flags,
   ]);
 
 /** Starts all nodes, and makes the first one their leader. */
-export async function boot(folder, flags) {
-  const servers = NODES.map((node) => startNode(folder, node, flags));
+export async function boot(folder) {
+  const servers = NODES.map((node) => startNode(folder, node));
   for (const node of NODES) await put(node, 'early');
   await until('n1 to lead', async () => {
     const { header, leader } = await call(1, 'maintenance/status');

@@ -35,7 +35,7 @@ async function recoveredLog(folder, options) {
   await killed(follower);
 
   if (syncsLog) execFileSync('sync', [log]);
-  follower = startNode(folder, 3, [], livesOn ? [] : ['strace', '-D', ...killBefore('fdatasync', log)]);
+  follower = startNode(folder, 3, livesOn ? [] : ['strace', '-D', ...killBefore('fdatasync', log)]);
   await (livesOn ? put(3, 'next') : killed(follower));
   await follower.stop();
   if (!keepsPower) disk.losePower();
@@ -54,7 +54,7 @@ async function recoveredLog(folder, options) {
 /** Nodes are killed in their first boot, when their new log has just got its name. */
 async function firstBoot(folder, { victims = NODES, before = 'write' }) {
   for (const node of victims)
-    await killed(startNode(folder, node, [], ['strace', '-D', ...killBefore(before, fileOf(folder, node, LOG))]));
+    await killed(startNode(folder, node, ['strace', '-D', ...killBefore(before, fileOf(folder, node, LOG))]));
   const servers = NODES.map((node) => startNode(folder, node));
   await sleep(15_000);
   const answers = await Promise.all(NODES.map((node) => succeeds(putOnce(node, 'first'))));
@@ -65,7 +65,7 @@ async function firstBoot(folder, { victims = NODES, before = 'write' }) {
 
 /** A new database begins with one write of four pages. No real kill can be aimed into it, so a size limit cuts it. */
 async function shortDatabase(folder, pages) {
-  await killed(startNode(folder, 3, [], ['prlimit', `--fsize=${pages * 4_096}`]));
+  await killed(startNode(folder, 3, ['prlimit', `--fsize=${pages * 4_096}`]));
   const { size } = statSync(fileOf(folder, 3, 'snap/db'));
   const [, , server] = NODES.map((node) => startNode(folder, node));
   await until('n3 to serve or end', () => server.hasEnded || putOnce(3, 'first'));

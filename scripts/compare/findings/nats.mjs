@@ -1,45 +1,13 @@
-// Repeats failures of NATS JetStream on three real servers. The cases `purge`, `nearly-full` and `deadlock` mount disks, which needs root.
+// Repeats failures of NATS JetStream on three real servers. The cases `nearly-full` and `deadlock` mount disks, which needs root.
 //   unshare -m node scripts/compare/findings/nats.mjs EXECUTABLE [CASE...]
-import { execFileSync } from 'node:child_process';
 import { globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ask, createStream, monitor, NODES, publish, request, STREAM, startNode, storedOn } from './nats-cluster.mjs';
 import { proxyRoutes } from './nats-routes.mjs';
-import { imageDisk, runCases, smallDisk, until } from './processes.mjs';
-
-/** In 2.15.3, a purge replaces synced blocks with one that is not synced, so each replica ends up behind its own snapshot. */
-async function powerLossAfterPurge(folder, { fileSystem = 'ext4', syncs = false }) {
-  const disks = NODES.map((node) => imageDisk(`${folder}/n${node}`, fileSystem));
-  let servers = NODES.map((node) => startNode(folder, node));
-  const restart = async (signal, whileDown = () => {}) => {
-    await Promise.all(servers.map((server) => server.stop(signal)));
-    whileDown();
-    servers = NODES.map((node) => startNode(folder, node));
-  };
-  await createStream();
-  // A server takes a snapshot when it stops, and otherwise within three minutes.
-  await restart('SIGTERM');
-  await publish(10);
-  await ask('$JS.API.STREAM.PURGE.log');
-  await sleep(2_000);
-  await publish(10);
-  if (syncs) execFileSync('sync', ['--file-system', ...NODES.map((node) => `${folder}/n${node}`)]);
-  await restart('SIGKILL', () => {
-    for (const disk of disks) disk.losePower();
-  });
-  const answer = await ask('log').catch(() => null);
-  if (answer !== null) return [false, `the next message gets the sequence ${answer.seq}`];
-  const waiting = servers.filter(({ log }) => log.includes('catchup aborted, no leader')).length;
-  await restart('SIGTERM');
-  const later = await ask('log').then(
-    () => 'ends that',
-    () => 'does not help',
-  );
-  return [waiting === NODES.length, `no write succeeds, ${waiting} nodes wait for a leader, and a restart ${later}`];
-}
+import { runCases, smallDisk, until } from './processes.mjs';
 
 /** In 2.15.3, messages that arrive just after the first snapshot bypass the Raft log, and a recovery cuts them off. */
-async function killAfterScaleUp(folder, { writesMeanwhile }) {
+async function killAfterScaleUp(folder) {
   const servers = NODES.map((node) => startNode(folder, node));
   const acknowledged = [];
   const write = async () => {
@@ -54,7 +22,7 @@ async function killAfterScaleUp(folder, { writesMeanwhile }) {
   while (acknowledged.length < 10) await write();
   let hasGrown = false;
   const growth = grow().finally(() => (hasGrown = true));
-  while (writesMeanwhile && !hasGrown) await write();
+  while (!hasGrown) await write();
   await growth;
   await write();
   await sleep(10_000);
@@ -238,11 +206,7 @@ async function fullFollower(folder, { fills }) {
 
 await runCases(
   {
-    'scale-up': (folder) => killAfterScaleUp(folder, { writesMeanwhile: true }),
-    'scale-up-control': (folder) => killAfterScaleUp(folder, { writesMeanwhile: false }),
-    purge: (folder) => powerLossAfterPurge(folder, {}),
-    'purge-xfs': (folder) => powerLossAfterPurge(folder, { fileSystem: 'xfs' }),
-    'purge-control': (folder) => powerLossAfterPurge(folder, { syncs: true }),
+    'scale-up': killAfterScaleUp,
     'nearly-full': (folder) => startOnNearlyFullDisk(folder, {}),
     'nearly-full-control': (folder) => startOnNearlyFullDisk(folder, { freesFirst: true }),
     'nearly-full-with-limit': (folder) => startOnNearlyFullDisk(folder, { limit: ', max_file_store: 3MB' }),

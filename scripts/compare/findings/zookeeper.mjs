@@ -1,8 +1,8 @@
 // Repeats findings on three real nodes of ZooKeeper. It needs strace, and root to mount their disks.
 // The class path needs a logger, such as slf4j-simple. The cases with voters also need commons-cli.
 //   unshare -m node scripts/compare/findings/zookeeper.mjs CLASSPATH [CASE...]
-import { execFileSync, spawnSync } from 'node:child_process';
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageDisk, runCases, smallDisk, until } from './processes.mjs';
 import { Cluster } from './zookeeper-cluster.mjs';
@@ -13,18 +13,6 @@ const STALL = 'delay_enter=100s';
 const syncDisk = (cluster, id) => execFileSync('sync', ['--file-system', cluster.folderOf(id)]);
 const killed = (cluster, id) => until('the kill', () => cluster.nodes[id].hasEnded);
 
-/** The disk of node 3 fills up in the middle of a record, and then has room again. */
-async function afterFullDisk(cluster, isControl) {
-  const disk = smallDisk(cluster.folderOf(3));
-  await cluster.boot();
-  await cluster.add(10);
-  if (isControl) return;
-  disk.fill();
-  await until('a failed write', () => cluster.add(10).then(() => /No space left/.test(cluster.nodes[3].log)));
-  for (let round = 0; round < 5; round++) await cluster.add(10).then(() => sleep(300));
-  disk.free();
-}
-
 async function writeAndRestart(cluster, id = 3) {
   await cluster.list(id);
   await cluster.add(10, id);
@@ -33,18 +21,15 @@ async function writeAndRestart(cluster, id = 3) {
 }
 
 /** Nodes 2 and 3 acknowledge ten writes. After a restart, nodes 1 and 3 are the first quorum. */
-async function relyOnThird(cluster, meanwhile) {
+async function relyOnThird(cluster) {
   await cluster.list(3);
   await cluster.stop(1);
   await cluster.add(10);
   await cluster.stop(2, 3);
-  meanwhile?.();
   cluster.launch(1);
   await cluster.start(3);
   await cluster.start(2);
 }
-
-const restartAll = (cluster, isControl) => afterFullDisk(cluster, isControl).then(() => relyOnThird(cluster));
 
 /** The disk is full when a running follower begins a log. It deletes that empty file, and goes on writing to it. */
 async function deletedLog(cluster) {
@@ -55,41 +40,6 @@ async function deletedLog(cluster) {
   await cluster.prints(3, /No space left.*LOOKING/s);
   disk.free();
   await relyOnThird(cluster);
-}
-
-/** A follower starts on a full disk, and never syncs the log that it begins there. The control has room. */
-async function unsyncedLog(cluster, isControl) {
-  const disk = imageDisk(cluster.folderOf(3), 'ext4');
-  const filler = `${cluster.folderOf(3)}/filler`;
-  await cluster.boot();
-  await cluster.add(10, 3);
-  await cluster.stop(3);
-  await cluster.add(10);
-  // This fails after it has taken all the room.
-  if (!isControl) spawnSync('fallocate', ['--length=2G', filler]);
-  syncDisk(cluster, 3);
-  cluster.launch(3);
-  if (!isControl) await cluster.prints(3, /No space left/);
-  rmSync(filler, { force: true });
-  await relyOnThird(cluster, disk.losePower);
-}
-
-/** The leader is killed between a write and its sync, rejoins, and loses power. The control syncs its disk after the kill. */
-async function unsyncedTail(cluster, isControl) {
-  const disk = imageDisk(cluster.folderOf(2), 'ext4');
-  await cluster.boot();
-  syncDisk(cluster, 2);
-  // The first sync is that of the session. The followers acknowledge the write without the leader's disk.
-  const tracer = await cluster.tamper(2, 'fdatasync', FIRST_LOG, `${STALL}:when=2`);
-  await cluster.add(1);
-  await until('the second sync', () => tracer.log.split('fdatasync(').length > 2, 10);
-  await Promise.all([cluster.nodes[2].stop(), tracer.stop()]);
-  if (isControl) syncDisk(cluster, 2);
-  await cluster.start(2);
-  await cluster.add(10);
-  await cluster.nodes[2].stop();
-  disk.losePower();
-  await cluster.start(2);
 }
 
 /** A follower that has missed an election is killed while it catches up. The control kills it one step later. */
@@ -221,12 +171,7 @@ const withControl = (name, steps) => ({ [name]: caseOf(steps), [`${name}-control
 
 await runCases(
   {
-    'restart-one': caseOf((cluster) => afterFullDisk(cluster).then(() => writeAndRestart(cluster))),
-    'restart-all': caseOf(restartAll),
-    control: caseOf(restartAll, true),
     'deleted-log': caseOf(deletedLog),
-    ...withControl('unsynced-log', unsyncedLog),
-    ...withControl('unsynced-tail', unsyncedTail),
     ...withControl('old-epoch', oldEpoch),
     'empty-epoch': caseOf((cluster) => oldEpoch(cluster, false, 'write')),
     ...withControl('first-snapshot', firstSnapshot),
