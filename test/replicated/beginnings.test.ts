@@ -28,13 +28,21 @@ describe('replicas that differ', () => {
   const put = (value: string): Row => ['n1', { op: 'put', key: 'k1', value }];
   const dumps = (...data: object[]): Row[] =>
     data.map((each, at) => [`n${at + 1}`, { op: 'dump' }, Object.entries(each)]);
-  function courseOf(...rows: Row[]) {
+  const courseOf = (...rows: Row[]) => anomalyOf(...rows).course!;
+  function anomalyOf(...rows: Row[]) {
     const history = rows.map(([node, input, output = null], at): Attempt => {
       const times = { callSeq: 2 * at, returnSeq: 2 * at + 1, callUs: 10 * at, returnUs: 10 * at + 1 };
       return { client: 3, node, input, output, outcome: 'ok', isFinal: at >= rows.length - 2, ...times };
     });
-    return checkReplicas(history)!.course!;
+    return checkReplicas(history)!;
   }
+
+  it('show where long values differ', () => {
+    const start = 'v100, '.repeat(30);
+    expect(anomalyOf(...dumps({ list: `${start}v7` }, { list: `${start}v7, v8` })).text).toBe(
+      'list is ...v100, v100, v100, v7 on n1 and ...v100, v100, v100, v7, v8 on n2 (1 of 1 items differ)',
+    );
+  });
 
   it('are dated by the oldest write that one of them lacks', () => {
     const differing = dumps({ k1: 'v103' }, { k1: 'v101' });

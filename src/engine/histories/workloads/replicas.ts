@@ -1,7 +1,7 @@
 import { type Anomaly, type Attempt, anomaly, answersOf, type Course, isOk, only, writtenValue } from './attempt.ts';
 import { attemptText } from './words.ts';
 
-const SHOWN_MAX = 60;
+const [SHOWN_MAX, SHOWN_BEFORE] = [60, 20];
 
 const isFinalDump = (attempt: Attempt): boolean =>
   attempt.input.op === 'dump' && isOk(attempt) && attempt.isFinal === true;
@@ -23,9 +23,20 @@ export function difference(one: Attempt, other: Attempt): Anomaly | null {
   const differing = names.filter((name) => left.get(name) !== right.get(name));
   const [first] = differing;
   if (first === undefined) return null;
-  const [here, there] = [left, right].map((data) => data.get(first)?.slice(0, SHOWN_MAX) ?? 'missing');
+  const [here, there] = excerptsOf(left.get(first), right.get(first));
   const text = `${first} is ${here} on ${one.node} and ${there} on ${other.node} (${differing.length} of ${names.length} items differ)`;
   return anomaly('replicas differ', text, one, other);
+}
+
+/** Long values may begin alike, so they are shown from just before their first difference. */
+function excerptsOf(...values: [string | undefined, string | undefined]): string[] {
+  const [one = '', other = ''] = values;
+  let equal = 0;
+  while (equal < one.length && one[equal] === other[equal]) equal++;
+  const from = equal < SHOWN_MAX ? 0 : equal - SHOWN_BEFORE;
+  return values.map((value) =>
+    value === undefined ? 'missing' : (from > 0 ? '...' : '') + value.slice(from, from + SHOWN_MAX),
+  );
 }
 
 /** The dumps of two nodes that were taken with no other kind of operation between them. */
