@@ -68,5 +68,6 @@ export default defineSystem({
   fileSystem: 'ext4',
   durationMs: 5_000,
   faultMsMax: 5_000,
-  timeoutMs: 10_000,
+  // A JVM remembers for 10 seconds that a name did not resolve.
+  timeoutMs: 20_000,
 });
