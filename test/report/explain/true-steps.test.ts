@@ -212,3 +212,19 @@ it.each([
   const text = explained('INV-NO-EXCEPTION', 'crash', args, [[100, N1, { type: 'exit' }]]);
   expect(text).toContain(`It failed in ${callers}.`);
 });
+
+it('two lost writes to one file give one sentence', () => {
+  const text = explained('INV-NO-EXCEPTION', 'panic', { on: 'n1', error: 'is the wal lost?' }, [
+    writes(100, N1, 'v100'),
+    [101, N1, { type: 'stop', cause: 'crash' }],
+    [150, N1, { type: 'start' }],
+    [150, N1, { type: 'restart' }],
+    ...restarts(300, N1),
+    loses(300, N1, '/data/wal'),
+    loses(300, N1, '/data/wal'),
+    [351, N1, { type: 'lookup', path: '/data/wal' }],
+    sends(360, N1, N2),
+    [400, N1, { type: 'exit' }],
+  ]);
+  expect(text.match(/had no finished fsync/g)).toHaveLength(1);
+});

@@ -52,5 +52,5 @@ export function withEvidence(scene: Scene, chain: Chain): Chain {
     if (blame.mark === undefined) return link;
     return { ...link, rank: RANK.evidence, mark: blame.mark, details: [...details, `Marked because ${evidence}.`] };
   });
-  return { ...chain, links, facts: [...facts, ...chain.facts] };
+  return { ...chain, links, facts: [...new Set(facts), ...chain.facts] };
 }
