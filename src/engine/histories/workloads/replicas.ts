@@ -1,7 +1,8 @@
 import { type Anomaly, type Attempt, anomaly, answersOf, type Course, isOk, only, writtenValue } from './attempt.ts';
 import { attemptText } from './words.ts';
 
-const [SHOWN_MAX, SHOWN_BEFORE] = [60, 20];
+const SHOWN_MAX = 60;
+const SHOWN_BEFORE = 20;
 
 const isFinalDump = (attempt: Attempt): boolean =>
   attempt.input.op === 'dump' && isOk(attempt) && attempt.isFinal === true;
