@@ -192,6 +192,43 @@ it('a power loss waits until a node that starts slowly has made the change that 
   expect(logOf(project)).toMatch(/has come to the copy.*loses power, and of its unsynced changes keeps nothing/s);
 });
 
+it('a full disk refuses only new files, in any order, and the exit of a node is a restart', async () => {
+  const files = {
+    'firedrill.config.mjs': configWith('timeoutMs: 1_000,'),
+    // In its first life it ends when a new note finds no room. If its next start finds none either, it drops its values.
+    'own.mjs': `import { existsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+      const isFirst = !existsSync('note.1');
+      try {
+        writeFileSync(isFirst ? 'note.1' : 'index', '');
+      } catch {
+        truncateSync('values');
+      }
+      await import('./server.mjs');
+      if (isFirst)
+        setInterval(() => {
+          if (statSync('values').size === 0) return;
+          writeFileSync('note.1', '');
+          writeFileSync('note.' + Date.now(), '');
+        }, 200);`,
+  };
+  const noRoom = (file: string, fromStep: number): Step => {
+    const aim: Aim = {
+      call: `open of ${file}`,
+      moment: 'before',
+      fromStep,
+      by: { previous: 'open of note.*', nth: 1 },
+    };
+    return { atUs: 20_000, do: 'fail', node: 'n1', aim, result: 'ENOSPC', untilUs: 20_000 };
+  };
+  const steps = [...add(1, 0), noRoom('note.*', 2), noRoom('never', 2), noRoom('index', 4)];
+  const project = await projectWith({ expected: { ...LOST, restarts: ['restart'] }, hosts: OWN_HOSTS, steps }, files);
+
+  const { code, out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(logOf(project)).toMatch(/ENOSPC[^\n]*'note\.\d{9,}'.*gets ENOSPC at the open of index.*missed .*never/s);
+  expect(code, out).toBe(1);
+});
+
 it('a sync waits while the disk stalls', async () => {
   const steps: Step[] = [
     { atUs: 0, do: 'stall', node: 'n1' },

@@ -2,11 +2,13 @@
  * Lets faults hit the same file calls as in the simulation. At their simulated times they would nearly always miss.
  * A node that has come to the call of a stop is held there until the schedule has come to that stop.
  */
+import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HOME } from '../../../programs/kernel/calls.ts';
+import { SECOND } from '../../../sim/time.ts';
 import { kindOfFile } from '../../../system/faults/crash-points/sites.ts';
 import type { HeldCall } from '../machine/program.ts';
-import { type Aim, aimOf, callName, type Step, type StepOf } from '../schedule.ts';
+import { type Aim, aimOf, callName, isFault, type Step, type StepOf } from '../schedule.ts';
 import type { Cluster } from './cluster.ts';
 import type { RealNode } from './node.ts';
 import { nowMs } from './notes.ts';
@@ -18,6 +20,8 @@ const WRITE_PAUSE_MS = 40;
 /** A node that has made no call for so long has finished its update. One that is never idle is stopped after the second time. */
 const [IDLE_MS, UPDATE_MS] = [80, 1_000];
 const UNSYNCED_MAX = 200;
+/** Calls that find no room with a shorter time between them have met the same shortage. */
+const SHORTAGE_GAP_US = 2 * SECOND;
 
 type AimedStep = StepOf<'stop' | 'fail'>;
 
@@ -27,7 +31,11 @@ interface Armed {
   count: number;
   /** When its step is due, the next matching call is taken. If it is late, so is one that follows any other call. */
   urgency: 'early' | 'due' | 'late';
+  /** Nobody waits for it after this time. */
+  readonly endMs?: number;
 }
+
+const findsNoRoom = (step: Step): step is StepOf<'fail'> => step.do === 'fail' && step.result === 'ENOSPC';
 
 /** What a node has done in its present life. */
 interface Life {
@@ -100,7 +108,25 @@ export class Aims {
     const node = this.roles.nodeOf(step.node);
     if (step.do === 'stop' && step.aim === undefined) return this.awaitLostChange(node, step.loss?.lastCall);
     await this.awaitCall(step);
+    if (findsNoRoom(step)) this.armShortage(step);
     if (this.underWay.delete(step)) await this.cluster.notes.until(() => node.isHeld, this.cluster.patienceMs);
+  }
+
+  /**
+   * Full disks refuse their calls in any order. Some of those are background work that a real node does at another time,
+   * so all share one wait, and none keeps the others back.
+   */
+  private armShortage(first: StepOf<'fail'>): void {
+    const endMs = nowMs() + this.cluster.patienceMs;
+    let { untilUs } = first;
+    for (const step of this.steps.slice(this.steps.indexOf(first) + 1).filter(isFault)) {
+      if (!findsNoRoom(step) || step.atUs - untilUs > SHORTAGE_GAP_US) return;
+      const isWaiting = this.waiting.includes(step);
+      if (isWaiting) this.waiting.splice(this.waiting.indexOf(step), 1);
+      if (isWaiting || this.armed.has(step))
+        this.armed.set(step, { aim: step.aim, count: 0, endMs, ...this.armed.get(step), urgency: 'late' });
+      untilUs = Math.max(untilUs, step.untilUs);
+    }
   }
 
   /** A real start is slower than a simulated one, and a power loss cannot take a change that the node has not made yet. */
@@ -121,9 +147,8 @@ export class Aims {
     const [armed, node] = [this.armed.get(step), this.roles.nodeOf(step.node)];
     const isOver = (): boolean => !this.armed.has(step) || node.isHeld || !node.isStarted || node.isInLoop;
     if (armed === undefined) return;
-    const { aim } = armed;
-    const endMs = nowMs() + patienceMs;
-    armed.urgency = 'due';
+    const { aim, endMs = nowMs() + patienceMs } = armed;
+    if (armed.urgency === 'early') armed.urgency = 'due';
     await notes.until(isOver, SOON_MS);
     for (let nth = 0; !isOver() && nowMs() < endMs; nth++) {
       let isAnswered = false;
@@ -150,9 +175,12 @@ export class Aims {
     if (call.call === 'fsync') node.syncedMs = nowMs();
     if (node.isHeld) return;
     const atUs = this.steps[this.position]?.atUs ?? Infinity;
-    const isFull = this.fullDisks.some((step) => isOn(step) && step.aim.call === name && step.untilUs >= atUs);
-    const [hit] =
-      [...this.armed].find(([step, armed]) => !isFull && isOn(step) && isHit(armed, name, previous, values)) ?? [];
+    // A file that is already there can be opened on a full disk.
+    const needsRoom = call.call !== 'open' || !existsSync(node.host.disk.folder + call.path);
+    const isFull =
+      needsRoom && this.fullDisks.some((step) => isOn(step) && step.aim.call === name && step.untilUs >= atUs);
+    const mayHit = (step: AimedStep): boolean => !isFull && isOn(step) && (needsRoom || !findsNoRoom(step));
+    const [hit] = [...this.armed].find(([step, armed]) => mayHit(step) && isHit(armed, name, previous, values)) ?? [];
     if (hit !== undefined) this.armed.delete(hit);
     if (isFull || hit?.do === 'fail') node.failures = 0;
     if (isFull) call.fail('ENOSPC');

@@ -4,7 +4,7 @@ import type { Anomaly, Attempt, WorkloadInput } from '../../../engine/histories/
 import { checkData, checkWorkload, expectedOutput, hasOutput } from '../../../engine/histories/workloads/check.ts';
 import { furtherAnomalies, isAnomaly } from '../../../engine/histories/workloads/further.ts';
 import { attemptText } from '../../../engine/histories/workloads/words.ts';
-import { writeCircumstance } from '../../../plan/circumstance.ts';
+import { type Circumstance, writeCircumstance } from '../../../plan/circumstance.ts';
 import type { ResolvedWorkload } from '../../../system/definition/defaults.ts';
 import { adapterName } from '../../../system/definition/hosts.ts';
 import { openBridge } from '../../adapters/bridge.ts';
@@ -22,7 +22,7 @@ const LONG_TIMEOUTS = 4;
 
 interface Stop {
   readonly atUs: number;
-  readonly losesPower: boolean;
+  readonly kind: 'power-loss' | 'restart' | 'exit';
 }
 
 export class Clients {
@@ -103,16 +103,20 @@ export class Clients {
     if (first === null) return true;
     const further = furtherAnomalies(workload, history, first, this.stopsAmong(first)[0]?.atUs);
     for (const anomaly of [first, ...further]) {
-      const stops = this.stopsAmong(anomaly);
-      const restart = stops.some(({ losesPower }) => losesPower) ? 'power-loss' : stops.length > 0 ? 'restart' : 'none';
-      this.fail(anomaly.name, anomaly.text, { circumstance: writeCircumstance({ restart }) });
+      this.fail(anomaly.name, anomaly.text, { circumstance: writeCircumstance({ restart: this.restartIn(anomaly) }) });
     }
     return false;
   }
 
   /** The restart between two operations tells one bug from another. */
-  onStop(losesPower: boolean): void {
-    this.stops.push({ atUs: nowUs(), losesPower });
+  onStop(kind: Stop['kind']): void {
+    // The simulation takes the exit of a program for a restart only in a scenario, and a schedule does not say what it came from.
+    if (kind !== 'exit' || this.notes.expected.restarts?.includes('restart')) this.stops.push({ atUs: nowUs(), kind });
+  }
+
+  private restartIn(anomaly: Anomaly): Circumstance['restart'] {
+    const stops = this.stopsAmong(anomaly);
+    return stops.some(({ kind }) => kind === 'power-loss') ? 'power-loss' : stops.length > 0 ? 'restart' : 'none';
   }
 
   private stopsAmong(anomaly: Anomaly): Stop[] {

@@ -118,6 +118,7 @@ export class Cluster implements NodeListener {
     const finding = { property: 'INV-NO-EXCEPTION', site: ending ? 'exit' : 'crash', args: { error, ...origin } };
     const isExcused = this.definition.failOnCrash === 'none' || this.isHarmless(error) || this.withDiskError.has(node);
     notes.log(node.name, text);
+    if (ending !== undefined) this.clients.onStop('exit');
     if (this.states.isMember(node) && (notes.isExpected(finding) || (this.hasBooted && !isExcused)))
       notes.fail(finding, `${node.name} ${text}`);
     notes.wake();

@@ -161,7 +161,7 @@ export class Player {
 
   private async performOn(node: RealNode, step: Step): Promise<void> {
     if (step.do !== 'start') this.cluster.notes.log(node.name, step.do === 'signal' ? `gets ${step.signal}` : step.do);
-    if (step.do === 'signal' || step.do === 'wipe') this.cluster.clients.onStop(false);
+    if (step.do === 'signal' || step.do === 'wipe') this.cluster.clients.onStop('restart');
     if (step.do === 'signal') node.signal(step.signal);
     if (step.do === 'pause' || step.do === 'resume') {
       node.isPaused = step.do === 'pause';
@@ -212,7 +212,7 @@ export class Player {
       node.name,
       loss ? `loses power, and of its unsynced changes keeps ${loss.keeps}` : 'is killed',
     );
-    this.cluster.clients.onStop(loss !== undefined);
+    this.cluster.clients.onStop(loss === undefined ? 'restart' : 'power-loss');
     if (loss === undefined) return node.kill();
     await host.disk.losePower({
       keeps: loss.keeps,
