@@ -55,6 +55,8 @@ type Action =
       readonly aim?: Aim;
       /** The latest values that the node had not synced. */
       readonly unsynced: readonly string[];
+      /** Those of them that it had not even written. An aim says that more exactly. */
+      readonly unwritten?: readonly string[];
     }
   | {
       readonly do: 'fail';

@@ -229,6 +229,20 @@ it('a full disk refuses only new files, in any order, and the exit of a node is 
   expect(code, out).toBe(1);
 });
 
+it('a node does not keep a value that the simulated one was stopped too early to write', async () => {
+  const stop = { unsynced: ['v102'], unwritten: ['v102'], loss: { keeps: 'all', files: [] } } as const;
+  const answer: Step = { atUs: 20_000, do: 'answer', id: 2 };
+  const project = await projectWith({
+    steps: [...add(1, 0), unanswered(2, 20_000), answer, ...powerLoss(20_000, stop)],
+  });
+
+  await repeat(project, ['--disk', 'model']).ended;
+
+  const [, later] = logOf(project).split('is held before a write that the simulated node did not make');
+  expect(later).toMatch(/list on n1 returns \[v101/);
+  expect(later).not.toMatch(/returns.*v102/);
+});
+
 it('a sync waits while the disk stalls', async () => {
   const steps: Step[] = [
     { atUs: 0, do: 'stall', node: 'n1' },

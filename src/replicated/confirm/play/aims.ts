@@ -203,6 +203,8 @@ export class Aims {
     if (life.mayOnlyWrite && call.call !== 'write') this.hold(node, `before its next ${call.call}`);
     else if (isSync && this.nextStopOf(node)?.unsynced.some((value) => unsynced.includes(value)))
       this.hold(node, 'before a sync that the simulated node did not make');
+    else if (values.length > 0 && this.nextStopOf(node)?.unwritten?.some((value) => values.includes(value)))
+      this.hold(node, 'before a write that the simulated node did not make');
     else {
       life.unsynced.set(call.path, isSync ? [] : unsynced);
       if (isSync) node.whenDiskWorks(call.go);

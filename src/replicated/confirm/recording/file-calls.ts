@@ -87,6 +87,10 @@ export class FileCalls {
     return { call: target.name, moment, fromStep, by: { previous: target.previous, nth: countFrom(fromStep) } };
   }
 
+  hasWritten(value: string): boolean {
+    return this.all.some(({ values }) => values.includes(value));
+  }
+
   /** Whether a write of this value has been followed by a sync of its file. */
   hasSynced(value: string): boolean {
     const syncedFiles = new Set<string>();

@@ -127,7 +127,8 @@ export class NodeListener {
     const values = recent.flatMap((step) => (step.do === 'send' && JSON.stringify(step.input).match(/v\d+/g)) || []);
     const aim = this.isStopped ? undefined : this.calls.aimOfStop(steps, atUs, this.isInCall);
     const unsynced = values.filter((value) => !this.isStopped && !this.calls.hasSynced(value));
-    this.stop = { atUs, do: 'stop', node: this.machine.name, unsynced, ...(aim && { aim }) };
+    const unwritten = unsynced.filter((value) => !this.calls.hasWritten(value));
+    this.stop = { atUs, do: 'stop', node: this.machine.name, unsynced, ...(aim ? { aim } : { unwritten }) };
     steps.push(this.stop);
     this.isStopped = true;
     this.isInCall = false;
