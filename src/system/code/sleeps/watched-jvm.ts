@@ -121,7 +121,11 @@ export class WatchedJvm {
   private offer(thread: Thread, place: Place, address: number, known: Map<number, Place[]>, key: number) {
     const nextNap = this.onPass(thread, place);
     if (nextNap === 'remove') known.set(key, known.get(key)?.filter((each) => each !== place) ?? []);
-    if (typeof nextNap === 'function') this.asleep.set(thread, { place, address, nextNap });
+    if (typeof nextNap === 'function') {
+      this.asleep.set(thread, { place, address, nextNap });
+      // If its fault was the last one that waited, the traps have just been stopped. Without them it would take only one nap.
+      this.traps.setActive(true);
+    }
     return this.asleep.get(thread);
   }
 
