@@ -18,6 +18,7 @@ export const SLEEP_OPERATIONS: Readonly<Record<string, string>> = {
   close: 'after it has closed a channel',
   go: 'after a go statement',
   clock: 'after it has read the clock',
+  access: 'after it has used a concurrent collection or an atomic variable',
 };
 
 /** The `place` of a fault that was free to choose one and found none. It finds none in a replay either. */

@@ -1,4 +1,4 @@
-/** The source of the rounds in which threads sleep. Its runs get the tries of each role and place, and choose the least tried. */
+/** The source of the runs in which threads sleep. Its runs get the tries of each role and place, and choose the least tried. */
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { following, REACHER } from '../../faults/script.ts';
 import type { Targets } from '../../faults/search/targets.ts';
@@ -7,7 +7,9 @@ import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { PLAIN, type SleptEvent } from '../../plan/rounds.ts';
 import { sleepsOf, THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { type Stream, stream } from '../../sim/random.ts';
-import { changesMembers } from '../../system/definition/hosts.ts';
+import { MS } from '../../sim/time.ts';
+import { changesMembers, clientNames } from '../../system/definition/hosts.ts';
+import { onHost, type Script } from '../../system/planner/moves.ts';
 import type { PlanOf, Strategy } from '../../system/planner/strategy.ts';
 import type { Repertoire } from './repertoire.ts';
 import type { RoundPlans } from './round-runs.ts';
@@ -15,12 +17,16 @@ import type { RoundPlans } from './round-runs.ts';
 const STRATEGY = 'sleep';
 const ROUNDS = 6;
 const SLEEPERS = 3;
+/** Without rounds: so many threads sleep, one after the other. Times are in turns of the clients. */
+const BRIEF = { sleepers: 64, gap: 1.5, longest: 3, wait: 4 };
 
 /** Undefined unless the config allows sleeps, and the nodes have threads for them. */
 export function sleepStrategy(rounds: RoundPlans, repertoire: Repertoire): Strategy | undefined {
   const { ground, moves } = repertoire;
   const exposed = ground.baseline.exposed?.[THREAD_SLEEP] ?? [];
-  if (!rounds.arePossible || !moves.nodes.some((host) => exposed.includes(host))) return undefined;
+  const hosts = moves.nodes.filter((host) => exposed.includes(host));
+  if (hosts.length === 0) return undefined;
+  if (!rounds.arePossible) return briefSleeps(hosts, repertoire);
   const plan: Strategy['plan'] = (blank, turn) => {
     const draw = stream(blank.seed, STRATEGY);
     const events = eventsFor(repertoire, draw);
@@ -31,6 +37,24 @@ export function sleepStrategy(rounds: RoundPlans, repertoire: Repertoire): Strat
     };
   };
   return { name: STRATEGY, share: 0, isLong: true, plan };
+}
+
+/** One or two nodes have no election to sleep through. Their threads race with the other clients' requests, and with each other. */
+function briefSleeps(hosts: readonly number[], { ground, moves }: Repertoire): Strategy {
+  const workload = ground.definition.workload!;
+  const turnUs = workload.everyMs * MS;
+  const write = (script: Script): void => {
+    const { draw } = script;
+    for (let at = 0; at < BRIEF.sleepers; at++) {
+      const start = moves.after(Math.ceil((at + 1) * BRIEF.gap * turnUs));
+      const params = { withinUs: Math.ceil(BRIEF.wait * turnUs) };
+      // All clients send at the start of a turn. So a thread that sleeps for whole turns wakes amid their requests.
+      const turns = draw.int(1, BRIEF.longest) - (draw.chance(1, 3) ? 0.5 : 0);
+      const forUs = Math.min(moves.longestUs, Math.ceil(turns * turnUs) + draw.int(0, MS));
+      script.add(THREAD_SLEEP, start, onHost(draw.pick(hosts)), params, forUs);
+    }
+  };
+  return { ...moves.strategy(STRATEGY, 0, write, { clients: clientNames(workload).length }), isLong: true };
 }
 
 /** Each possible event comes once, and elections fill the plan up. A change of members comes last, because it may be for good. */

@@ -13,6 +13,8 @@ const CALLS: readonly (readonly [operation: string, pattern: RegExp])[] = [
   ['wait', /^java\.util\.concurrent\.[\w.]+\.(await(Nanos|Until|Uninterruptibly)?|park\w*|sleep|acquire\w*|take\w*)\(/],
   ['wait', /^java\.util\.concurrent\.\w+\.(poll\w*\(J|offer\w*\(Ljava\/lang\/Object;J|put\(Ljava\/lang\/Object;\))/],
   ['wait', /^java\.util\.concurrent\.\w*(Future|Task)\.(get|join)\(/],
+  // Each such call is safe by itself, which invites a check and an act that are not safe together.
+  ['access', /^java\.util\.concurrent\.(atomic\.Atomic|Concurrent|CopyOnWrite)[\w$]+\.\w+\(/],
   ['clock', /^java\.lang\.System\.(nanoTime|currentTimeMillis)\(|^java\.time\.Instant\.now\(/],
 ];
 

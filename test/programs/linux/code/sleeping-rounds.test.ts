@@ -15,8 +15,8 @@ const SOURCES = ['bugs', 'disk', 'machine', 'main', 'raft'].map((name) => `../re
 const root = compiled({ store: ['-g', 'janitor.c', ...SOURCES] });
 const draw = (label: string) => stream(1, label);
 
-async function storeWith(...faults: string[]) {
-  const definition = definitionOf({ root, faults: [...USUAL_FAULTS, ...faults] });
+async function storeWith(faults: string[] = [], voters = 3) {
+  const definition = definitionOf({ root, voters, faults: [...USUAL_FAULTS, ...faults] });
   for (const name in definition.services) definition.services[name].command[0] = './store';
   const system = await systemOf(
     defineSystem({ ...definition, durationMs: 500, faultMsMax: 6_000, finalRestart: false }),
@@ -25,7 +25,7 @@ async function storeWith(...faults: string[]) {
 }
 
 it('a thread of the leader sleeps until its successor has begun, and the search counts its place', async () => {
-  const { system, source } = await storeWith('thread.sleep');
+  const { system, source } = await storeWith(['thread.sleep']);
   const targets = new Targets();
   const whole = source.derive('sleep-1', draw, targets)!;
   const events = new Set(whole.faults.flatMap(({ params }) => params['sleepsThrough'] ?? []));
@@ -52,8 +52,17 @@ it('a thread of the leader sleeps until its successor has begun, and the search 
   expect(source.derive('sleep-3', draw, new Targets(shard))!.sleepShard).toEqual(shard);
 });
 
+it('the threads of two nodes, which can have no rounds, sleep many times in one run, while all clients work', async () => {
+  const { system, source } = await storeWith(['thread.sleep'], 2);
+  const plan = source.derive('sleep-1', draw, new Targets())!;
+  const { result } = await runHere(system, plan, false);
+  expect([result.verdict, plan.settings!['clients']]).toEqual(['passed', 3]);
+  expect(sleepsOf(result).reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThanOrEqual(16);
+  expect((await runHere(system, result.plan, false)).result.traceHash).toBe(result.traceHash);
+});
+
 it('the fault adds a source, and changes no seed of a cluster', REPETITION, async () => {
-  const [without, allowed] = [await storeWith(), await storeWith('thread.sleep')];
+  const [without, allowed] = [await storeWith(), await storeWith(['thread.sleep'])];
   expect(without.source).toBeUndefined();
   for (let seed = 1; seed <= 40; seed++)
     expect(allowed.system.draw(seed).faults).toEqual(without.system.draw(seed).faults);

@@ -15,6 +15,7 @@ const SPIN = sweep([], ['spin']);
 const TIME = { timeout: 600_000 };
 /** The comment of its line, its function, its place, and what the program prints after a sleep there. */
 const PLACES = [
+  ['access', 'Lease.afterLookUp', 'access 1'],
   ['block', 'Lease.inBlock', 'lock 2'],
   ['lock', 'Lease.underLock', 'lock 1'],
   ['method', 'Lease.append', 'lock 1'],
@@ -62,6 +63,11 @@ describe.each(JDKS)('in Java $release', (jdk) => {
       source: `Lease.java:${lineOf('java/Lease.java', `// ${word}\n`)}`,
     }));
     expect(new Set(sleeps)).toEqual(new Set(expected));
+  });
+
+  it('a thread sleeps for the whole time although no other fault is waiting', TIME, async () => {
+    const { logs } = await run(await system(), [sleeper('alone', { function: 'Lease.underLock', place: 'lock 1' })]);
+    expect(logs).toEqual(['late lock', 'no stall']);
   });
 
   it('a fault that waits in vain leaves no trace in the calls of the program', TIME, async () => {
