@@ -15,11 +15,11 @@ const SOURCES = ['bugs', 'disk', 'machine', 'main', 'raft'].map((name) => `../re
 const root = compiled({ store: ['-g', 'janitor.c', ...SOURCES] });
 const draw = (label: string) => stream(1, label);
 
-async function storeWith(faults: string[] = [], voters = 3) {
-  const definition = definitionOf({ root, voters, faults: [...USUAL_FAULTS, ...faults] });
+async function storeWith(faults: string[] = [], more = {}) {
+  const definition = definitionOf({ root, faults: [...USUAL_FAULTS, ...faults] });
   for (const name in definition.services) definition.services[name].command[0] = './store';
   const system = await systemOf(
-    defineSystem({ ...definition, durationMs: 500, faultMsMax: 6_000, finalRestart: false }),
+    defineSystem({ ...definition, durationMs: 500, faultMsMax: 6_000, finalRestart: false, ...more }),
   );
   return { system, source: deriversOf(system).find(({ kind }) => kind === 'sleep')! };
 }
@@ -53,7 +53,9 @@ it('a thread of the leader sleeps until its successor has begun, and the search 
 });
 
 it('the threads of two nodes, which can have no rounds, sleep many times in one run, while all clients work', async () => {
-  const { system, source } = await storeWith(['thread.sleep'], 2);
+  // The store needs three processes, so the third one is declared to be no node.
+  const twoNodes = { nodes: ['n1', 'n2'], state: undefined, promises: undefined };
+  const { system, source } = await storeWith(['thread.sleep'], twoNodes);
   const plan = source.derive('sleep-1', draw, new Targets())!;
   const { result } = await runHere(system, plan, false);
   expect([result.verdict, plan.settings!['clients']]).toEqual(['passed', 3]);
