@@ -193,6 +193,22 @@ it('or if its node has answered as the leader after the election of another', ()
   expect(steps.filter(({ text }) => text.includes('clock'))).toMatchObject([{ host: N2 }]);
 });
 
+it('each of several sleeping threads has its own end, and one that woke long before is no step', () => {
+  const sleeps = (fromMs: number, toMs: number, name: string): Row[] => [
+    [fromMs, N2, { type: 'sleep', operation: 'lock', stack: [at(name, 1)] }],
+    [toMs, N2, { type: 'wake', operation: 'lock', stack: [at(name, 1)] }],
+  ];
+  const rows = [...sleeps(100, 200, 'first'), ...sleeps(300, 600, 'second'), ...sleeps(500, 2_500, 'fill')];
+  const text = explained('INV-WORKLOAD', 'not linearizable', { problem: 'v100 is stale' }, [
+    ...rows,
+    ...contradiction(N1, N2, N3),
+  ]);
+  expect(text.match(/.*thread.*/g)).toEqual([
+    expect.stringMatching(/^500 n2: a thread falls asleep, in fill/),
+    expect.stringMatching(/^2500 n2: the thread wakes up, in fill/),
+  ]);
+});
+
 it('a recipe with strace says how to spell a path, and ends strace after a kill', () => {
   const noteOf = (call: string): string =>
     recipeOf({ kind: 'process.crash-in-call', params: { call, when: 'after' } }).note!;

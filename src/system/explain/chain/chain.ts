@@ -28,12 +28,12 @@ const OF_RECOVERY =
 /** Threads that were put to sleep or held. Among many, only the last ones on the nodes concerned are shown. */
 function threadLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
   const all = scene.all('sleep', 'failpoint').filter(({ atUs }) => atUs <= end.atUs);
-  const near = all.filter(
-    ({ host, atUs }) =>
-      hosts.includes(host) && (scene.on(host, atUs, Infinity, 'wake')[0]?.atUs ?? Infinity) >= sinceUs,
-  );
+  // Several threads of a node may be asleep at once.
+  const wakeOf = ({ host, atUs, event }: (typeof all)[number]) =>
+    scene.on(host, atUs, Infinity, 'wake').find((each) => each.event.stack?.[0]?.name === event.stack?.[0]?.name);
+  const near = all.filter((each) => hosts.includes(each.host) && (wakeOf(each)?.atUs ?? Infinity) >= sinceUs);
   const sleeps = all.length <= SLEEPS_SHOWN ? all : near.slice(-SLEEPS_SHOWN);
-  const wakes = sleeps.flatMap(({ host, atUs }) => scene.on(host, atUs, end.atUs, 'wake').slice(0, 1));
+  const wakes = [...new Set(sleeps.flatMap((each) => wakeOf(each) ?? []))].filter(({ atUs }) => atUs <= end.atUs);
   const holds = scene
     .all('hold')
     .filter(({ host, atUs }) => hosts.includes(host) && atUs >= sinceUs && atUs <= end.atUs);
