@@ -1,12 +1,13 @@
-/** How a Maven or Gradle project puts its classes and their dependencies into one folder, which is the class path of nodes and adapter. */
+/** How a Maven or Gradle project gathers its classes and their dependencies, which are the class path of nodes and adapter. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
 import { isFile } from '../../web/init/project.ts';
 import { buildFile } from './build-files.ts';
 
 export interface JvmBuild {
-  /** The folder of the JAR files. It is among the build's own outputs, which git ignores already. */
-  readonly folder: string;
+  /** Its folders are among the build's own outputs, which git ignores already. */
+  readonly classPath: string;
   readonly lines: readonly string[];
   /** The templates in examples/adapters/java that those lines need. */
   readonly files: readonly string[];
@@ -25,22 +26,27 @@ function maven(project: string): JvmBuild {
   const lines = [
     `lib="$PWD"/${shellWord(folder)}`,
     'rm -rf "$lib"',
-    '# To build one of several modules, add: -pl MODULE -am',
     `${tool} --batch-mode -DskipTests package dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$lib"`,
     'mkdir -p "$lib"',
+  ];
+  // After a change of a JAR file, firedrill must make the class archive again. A change in a folder leaves it valid.
+  if (!readFileSync(join(project, 'pom.xml'), 'utf8').includes('<modules>'))
+    return { classPath: `${join(project, 'target/classes')}:${folder}/*`, lines, files: [] };
+  const packing = [
+    '# To build only one module, add to the command above: -pl MODULE -am',
     '# The JAR files in target may be shaded, or left from another version, so the classes are packed anew.',
     `find ${shellWord(project === '.' ? '.' : `./${project}`)} -name node_modules -prune -o -path '*/target/classes' -print | while read -r classes; do`,
     '  jar --create --file "$lib/own$(echo "$classes" | tr ./ --).jar" -C "$classes" .',
     'done',
   ];
-  return { folder, lines, files: [] };
+  return { classPath: `${folder}/*`, lines: [...lines, ...packing], files: [] };
 }
 
 function gradle(project: string, adapterFolder: string): JvmBuild {
   const folder = join(project, 'build/firedrill/lib');
   const tool = toolIn(project, 'gradle') + (project === '.' ? '' : ` --project-dir ${shellWord(`./${project}`)}`);
   const build = `${tool} firedrillClassPath --init-script "$PWD/${adapterFolder}/${GRADLE_SCRIPT}"`;
-  return { folder, lines: [`rm -rf ${shellWord(`./${folder}`)}`, build], files: [GRADLE_SCRIPT] };
+  return { classPath: `${folder}/*`, lines: [`rm -rf ${shellWord(`./${folder}`)}`, build], files: [GRADLE_SCRIPT] };
 }
 
 /** Undefined for any other project. */

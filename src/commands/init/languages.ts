@@ -156,11 +156,11 @@ interface AdapterTemplate {
 /** An adapter in Java gets its class path from the project's build, if that is one of Maven or Gradle. */
 function templateOf(language: Language, jvm: JvmBuild | undefined): Template {
   if (language !== 'java' || jvm === undefined) return TEMPLATES[language];
-  const jars = `${jvm.folder}/*`;
+  const { classPath } = jvm;
   return {
     ...TEMPLATES.java,
-    build: [...jvm.lines, `javac -cp ${shellWord(jars)} -d ${FOLDER}/classes ${FOLDER}/*.java`],
-    adapter: ['java', '-cp', `${FOLDER}/classes:${jars}`, 'Adapter'],
+    build: [...jvm.lines, `javac -cp ${shellWord(classPath)} -d ${FOLDER}/classes ${FOLDER}/*.java`],
+    adapter: ['java', '-cp', `${FOLDER}/classes:${classPath}`, 'Adapter'],
   };
 }
 
@@ -217,7 +217,7 @@ function configText(language: Language, server: readonly string[], adapter: stri
 /** `present` is a config that the project has already. It is kept. */
 export function writeTemplates(language: Language, present: string | undefined, options: InitOptions) {
   const jvm = (rootToolchain() ?? 'java') === 'java' ? jvmBuild(FOLDER) : undefined;
-  const server = jvm ? ['java', '-cp', `${jvm.folder}/*`, 'YOUR-SERVER-CLASS'] : TEMPLATES[language].server;
+  const server = jvm ? ['java', '-cp', jvm.classPath, 'YOUR-SERVER-CLASS'] : TEMPLATES[language].server;
   const adapter = adapterTemplate(language, options.workload);
   const ofServer = (jvm?.lines ?? usualBuild(server)).filter((line) => !adapter.build.includes(line));
   const build = [...ofServer, ...adapter.build];

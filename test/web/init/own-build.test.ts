@@ -22,9 +22,10 @@ function enter(files: Record<string, string>): void {
 }
 
 it.each([
-  [{ 'pom.xml': '' }, 'java', 'target/firedrill/lib/*', /^mvn .* dependency:copy-dependencies /m],
-  [{ 'pom.xml': '', mvnw: '' }, 'javascript', 'target/firedrill/lib/*', /^\.\/mvnw /m],
-  [{ 'log/pom.xml': '' }, 'java', 'log/target/firedrill/lib/*', /^mvn --file \.\/log /m],
+  [{ 'pom.xml': '<modules>' }, 'java', 'target/firedrill/lib/*', /^ {2}jar --create /m],
+  [{ 'pom.xml': '' }, 'java', 'target/classes:target/firedrill/lib/*', /^mvn .* dependency:copy-dependencies /m],
+  [{ 'pom.xml': '', mvnw: '' }, 'javascript', 'target/classes:target/firedrill/lib/*', /^\.\/mvnw /m],
+  [{ 'log/pom.xml': '' }, 'java', 'log/target/classes:log/target/firedrill/lib/*', /^mvn --file \.\/log /m],
   [{ 'settings.gradle.kts': '', gradlew: '' }, 'java', 'build/firedrill/lib/*', /^\.\/gradlew firedrillClassPath /m],
 ] as const)('with %j and an adapter in %s, the class path comes from the build', (files, language, jars, line) => {
   enter(files);
