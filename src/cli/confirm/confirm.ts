@@ -13,6 +13,7 @@ import { systemReason, UserError } from '../../plan/user-error.ts';
 import { compileForPrograms } from '../../programs/toolchain/compile.ts';
 import { isCheckable } from '../../replicated/confirm/expected.ts';
 import { nativeSources, writeReproduction } from '../../replicated/confirm/folder/write.ts';
+import { requireOwnNode } from '../../replicated/confirm/machine/own-node.ts';
 import type { DiskKind } from '../../replicated/confirm/outcome.ts';
 import { checkMachine, type Machine, requirePlatform } from '../../replicated/confirm/preflight.ts';
 import { requireSupported } from '../../replicated/confirm/recording/support.ts';
@@ -24,7 +25,7 @@ import { cut } from '../../report/explain/words.ts';
 import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { definitionNamed, replay } from './schedule.ts';
+import { definitionNamed, otherRunText, replay } from './schedule.ts';
 
 export interface ConfirmOptions {
   readonly bundle: string;
@@ -55,19 +56,22 @@ export async function confirm(options: ConfirmOptions, out: CommandOutput, engin
   try {
     const machine = checkMachine(compileForPrograms(nativeSources(), work, []), work, options.disk);
     const replayed = await replay(path, bundle, definition);
-    if (replayed.parted.length > 0) {
+    const isOtherRun = replayed.parted.length > 0;
+    if (isOtherRun && !isOtherBuild(bundle, engine.versions)) {
       out.stderr(
         `firedrill confirm: the bundle does not reproduce (bundle and replay): ${replayed.parted.join('; ')}\n`,
       );
-      if (!isOtherBuild(bundle, engine.versions)) return EXIT.nondeterminism;
-      out.stderr(`  ${changedSince(bundle, engine.versions)}; this result is about the run as it goes now\n`);
+      return EXIT.nondeterminism;
     }
+    if (isOtherRun) out.stderr(`firedrill confirm: ${changedSince(bundle, engine.versions)}\n`);
     const schedule = replayed.schedule();
     if (!isCheckable(schedule.expected, definition)) return tellUnchecked(path, schedule, options, out);
+    requireOwnNode(schedule);
+    if (isOtherRun) out.stderr(otherRunText(bundle.expected.property, schedule.expected));
     const folder = resolve(options.out ?? join(work, 'reproduction'));
     checkFolder(folder);
     await writeReproduction(folder, schedule, variablesOf());
-    const traceHash = replayed.parted.length === 0 ? bundle.expected.hash : undefined;
+    const traceHash = isOtherRun ? undefined : bundle.expected.hash;
     return await playAndTell({ path, traceHash, folder, schedule, machine }, options, out);
   } finally {
     rmSync(work, { recursive: true, force: true });

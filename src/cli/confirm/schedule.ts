@@ -9,7 +9,7 @@ import { mainFinding } from '../../plan/same-failure.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { Listener } from '../../replicated/confirm/recording/listener.ts';
 import { hostsOf, type Recorded, scheduleOf } from '../../replicated/confirm/recording/schedule-of.ts';
-import type { Schedule } from '../../replicated/confirm/schedule.ts';
+import type { Expected, Schedule } from '../../replicated/confirm/schedule.ts';
 import { runPlan } from '../../scenarios/run.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
@@ -20,6 +20,15 @@ export async function definitionNamed(system: string): Promise<SystemDefinition 
   const file = activeConfig()?.file;
   const found = file === undefined ? undefined : (await readConfig(file)).find(({ name }) => name === system);
   return found && definitionOf(found);
+}
+
+/** What is played if the plan gives another run than that of its bundle, in which the property `before` has failed. */
+export function otherRunText(before: string, { property, site }: Expected): string {
+  const how = property === before ? `still violates ${property}` : `now violates ${property}, unlike the bundle's run`;
+  return [
+    `  The plan was simulated again. It ${how}, and fails the check "${site}".\n`,
+    "  The real runs play this new run, so their result is not added to the bundle's report.\n",
+  ].join('');
 }
 
 export interface Replayed {

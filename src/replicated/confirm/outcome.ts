@@ -21,6 +21,8 @@ export interface Outcome {
   readonly isSame: boolean;
   /** Every check that has failed. */
   readonly failures: readonly { readonly site: string; readonly text: string }[];
+  /** It has come as far as a power loss. */
+  readonly hasPowerLoss: boolean;
   /** What the run has done beside its schedule. */
   readonly added: readonly string[];
   /** The steps that did not come about. */
@@ -38,6 +40,7 @@ export const outOfTime = (seconds: number): string => `it was not over after ${s
 export const brokenRun = (error: string): Outcome => ({
   isSame: false,
   failures: [],
+  hasPowerLoss: false,
   added: [],
   missed: [],
   error,

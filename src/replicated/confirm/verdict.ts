@@ -19,9 +19,10 @@ export interface Verdict {
   /** The check that has failed in the simulation. */
   readonly site: string;
   readonly disk: DiskKind;
+  /** One was played in a run that could be made, and that has the failure if any has. */
   readonly hasPowerLoss: boolean;
   readonly runs: Tally;
-  /** Null for a failure without faults. */
+  /** Null if no fault is played. */
   readonly controls: Tally | null;
   /** In the runs with the failure, or in all runs if none had it. */
   readonly added: readonly string[];
@@ -48,7 +49,7 @@ export function verdictOf({ steps, expected, notPlayed }: Schedule, disk: DiskKi
     isConfirmed: runs.same > 0 && (controls === null || (controls.count > 0 && controls.same === 0)),
     site: expected.site,
     disk,
-    hasPowerLoss: steps.some((step) => step.do === 'stop' && step.loss !== undefined),
+    hasPowerLoss: described.some(({ hasPowerLoss, error }) => hasPowerLoss && error === undefined),
     runs,
     controls,
     added: [...new Set(described.flatMap(({ added }) => added))],
@@ -101,7 +102,7 @@ export function summaryLines(verdict: Verdict): string[] {
     ...(hasPowerLoss ? [ofDisk[disk]] : []),
     tallyText(runs, 'real run'),
     controls === null
-      ? 'The failure needs no fault, so there are no controls.'
+      ? 'No fault is played, so there are no controls.'
       : tallyText(controls, 'control', ' without the faults'),
     conclusionOf(verdict),
   ];

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { appendFileSync, cpSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -45,7 +45,8 @@ it('confirms a lost write, tells the text report, and leaves a folder that needs
   expect(published).toContain('"lastCall":"write of values"');
   for (const secret of [PASSWORD, 'unlisted-argument', project]) expect(published).not.toContain(secret);
 
-  // Ctrl-C ends the runs, and gives no verdict.
+  // A changed program gives another run, which is played. Ctrl-C ends the runs, and gives no verdict.
+  appendFileSync(join(project, 'server.mjs'), "setTimeout(() => console.log('rebuilt'), 1);\n");
   const temporary = join(project, 'temporary');
   mkdirSync(temporary);
   const main = join(import.meta.dirname, '../../../src/cli/main.ts');
@@ -56,7 +57,9 @@ it('confirms a lost write, tells the text report, and leaves a folder that needs
   onTestFinished(() => void child.kill('SIGKILL'));
   await once(child.stdout, 'readable');
   child.kill('SIGINT');
-  const [printed, [exitCode]] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  const [printed, told, [exitCode]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  expect(told).toMatch(/one-set has changed.*It still violates INV-WORKLOAD.*The real runs play this new run/s);
+  expect(told).not.toContain('does not reproduce');
   expect([exitCode, printed.includes('CONFIRMED')]).toEqual([130, false]);
   expect(readdirSync(temporary).filter((name) => name.startsWith('firedrill-confirm'))).toEqual([]);
 

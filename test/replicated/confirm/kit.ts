@@ -92,10 +92,15 @@ export interface Started {
   readonly ended: Promise<{ readonly code: number | null; readonly out: string; readonly err: string }>;
 }
 
-export function repeat(project: string, args: string[], { env, ...options }: SpawnOptions = {}): Started {
+export function repeat(
+  project: string,
+  args: string[],
+  { env, ...options }: SpawnOptions = {},
+  node = process.execPath,
+): Started {
   const words = ['repeat/run.mjs', '--project', '.', '--runs', '1', '--controls', '1', ...args];
   const variables = { PATH: process.env['PATH'], TMPDIR: join(project, 'temporary'), ...env };
-  const child = spawn(process.execPath, words, { cwd: project, env: variables, ...options });
+  const child = spawn(node, words, { cwd: project, env: variables, ...options });
   onTestFinished(() => void child.kill('SIGKILL'));
   const all = Promise.all([once(child, 'close'), text(child.stdout!), text(child.stderr!)]);
   return { child, ended: all.then(([[code], out, err]) => ({ code, out, err })) };

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import type { Aim, Step } from '../../../src/replicated/confirm/schedule.ts';
 import { add, hostOf, logOf, needExt4, needsNamespaces, powerLoss, projectWith, repeat, withoutRoot } from './kit.ts';
@@ -128,6 +129,66 @@ const configWith = (keys: string): string => `import { defineSystem } from 'fire
     ${keys}
   });`;
 const OWN_HOSTS = [hostOf('n1', 1, 'own.mjs'), hostOf('workload-1', 2, 'adapter.mjs')];
+
+it('a call with a timeout is interrupted only on a node that the schedule pauses', async () => {
+  const files = {
+    'firedrill.config.mjs': configWith(''),
+    'own.mjs': `import { spawn } from 'node:child_process';
+      spawn('./waiter', { stdio: ['ignore', 'pipe', 'inherit'] }).stdout.resume().on('end', () => import('./server.mjs'));`,
+    // Its child ends during the wait, which gives it a signal that it ignores. Only then does the server start.
+    'waiter.c': `#include <stdio.h>
+      #include <sys/socket.h>
+      #include <sys/time.h>
+      #include <unistd.h>
+      int main(void) {
+        int ends[2];
+        char byte;
+        socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+        setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){3600, 0}, sizeof(struct timeval));
+        if (fork() == 0) return usleep(100000);
+        close(1);
+        while (recv(ends[0], &byte, 1, 0) < 0) perror("recv");
+      }`,
+  };
+  const steps: Step[] = [
+    ...add(1, 0),
+    { atUs: 400_000, do: 'pause', node: 'n1' },
+    { atUs: 600_000, do: 'resume', node: 'n1' },
+    ...add(2, 800_000),
+  ];
+  const project = await projectWith({ hosts: OWN_HOSTS, steps }, files);
+  execFileSync('cc', ['-o', 'waiter', 'waiter.c'], { cwd: project });
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toMatch(/control-1 .* no check failed/);
+  const eventsOf = (run: string): string[] => logOf(project, run).match(/resume|Interrupted system call/g) ?? [];
+  expect([eventsOf('run-1'), eventsOf('control-1')]).toEqual([['resume', 'Interrupted system call'], []]);
+});
+
+it('a node that had kept failing is not killed in a control, and the kill in a run is listed', async () => {
+  const files = {
+    'firedrill.config.mjs': configWith(''),
+    'own.mjs': `import { appendFileSync, statSync } from 'node:fs';
+      appendFileSync('starts', 'x');
+      if (statSync('starts').size <= 3) process.exit(1);
+      await import('./server.mjs');`,
+  };
+  const project = await projectWith({ hosts: OWN_HOSTS, steps: [{ atUs: 0, do: 'cut', links: [] }] }, files);
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toContain('- a kill after the last step, of a node that had kept failing');
+  expect(['run-1', 'control-1'].map((run) => logOf(project, run).match(/n1 {2}starts/g)!.length)).toEqual([5, 4]);
+});
+
+it('the kill with which a run from saved disks begins is listed', async () => {
+  const project = await projectWith({ boot: 'from-saved-disks' });
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toContain('- a kill of all nodes before the first step');
+});
 
 it('the lines of the hook go to the rules of states', async () => {
   const files = {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { otherRunText } from '../../../src/cli/confirm/schedule.ts';
 import type { Attempt, WorkloadInput } from '../../../src/engine/histories/workloads/attempt.ts';
 import * as protocols from '../../../src/library/firedrill.ts';
 import * as programs from '../../../src/library/node.ts';
@@ -12,6 +13,7 @@ import { requireSupported } from '../../../src/replicated/confirm/recording/supp
 import type { Loss, Schedule } from '../../../src/replicated/confirm/schedule.ts';
 import { exitCodeOf, summaryLines, verdictOf } from '../../../src/replicated/confirm/verdict.ts';
 import type { SystemDefinition } from '../../../src/system/definition/programs.ts';
+import { powerLoss } from './kit.ts';
 
 const WORKLOAD = { kind: 'log', adapter: 'adapter.mjs' } as const;
 
@@ -37,7 +39,7 @@ describe('the verdict', () => {
     steps: [{ do: 'pause' }],
     notPlayed: ['clock.step'],
   } as unknown as Schedule;
-  const passed: Outcome = { isSame: false, failures: [], added: [], missed: [], log: [] };
+  const passed: Outcome = { isSame: false, failures: [], hasPowerLoss: false, added: [], missed: [], log: [] };
   const OUTCOMES = { passed, same: { ...passed, isSame: true }, broken: brokenRun('no boot') };
 
   it.for([
@@ -53,6 +55,29 @@ describe('the verdict', () => {
     expect(summaryLines(verdict).join('\n')).toContain('Not played:\n  - clock.step');
     expect(summaryLines(verdict).join('\n')).not.toMatch(/refuted|fixed/i);
   });
+
+  it.for([
+    ['has played one', true, { ...passed, hasPowerLoss: true }],
+    ['has ended before it', false, OUTCOMES.same],
+    ['could not be made', false, OUTCOMES.broken],
+  ] as const)('tells of a power loss if the run %s: %s', ([, isTold, outcome]) => {
+    const verdict = verdictOf({ ...schedule, steps: powerLoss(0) }, 'ext4', [
+      { name: 'run-1', isControl: false, seconds: 1, outcome },
+    ]);
+    expect(summaryLines(verdict).includes('Each power loss shut down a real ext4.')).toBe(isTold);
+  });
+
+  it('does not say that a failure needs no fault, if its faults are not played', () => {
+    expect(summaryLines(verdictOf({ ...schedule, steps: [] }, 'ext4', []))).toContain(
+      'No fault is played, so there are no controls.',
+    );
+  });
+});
+
+it('a plan that now violates another property is not said to fail as before', () => {
+  expect(otherRunText('INV-RECOVERS', { property: 'INV-WORKLOAD', site: 'lost' })).toContain(
+    'It now violates INV-WORKLOAD, unlike the bundle\'s run, and fails the check "lost".',
+  );
 });
 
 describe('the same failure', () => {

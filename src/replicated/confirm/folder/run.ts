@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { EXIT } from '../../../plan/exit-codes.ts';
 import { isUserError, UserError } from '../../../plan/user-error.ts';
 import { plainText } from '../../../report/plain-text.ts';
+import { requireOwnNode } from '../machine/own-node.ts';
 import { checkMachine, NATIVE_SOURCES, requirePlatform } from '../preflight.ts';
 import type { Schedule } from '../schedule.ts';
 import { DEFAULTS, playSeries } from '../series.ts';
@@ -64,6 +65,7 @@ async function main(): Promise<number> {
     jobs: countOf(options['jobs'], DEFAULTS.jobs),
   };
   requirePlatform();
+  requireOwnNode(schedule);
   enterProject(options['project'], schedule);
   const work = mkdtempSync(join(tmpdir(), 'firedrill-confirm-'));
   const machine = checkMachine(compile(work), work, disk);

@@ -26,6 +26,9 @@ export interface TreeWishes {
   readonly hidden: readonly string[];
 }
 
+/** Every host sees it. */
+export const isShown = (path: string): boolean => SYSTEM_FOLDERS.some((folder) => isWithin(path, folder));
+
 const above = (path: string): string[] => foldersFrom(path).slice(1);
 
 class Layout {
@@ -40,7 +43,6 @@ class Layout {
   private readonly leftOut: ReadonlySet<string>;
 
   constructor(root: string, { mounts, given, written, hidden }: TreeWishes) {
-    const isShown = (path: string): boolean => SYSTEM_FOLDERS.some((folder) => isWithin(path, folder));
     const system = SYSTEM_FOLDERS.map((folder): Mount => [folder, folder]);
     const sources = [...system, ...mounts.filter(([real, onHost]) => real !== onHost || !isShown(real))];
     this.root = root;

@@ -49,6 +49,7 @@ export class RealProgram {
   /** By thread. */
   private readonly afterCall = new Map<string, () => void>();
   private ending: Ending | undefined;
+  private isStopped = false;
 
   constructor([sandbox, ...args]: readonly string[], disk: Disk, listener: ProgramListener) {
     const child = spawn(sandbox!, args, { stdio: ['pipe', 'pipe', 'pipe', 'pipe'] });
@@ -68,6 +69,12 @@ export class RealProgram {
 
   signal(name: string, whom: 'all' | 'main'): void {
     this.order(`${whom} ${constants.signals[name as NodeJS.Signals]}`);
+  }
+
+  /** A traced program that runs must get no SIGCONT, because that ends its calls with a timeout with EINTR. */
+  setStopped(isStopped: boolean): void {
+    if (isStopped !== this.isStopped) this.signal(isStopped ? 'SIGSTOP' : 'SIGCONT', 'all');
+    this.isStopped = isStopped;
   }
 
   /** A socket that is closed with an unread order loses what it has sent. The exit code then stands in for the report. */

@@ -60,8 +60,9 @@ export class Boot {
 
   /** A simulated run from saved disks begins as after a crash of a cluster that has been set up. */
   private async restart(): Promise<void> {
-    const { nodes } = this.cluster;
+    const { nodes, notes } = this.cluster;
     await this.awaitReady();
+    notes.add('a kill of all nodes before the first step, also in controls, as the simulation began from saved disks');
     await Promise.all(nodes.map((node) => node.kill()));
     await Promise.all(nodes.map(({ host }) => host.disk.syncAll()));
     for (const node of nodes) node.start();

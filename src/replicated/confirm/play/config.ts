@@ -18,6 +18,7 @@ import { type GivenFile, givenFiles } from '../../../system/programs/files.ts';
 import { locate, mountOf, usualVariables } from '../../../system/programs/locate.ts';
 import type { Mount } from '../machine/file-tree.ts';
 import type { Launch } from '../machine/host.ts';
+import { ownNodeMounts } from '../machine/own-node.ts';
 import type { Placement, Schedule, ScheduledHost } from '../schedule.ts';
 import { RunProblem } from './notes.ts';
 
@@ -90,8 +91,8 @@ export function programsOn(
       },
       mounts: [
         ...projectMounts(root),
-        ...[...visible, ...(entry === undefined ? [] : [process.execPath])].map((path): Mount => [path, path]),
-        ...(entry === undefined ? [] : [[parts, PARTS] as const]),
+        ...visible.map((path): Mount => [path, path]),
+        ...(entry === undefined ? [] : [...ownNodeMounts(), [parts, PARTS] as const]),
       ],
       given: [...givenFiles(defined), ...hookFiles].map(([path, content]) => [
         path,

@@ -75,12 +75,12 @@ export class Elections {
         if (node === favourite || paused.has(node) || node.isPaused || state === undefined || state.role === 'leader')
           continue;
         paused.set(node, state.op_number ?? state.commit_number ?? 0);
-        node.signalAll('SIGSTOP');
+        node.setStopped(true);
         notes.log(node.name, `is paused until ${favourite.name} stands for election`);
         notes.add("the rivals of an election's simulated winner were paused");
       }
     for (const [node] of [...paused].sort(([, one], [, other]) => one - other)) {
-      node.signalAll('SIGCONT');
+      node.setStopped(false);
       await notes.until(leads, VOTE_MS);
     }
   }

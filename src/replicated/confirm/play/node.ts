@@ -115,8 +115,8 @@ export class RealNode {
   }
 
   /** Stops or continues all its processes. */
-  signalAll(name: 'SIGSTOP' | 'SIGCONT'): void {
-    for (const program of this.running.values()) program.signal(name, 'all');
+  setStopped(isStopped: boolean): void {
+    for (const program of this.running.values()) program.setStopped(isStopped);
   }
 
   /** A program that ends after this starts again, whatever its `restart` says. */
@@ -133,7 +133,7 @@ export class RealNode {
     for (const timer of this.restarts) clearTimeout(timer);
     this.restarts.clear();
     for (const program of this.running.values()) program.isCutOff = true;
-    this.signalAll('SIGSTOP');
+    this.setStopped(true);
     this.listener.onGone(this);
   }
 

@@ -14,6 +14,7 @@ export class Notes {
   readonly expected: Expected;
   /** The expected failure has come. */
   isSame = false;
+  hasPowerLoss = false;
   private readonly hostNames: readonly string[];
   /** The first of each kind. */
   private readonly failures = new Map<string, Outcome['failures'][number]>();
@@ -59,6 +60,7 @@ export class Notes {
     return {
       isSame: error === undefined && this.isSame,
       failures: [...this.failures.values()],
+      hasPowerLoss: this.hasPowerLoss,
       added: [...this.added],
       missed: [...this.missed],
       ...(error !== undefined && { error }),

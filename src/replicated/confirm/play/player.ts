@@ -74,20 +74,31 @@ export class Player {
   /** Ends all faults that are still in force. */
   async heal(): Promise<void> {
     const { nodes, notes, states } = this.cluster;
-    notes.log('all', 'the faults are over');
+    notes.log('all', `the ${this.isControl ? 'requests' : 'faults'} are over`);
     this.cluster.onCall = (_, call) => call.go();
     await this.elections.help;
     states.isInHaste = false;
     for (const node of nodes) {
-      if (node.isHeld || node.isInLoop) await node.kill();
+      if (node.isHeld || node.isInLoop) await this.endLife(node);
       node.hasPower = true;
       node.isPaused = false;
       node.failures = 0;
       node.stall(false);
-      node.signalAll('SIGCONT');
+      node.setStopped(false);
     }
     await this.roles.cut([]);
     for (const node of nodes) node.start();
+  }
+
+  /** Lets a node start afresh, with no fault and no pause. One that runs in a control is left alone. */
+  private async endLife(node: RealNode): Promise<void> {
+    const { notes } = this.cluster;
+    if (node.isRunning) {
+      if (this.isControl) return;
+      notes.log(node.name, 'is killed');
+      notes.add(`a kill after the last step, of a node that ${node.isHeld ? 'was still held' : 'had kept failing'}`);
+    }
+    await node.kill();
   }
 
   /** The last checks then show whether that node also stays down without faults. */
@@ -165,7 +176,7 @@ export class Player {
     if (step.do === 'signal') node.signal(step.signal);
     if (step.do === 'pause' || step.do === 'resume') {
       node.isPaused = step.do === 'pause';
-      node.signalAll(node.isPaused ? 'SIGSTOP' : 'SIGCONT');
+      node.setStopped(node.isPaused);
     }
     if (step.do === 'stall' || step.do === 'unstall') node.stall(step.do === 'stall');
     if (step.do === 'power-on') {
@@ -218,6 +229,7 @@ export class Player {
       keeps: loss.keeps,
       losesContents: (path) => loss.files.includes(this.aims.kindOf(path)),
     });
+    this.cluster.notes.hasPowerLoss = true;
     await node.kill();
     await Promise.all([host.disk.recover(), host.connect()]);
   }

@@ -28,6 +28,8 @@ typedef unsigned long long u64;
 typedef struct user_regs_struct registers;
 
 enum { IO_URING_SETUP = 425, OPENAT2 = 437, X32_CALLS = 0x40000000, SYNCING_WRITE = 2 | 4 };
+/* The kernel's own ERESTARTNOHAND. */
+enum { RESTART_WITHOUT_HANDLER = 514 };
 /* src/replicated/confirm/recording/file-calls.ts looks at as many bytes of a write. */
 enum { SCAN_MAX = 1 << 18, VALUES_MAX = 2000, PATH_LENGTH = 4096 };
 
@@ -334,12 +336,25 @@ void attach(pid_t pid) {
   must(ptrace(PTRACE_SEIZE, pid, 0, children | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD), "ptrace");
 }
 
+/* Only a traced program is woken by a signal that it ignores, such as SIGCHLD, and a call with a timeout then ends with
+ * EINTR. With this result Linux makes the call again, unless a handler runs. After a stop, the EINTR is real. */
+static void hide_wakeup(pid_t tid, int signal) {
+  registers r;
+  if (signal == SIGCONT || signal == SIGSTOP || signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU) return;
+  if (ptrace(PTRACE_GETREGS, tid, 0, &r) != 0 || (long)r.orig_rax < 0 || (long)r.rax != -EINTR) return;
+  r.rax = -RESTART_WITHOUT_HANDLER;
+  ptrace(PTRACE_SETREGS, tid, 0, &r);
+}
+
 static void on_stop(pid_t tid, int status, const struct tracing *tracing) {
   int event = status >> 16, signal = WSTOPSIG(status);
   if (event == PTRACE_EVENT_SECCOMP && on_call(tid, tracing)) return;
   if (signal == (SIGTRAP | 0x80)) dprintf(CHANNEL, "done %d\n", tid);
   else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) ptrace(PTRACE_LISTEN, tid, 0, 0);
-  else ptrace(PTRACE_CONT, tid, 0, event ? 0 : signal);
+  else {
+    if (!event) hide_wakeup(tid, signal);
+    ptrace(PTRACE_CONT, tid, 0, event ? 0 : signal);
+  }
 }
 
 int trace(const struct tracing *tracing) {
