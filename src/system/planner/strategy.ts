@@ -68,7 +68,7 @@ export const RETRY = 'retryMs';
 export const READS_BACK = 'readsBack';
 
 /** With this setting and `calmUs`, the workload may end after so many milliseconds, before `durationMs`. Retests use it. */
-export const LEAST_WORK = 'leastWorkMs';
+const LEAST_WORK = 'leastWorkMs';
 
 export const PLANNER_SETTINGS = {
   [SPARES_INVARIANTS]: '',
