@@ -1,6 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
 import { type FailureKey, failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { comparisonLines } from '../../src/cli/accept/others.ts';
 import type { System } from '../../src/engine/system.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { Finding } from '../../src/plan/result.ts';
@@ -129,4 +131,56 @@ describe('the lines before a crash', () => {
     const stored = { ...crash('').key, lines: ['* the snapshot is saved'] };
     expect(['* the snapshot is saved', ''].map((line) => waives(stored, crash(line)))).toEqual([true, false]);
   });
+});
+
+describe("the folders of the build's machine", () => {
+  const CRATE = 'registry/src/index.crates.io-1949cf8c6b5b557f';
+  const KINDS = [
+    ['INV-NO-EXCEPTION', 'crash at src/log.rs:440', 'error'],
+    ['INV-NO-EXCEPTION', 'fatal-line: .', 'line'],
+    ['INV-RECOVERS', 'service-stays-down', 'printed'],
+  ] as const;
+  const failuresAt = (path: string) =>
+    KINDS.map(([property, site, name]) => failureOf(property, site, { [name]: `panicked at ${path}:440: gap` }));
+  const covers = (one: string, other: string) =>
+    failuresAt(one).map(({ key }, at) => waives(key, failuresAt(other)[at]!));
+
+  it.each([
+    [`/root/.cargo/${CRATE}/raft-0.2.2/src/log.rs`, `/home/ci/cargo/${CRATE}/raft-0.2.2/src/log.rs`],
+    [`/root/.cargo/${CRATE}/raft-0.2.2/src/log.rs`, 'vendor/raft/src/log.rs'],
+    ['/root/.cargo/git/checkouts/raft-1949cf8c6b5b557f/0a392b5/src/log.rs', '/builds/kv/vendor/raft/src/log.rs'],
+    ['/root/go/pkg/mod/go.etcd.io/raft/v3@v3.6.0/log.go', '/builds/kv/vendor/go.etcd.io/raft/v3/log.go'],
+  ])('do not tell %s from %s', (one, other) => {
+    expect([...covers(one, other), ...covers(other, one)]).not.toContain(false);
+  });
+
+  it.each([
+    ['vendor/raft/src/log.rs', 'vendor/paxos/src/log.rs'],
+    ['vendor/raft/src/log.rs', 'vendor/raft/src/vote.rs'],
+    ['vendor/raft/src/log.rs', 'src/log.rs'],
+    ['/one/vendor/wal.db', '/other/vendor/wal.db'],
+  ])('are all that is left out, so %s is not %s', (one, other) => {
+    expect(covers(one, other)).not.toContain(true);
+  });
+
+  it("include the project's own", () => {
+    onTestFinished(() => setActiveConfig(undefined));
+    setActiveConfig({ file: '/home/me/kv/firedrill.config.mjs' } as never);
+    expect(failuresAt('/home/me/kv/src/log.c')[0]!.key.message).toBe('panicked at src/log.c:#: gap');
+  });
+
+  it('still count in a stored entry that has them', () => {
+    const message = 'panicked at /root/.cargo/registry/src/index.crates.io-#/raft-#/src/log.rs:#: gap';
+    const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-line: .', message };
+    const isCovered = (home: string) => waives(stored, failuresAt(`${home}/.cargo/${CRATE}/raft-0.2.2/src/log.rs`)[1]!);
+    expect([isCovered('/root'), isCovered('/home/ci')]).toEqual([true, false]);
+  });
+});
+
+it('accept tells another failure from one that it covers in part', () => {
+  const names = { alsoCovered: [], notCovered: ['own', 'stall'], partlyCovered: ['own'], sameCause: [] };
+  expect(comparisonLines({ source: 'campaign 1', failures: 3, covered: 1, ...names }).slice(1)).toEqual([
+    '  covered in only some of its runs: own',
+    '  another failure, which this does not accept: stall',
+  ]);
 });

@@ -14,6 +14,7 @@ import type { Finding, RunResult } from '../../plan/result.ts';
 import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
 import { isSameLine, unformatted } from '../../plan/secrets/source-lines.ts';
 import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
+import { withoutBuildFolders } from './identity/build-folders.ts';
 import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
 import { needsOf } from './identity/needs.ts';
@@ -122,6 +123,14 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
 }
 
 function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
+  const asPrinted = keyedFailure(system, plan, finding);
+  const portable = withoutBuildFolders(finding);
+  if (portable === undefined) return asPrinted;
+  const failure = keyedFailure(system, plan, portable);
+  return { ...failure, finding, former: { ...failure.former, withBuildFolders: asPrinted } };
+}
+
+function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
   const { property, site, args } = finding;
   const exit = readFacts(args).code;
   const exact = failureSignature(property, site);

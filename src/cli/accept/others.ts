@@ -28,6 +28,8 @@ export interface Comparison {
   /** The failures that the entry covers, although something tells them from its own. */
   readonly alsoCovered: readonly string[];
   readonly notCovered: readonly string[];
+  /** Those of `notCovered` of which the entry covers some runs. */
+  readonly partlyCovered: readonly string[];
   /** The bundles beside this one that lists show in its entry. Accepting it does not accept them for that reason. */
   readonly sameCause: readonly string[];
 }
@@ -93,19 +95,23 @@ export async function compare(
   const nameOf = (each: Matched): string =>
     keyText(hasOwnLine && !bundled.includes(each) ? { ...each.key, signature: each.exact } : each.key);
   const isOwn = (each: Matched): boolean => [nameOf(own), keyText(own.key)].includes(nameOf(each));
+  const notCovered = [...new Set(all.filter((each) => !covered.includes(each)).map(({ key }) => keyText(key)))];
+  const coveredNames = new Set(covered.map(({ key }) => keyText(key)));
   const sources = [campaign?.name, bundled.length > 0 && `the other bundles in ${dirname(bundle)}`];
   return {
     source: all.length === 0 ? '' : sources.filter(Boolean).join(' and '),
     failures: all.length,
     covered: covered.length,
     alsoCovered: [...new Set(covered.filter((each) => !isOwn(each)).map(nameOf))],
-    notCovered: [...new Set(all.filter((each) => !covered.includes(each)).map(({ key }) => keyText(key)))],
+    notCovered,
+    partlyCovered: notCovered.filter((name) => coveredNames.has(name)),
     sameCause: withSameCause(bundle, beside),
   };
 }
 
 export function comparisonLines(comparison: Comparison): string[] {
-  const { source, failures, covered, alsoCovered, notCovered, sameCause } = comparison;
+  const { source, failures, covered, alsoCovered, notCovered, partlyCovered, sameCause } = comparison;
+  const untouched = notCovered.filter((name) => !partlyCovered.includes(name));
   const further = sameCause.map(
     (path) => `Another symptom of its cause must be accepted by itself: ${commandOn('accept', path)}`,
   );
@@ -117,7 +123,8 @@ export function comparisonLines(comparison: Comparison): string[] {
   return [
     `It covers ${covered} of ${countText(failures, 'failure')} in ${source}.`,
     ...some('also covered', alsoCovered),
-    ...some('not covered in every run', notCovered),
+    ...some('covered in only some of its runs', partlyCovered),
+    ...some('another failure, which this does not accept', untouched),
     ...further,
   ];
 }

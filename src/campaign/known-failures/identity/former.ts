@@ -11,6 +11,8 @@ export interface FormerNames<Failure> {
   readonly atWrapper?: Failure | undefined;
   /** The same crash or exit, named after a start script, a logger or a line of a usage text. */
   readonly misplaced?: Failure | undefined;
+  /** The same failure with the whole paths of the sources that its lines name. */
+  readonly withBuildFolders?: Failure | undefined;
 }
 
 interface Named<Failure> {
@@ -36,6 +38,8 @@ export function identitiesOf<Failure extends Named<Failure>>(failure: Failure): 
   };
   return [
     own,
-    ...[former.atWrapper, former.misplaced].flatMap((each) => (each === undefined ? [] : identitiesOf(each))),
+    ...[former.atWrapper, former.misplaced, former.withBuildFolders].flatMap((each) =>
+      each === undefined ? [] : identitiesOf(each),
+    ),
   ];
 }
