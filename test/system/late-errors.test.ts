@@ -15,8 +15,8 @@ function project(bug: string, more = '') {
       const hasRun = fs.existsSync('log');
       save('log', '');
       const values = fs.readFileSync('log', 'utf8').split(' ').slice(0, -1);
-      let term = 1;
-      exposeState(() => ({ role: 'leader', term, commit_number: values.length }));
+      let [role, term] = ['leader', 1];
+      exposeState(() => ({ role, term, commit_number: values.length }));
       createServer(({ url }, response) => {
         if (hasRun && !fs.existsSync('once')) {
           save('once', '');
@@ -62,6 +62,14 @@ it.each([
 it('a line that its end makes harmless passes', async () => {
   const { code, out, err } = await boot("process.stderr.write('mismatch'); console.error(' repaired');", FATAL);
   expect(code, out + err).toBe(0);
+});
+
+it('boot gives the time of each state, and says that no node led at a failed check', async () => {
+  const { code, out, err } = await boot("role = 'candidate';");
+  expect(code, out + err).toBe(1);
+  expect(out).toMatch(
+    /before the kill:\nn1 reports .*"leader".*when the check failed:\nn1 reports .*"candidate".*the nodes had no leader\.\n/s,
+  );
 });
 
 it('boot is inconclusive if its checks have a doubt', async () => {

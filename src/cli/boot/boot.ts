@@ -118,7 +118,17 @@ function leaderLines({ leaderGauge }: Booted): string[] {
 const filesText = (files: readonly string[]): string =>
   listText([...files.slice(0, FILES_SHOWN), ...(files.length > FILES_SHOWN ? ['more'] : [])]);
 
-function failedEndingText({ restart, problem, lostFiles, passesWithBootMs, firstBootFiles }: BootEnding): string {
+/** Dumps are also compared if the nodes had no leader from which to catch up. */
+function noLeaderText({ last }: BootEnding): string {
+  const roles = Object.values(last?.states ?? {}).flatMap(({ role }) => role ?? []);
+  if (roles.length === 0 || roles.includes('leader')) return '';
+  const doubt = last?.site === 'replicas differ' ? ' A node may only lag, so this need not be a loss of data.' : '';
+  return `\n  By their last states, the nodes had no leader.${doubt}`;
+}
+
+function failedEndingText(ending: BootEnding): string {
+  const { restart, lostFiles, passesWithBootMs, firstBootFiles } = ending;
+  const problem = ending.problem + noLeaderText(ending);
   if (restart === null) return `but fails the checks that end every run: ${problem}`;
   const lost =
     lostFiles.length === 0 ? '' : `\n  The power loss took all unsynced changes, here of ${filesText(lostFiles)}.`;
@@ -163,8 +173,22 @@ function unsupportedLines({ unsupported, problem }: Booted): string[] {
   return [...lines, '  Programs often do without such a call, and nothing shows that it has stopped this boot.', ''];
 }
 
+const stateLines = (states: Booted['states']): string[] =>
+  Object.entries(states).map(([node, state]) => `${node} reports ${JSON.stringify(state)}`);
+
+/** The first states and operations come before the last checks, and say nothing about how those have ended. */
+function observedLines({ states, statesAtUs, operations, ending }: Booted): string[] {
+  const [first, last] = [[...stateLines(states), ...operations], stateLines(ending?.last?.states ?? {})];
+  if (ending === null || first.length === 0) return first;
+  return [
+    `Until ${seconds(statesAtUs)} s, before the ${ending.restart ?? 'last checks'}:`,
+    ...first,
+    ...(last.length === 0 ? [] : [`At ${seconds(ending.last!.atUs)} s, when the check failed:`, ...last]),
+  ];
+}
+
 function summaryLines(name: string, booted: Booted): string[] {
-  const { operations, states, hosts, jvms, cost, ending } = booted;
+  const { operations, hosts, jvms, cost, ending } = booted;
   const shown = ending?.problem || !isShownUp(booted) ? hosts : operations.length > 0 ? [] : hosts.map(onlyPorts);
   return [
     ...jvms,
@@ -176,8 +200,7 @@ function summaryLines(name: string, booted: Booted): string[] {
     ...(booted.unchecked !== '' && isShownUp(booted) ? [`Runs will leave out ${booted.unchecked}.`] : []),
     ...leaderLines(booted),
     ...(ending?.problem === '' ? [`The system came back${afterLastRestart(ending.restart!)}.`] : []),
-    ...Object.entries(states).map(([node, state]) => `${node} reports ${JSON.stringify(state)}`),
-    ...operations,
+    ...observedLines(booted),
     verdictLine(name, booted),
   ];
 }

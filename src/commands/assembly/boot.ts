@@ -56,6 +56,8 @@ export interface BootEnding {
   readonly problem: string;
   /** The kinds of files whose unsynced changes the power loss has taken. */
   readonly lostFiles: readonly string[];
+  /** What the nodes had last reported when a check failed. Missing after a crash, which may come before any new state. */
+  readonly last?: { readonly atUs: Us; readonly site: string; readonly states: Booted['states'] };
   /** With this `bootMs`, and with a longer one, further boots have not had the problem. */
   readonly passesWithBootMs?: number;
   /** Those of `lostFiles` that the further boots have kept whole. */
@@ -73,6 +75,8 @@ export interface Booted {
   /** A successful operation of each kind. */
   readonly operations: readonly string[];
   readonly states: Readonly<Record<string, NodeState>>;
+  /** The time of `states`, which is before the last restart. */
+  readonly statesAtUs: Us;
   readonly hosts: readonly HostDiagnosis[];
   readonly unsupported: readonly UnsupportedUse[];
   /** What firedrill has added to the command of each JVM. */
@@ -139,6 +143,8 @@ function failureOf({ findings: [finding], world, limitReached, exhausted }: Engi
   return finding ? findingText(finding, (host) => world.machines[host]!.name) : limitReached || exhausted;
 }
 
+const statesOf = ({ evidence }: ProgramsSubject): Booted['states'] => Object.fromEntries([...evidence.nodes].sort());
+
 function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us): Omit<Booted, 'hosts'> {
   const { world, plan } = engine;
   const { workload } = parts.definition;
@@ -178,7 +184,8 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
     operations: [...firstSuccesses(engine).values()],
     unchecked: uncheckedInvariants(parts.definition, reported),
     rules: reported.length === 0 ? null : ruleListing(parts.definition, reported),
-    states: Object.fromEntries([...subject.evidence.nodes].sort()),
+    states: statesOf(subject),
+    statesAtUs: world.nowUs,
     unsupported: subject.uses.list,
     jvms: jvmNotesIn(factsIn(world)),
     cost: meter && problem === '' ? meter.cost() : null,
@@ -208,7 +215,10 @@ function end(engine: Engine, subject: ProgramsSubject): BootEnding {
   if (engine.running) subject.evidence.exits.report();
   const silent = world.machines[listening.find((id) => !listens(id)) ?? -1];
   const problem = engine.running ? silent && `${silent.name} listens on no TCP port` : failureOf(engine, subject);
-  return { restart: subject.lastRestart ?? null, problem: problem ?? '', lostFiles: [...lost].sort() };
+  const [finding] = engine.findings;
+  const isOfCheck = finding !== undefined && finding.property !== 'INV-NO-EXCEPTION';
+  const last = isOfCheck && { last: { atUs: world.nowUs, site: finding.site, states: statesOf(subject) } };
+  return { restart: subject.lastRestart ?? null, problem: problem ?? '', lostFiles: [...lost].sort(), ...last };
 }
 
 /** Null unless a program has ended in a way that fails every run. */
