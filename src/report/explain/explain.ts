@@ -113,6 +113,20 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, check: P
   };
 }
 
+/** Another run may fail alike without a power loss. The steps still need it if they show what it has taken in this run. */
+function withLosingFaults(
+  { records }: FailedRun,
+  { links }: Chain,
+  moments: readonly Moment[],
+  dropped: readonly FaultMoment[],
+): readonly Moment[] {
+  const losses = links.filter(({ place }) => records[place]?.event?.type === 'loss');
+  const losing = dropped.filter(({ place, hosts }) =>
+    losses.some(({ host, atUs }) => hosts.includes(host) && atUs === records[place]!.atUs),
+  );
+  return losing.length === 0 ? moments : [...moments, ...losing].sort((one, other) => one.place - other.place);
+}
+
 /** The labels of the faults that the headline would name. */
 export function namedFaults(
   system: System,
@@ -147,7 +161,7 @@ export function explain(
     run.nameOf,
   );
   const violation = violationStep(system, run, sentence, facts);
-  const told = chain && toldChain(run, chain, moments, sentence);
+  const told = chain && toldChain(run, chain, withLosingFaults(run, chain, moments, dropped), sentence);
   const steps = told
     ? withViolation(told.steps, violation)
     : [...inOrder(chosen).map((each) => stepOf(each, run)), violation];

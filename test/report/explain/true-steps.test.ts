@@ -1,5 +1,6 @@
 /** Steps that were once false or missing. `explained` checks each step against the events. */
 import { expect, it } from 'vitest';
+import { messageIn } from '../../../src/system/explain/chain/printed.ts';
 import { recipeOf } from '../../../src/system/explain/standard-tools.ts';
 import { unfoundedSteps } from '../../support/true-steps.ts';
 import {
@@ -13,6 +14,7 @@ import {
   N1,
   N2,
   N3,
+  N4,
   outcome,
   type Row,
   restarts,
@@ -243,4 +245,40 @@ it('two lost writes to one file give one sentence', () => {
     [400, N1, { type: 'exit' }],
   ]);
   expect(text.match(/had no finished fsync/g)).toHaveLength(1);
+});
+
+it.each([
+  ['/index-1949cf8c6b5b557f/log.rs', '/index-1949.../log.rs'],
+  ['wal/s000012 or s000013.log of T000014', 'wal/s000012 or s000013.log of T000014'],
+  ['tablet t000014', 'tablet t14'],
+])('a shortened line names no other file: %s', (line, shown) => {
+  expect(messageIn(line)).toBe(shown);
+});
+
+it('dumps that differ without a leader may only lag', () => {
+  const textWith = (role: string): string =>
+    explained('INV-WORKLOAD', 'replicas differ', { problem: 'k1 differs on n1 and n2' }, [
+      ...[N1, N2, N3, N4].map((host) => state(500, host, host === N1 ? role : 'follower', 9, 5)),
+      [900, -1, { type: 'course', atUs: 900_000, words: 'the dumps differ' }],
+    ]);
+  expect(textWith('candidate')).toContain('may only have lagged');
+  expect(textWith('leader')).not.toContain('may only have lagged');
+});
+
+it('a loss is shown with its power loss, even if another run fails without that', () => {
+  const rows: Row[] = [
+    ...restarts(2_000, N2),
+    loses(2_000, N2, '/data/entries'),
+    state(2_100, N2, 'follower', 1, 5, { op: 3 }),
+  ];
+  const check = { needless: new Set(['round/2000']) };
+  const text = explained('INV-ALWAYS', 'commit_number <= op_number', { on: 'n2' }, rows, check);
+  expect(text).toMatch(/n2: power loss.*n2: loses a write to entries/s);
+});
+
+it('a winner that lacks several values is told by the one of the symptom', () => {
+  const later = [writes(1_500, N1, 'v102'), outcome(1_510, 'v102', true)];
+  const rows = [...leads(100, N1, 1), ...leads(2_000, N2, 2), ...contradiction(N1, N3), ...later];
+  expect(explained(...LOST, rows)).toContain('without v101');
+  expect(explained(...LOST, [...rows, writes(1_002, N2, 'v101')])).toContain('without v102');
 });

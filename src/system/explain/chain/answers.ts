@@ -174,8 +174,11 @@ export function ofDifference(scene: Scene): Chain | undefined {
   const restarted = hosts.filter((host) => scene.on(host, sinceUs, shown.atUs, 'stop', 'exit').length > 0);
   const commits = new Set(hosts.map((host) => scene.stateOf(host, shown.atUs)?.commit));
   const tail = staleTail(scene, hosts, sinceUs, shown.atUs);
+  const roles = scene.nodes.map((host) => scene.stateOf(host, shown.atUs)?.role);
+  const lacksLeader = roles.every((role) => role !== undefined && role !== 'leader');
   return {
     facts: [
+      ...(lacksLeader ? ['No node reported that it led then, so one of them may only have lagged.'] : []),
       ...elections.facts,
       ...tail.facts,
       ...(commits.size === 1 && !commits.has(undefined) ? [`Both nodes reported commit ${[...commits][0]}.`] : []),

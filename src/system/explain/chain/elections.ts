@@ -4,6 +4,7 @@ import { kindOfLine } from '../../../plan/line-kinds.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { termText } from '../../definition/terms.ts';
+import { contradictionOf } from '../notes.ts';
 import { BECOMES_LEADER, COUNTS_VOTES, GRANTS_VOTE } from '../printed-words.ts';
 import { holds } from './calls.ts';
 import { installs, mayMapLog } from './first-wrong/acts.ts';
@@ -58,12 +59,24 @@ interface Flaw {
   markOf(vote: Link): string | undefined;
 }
 
-/** The newest value that was acknowledged before an election is in the writes of others, and not in those of the winner. */
+/** The winner lacks the newest acknowledged value. If it also lacks one of the contradicting operations, that is named. */
 function missedValue(scene: Scene, election: Election): Flaw | undefined {
+  const atUs = wonUs(scene, election);
+  const values = scene
+    .all('outcome')
+    .flatMap((each) => (each.atUs < atUs && each.event.isProgress && each.event.value) || []);
+  const newest = lackOf(scene, election, values.at(-1));
+  if (newest === undefined) return undefined;
+  const named = contradictionOf(scene.run).findLast(
+    ({ isWrite, value }) => isWrite && values.some((each) => each === value),
+  );
+  return lackOf(scene, election, named?.value) ?? newest;
+}
+
+/** A value is in the writes of others before an election, and not in those of the winner. */
+function lackOf(scene: Scene, election: Election, value: string | undefined): Flaw | undefined {
   const { host } = election;
   const atUs = wonUs(scene, election);
-  const value = scene.all('outcome').findLast((each) => each.atUs < atUs && each.event.isProgress && each.event.value)
-    ?.event.value;
   const writes = scene.all('write').filter((write) => value && write.atUs <= election.atUs && holds(write, value));
   if (writes.length === 0 || writes.some((write) => write.host === host) || mayMapLog(scene, host)) return undefined;
   // A snapshot may hold the value in a form that cannot be recognised.

@@ -10,8 +10,10 @@ export type Print = Placed<EventOf<'print'>>;
 
 const LEVEL = /^\W?([A-Z] \||(INFO?|WARN(ING)?|WRN|DEBUG|NOTICE|info|warn)\b\W?)\s*/;
 const LOGGER = /^(?!panic|error|fatal)[a-z][\w./-]*: /;
-/** Zeros that pad an id, and the end of a long hexadecimal one, take the room of the message. */
-const PADDING = /(?<=\b[a-z])0{2,}(?=\d)|(?<=\b(?=\d*[a-f])[\da-f]{4})[\da-f]{12}\b/g;
+/** Zeros that pad an id take the room of the message. The name of a file or folder would be another without them. */
+const PADDING = /(?<=(?<![\w/])[a-z])0{2,}(?=\d)(?!\w+(?:\/|\.\w))/g;
+/** So does the end of a long hexadecimal id. */
+const HEX_END = /(?<=\b(?=\d*[a-f])[\da-f]{4})[\da-f]{12}\b/g;
 /** A line of a backtrace says nothing by itself, even if its function is called `replyError`. */
 const FRAME = /\+0x[\da-f]+\)/;
 const ID = /\[[\d:.-]+\] /g;
@@ -20,7 +22,7 @@ const ID = /\[[\d:.-]+\] /g;
 export function messageIn(line: string): string {
   const timeless = withoutTime(withoutColours(line));
   const message = LEVEL.test(timeless) ? timeless.replace(LEVEL, '').replace(LOGGER, '') : timeless;
-  return message.replace(ID, '').replace(PADDING, '').replace(/\s+/g, ' ').trim();
+  return message.replace(ID, '').replace(PADDING, '').replace(HEX_END, '...').replace(/\s+/g, ' ').trim();
 }
 
 export function printLink(line: Print, rank: number): Link {
