@@ -107,6 +107,7 @@ describe('policies that open the gate', () => {
     const waivers = JSON.stringify([{ ...waived, reason: 'a ticket', expires: '2026-11-21' }]);
     const { code, attestation } = await tryGate(`${safe('stuck')}\nwaivers: ${waivers}`);
     expect([code, readAttestation(attestation).waived]).toEqual([0, [{ ...waived, reason: 'a ticket', runs: 1 }]]);
+    expect(readAttestation(attestation).waivedRuns).toEqual({ accepted: 1, behind: 0 });
     expect(readFileSync(join(attestation, '../report.json'), 'utf8')).toContain('waived by ops');
   });
 

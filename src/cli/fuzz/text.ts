@@ -147,8 +147,15 @@ function failuresOf(report: FuzzReport): ShownFailure[] {
   return newFirst(unexpectedOf(report)).map(shown);
 }
 
+function timeText({ wallMs, commandMs }: FuzzReport['session']): string {
+  const search = durationText(wallMs * 1_000);
+  return commandMs === undefined
+    ? `the search took ${search}`
+    : `took ${durationText(commandMs * 1_000)}, of which ${search} for the search`;
+}
+
 function testedRows({ summary, session, exercised, races, exitCode }: FuzzReport): Part[] {
-  const time = session.runs === summary.runs && `took ${durationText(session.wallMs * 1_000)}`;
+  const time = session.runs === summary.runs && timeText(session);
   const data = exitCode === EXIT.unexpected ? [] : readBackItems(exercised);
   return [
     ...row('Tested', [plainOutcomesText(summary), time]),

@@ -104,7 +104,7 @@ function reasonMeanings(reasons: readonly GateReason[]): string[] {
 }
 
 function testedRows({ attestation, model }: EndedGate): Part[] {
-  const { totals, exercised, upgrade, races = [] } = attestation;
+  const { totals, waivedRuns, exercised, upgrade, races = [] } = attestation;
   const judged = model.groups.filter(({ runs, inconclusive }) => runs > inconclusive);
   const scenarios = new Set(judged.flatMap(({ scenario, variant }) => (variant === 'swarm' ? [] : scenario))).size;
   const random = judged.reduce((sum, each) => sum + (each.variant === 'swarm' ? each.passed + each.failed : 0), 0);
@@ -118,7 +118,7 @@ function testedRows({ attestation, model }: EndedGate): Part[] {
     random > 0 && `${countText(random, 'run')} with random faults`,
   ];
   return [
-    ...row('Tested', [plainOutcomesText(totals), ...kinds]),
+    ...row('Tested', [plainOutcomesText({ ...totals, accepted: waivedRuns?.accepted }), ...kinds]),
     ...row('', work),
     ...row('Canaries', canaryItems(attestation), { rank: 'limit' }),
   ];
@@ -146,8 +146,10 @@ function limitRows({ attestation, scope, model }: EndedGate): Part[] {
   const { exercised, waived, config, seeds, notSimulated = [], races = [], restsOn = [] } = attestation;
   const [data = scope.hasCluster && 'not checked for lost writes at the end of any run'] = readBackItems(exercised);
   const expected = model.groups.reduce((sum, { declared, failed }) => sum + (declared === '' ? 0 : failed), 0);
+  const behind = attestation.waivedRuns?.behind ?? 0;
+  const added = behind === 0 ? '' : ` (the gate added ${countText(behind, 'run')} to see what that hides)`;
   const ignored = [
-    waived.length > 0 && countText(waived.length, 'accepted failure'),
+    waived.length > 0 && countText(waived.length, 'accepted failure') + added,
     expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
     ...ignoredItems(exercised),
   ];

@@ -56,13 +56,15 @@ export async function conclude(
     further: session.spentMs.further + afterMs,
     explaining: (session.spentMs.explaining ?? 0) + afterMs,
   };
+  const isTimed = engine.beganMs !== undefined && spec.shards === undefined;
+  const whole = isTimed && { commandMs: Math.round(performance.now() - engine.beganMs) };
   const nothingTested =
     noWork ||
     totals.lastChecks.lack(spec.unrestricted) ||
     (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : '');
   const report = fuzzReport({
     ...ending,
-    session: { ...session, ...(spentMs && { spentMs }) },
+    session: { ...session, ...whole, ...(spentMs && { spentMs }) },
     record,
     db: options.db,
     summary,

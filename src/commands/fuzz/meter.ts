@@ -45,7 +45,10 @@ interface Limits {
 /** What this session of a campaign has done. */
 export interface SessionFigures {
   readonly runs: number;
+  /** Of the search alone. */
   readonly wallMs: number;
+  /** With the start, and with the explanations after the search. Missing in a merge and in earlier releases. */
+  readonly commandMs?: number;
   readonly events: number;
   readonly virtualUs: number;
   /** Missing in the shards of earlier releases. */

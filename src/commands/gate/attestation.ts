@@ -108,6 +108,8 @@ export interface Attestation {
   }[];
   /** Entries of `firedrill.accepted.yaml` that no run had. */
   readonly acceptedButAbsent?: readonly string[];
+  /** The runs whose failures are all waived or accepted, and those that were added to look behind such a failure. */
+  readonly waivedRuns?: { readonly accepted: number; readonly behind: number };
   /** A warning for each waiver or accepted failure that may hide other bugs. */
   readonly wideWaivers?: readonly string[];
   readonly baseline: GateBaseline;

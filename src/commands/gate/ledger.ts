@@ -1,6 +1,7 @@
 import { waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
 import { Symptoms, symptomOf } from '../../campaign/known-failures/symptoms.ts';
 import { failuresOf, keyText, type Waiver } from '../../campaign/known-failures/waivers.ts';
+import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { bundleOf, bundlePath, savePlan, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { planHash } from '../../campaign/workers/expand.ts';
@@ -66,6 +67,7 @@ export class GateLedger {
   private readonly explained: GateRecords['explained'];
   private readonly searchedMs: number;
   private readonly symptoms = new Symptoms();
+  private runsBehind = 0;
   private checksEndMs: number | undefined;
 
   constructor(
@@ -90,6 +92,7 @@ export class GateLedger {
     const { plan } = result;
     this.hashes.push(planHash(JSON.stringify(plan)));
     if (result.verdict === 'passed') this.notePass(result);
+    if (plan.derived?.startsWith(SPARED)) this.runsBehind++;
     const isAccepted = !run.expected && isWaived(this.waivers, run);
     const accepted = isAccepted ? this.accepted.find((each) => appliesTo(each, run)) : undefined;
     const expected = run.expected || accepted !== undefined;
@@ -216,7 +219,7 @@ export class GateLedger {
   }
 
   /** Waivers that were used, with the number of their runs, and accepted failures that no run of their scenario had. */
-  waived(): Pick<Attestation, 'waived' | 'acceptedButAbsent' | 'wideWaivers'> {
+  waived(): Pick<Attestation, 'waived' | 'waivedRuns' | 'acceptedButAbsent' | 'wideWaivers'> {
     const runsOf = (waiver: Waiver): number =>
       this.runs.filter((run) => !run.expected && appliesTo(waiver, run)).length;
     const waived = this.waivers.flatMap((waiver) => {
@@ -227,8 +230,10 @@ export class GateLedger {
       (waiver) => runsOf(waiver) === 0 && this.runs.some(({ scenario }) => scenario === waiver.scenario),
     );
     const wide = wideWaivers(this.waivers, this.runs);
+    const { accepted } = this.totals;
     return {
       waived,
+      ...(accepted > 0 && { waivedRuns: { accepted, behind: this.runsBehind } }),
       ...(wide.length > 0 && { wideWaivers: wide }),
       ...(absent.length > 0 && { acceptedButAbsent: absent.map(withoutSourceLine).map(keyText) }),
     };

@@ -25,9 +25,12 @@ export const REASONS: Readonly<Record<string, string>> = Object.fromEntries(
 export const noFailureText = ({ failed }: Outcomes): string =>
   failed === 0 ? 'no run failed' : 'only accepted or expected failures';
 
-export function plainOutcomesText({ runs, passed, failed, inconclusive }: Outcomes): string {
+/** `accepted` counts the failed runs of which every failure is accepted. */
+export function plainOutcomesText(outcomes: Outcomes & { readonly accepted?: number | undefined }): string {
+  const { runs, passed, failed, inconclusive, accepted = 0 } = outcomes;
+  const ways = accepted === 0 ? '' : `${accepted === failed ? '' : `, ${accepted} of them`} only in accepted ways`;
   const rest = inconclusive === 0 ? '' : `, ${inconclusive} inconclusive`;
-  return `${countText(runs, 'run')}: ${passed} passed, ${failed} failed${rest}`;
+  return `${countText(runs, 'run')}: ${passed} passed, ${failed} failed${ways}${rest}`;
 }
 
 export function outcomesText(totals: Outcomes): string {

@@ -167,3 +167,24 @@ it('a gate does not blame the build for a crash of firedrill', () => {
   const screen = gateText({ ...gate, attestation: { ...gate.attestation, exitCode: 70 } }, PLAIN);
   expect(screen).toMatch(/\ngate INCONCLUSIVE: a run crashed or hung its process\n$/);
 });
+
+it.each([
+  [2, '2 failed only in accepted ways'],
+  [1, '2 failed, 1 of them only in accepted ways'],
+])('a gate says that %i of its failed runs are accepted, and why it has a further run', (accepted, words) => {
+  enterRecords();
+  const gate = storedGate('gate-passed');
+  const totals = { ...gate.attestation.totals, runs: 13, passed: 11, failed: 2 };
+  const waived = [{ scenario: 'a', signature: 'b', owner: '', reason: 'c', runs: accepted }];
+  const attestation = { ...gate.attestation, totals, waived, waivedRuns: { accepted, behind: 1 } };
+  const screen = gateText({ ...gate, attestation }, PLAIN);
+  expect(screen).toContain(`13 runs: 11 passed, ${words}`);
+  expect(screen).toContain('1 accepted failure (the gate added 1 run to see what that hides)');
+});
+
+it('a night gives the time of the whole command beside that of its search', () => {
+  enterRecords();
+  const report = readJson('night-failed/fuzz.json');
+  const session = { ...report.session, wallMs: 190_000, commandMs: 380_000 };
+  expect(fuzzText({ ...report, session }, PLAIN)).toContain('took 6 min 20 s, of which 3 min 10 s for the search');
+});
