@@ -1,4 +1,4 @@
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { measure } from '../../../src/campaign/reduce/retest/measure.ts';
@@ -126,8 +126,11 @@ it('replay, corpus run and the gate give the same answers', { ...REPETITION, tim
   expect(run(`run kv-swarm --seed ${plan.seed} --bundle --jobs 1`).code).toBe(1);
   const bundle = `reports/runs/${readdirSync(join(folder, 'reports/runs'))[0]}`;
   install('fixed');
-  const advice = expect.stringContaining(`2. npx firedrill corpus add ${bundle} --note`);
-  expect(run(`replay ${bundle} --runs 2`)).toMatchObject({ code: 2, out: advice });
+  const advice = (step: number) => expect.stringContaining(`${step}. npx firedrill corpus add ${bundle} --note`);
+  expect(run(`replay ${bundle} --runs 2`)).toMatchObject({ code: 2, out: advice(1) });
+  // Without the old programs, the user must first go back to the build with the bug.
+  rmSync(join(folder, 'reports/runs/pack'), { recursive: true });
+  expect(run(`replay ${bundle} --runs 2`)).toMatchObject({ code: 2, out: advice(2) });
   expect(run(`corpus add ${bundle} --note early --runs 1 --jobs 1`).code).toBe(0);
   install('faulty');
   expect(run(`corpus add ${bundle} --note unsynced --runs 4 --jobs 1`).out).toMatch(/\d of 4 variations fail/);
