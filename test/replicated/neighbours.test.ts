@@ -58,7 +58,8 @@ async function retested(
     const isHit = `${site}` in sites;
     const property = isHit && failure(`${site}`, Number(nth), each);
     const failed = property && { verdict: 'failed', property, findings: [{ property, site: 'x', atUs: 0, args: {} }] };
-    const facts = factsOf({ ...sites, ...(isHit && ofRecovery) });
+    // The sites of the recovery come first, so their misses precede the first run at any other new site.
+    const facts = factsOf({ ...(isHit && ofRecovery), ...sites });
     return { ...sample, plan: each, reached: [], facts, faultsFired: isHit ? ['hit'] : [], ...failed } as RunResult;
   };
   const stored: StoredFailure = { plan, sought, measured };
