@@ -99,6 +99,7 @@ const CASES: Readonly<Record<string, Case>> = {
     breaks: [['a', leader(2, '112', 1)], ['a', leader(2, '112', 2)]],
     keeps: {
       'a new leader inherits its commit number': [['a', follower(1, '11', 1)], ['a', leader(2, '112', 2)]],
+      'a late message of the former leader brings it': [['b', leader(1, '11', 2)], ['a', leader(2, '112', 1, counting(0, 0, { voters: VOTERS }))], ['a', leader(2, '112', 2, counting(0, 0, { voters: VOTERS }))]],
       'a restarted one reads it from its disk': [['a', leader(2, '112', 2)], ['a', 'dies'], ['a', leader(2, '112')], ['a', leader(2, '112', 2)]],
     },
   },
@@ -168,6 +169,19 @@ it('a leader that was elected after its restart decides anew what it commits', (
     ['a', follower(1, '11')],
   ];
   expect(broken([...restart, ['a', leader(2, '112')], ['a', leader(2, '112', 2)]])).toEqual([READY.ownTerm]);
+});
+
+it.each([
+  ['its matches show that it has counted', 2, counting(2, 0, { voters: VOTERS })],
+  ['it reports no matches', 2, {}],
+  ['no node had committed the entry', 1, counting(0, 0, { voters: VOTERS })],
+])('a leader has not merely learnt the commit of an older entry if %s', (_, committed, more) => {
+  const steps: Step[] = [
+    ['c', leader(1, '11', committed)],
+    ['a', leader(2, '112', 1, more)],
+    ['a', leader(2, '112', 2, more)],
+  ];
+  expect(broken(steps)).toEqual([READY.ownTerm]);
 });
 
 it('each rule on logs and votes has its case', () => {

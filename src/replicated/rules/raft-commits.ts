@@ -8,6 +8,7 @@ export class RaftCommits {
   private readonly matches = new Map<number, Map<string, number>>();
   /** By process, and by node and term. A leader that restarts within its term may read its commit number from its disk. */
   private readonly highestCommits = new Map<string, number>();
+  private highestOfAll = 0;
 
   *take(report: Report, { before }: Context): Generator<Breach> {
     const { node, log, state } = report;
@@ -15,6 +16,8 @@ export class RaftCommits {
     const keys = [`${node} life ${report.life}`, `${node} term ${state.term}`];
     const highest = Math.max(...keys.map((key) => this.highestCommits.get(key) ?? 0));
     for (const key of keys) this.highestCommits.set(key, Math.max(this.highestCommits.get(key) ?? 0, index));
+    const wasCommitted = index <= this.highestOfAll;
+    this.highestOfAll = Math.max(this.highestOfAll, index);
     const term = ledTerm(report);
     if (term === undefined) return;
     const matches = this.matches.get(term) ?? new Map<string, number>();
@@ -26,17 +29,30 @@ export class RaftCommits {
     const ofEntry = log && termAt(log, index);
     if (ofEntry === undefined) return;
     if (ofEntry !== term) {
+      // A leader may also learn of a commit. openraft takes it from a late message of the former leader.
+      if (wasCommitted && !mayHaveCounted(report, index, matches)) return;
       const sentence = `${node} has raised its commit number to ${entryText(index, ofEntry)} while it led term ${term}`;
       yield { rule: READY.ownTerm, node, sentence, index };
     } else if (report.askedUs === undefined) yield* checkCopies(report, index, matches);
   }
 }
 
+const peersWith = (index: number, matches: ReadonlyMap<string, number>): string[] =>
+  [...matches].flatMap(([peer, match]) => (match >= index ? peer : []));
+
+/** Only matches and voters can show that a leader has not counted the copies of an entry. */
+function mayHaveCounted({ node, state }: Report, index: number, matches: ReadonlyMap<string, number>): boolean {
+  const { voters = [] } = state;
+  if (state.matches === undefined || voters.length === 0) return true;
+  const copies = [...peersWith(index, matches), node].filter((each) => voters.includes(each));
+  return isMajority(copies.length, voters.length);
+}
+
 /** A match may rise and be reset between two polls, so this is only for nodes that report each change. */
 function* checkCopies({ node, state }: Report, index: number, matches: ReadonlyMap<string, number>): Generator<Breach> {
   const { voters = [], synced_number: synced = index } = state;
   if (state.matches === undefined || voters.length === 0) return;
-  const peers = [...matches].flatMap(([peer, match]) => (match >= index ? peer : []));
+  const peers = peersWith(index, matches);
   const countOf = (nodes: readonly string[]): number => nodes.filter((each) => voters.includes(each)).length;
   const copies = countOf([...peers, node]);
   const committed = `${node} has committed entry ${index}`;
