@@ -40,6 +40,12 @@ function messageLink(scene: Scene, message: Message): Link {
   return { ...link, frame: link.stack?.find(({ source }) => !isShared(source)) ?? link.frame };
 }
 
+/** Whether the process whose call has failed has still sent the message. */
+function goesOnTo(scene: Scene, call: Placed<object>, message: Message | undefined): boolean {
+  if (message?.host !== call.host || message.place < call.place) return false;
+  return !scene.on(call.host, call.atUs, message.atUs, 'stop').some(({ place }) => place < message.place);
+}
+
 const stackText = (stack: CodeStack): string => stack.slice(0, FRAMES_SHOWN).map(frameText).join(', called from ');
 
 export function ofBrokenRule(scene: Scene): Chain | undefined {
@@ -69,7 +75,7 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
       ...(earlier === undefined ? [] : [linkOf(earlier)]),
       ...(sent === undefined ? [] : [sent]),
       ...lossesBehind(scene, broken.host),
-      ...failed.map((call) => callLink(scene, call, RANK.context)),
+      ...failed.map((call) => callLink(scene, call, goesOnTo(scene, call, message) ? RANK.evidence : RANK.context)),
       ...elections.map((link) => ({ ...link, rank: Math.max(link.rank, RANK.context) })),
     ],
     // The innermost function is the hook itself.
