@@ -117,7 +117,9 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ['takeover', 'vote-not-saved newer-term-ignored'],
   ])('the strategy %s stops %s', REPETITION, (strategy, bugs) => {
     const { length } = bugs.split(' ');
-    expect(benchmark(`${bugs} --strategy ${strategy} --runs 8 --incidents=`)[length]).toContain(
+    // About every fifth run of rounds stops the rarest of these bugs, so fewer runs would test the luck of one seed.
+    const runs = strategy === 'rounds' ? 16 : 8;
+    expect(benchmark(`${bugs} --strategy ${strategy} --runs ${runs} --incidents=`)[length]).toContain(
       `${length} were stopped`,
     );
   });

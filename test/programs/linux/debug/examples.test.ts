@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { inProcess } from '../../../support/in-process.ts';
 import { REPETITION } from '../../../support/sweep.ts';
 import { userProject } from '../../../support/user-project.ts';
 import { needs } from '../kit.ts';
@@ -64,9 +65,11 @@ describe.each([
     writeFileSync(config, edited);
     const hash = await failureIn(cwd);
     const line = readFileSync(join(cwd, file), 'utf8').split(text)[0]!.split('\n').length;
+    // The first step of n2 may be an election, before which it has applied nothing.
+    const [, crashSeconds] = /([\d.]+) s +n2 +fault process.crash/.exec((await inProcess(cwd, 'replay')).out)!;
     const session = await debugged(
       cwd,
-      ['--node', 'n2'],
+      ['--node', 'n2', '--from', `${Math.round(1000 * Number(crashSeconds)) - 1}ms`],
       `break ${file}:${line}
       reverse-continue
       print ${variable}
