@@ -23,6 +23,14 @@ describe('what 0.1.0 stored opens whole', () => {
     expect(readPlanScenario(path('saved.yaml'))).toEqual(stored('plan.json'));
   });
 
+  it('a bundle in the place of a plan gets one error, which names replay', async () => {
+    const { code, err } = await firedrill('run', '--plan', path('bundle.json'));
+    expect([code, err]).toEqual([
+      64,
+      expect.stringMatching(/^[^\n]*is not a plan[^\n]*\n[^\n]*firedrill replay[^\n]*\n$/),
+    ]);
+  });
+
   it('a bundle, whose other hash is no nondeterminism', async () => {
     const { checksum: _, ...content } = stored('bundle.json');
     expect(readBundle(path('bundle.json'))).toEqual(content);

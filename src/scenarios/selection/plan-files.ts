@@ -18,6 +18,11 @@ import { isScenarioPath, type Selection } from './select.ts';
 /** Throws errors of the user with the place of each mistake, as all readers here do. */
 export function readPlanFile(path: string): RunPlan {
   const { value, located } = parseJson(readText(path, 'plan'), path);
+  if (isRecord(value) && isRecord(value['plan']))
+    throw new UserError(
+      `${path} is not a plan, but has one under "plan", as a bundle does`,
+      'give a bundle to `firedrill replay`, or save only its "plan" in a file',
+    );
   return planAt(value, located, [], (plan) => [...unknownNames(plan), ...unknownMarks(plan)]);
 }
 
