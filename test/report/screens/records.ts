@@ -41,6 +41,7 @@ const SCOPE = {
   leftOut: [
     '17 of the 19 fault types that are on by default, as "faults" in defineSystem() omits them',
     'injected disk errors, which are off by default',
+    'large values, as the workload has no valueBytesMax',
   ],
   hasCluster: true,
 };
