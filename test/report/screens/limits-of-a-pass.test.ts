@@ -5,6 +5,7 @@ import { gateText } from '../../../src/cli/gate/text.ts';
 import { withPlanted } from '../../../src/plan/planted.ts';
 import { progressTitle } from '../../../src/plan/run-name.ts';
 import { runWords } from '../../../src/report/failure.ts';
+import { scopeOf } from '../../../src/system/definition/scope.ts';
 import { uncheckedInvariants } from '../../../src/system/definition/unchecked.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
@@ -20,6 +21,15 @@ it.each([
   [{ state: undefined }, '', /^"commit_number <= op_number" and all other checks that need "state"/],
 ])('the unchecked invariants with %j and the fields %s', (keys, fields, words) => {
   expect(uncheckedInvariants({ ...CLUSTER, ...keys }, fields.split(' '))).toMatch(words);
+});
+
+it.each([
+  [{ kind: 'log' }, true],
+  [{ kind: 'log', valueBytesMax: 6_000 }, false],
+  [{ kind: 'lock' }, false],
+])('with the workload %j, large values are named as left out: %s', (workload, isNamed) => {
+  const { plain } = scopeOf({ ...CLUSTER, workload: { ...CLUSTER.workload, ...workload } });
+  expect(plain.turnedOff.includes('large values, as the workload has no valueBytesMax')).toBe(isNamed);
 });
 
 it('a gate names an unchecked invariant, and points to the attestation only for further assumptions', () => {
