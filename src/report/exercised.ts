@@ -9,6 +9,7 @@ import { readBackOf } from '../plan/facts/facts.ts';
 import type { RunResult } from '../plan/result.ts';
 import { type RoundCount, RoundSum } from '../plan/round-sum.ts';
 import { countsAsTried, type JudgedFacts } from '../plan/tried.ts';
+import { CheckSum, type CheckSummary } from './checked.ts';
 import { crashPointLines } from './crash-points.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
 
@@ -106,6 +107,8 @@ export interface Exercised {
   readonly cutShort?: number;
   /** What derived runs have left out so as not to repeat a known failure. Absent if they have left out nothing. */
   readonly avoided?: readonly { readonly failure: string; readonly what: string; readonly runs: number }[];
+  /** What was checked and left out. Absent if no check has handed in evidence, as in a built-in model. */
+  readonly checks?: CheckSummary;
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -119,6 +122,7 @@ export class ExerciseSum {
   private readonly readBack = new ReadBackSum();
   private readonly points = new CrashPointSum();
   private readonly rounds = new RoundSum();
+  private readonly checks = new CheckSum();
   private runs = 0;
   private cutShort = 0;
   private operations = 0;
@@ -127,6 +131,7 @@ export class ExerciseSum {
     const { reached, acknowledged, facts = {} } = run;
     this.points.add(run);
     this.rounds.add(run);
+    this.checks.add(run);
     this.runs++;
     const isTried = countsAsTried(run);
     if (run.isAccepted && !isTried) this.cutShort++;
@@ -156,7 +161,10 @@ export class ExerciseSum {
     const pairs = sum.list('overlaps').length;
     const overlaps = { pairs, actions: totals.actions, disturbedActions: totals.disturbedActions };
     const avoided = sum.list('avoided').map(({ failure, what, count }) => ({ failure, what, runs: count }));
+    const faults = this.faultList();
+    const checks = this.checks.result(faults.map(({ kind }) => kind));
     const counts = {
+      ...(Object.values(checks).some((list) => list.length > 0) && { checks }),
       ...(avoided.length > 0 && { avoided }),
       ...(pairs + overlaps.actions > 0 && { overlaps }),
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
@@ -177,7 +185,7 @@ export class ExerciseSum {
         ...this.serverList('redis', 'commands', 'writes'),
         ...this.serverList('outside', 'calls', 'writes'),
       ],
-      faults: this.faultList(),
+      faults,
     };
     return { ...counts, lines: exercisedLines(counts, NAMED_MAX) };
   }

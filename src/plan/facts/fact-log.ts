@@ -21,6 +21,13 @@ export class FactLog {
     return entry.count;
   }
 
+  /** For a fact that is counted very often. The caller must raise the count at once. */
+  counterOf<Kind extends FactKind>(kind: Kind, fact: Fact[Kind]): { count: number } {
+    const entries = this.entriesOf(kind);
+    const name = FORMS[kind].write(fact);
+    return entries.get(name) ?? entries.set(name, { fact, count: 0 }).get(name)!;
+  }
+
   /** For a fact that holds or does not, however often it is noticed. */
   note<Kind extends FactKind>(kind: Kind, fact: Fact[Kind]): void {
     this.entriesOf(kind).set(FORMS[kind].write(fact), { fact, count: 1 });

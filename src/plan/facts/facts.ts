@@ -17,6 +17,34 @@ interface OfLevels {
   readonly levels: readonly string[];
 }
 
+/**
+ * `answers` are those to one operation of a workload, and a `rule` is one on the nodes' states. `member` and `recovery`
+ * are the demands after the faults, of each member and of the whole system. The name of an `other` is its words.
+ */
+export type CheckKind =
+  | 'answers'
+  | 'rule'
+  | 'member'
+  | 'recovery'
+  | 'promise'
+  | 'property'
+  | 'assertion'
+  | 'service'
+  | 'fatal-line'
+  | 'other';
+
+interface OfCheck {
+  readonly kind: CheckKind;
+  readonly name: string;
+}
+
+/** A field is '' if the check does not tell such places apart. */
+export interface CheckPlace {
+  readonly member: string;
+  readonly partition: string;
+  readonly operation: string;
+}
+
 /** The facts of which a run can have several different ones. */
 export interface Fact {
   requests: { readonly status: string; readonly route: string };
@@ -59,6 +87,12 @@ export interface Fact {
   /** `readBackOf` puts these two together. */
   readBack: { readonly proved: number; readonly members: number };
   unproved: ExcusedItem;
+  /** The evidence of the checks, as `CheckLog` describes it. */
+  comparisons: OfCheck & CheckPlace;
+  dueChecks: OfCheck & CheckPlace & { readonly why: string };
+  idleChecks: OfCheck & { readonly why: string };
+  /** The kinds of faults that the definition lets a search inject. */
+  allowedFaults: { readonly kinds: readonly string[] };
   /** What firedrill has added to the command of a JVM, and why one has no class archive. Both are words for the user. */
   jvms: { readonly sentence: string };
   missingArchives: { readonly reason: string };

@@ -67,6 +67,14 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
     },
   },
   unproved: joined('work:total unproved ', ['item', 'excuse', 'node']),
+  comparisons: joined('work:compared ', ['kind', 'member', 'partition', 'operation', 'name'], '|'),
+  dueChecks: joined('work:due ', ['kind', 'member', 'partition', 'operation', 'why', 'name'], '\t'),
+  idleChecks: joined('work:idle ', ['kind', 'why', 'name'], '\t'),
+  allowedFaults: {
+    start: 'work:allowed ',
+    write: ({ kinds }) => kinds.join(' '),
+    read: (rest) => ({ kinds: rest.split(' ') }),
+  },
   jvms: joined('jvm:', ['sentence']),
   missingArchives: joined('jvm-no-archive:', ['reason']),
   // These names also begin like those of caveats. A name belongs to the first kind that fits.
