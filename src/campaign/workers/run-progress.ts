@@ -5,6 +5,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { progressTitle } from '../../plan/run-name.ts';
+import { seldom } from '../../plan/seldom.ts';
 import { SECOND } from '../../sim/time.ts';
 
 const PREFIX = 'still running ';
@@ -72,10 +73,13 @@ export function reportRunProgress(engine: Engine): void {
   const { world } = engine;
   const { afterEvent } = world;
   let dueMs = performance.now() + EVERY_MS;
-  world.afterEvent = (host) => {
-    afterEvent?.(host);
+  const report = seldom(() => {
     if (performance.now() < dueMs) return;
     dueMs = performance.now() + EVERY_MS;
     listener?.(progressLine(engine));
+  });
+  world.afterEvent = (host) => {
+    afterEvent?.(host);
+    report();
   };
 }

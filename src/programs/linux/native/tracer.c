@@ -1,8 +1,9 @@
 // A Node addon that starts, stops and resumes real threads, and reads and writes their memory. It decides nothing.
-// src/programs/linux/tracing/addon.ts is the other end. The few functions of N-API that it needs are declared here, so that it
-// compiles without Node's headers.
+// src/programs/linux/tracing/addon.ts is the other end.
 #define _GNU_SOURCE
+#include "calls.h"
 #include "layout.h"
+#include "traps.h"
 #include <cpuid.h>
 #include <elf.h>
 #include <errno.h>
@@ -28,15 +29,6 @@
 #include <time.h>
 #include <unistd.h>
 
-typedef void *Env, *Value;
-int napi_create_double(Env, double, Value *);
-int napi_create_external_buffer(Env, size_t, void *, void *, void *, Value *);
-int napi_create_function(Env, const char *, size_t, Value (*)(Env, void *), void *, Value *);
-int napi_get_buffer_info(Env, Value, void **, size_t *);
-int napi_get_cb_info(Env, void *, size_t *, Value *, Value *, void **);
-int napi_get_value_int64(Env, Value, int64_t *);
-int napi_set_named_property(Env, Value, const char *, Value);
-
 // Why a thread has stopped. A positive number is a signal that its own instruction has caused.
 enum { AT_CALL = 0, VANISHED = -1, SPINS = -2, TOO_LARGE = -3 };
 enum { PROGRAM_FD = 3, SHARED_FD = 4, STACK_BYTES = 8 << 20, RESUMES_PER_CORE = 8192 };
@@ -51,41 +43,12 @@ struct tracee {
 
 // One for each thread of Node that loads the addon, because only the thread that started a tracee may resume it.
 struct tracer {
-  int shared_fd, core;
+  int shared_fd, core, shares_traps;
+  long seen_releases;
   cpu_set_t allowed;
   atomic_long resumes, look_ms;
   atomic_int tracees, running, verdict;
 };
-
-struct call {
-  Env env;
-  Value values[6];
-  struct tracer *tracer;
-};
-
-static struct call call_of(Env env, void *info) {
-  struct call call = {.env = env};
-  napi_get_cb_info(env, info, &(size_t){6}, call.values, NULL, (void **)&call.tracer);
-  return call;
-}
-
-static int64_t integer(struct call *call, int index) {
-  int64_t value = 0;
-  napi_get_value_int64(call->env, call->values[index], &value);
-  return value;
-}
-
-static struct iovec bytes(struct call *call, int index) {
-  struct iovec range = {0};
-  napi_get_buffer_info(call->env, call->values[index], &range.iov_base, &range.iov_len);
-  return range;
-}
-
-static Value answer(Env env, long number) {
-  Value value;
-  napi_create_double(env, number, &value);
-  return value;
-}
 
 // ---- limits ----
 
@@ -158,7 +121,9 @@ static int status_of(int pid) {
 
 static void forget(struct tracer *tracer, struct tracee *tracee) {
   tracee->pid = 0;
-  if (--tracer->tracees == 0) unpin(tracer);
+  if (--tracer->tracees > 0) return;
+  unpin(tracer);
+  if (tracer->shares_traps) release_traps();
 }
 
 // Runs a thread from `registers` to its next stop. The system call at which it was stopped is always skipped.
@@ -166,6 +131,7 @@ static int run(struct tracer *tracer, struct tracee *tracee, struct user_regs_st
   int pid = tracee->pid;
   if (pid <= 0) return VANISHED;
   share_core(tracer, tracee);
+  if (tracer->shares_traps) take_traps(&tracer->seen_releases);
   registers->orig_rax = -1;
   ptrace(PTRACE_SETREGS, pid, 0, registers);
   for (;;) {
@@ -368,6 +334,22 @@ static Value look_after(Env env, void *info) {
   return NULL;
 }
 
+// ---- the traps of the tracer's own thread ----
+
+static Value share_traps(Env env, void *info) {
+  call_of(env, info).tracer->shares_traps = 1;
+  prepare_traps();
+  return NULL;
+}
+
+// This clock is read without `rdtsc`.
+static Value coarse_ms(Env env, void *info) {
+  struct timespec time;
+  (void)info;
+  clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
+  return answer(env, time.tv_sec * 1000 + time.tv_nsec / 1000000);
+}
+
 Value napi_register_module_v1(Env env, Value exports) {
   static const struct {
     const char *name;
@@ -377,6 +359,7 @@ Value napi_register_module_v1(Env env, Value exports) {
       {"resume", resume},     {"perform", perform},        {"copy", copy},
       {"vectors", vectors},   {"identify", identify},      {"lookAfter", look_after},
       {"nextData", next_data}, {"memoryFile", memory_file}, {"debugRegister", debug_register},
+      {"shareTraps", share_traps}, {"coarseMs", coarse_ms},
   };
   struct tracer *tracer = calloc(1, sizeof *tracer);
   Value value;

@@ -1,4 +1,6 @@
+import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { noteCoarseClock } from '../../../plan/seldom.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { localMemoryFile, type MemoryFile } from './memory-file.ts';
 
@@ -56,6 +58,8 @@ interface Exports extends Omit<Addon, 'spawn' | 'memoryFile'> {
   spawn(tracee: Buffer, path: Buffer): number;
   memoryFile(): number;
   nextData(fd: number, offset: number): number;
+  shareTraps(): void;
+  coarseMs(): number;
 }
 
 /** This machine or container does not let firedrill trace its children. */
@@ -67,6 +71,14 @@ export const clockIn = (shared: Buffer): Float64Array =>
 export function fillShared(shared: Buffer, vdsoPath: string): void {
   readFileSync(vdsoPath).copy(shared, 0, 0, GATE_OFFSET);
   shared.set(GATE, GATE_OFFSET);
+}
+
+/** Makes each stop of a program several times cheaper, as src/programs/linux/native/traps.c explains. */
+function shareTraps(native: Exports): void {
+  native.shareTraps();
+  // This file cannot be executed, but the attempt shows the addon how Node starts a child.
+  spawnSync('/dev/null', { stdio: 'ignore' });
+  noteCoarseClock(native.coarseMs);
 }
 
 /** The tracer in this process. `emptyProgram` is the path of the executable with which every real process begins. */
@@ -81,6 +93,7 @@ export function loadAddon(addonPath: string, vdsoPath: string, emptyProgram: str
     );
   fillShared(shared, vdsoPath);
   lookAfter(FIRST_LOOK_MS);
+  if (process.env['FIREDRILL_SHARE_TRAPS'] !== '0') shareTraps(module.exports);
   const memoryFds = new Map<number, number>();
   return {
     ...module.exports,
