@@ -4,6 +4,7 @@ import type { Address, Closable, Site, StreamEnd, StreamEvents } from './calls.t
 import { Inbox } from './inbox.ts';
 import type { Owner } from './owner.ts';
 import { type Flow, NO_BYTES, type Packet, packetOf } from './packet.ts';
+import { BUFFER_BYTES, EDGES_KEPT, SEGMENT_BYTES, WINDOW_SEGMENTS } from './tcp-sizes.ts';
 import {
   DATA_RETRIES,
   NO_PROBING,
@@ -15,11 +16,6 @@ import {
 } from './tcp-timeouts.ts';
 import type { Wire } from './wire.ts';
 
-/** Round figures of our own: what arrives in one piece, and the buffers of both ends together. */
-const SEGMENT_BYTES = 16_384;
-const WINDOW_SEGMENTS = 64;
-const BUFFER_BYTES = 262_144;
-const EDGES_KEPT = 64;
 /** How late a reader may come, how far apart two pieces may arrive, and how long a reset waits for data that it overtook. */
 const LATE_US_MAX = 10 * MS;
 const APART_US_MAX = 500;
@@ -136,6 +132,7 @@ export class Connection implements StreamEnd {
   end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
+    if (!this.hasPeerEnded && !this.inbox.hasEnd) this.wire.heldPorts.endsFirst(this);
     this.wire.passes({ type: 'shutdown' });
     this.cutSegments();
     this.unconfirmed.push(NO_BYTES);
@@ -276,7 +273,10 @@ export class Connection implements StreamEnd {
       const leftUs = (this.probing.userTimeoutUs || Infinity) - this.stalledUs;
       const delayUs = Math.max(0, Math.min(RETRY_US_MIN << Math.min(this.retries, 10), RETRY_US_MAX, leftUs));
       this.retry ??= this.wire.agenda.after(delayUs, () => this.retransmit(delayUs));
-    } else if (this.hasEnded && this.hasPeerEnded) this.abandon();
+    } else if (this.hasEnded && this.hasPeerEnded) {
+      this.wire.heldPorts.hasFinished(this);
+      this.abandon();
+    }
   }
 
   private cutSegments(): void {

@@ -6,6 +6,7 @@ import type { Agenda } from './agenda.ts';
 import { type Address, type Bound, type DatagramPort, LOOPBACK, type StreamEnd, type StreamEvents } from './calls.ts';
 import type { TurnClock } from './clock.ts';
 import { Connection } from './connection.ts';
+import { HeldPorts } from './held-ports.ts';
 import { markOf } from './io-marks.ts';
 import type { Names, Silence } from './names.ts';
 import type { Owner } from './owner.ts';
@@ -29,6 +30,7 @@ export class Sockets implements Wire<Connection> {
   readonly due: Connection[] = [];
   readonly readable = new Set<Connection>();
   readonly connections = new Map<number, Connection>();
+  readonly heldPorts: HeldPorts;
   hasConnected = false;
   names: Names | undefined;
   conditions: { readonly sends?: SendWatcher | undefined } = {};
@@ -54,6 +56,7 @@ export class Sockets implements Wire<Connection> {
     this.agenda = agenda;
     this.clock = clock;
     this.accepted = accepted;
+    this.heldPorts = new HeldPorts(world);
   }
 
   get seed(): number {
@@ -252,7 +255,9 @@ export class Sockets implements Wire<Connection> {
     for (const [key, connection] of this.connections) if (connection.peer === peer) this.silenced.set(key, 'vacant');
   }
 
-  forget({ peer, flow }: Connection): void {
+  forget(connection: Connection): void {
+    const { peer, flow } = connection;
+    this.heldPorts.forget(connection);
     const key = keyOf(peer, flow.connection, flow.fromPort);
     this.connections.delete(key);
     this.silenced.delete(key);

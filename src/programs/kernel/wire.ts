@@ -1,6 +1,7 @@
 import type { Host } from '../../sim/api.ts';
 import type { IoEvent } from '../../sim/events.ts';
 import type { Agenda } from './agenda.ts';
+import type { HeldPorts } from './held-ports.ts';
 import type { Owner } from './owner.ts';
 import type { Packet } from './packet.ts';
 import type { SendFate } from './send-watcher.ts';
@@ -10,6 +11,7 @@ export interface Wire<Connection> {
   readonly host: Host;
   readonly seed: number;
   readonly agenda: Agenda;
+  readonly heldPorts: HeldPorts;
   /** Connections that have something to send at the end of the event. */
   readonly due: Connection[];
   /** Connections that may have something for their programs. */

@@ -16,6 +16,8 @@ export interface SocketOwner extends Owner {
   readonly surroundings: Surroundings;
   readonly launch: Launch;
   readonly steps: Steps | undefined;
+  /** Its network namespace ends with it. */
+  readonly hasOwnNetwork: boolean;
 }
 
 export interface Message {

@@ -2,6 +2,7 @@ import { DOMAIN, mix2, scale } from '../../../sim/mix.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
 import type { Address, Bound, StreamEvents } from '../../kernel/calls.ts';
 import type { Connection } from '../../kernel/connection.ts';
+import type { PortClaim } from '../../kernel/held-ports.ts';
 import { hostAmong, isLoopback, NO_BYTES, packetOf } from '../../kernel/packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard } from '../../kernel/ports.ts';
 import { checked, ERRNO, type ErrorName, fail, unsupported } from '../abi.ts';
@@ -18,7 +19,13 @@ const WAKE_US_MAX = 2 * MS;
 const CORK_US = 200 * MS;
 const CORKED =
   'a program left data under TCP_CORK or MSG_MORE. They were sent at once, and Linux may hold them for 200 ms.';
+const HELD = 'the address is already in use by an earlier connection, for up to a minute. SO_REUSEADDR allows it.';
 const DEFERRED = 'a server with TCP_DEFER_ACCEPT spoke first. Linux delays such a connection until the client sends.';
+
+const covers = (one: string, other: string): boolean =>
+  one === other || one === '::' || (one === ANY_IPV4 && other !== '::1');
+const overlap = (one: Address, other: Address): boolean =>
+  one.port === other.port && (covers(one.address, other.address) || covers(other.address, one.address));
 
 /** What the TCP sockets of a host share. */
 export interface TcpTable {
@@ -63,6 +70,10 @@ export class TcpSocket extends Socket implements StreamEvents {
     const mayShare = (other: TcpSocket): boolean =>
       both(other, 'SO_REUSEPORT') || (both(other, 'SO_REUSEADDR') && !other.backlog);
     if (!this.othersAt({ address, port }).every(mayShare)) fail('EADDRINUSE');
+    if (port !== 0 && this.isHeldByConnection({ address, port })) {
+      this.owner.launch.note(`cannot bind port ${port}: ${HELD}`);
+      fail('EADDRINUSE');
+    }
     this.local = { address, port: port || sockets.freePort() };
     this.table.bound.add(this);
   }
@@ -236,13 +247,16 @@ export class TcpSocket extends Socket implements StreamEvents {
   }
 
   private othersAt(at: Address): TcpSocket[] {
-    const covers = (one: string, other: string): boolean =>
-      one === other || one === '::' || (one === ANY_IPV4 && other !== '::1');
-    const own = this.claim(at).address;
-    return [...this.table.bound].filter((each) => {
-      const { address, port } = each.claim(each.local);
-      return each !== this && port === at.port && (covers(own, address) || covers(address, own));
-    });
+    const own = this.claim(at);
+    return [...this.table.bound].filter((each) => each !== this && overlap(own, each.claim(each.local)));
+  }
+
+  private isHeldByConnection(at: Address): boolean {
+    const own = this.claim(at);
+    const mayShare = ({ reusesAddress, reusesPort }: PortClaim): boolean =>
+      (reusesAddress && this.option('SO_REUSEADDR') !== 0) || (reusesPort && this.option('SO_REUSEPORT') !== 0);
+    const claims = this.owner.surroundings.sockets.heldPorts.claims();
+    return claims.some((claim) => overlap(own, claim) && claim.isInForce() && !mayShare(claim));
   }
 
   /** The other listeners that share its port through SO_REUSEPORT. */
@@ -252,11 +266,18 @@ export class TcpSocket extends Socket implements StreamEvents {
 
   private takePort(): void {
     const { owner } = this;
+    const claim: PortClaim = {
+      ...this.claim(this.local),
+      reusesAddress: this.option('SO_REUSEADDR') !== 0,
+      reusesPort: this.option('SO_REUSEPORT') !== 0,
+      isInForce: () => owner.isAlive || !owner.hasOwnNetwork,
+    };
     const bound = owner.surroundings.sockets.listen(owner, this.claim(this.local), (end) => {
       const listeners = [this, ...this.fellowListeners()];
       const chosen = listeners[end.remote.port % listeners.length]!;
       const socket = new TcpSocket(owner, this.table, chosen.family);
       socket.connection = end as Connection;
+      owner.surroundings.sockets.heldPorts.add(socket.connection, claim);
       socket.local = end.local;
       socket.wasAccepted = true;
       for (const [name, value] of chosen.options) socket.options.set(name, value);

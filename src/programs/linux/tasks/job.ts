@@ -65,6 +65,11 @@ export class Job implements SocketOwner {
     this.storage = new Storage(surroundings, this, shared);
   }
 
+  /** Docker makes a new one for each start of a container, while that of a pod lasts. */
+  get hasOwnNetwork(): boolean {
+    return this.container !== undefined && this.container.options.pod === undefined;
+  }
+
   get hostname(): string {
     return this.container?.hostname ?? hostnameIn(this.surroundings);
   }
