@@ -56,8 +56,6 @@ const SLOW_CALL_NS = 100_000;
 const READINGS = 500;
 /** At one in so many calls, a thread that could go on gives way to the others. */
 const PREEMPTS_ONE_IN = 16;
-/** So many calls in a row on the file of states take no time. A thread that makes more must not stop the world. */
-const FREE_CALLS_MAX = 1_000;
 const SYSCALL_BYTES = 2;
 
 /** Runs the threads of a host, one at a time. A thread runs until its next system call, and the seed chooses who follows. */
@@ -69,7 +67,9 @@ export class Scheduler {
   private readonly queue: Thread[] = [];
   private isDue = false;
   private busyCalls = 0;
+  /** The calls on the file of states since the host was idle. */
   private freeCalls = 0;
+  private isInFreeCall = false;
 
   constructor(surroundings: Surroundings, addon: Addon) {
     this.surroundings = surroundings;
@@ -103,6 +103,7 @@ export class Scheduler {
     }
     this.isDue = false;
     this.busyCalls = 0;
+    this.freeCalls = 0;
     host.busy.begin(host.clock.nowNs, (nsMax) => host.choose('work', nsMax));
   };
 
@@ -117,7 +118,7 @@ export class Scheduler {
       if (!thread.isAtBreakpoint) deliverSignals(host, thread);
       if (!canRun(thread)) return;
       this.runToNextStop(thread);
-      if (this.freeCalls > 0) continue;
+      if (this.isInFreeCall) continue;
       if (thread.wait !== null) {
         if (nextSignal(thread) === undefined) return;
       } else if (
@@ -138,8 +139,9 @@ export class Scheduler {
     page[1] = clock.wallOffsetUs;
     page[2] = READINGS;
     const stop = resume(this.host, thread, this.spinning);
-    this.freeCalls = stop === STOP.atCall && this.isFreeCall(thread) ? this.freeCalls + 1 : 0;
-    if (this.freeCalls > 0) {
+    this.isInFreeCall = stop === STOP.atCall && this.isFreeCall(thread);
+    if (this.isInFreeCall) {
+      this.freeCalls++;
       clock.nowNs = page[0];
       this.beginCall(thread);
       return;
@@ -158,9 +160,12 @@ export class Scheduler {
       deliverFault(this.host, thread, stop);
   }
 
-  /** A node that reports its state must run as one that does not, so such a call takes no time, and nothing comes between. */
+  /**
+   * A node that reports its state must run as one that does not, so such a call takes no time, and nothing comes between.
+   * A host that goes on reporting without ever being idle is polling, and must not stop the world.
+   */
   private isFreeCall({ tracee, process }: Thread): boolean {
-    if (this.surroundings.conditions.onStateLine === undefined || this.freeCalls >= FREE_CALLS_MAX) return false;
+    if (this.surroundings.conditions.onStateLine === undefined || this.freeCalls >= BUSY_CALLS) return false;
     const call = systemCall(tracee.getInt(REGISTER.call));
     return call.takesDescriptor && process.descriptors.find(argumentOf(tracee, call, 0))?.name === STATE_PATH;
   }
@@ -199,7 +204,7 @@ export class Scheduler {
     if (this.strace.isOn) this.strace.begin(thread, describeCall(thread, call));
     const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
     if (file instanceof Socket) this.host.busy.socketCalls++;
-    const delayUs = this.freeCalls > 0 ? 0 : conditions.threadDelayUs(machine.id, file instanceof DiskFile);
+    const delayUs = this.isInFreeCall ? 0 : conditions.threadDelayUs(machine.id, file instanceof DiskFile);
     if (delayUs === 0) this.settle(thread, this.dispatch(thread, call));
     else {
       thread.process.job.steps?.isDelayed(thread.tid, call.name, file instanceof DiskFile ? file.name : '', delayUs);

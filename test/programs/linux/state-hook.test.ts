@@ -21,6 +21,11 @@ it('the lines of a Linux program take no time and touch no disk, also through st
   expect(subject.world.machines[0]!.disk.counters.writes).toBe(0);
 });
 
+it('a program that spins through the hook does not stop the world', async () => {
+  const { subject } = await runOf({ durationMs: 2_000, services: { a: { command: ['./reports', 'spins'] } } });
+  expect(subject.evidence.logs(0)).toEqual(['0 ns', 'time passes']);
+});
+
 it('a script can write them, and is told which line is wrong', async () => {
   const script = (line: string) => ({
     command: [
