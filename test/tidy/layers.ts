@@ -30,6 +30,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
     name: /^(fast-xml-parser|ini|pako|papaparse|smol-toml|yaml)$/,
     from: [/^src\/platform\/shell\/programs\/libraries/],
   },
+  { name: /^smol-toml$/, from: [/^src\/commands\/init\/own-tests/] },
   { name: /^node:module$/, from: [/^src\/platform\/shell\/programs\/libraries/] },
   {
     name: /^(node:module|dotenv|fast-xml-parser|ini|jsonc-parser|smol-toml|yaml)$/,

@@ -1,6 +1,7 @@
 /** The test with which the project's own test runner runs the quick forms of the corpus. It is a template of examples/tests. */
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { parse } from 'smol-toml';
 import type { Answers } from '../../web/init/answers.ts';
 import { isFile } from '../../web/init/project.ts';
 import { commandOf } from '../../web/init/templates.ts';
@@ -19,31 +20,56 @@ type Fill = (template: string, folder: string) => string;
 const NONE: OwnTest = { texts: [], notes: [] };
 const NOT_OWN = ['**/{node_modules,firedrill-adapter,target,build,examples,buildSrc}'];
 const JUNIT_5 = /junit[.-]jupiter|useJUnitJupiter/i;
-const GRADLE_INPUTS =
-  'Gradle skips tests that it takes for up to date. Let it see the corpus: tasks.test { inputs.files(fileTree("$rootDir/corpus")) }';
+const GRADLE_FILES = ['build.gradle', 'build.gradle.kts'];
+/** Gradle cannot see what the nodes depend on, and would show an old pass again. */
+const NEVER_UP_TO_DATE = 'tasks.test { doNotTrackState("firedrill tests the whole build") }';
 
 const about = (command: string): string =>
   `${command} now also runs the quick form of each fixed bug in corpus. That needs Node and firedrill wherever the tests run.`;
 
-/** The class must compile, or it would break the build. So it goes beside tests of JUnit 5, or into a lone module that depends on it. */
-function junitModule(project: string, buildText: string): string | undefined {
-  const tests = globSync('{,*/,*/*/}src/test/{java,kotlin}/**/*.{java,kt}', { cwd: project, exclude: NOT_OWN });
-  const sibling = tests.sort().find((path) => JUNIT_5.test(textOf(join(project, path))));
-  if (sibling !== undefined) return join(project, sibling.slice(0, sibling.indexOf('src/test/')));
-  const isParent = /<modules>|\b(sub|all)projects\b/.test(buildText);
-  return JUNIT_5.test(buildText) && !isParent ? project : undefined;
+const without = (note: string): OwnTest => ({ texts: [], notes: [note] });
+
+/** The folders that a plain `mvn verify` builds. A module that only a profile names is left out. */
+function mavenModules(folder: string): string[] {
+  const text = textOf(join(folder, 'pom.xml')).replace(/<!--.*?-->|<profiles>.*?<\/profiles>/gs, '');
+  const names = Array.from(text.matchAll(/<module>\s*([^<]*?)\/?\s*<\/module>/g), ([, name]) => name!);
+  const below = names.map((name) => join(folder, name)).filter((each) => /^[^.]/.test(relative(folder, each)));
+  return [folder, ...below.flatMap(mavenModules)];
 }
 
-function ofJvm(file: string, fill: Fill): OwnTest {
-  const folder = junitModule(dirname(file), textOf(file));
+/** The class must compile, or it would break the build. So it goes beside tests of JUnit 5, or into a lone module that depends on it. */
+function junitModules(project: string, buildText: string): string[] {
+  const tests = globSync('{,*/,*/*/}src/test/{java,kotlin}/**/*.{java,kt}', { cwd: project, exclude: NOT_OWN });
+  const siblings = tests.sort().filter((path) => JUNIT_5.test(textOf(join(project, path))));
+  if (siblings.length > 0) return siblings.map((path) => join(project, path.slice(0, path.indexOf('src/test/')), '.'));
+  const isParent = /<modules>|\b(sub|all)projects\b/.test(buildText);
+  return JUNIT_5.test(buildText) && !isParent ? [project] : [];
+}
+
+function inJunitModule(folder: string | undefined, command: string, fill: Fill): OwnTest {
   if (folder === undefined)
-    return {
-      texts: [],
-      notes: ['No module with JUnit 5 was found. With one, init writes a test that runs the fixed bugs in your build.'],
-    };
+    return without(
+      'No module with JUnit 5 was found. With one, init writes a test that runs the fixed bugs in your build.',
+    );
   const path = join(folder, 'src/test/java/firedrill/FixedBugsTest.java');
-  const notes = file.endsWith('pom.xml') ? [about('mvn verify')] : [about('gradle test'), GRADLE_INPUTS];
-  return { texts: [[path, fill('FixedBugsTest.java', folder)]], notes };
+  return { texts: [[path, fill('FixedBugsTest.java', folder)]], notes: [about(command)] };
+}
+
+function ofMaven(file: string, fill: Fill): OwnTest {
+  const built = mavenModules(dirname(file));
+  const folder = junitModules(dirname(file), textOf(file)).find((each) => built.includes(each));
+  return inJunitModule(folder, 'mvn verify', fill);
+}
+
+function ofGradle(file: string, fill: Fill): OwnTest {
+  const modules = junitModules(dirname(file), textOf(file));
+  const folder = modules.find((each) =>
+    GRADLE_FILES.some((name) => /^[^/\n]*doNotTrackState/m.test(textOf(join(each, name)))),
+  );
+  if (folder !== undefined || modules.length === 0) return inJunitModule(folder, 'gradle test', fill);
+  return without(
+    `Gradle skips tests that it takes for up to date. For a test that runs the fixed bugs, add this line to the build script in ${modules[0]}, and run init again: ${NEVER_UP_TO_DATE}`,
+  );
 }
 
 function ofGo(file: string, fill: Fill): OwnTest {
@@ -55,14 +81,32 @@ function ofGo(file: string, fill: Fill): OwnTest {
   return { texts, notes: [about('go test ./...')] };
 }
 
-/** A workspace without a package of its own has no tests, so its first member gets the file. */
+interface Manifest {
+  readonly package?: { readonly autotests?: boolean };
+  readonly workspace?: Readonly<Partial<Record<'members' | 'default-members' | 'exclude', readonly string[]>>>;
+}
+
+/** Cargo reports a broken manifest better, and builds nothing with it. */
+function manifestOf(folder: string): Manifest {
+  try {
+    return parse(textOf(join(folder, 'Cargo.toml')));
+  } catch {
+    return {};
+  }
+}
+
+/** The file goes into the first package that a plain `cargo test` builds, and in which it looks for tests. */
 function ofCargo(file: string, fill: Fill): OwnTest {
-  const members = /^members\s*=\s*\[([^\]]*)\]/m.exec(textOf(file))?.[1]?.match(/(?<=")[^"\s,]+(?=")/g) ?? [];
-  const folders = ['.', ...members.flatMap((member) => globSync(member, { cwd: dirname(file) }).sort())];
-  const folder = folders
-    .map((each) => join(dirname(file), each))
-    .find((each) => /^\[package\]/m.test(textOf(join(each, 'Cargo.toml'))));
-  if (folder === undefined) return NONE;
+  const root = dirname(file);
+  const { package: own, workspace = {} } = manifestOf(root);
+  const { members = [], exclude = [], 'default-members': built = own ? ['.'] : members } = workspace;
+  const folder = built
+    .flatMap((member) => globSync(member, { cwd: root }).sort())
+    .filter((each) => !exclude.some((other) => relative(other, each) === ''))
+    .map((each) => join(root, each))
+    .find((each) => manifestOf(each).package !== undefined && manifestOf(each).package?.autotests !== false);
+  if (folder === undefined)
+    return without('cargo test looks for tests in no package here, so init writes no test that runs the fixed bugs.');
   const path = join(folder, 'tests/fixed_bugs.rs');
   const harness = `To see each bug as a test of its own, copy three lines from the top of ${path} into Cargo.toml.`;
   return { texts: [[path, fill('fixed_bugs.rs', folder)]], notes: [about('cargo test'), harness] };
@@ -71,11 +115,11 @@ function ofCargo(file: string, fill: Fill): OwnTest {
 const RUNNERS = [
   ['go.mod', ofGo],
   ['Cargo.toml', ofCargo],
-  ['pom.xml', ofJvm],
-  ['build.gradle', ofJvm],
-  ['build.gradle.kts', ofJvm],
-  ['settings.gradle', ofJvm],
-  ['settings.gradle.kts', ofJvm],
+  ['pom.xml', ofMaven],
+  ['build.gradle', ofGradle],
+  ['build.gradle.kts', ofGradle],
+  ['settings.gradle', ofGradle],
+  ['settings.gradle.kts', ofGradle],
 ] as const;
 
 export function ownTest(config: string, tooling: Answers['tooling']): OwnTest {

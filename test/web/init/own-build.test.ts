@@ -68,7 +68,11 @@ it.each([
 it.each([
   [{ 'pom.xml': 'junit-jupiter' }, 'src/test/java/firedrill/FixedBugsTest.java', '"."'],
   [
-    { 'pom.xml': '<modules>', 'b/src/test/java/A.java': 'org.junit.jupiter' },
+    {
+      'pom.xml': '<modules><module>b</module></modules><profiles><module>a</module></profiles>',
+      'a/src/test/java/A.java': 'org.junit.jupiter',
+      'b/src/test/java/A.java': 'org.junit.jupiter',
+    },
     'b/src/test/java/firedrill/FixedBugsTest.java',
     '".."',
   ],
@@ -79,11 +83,33 @@ it.each([
     'c/a/tests/fixed_bugs.rs',
     '"../.."',
   ],
+  [
+    {
+      'Cargo.toml': '[workspace]\nmembers = ["a", "b", "c"]\ndefault-members = [\'b\', \'c\']\n[package]',
+      'a/Cargo.toml': '[package]',
+      'b/Cargo.toml': '[package]\nautotests = false',
+      'c/Cargo.toml': '[package]',
+    },
+    'c/tests/fixed_bugs.rs',
+    '".."',
+  ],
+  [{ 'Cargo.toml': '[package]\nautotests = false' }, undefined, undefined],
+  [{ 'build.gradle': 'junit-jupiter\n// doNotTrackState' }, undefined, undefined],
+  [
+    {
+      'settings.gradle': '',
+      'api/src/test/java/A.java': 'org.junit.jupiter',
+      'server/src/test/java/A.java': 'org.junit.jupiter',
+      'server/build.gradle.kts': 'tasks.test { doNotTrackState("") }',
+    },
+    'server/src/test/java/firedrill/FixedBugsTest.java',
+    '".."',
+  ],
 ])('with %j, the test is written only where it compiles and runs', (files, path, root) => {
   enter(files);
   const { texts, notes } = ownTest(CONFIG, toolingOf('npm'));
   expect(texts[0]).toEqual(path && [path, expect.stringContaining(root!)]);
-  expect(notes.join()).toMatch(path ? /now also runs/ : /No module with JUnit 5/);
+  expect(notes.join()).toMatch(path ? /now also runs/ : /No module with JUnit 5|writes no test|doNotTrackState/);
 });
 
 const answer = (outcome: string, code: number): string =>
