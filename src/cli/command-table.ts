@@ -176,7 +176,7 @@ const RUN: CommandRow = {
     ['$0 run --seeds 1..200 --jobs 2 --json', 'run many seeds, and print JSON'],
   ],
   notes: [
-    `The names ${[...INCIDENTS.keys()].join(', ')} run that scenario on your system if it has a workload, and else on the built-in log if that has it.`,
+    `The names ${[...INCIDENTS.keys()].join(', ')} run that scenario on your system, which needs a workload. Without a config, they run on the built-in log if that has them.`,
     `Without --seed or --seeds, all scenarios run with seed ${DEFAULT_SEED}, so that CI sees the same runs each time.`,
     'A single named scenario gets a random seed, which is printed first. A literal variant that fails only on some',
     'seeds uses its pinned seed. An expected failure exits with 0. For random faults, name SYSTEM-swarm (or swarm, for the built-in log) as the',

@@ -95,9 +95,11 @@ describe('an incident on a system without state', () => {
     expect(incidentNotes(await incidentOn('hangs')).join()).toMatch(/does not need the incident.*leader is not known/);
   });
 
-  it('is rejected for a system with a workload on which incidents cannot run', async () => {
+  it('is rejected for any system on which incidents cannot run', async () => {
     const { own: _, ...likeProtocol } = (await prepared(cluster('refuses', 'refuses')))!;
     register(likeProtocol);
+    expect(shelf).toThrow('slow-disk cannot run on app');
+    register({ ...likeProtocol, hasWorkload: false });
     expect(shelf).toThrow('slow-disk cannot run on app');
   });
 });

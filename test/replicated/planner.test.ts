@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
-import { missingStrategyNote, strategyOf } from '../../src/campaign/strategy.ts';
+import { hasStrategy, refuseMissingStrategy, strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
@@ -191,7 +191,7 @@ it('a search without rounds takes the situations in turn, and none of them takes
 
 it('storm has plans where none of its situations is possible', async () => {
   const system = await store('none', { faults: ['process.pause'] });
-  expect(missingStrategyNote('storm', system)).toBeUndefined();
+  expect(hasStrategy('storm', system)).toBe(true);
   const { result } = await runOn(system, strategyOf('storm', { system })(1), { recording: false });
   expect(result.faultsFired.join()).toContain('-process.pause');
 });
@@ -237,8 +237,8 @@ it('a system without a workload has strategies too, and its default is swarm', a
   expect(plansOf('portfolio')).toEqual(plansOf('swarm'));
   expect(plansOf('mix')).not.toEqual(plansOf('swarm'));
   expect((await runOn(system, plansOf('mix')[0]!, { recording: false })).result.faultsFired).not.toEqual([]);
-  expect(missingStrategyNote('mix', system)).toBeUndefined();
-  expect(missingStrategyNote('storm', system)).toMatch(/no strategy storm.*swarm, uniform, mix/);
+  expect(hasStrategy('mix', system)).toBe(true);
+  expect(() => refuseMissingStrategy('storm', system)).toThrow(/no strategy storm.*swarm, uniform, mix/s);
 });
 
 describe('the search', { timeout: 300_000 }, () => {

@@ -5,7 +5,7 @@ import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../campaign/storage/database/rows.ts';
 import { type Asked, resumable } from '../../campaign/storage/resume.ts';
-import { DEFAULT_STRATEGY, LITERAL } from '../../campaign/strategy.ts';
+import { DEFAULT_STRATEGY, LITERAL, refuseMissingStrategy } from '../../campaign/strategy.ts';
 import { REHEARSED } from '../../campaign/workers/expand.ts';
 import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { usualSystemId } from '../../cluster/registry/registry.ts';
@@ -154,6 +154,7 @@ function drawnCase(id: string, system: string, { variant, strategy, profile }: F
     );
   }
   const name = variant === 'literal' ? LITERAL : (strategy ?? DEFAULT_STRATEGY);
+  refuseMissingStrategy(name, systemDrawnAs(id)!);
   return { system, scenarios: [id], variants: ['swarm'], strategy: name };
 }
 

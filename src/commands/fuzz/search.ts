@@ -2,7 +2,7 @@ import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.t
 import { memoryIn } from '../../campaign/search/earlier-memory.ts';
 import { Search } from '../../campaign/search/search.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
-import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
+import { DEFAULT_NAMES, refuseMissingStrategy, strategyOf } from '../../campaign/strategy.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Sort } from '../../faults/search/targets.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -17,8 +17,7 @@ export function beginSearch(
 ): { readonly search: Search; remember(): void } {
   const { strategy, unrestricted } = spec;
   const system = systemOf(spec.system);
-  const note = spec.variants.includes('swarm') ? missingStrategyNote(strategy, system) : undefined;
-  if (note !== undefined) say(note);
+  if (spec.variants.includes('swarm')) refuseMissingStrategy(strategy, system);
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
   const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
   const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);

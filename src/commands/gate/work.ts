@@ -1,9 +1,10 @@
 /** The work that a policy demands for a commit. Every shard, and their merge, comes to the same. */
 
 import type { Waiver } from '../../campaign/known-failures/waivers.ts';
-import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
+import { hasStrategy, refuseMissingStrategy } from '../../campaign/strategy.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import { wipesMemory } from './durability.ts';
@@ -34,13 +35,15 @@ export interface GateWork extends GateInputs {
   readonly waivers: readonly Waiver[];
 }
 
-/** A system that lacks a strategy runs the default in its place, and the attestation names what ran. */
+/** Where a policy searches several built-in models, one of them must have the strategy. The others get their default. */
 function strategiesOf({ policy, config }: GateInputs, systems: readonly System[]): string[] {
   if (config !== null) return ['swarm'];
-  const exists = (name: string): boolean =>
-    DEFAULT_NAMES.includes(name) ||
-    systems.some(({ generators }) => generators?.some((each) => each.name === name) ?? name === 'swarm');
-  return [...new Set(policy.drawn?.strategies.map((name) => (exists(name) ? name : DEFAULT_STRATEGY)))];
+  const names = [...new Set(policy.drawn?.strategies)];
+  for (const name of names) {
+    const isSearched = systems.some((system) => hasStrategy(name, system));
+    for (const system of systems) if (!isSearched || !isBuiltIn(system.id)) refuseMissingStrategy(name, system);
+  }
+  return names;
 }
 
 export function workOf(inputs: GateInputs, commit: string): GateWork {

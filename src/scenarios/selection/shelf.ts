@@ -91,7 +91,7 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
 /** A pass of an incident on the built-in log would look like a pass of the user's own. */
 function refuseStandIn({ named = [], system }: ScenarioPlaces, found: ReadonlyMap<string, Shelved>): void {
   const incident = named.find((name) => INCIDENTS.has(name) && !found.has(name));
-  const meant = addedSystems().find(({ id, hasWorkload }) => (system === undefined ? hasWorkload : id === system));
+  const meant = addedSystems().find(({ id }) => system === undefined || id === system);
   if (incident === undefined || meant === undefined) return;
   throw new UserError(
     `${incident} cannot run on ${meant.id}, because incidents need a defineSystem with a workload`,
