@@ -43,9 +43,6 @@ export interface EndedRun {
   readonly why?: string | undefined;
 }
 
-/** A run that the time limit of a search has ended. It has no result. */
-export const UNFINISHED: EndedRun = { verdict: 'inconclusive', reason: 'unfinished', expected: false };
-
 export function outcomeOf({ verdict, reason, expected, isAccepted, derived }: EndedRun): Outcome {
   if (verdict === 'passed') return expected ? 'passed' : 'failed';
   if (verdict === 'failed') return isAccepted ? 'accepted' : expected ? 'expected' : 'failed';

@@ -25,25 +25,16 @@ export function countsAsTried({ facts, verdict, isAccepted = false }: JudgedFact
 /** Notices a search that has checked nothing, because its runs have ended too early. */
 export class LastChecks {
   private cutShort = 0;
-  private inconclusive = 0;
   private wereReached = false;
 
   add(run: JudgedFacts): void {
     this.wereReached ||= run.verdict === 'passed' || countsAsTried(run);
     if (run.isAccepted) this.cutShort++;
-    if (run.verdict === 'inconclusive') this.inconclusive++;
   }
 
-  /**
-   * Why the search is inconclusive, or '' if a run has reached them. Beyond the fault budget, nothing else limits the
-   * share of inconclusive runs.
-   */
-  lack(isUnrestricted = false): string {
-    if (this.wereReached) return '';
-    if (this.cutShort === 0)
-      return isUnrestricted && this.inconclusive > 0
-        ? 'every run was inconclusive; make more runs, or search without --unrestricted'
-        : '';
+  /** Why the search is inconclusive, or '' if a run has reached them. */
+  lack(): string {
+    if (this.wereReached || this.cutShort === 0) return '';
     const runs = this.cutShort === 1 ? '1 run' : `${this.cutShort} runs`;
     return `no run reached its last checks, because an accepted failure ended ${runs} before them; fix that failure, or search without the faults that cause it`;
   }

@@ -217,7 +217,7 @@ describe('firedrill fuzz', () => {
     const words = ['--scenario', 'fake-fine', '--db', database()];
     const above = await run([...words, '--seeds', '1..150'], { source: async () => vacuous });
     expect(above.code).toBe(2);
-    expect(above.report.summary.bars[0]).toMatchObject({ reason: 'vacuous', runs: 1, within: false });
+    expect(above.report.reasons).toMatchObject([{ rule: 'too-many-inconclusive' }]);
     const within = await run([...words, '--seeds', '100..299'], { source: async () => vacuous });
     expect(within.code).toBe(0);
     expect(within.report.summary).toMatchObject({ runs: 200, passed: 199, inconclusive: 1 });

@@ -4,9 +4,11 @@ import { configJsonSchema, productRefusals, readConfig, withConfig } from '../..
 import type { GatePolicy } from '../../src/commands/gate/policy/policy.ts';
 import { readPolicy } from '../../src/commands/gate/policy/read-policy.ts';
 import type { GateEvidence, GateRun } from '../../src/commands/gate/rules/evidence.ts';
-import { baselineOf, gateReasons } from '../../src/commands/gate/rules/rules.ts';
-import { GATE_RULES } from '../../src/commands/totals/gate-exit.ts';
+import { baselineOf, gateVerdict } from '../../src/commands/gate/rules/rules.ts';
+import { RunTotals } from '../../src/commands/totals/totals.ts';
+import { RULE_NAMES } from '../../src/commands/verdict/rules.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
+import { passedRow } from './store/rows.ts';
 
 const NAMES = {
   systems: ['kimberlite', 'raftkv'],
@@ -24,6 +26,8 @@ const NAMES = {
 function policy(rest = '', what = 'rehearsals:\n  scenarios: [scn1]\n'): GatePolicy {
   return readPolicy(`version: 1\nname: a test\n${what}${rest}`, 'gate.yaml', NAMES);
 }
+
+const gateReasons = (given: GatePolicy, found: GateEvidence) => gateVerdict(given, found).reasons;
 
 function run(changes: Partial<GateRun> = {}): GateRun {
   return {
@@ -119,7 +123,11 @@ describe('policies that open the gate', () => {
 
 describe('policies that keep it shut, each rule once', () => {
   const ACCEPTED = 'accepted: {recovery_slower_max: 10%, coverage_loss_max: 5%}\n';
-  const system = { id: 'a', runs: 1, faultsFired: 1, isDrawn: true, noWork: '' };
+  const system = (id: string, faultsFired: number) => {
+    const totals = new RunTotals();
+    totals.add({ ...passedRow(0), faultsFired, isAccepted: false });
+    return { id, totals, isDrawn: true, noWork: '' };
+  };
   const cases: [string, GatePolicy, GateEvidence][] = [
     ['nondeterminism', policy(), evidence([run(), vague('nondeterminism')])],
     ['lost-run', policy(), evidence([run(), vague('hung')])],
@@ -130,10 +138,10 @@ describe('policies that keep it shut, each rule once', () => {
     [
       'no-work',
       policy('', DRAWN),
-      evidence([], { required: [], systems: [{ ...system, runs: 0, noWork: 'a cause' }] }),
+      evidence([], { required: [], systems: [{ id: 'a', totals: new RunTotals(), noWork: 'a cause' }] }),
     ],
     ['required-run-missing', policy('inconclusive_max: 100%\n'), evidence([vague('excused')])],
-    ['no-fault', policy(), evidence([run()], { systems: [system, { ...system, id: 'b', faultsFired: 0 }] })],
+    ['no-fault', policy(), evidence([run()], { systems: [system('a', 1), system('b', 0)] })],
     ['not-read-back', policy('read_back: all\n'), evidence([partlyRead])],
     [
       'canary-survived',
@@ -188,7 +196,8 @@ describe('policies that keep it shut, each rule once', () => {
   });
 
   it('every rule has a case, and the weightiest reason is told first', () => {
-    expect(cases.map(([rule]) => rule)).toEqual([...GATE_RULES]);
+    const ofAllCommands = ['incomplete', 'no-verdict', 'not-checked', 'never-held'];
+    expect(cases.map(([rule]) => rule)).toEqual(RULE_NAMES.filter((rule) => !ofAllCommands.includes(rule)));
     const found = evidence([vague('vacuous'), vague('hung'), failure], { marks: new Map() });
     const rules = gateReasons(policy('coverage: {marks: [view-started]}\n'), found).map((each) => each.rule);
     expect(rules).toEqual(['lost-run', 'unexpected-failure', 'too-many-inconclusive', 'mark-not-reached']);

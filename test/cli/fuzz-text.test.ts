@@ -6,7 +6,6 @@ import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import type { FuzzProgressState } from '../../src/commands/fuzz/meter.ts';
 import { fuzzReport, type ReportParts } from '../../src/commands/fuzz/report.ts';
 import type { CampaignSummary } from '../../src/commands/totals/campaign-summary.ts';
-import { exitOfOutcome } from '../../src/plan/outcome.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
 
 const state: FuzzProgressState = {
@@ -81,12 +80,6 @@ const summary: CampaignSummary = {
   unexpected: 0,
   byReason: { excused: 2, 'out-of-model': 1, vacuous: 1 },
   outcomes: { passed: 996, vacuous: 1, excused: 2, 'out-of-model': 1 },
-  objections: [],
-  bars: [
-    { reason: 'vacuous', runs: 1, share: 0.001, barShare: 0.005, within: true },
-    { reason: 'excused', runs: 2, share: 0.002, barShare: 0.025, within: true },
-    { reason: 'out-of-budget', runs: 0, share: 0, barShare: 0, within: true },
-  ],
   sizes: [
     { name: 'events', median: 25_180, min: 10_000, max: 40_000, within: true },
     { name: 'acknowledged', median: 90, min: 100, max: -1, within: false },
@@ -106,6 +99,7 @@ const parts: ReportParts = {
   state: 'finished',
   engine: 'local',
   jobs: 2,
+  verdict: { reasons: [], exitCode: 0 },
   summary,
   features: 0,
   signatures: [],
@@ -128,7 +122,7 @@ describe('the report of a campaign', () => {
     expect(text.split('\n').slice(0, 8)).toEqual([
       "Subject: firedrill's model of Kimberlite, profile intended, at commit 221c1b3; not the shipped binary (scenarios/kimberlite/README.md)",
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
-      'inconclusive: 1 vacuous = 0.1 % of at most 0.5 %; 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model',
+      'inconclusive: 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model; 1 vacuous = 0.1 % of at most 0.5 %',
       '0 of 996 failed, so with 95 % confidence fewer than 3 in 996 such runs fail (only seeds with a verdict count)',
       'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
       'median run: 25180 events, 90 acknowledged operations, 5 faults that took effect',
@@ -154,17 +148,6 @@ describe('the report of a campaign', () => {
     expect(fuzzReport(with_({ failed: 1, unexpected: 1 })).bound).toBeNull();
     expect(fuzzReport(with_({ runs: 0, passedSeeds: 0 })).bound).toBeNull();
     expect(fuzzReport(with_({ passedSeeds: 990 })).bound).toMatchObject({ runs: 990, probabilityMax: 3 / 990 });
-  });
-
-  it.each([
-    ['nothing', [], 0],
-    ['an undeclared failure', ['failed'], 1],
-    ['too many vacuous runs', ['vacuous'], 2],
-    ['nondeterminism', ['failed', 'nondeterministic'], 3],
-    ['a run that hung', ['failed', 'lost', 'nondeterministic'], 70],
-  ] as const)('exits by R31: %s', (_what, outcomes, code) => {
-    const objections = outcomes.map((outcome) => ({ outcome, runs: 1, exitCode: exitOfOutcome(outcome, () => false) }));
-    expect(fuzzReport(with_({ objections })).exitCode).toBe(code);
   });
 
   it('exits 64 where a bundle could not be written', () => {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { type GateOptions, gate } from '../../src/cli/gate/gate.ts';
 import { readAttestation } from '../../src/commands/gate/attestation.ts';
-import { GATE_RULES } from '../../src/commands/totals/gate-exit.ts';
+import { RULE_NAMES } from '../../src/commands/verdict/rules.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
@@ -148,8 +148,17 @@ describe('policies that keep it shut, each rule once', () => {
 
   it('are one for each rule', () => {
     // These apply only to users' systems, whose tests have their cases.
-    const ofUsers = ['build-changed', 'no-work', 'not-read-back', 'too-many-waived'];
-    expect(cases.map(([rule]) => rule)).toEqual(GATE_RULES.filter((rule) => !ofUsers.includes(rule)));
+    const ofUsers = [
+      'incomplete',
+      'no-verdict',
+      'not-checked',
+      'never-held',
+      'build-changed',
+      'no-work',
+      'not-read-back',
+      'too-many-waived',
+    ];
+    expect(cases.map(([rule]) => rule)).toEqual(RULE_NAMES.filter((rule) => !ofUsers.includes(rule)));
   });
 
   it.each(cases)('%s: exit code %i', async (rule, wanted, policy, changes) => {

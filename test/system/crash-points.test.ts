@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { serialisedPlan } from '../../src/campaign/settle/second-run.ts';
 import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
-import { untriedCrashPoints } from '../../src/commands/gate/rules/work-rules.ts';
+import { untriedCrashPoints } from '../../src/commands/gate/rules/rules.ts';
 import type { System } from '../../src/engine/system.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, explore } from '../../src/library/node.ts';

@@ -103,7 +103,7 @@ export function deadFiles(paths: readonly string[], imports: readonly Import[]):
 }
 
 const LAZY_ONLY =
-  /^(src\/(sim|cluster|faults|engine|platform|scenarios|campaign|commands\/(selfcheck|totals|runner|fuzz|gate|report)|report\/(tui|recording|scenarios))\/|ink$|react$|better-sqlite3$|bullmq$)/;
+  /^(src\/(sim|cluster|faults|engine|platform|scenarios|campaign|commands\/(selfcheck|totals|verdict|runner|fuzz|gate|report)|report\/(tui|recording|scenarios))\/|ink$|react$|better-sqlite3$|bullmq$)/;
 
 /** What the command loads before it has looked at its arguments: `cli` imports every layer lazily. */
 export function eagerImports(imports: readonly Import[]): Finding[] {

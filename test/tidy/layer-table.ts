@@ -61,7 +61,7 @@ const BELOW_COMMANDS = [
 const FOR_RUNNER = [
   ...BELOW_COMMANDS,
   ...['commands/selfcheck', 'commands/assembly', 'commands/totals', 'commands/explore', 'commands/init'],
-  'commands/investigate',
+  ...['commands/investigate', 'commands/verdict'],
 ];
 const FOR_VERDICTS = [...FOR_RUNNER, 'commands/runner', 'commands/report'];
 
@@ -174,10 +174,12 @@ export const LAYERS: readonly Row[] = [
   row('commands/selfcheck', [...FOR_SCENARIOS, 'scenarios']),
   row('commands/assembly', [...SYSTEM, ...WEB, 'runbooks', 'replicated', 'web/races']),
   row('commands/totals', SYSTEM),
+  row('commands/verdict', [...SYSTEM, 'commands/totals']),
   row('commands/investigate', [...SYSTEM, 'campaign/storage/bundles', 'report/recording']),
   row('commands/explore', [
     ...SYSTEM,
     'commands/totals',
+    'commands/verdict',
     'commands/investigate',
     'web/races',
     'campaign/storage/bundles',

@@ -29,6 +29,8 @@ const SLOW_MS = 10_000;
 
 /** Results wait no longer than this, so a killed campaign loses less than a second of them. */
 const FLUSH_MS = 400;
+/** A run that the time has cut off may hang if it had taken so many times as long as the longest that has ended. */
+const HANG_FACTOR = 2;
 
 /** Hears of the first run of each failure. */
 export interface FailureNews {
@@ -75,6 +77,8 @@ export interface CampaignEnd {
   readonly owed?: number;
   /** Runs that the time limit has cut off. */
   readonly unfinished?: number;
+  /** One of them had taken far longer than any run that has ended. */
+  readonly mayHang?: true;
   /** Seeds that ran before their turn, and are not stored although they have failed or left something open. */
   readonly unjudged?: number;
   /** The index after the last stored one. */
@@ -101,7 +105,10 @@ export class Coordinator {
   /** The first runs of seeds that have begun before their turn, by seed. */
   private readonly ahead = new Map<number, Promise<readonly PoolRun[]>>();
   private readonly aheadInQuestion = new Set<number>();
-  private jobsUnderWay = 0;
+  private readonly jobsUnderWay = new Set<{ readonly beganMs: number; readonly isFirst: boolean }>();
+  /** The longest time from the start of a range of first runs to its results. */
+  private longestMs = 0;
+  private mayHang = false;
   private firstRunsUnderWay = 0;
   private unfinished = 0;
   /** The failures that an earlier session could not repeat. */
@@ -137,7 +144,7 @@ export class Coordinator {
           goOn,
         ),
       runAhead: (slot) => this.runAhead(slot),
-      hasIdleWorker: () => this.jobsUnderWay < workersOf(engine),
+      hasIdleWorker: () => this.jobsUnderWay.size < workersOf(engine),
       isOver: () => isOver() && !this.stored.has(search.count),
       signal,
     }).catch((error: unknown) => this.fail(error));
@@ -171,6 +178,7 @@ export class Coordinator {
       ...(owed > 0 && { owed }),
       ...(unjudged > 0 && { unjudged }),
       ...(this.unfinished > 0 && { unfinished: this.unfinished }),
+      ...(this.mayHang && { mayHang: true }),
       ...(isAbandoned && { isAbandoned }),
       ...(isCutOff && { isCutOff }),
     };
@@ -188,7 +196,11 @@ export class Coordinator {
     engine.withdraw?.();
     this.isAbandoned = engine.isDeserted === true;
     this.isCutOff = performance.now() >= endsMs + GRACE_MS && this.owing.size === 0;
-    if (this.isCutOff) this.unfinished ||= this.firstRunsUnderWay;
+    if (this.isCutOff) {
+      const suspectBeforeMs = performance.now() - HANG_FACTOR * this.longestMs;
+      this.unfinished ||= this.firstRunsUnderWay;
+      this.mayHang ||= [...this.jobsUnderWay].some(({ beganMs, isFirst }) => isFirst && beganMs < suspectBeforeMs);
+    }
     if (this.isAbandoned || this.isCutOff) this.broken.abort();
   }
 
@@ -243,8 +255,12 @@ export class Coordinator {
   }
 
   private async runJob(job: RangeJob): Promise<readonly PoolRun[]> {
-    this.jobsUnderWay++;
-    const runs = await this.task.engine.run({ ...job, filesOf: this.task.filesOf }).finally(() => this.jobsUnderWay--);
+    const begun = { beganMs: performance.now(), isFirst: job.priority !== 'retest' };
+    this.jobsUnderWay.add(begun);
+    const runs = await this.task.engine
+      .run({ ...job, filesOf: this.task.filesOf })
+      .finally(() => this.jobsUnderWay.delete(begun));
+    if (begun.isFirst && runs.length > 0) this.longestMs = Math.max(this.longestMs, performance.now() - begun.beganMs);
     for (const { wallMs } of runs) this.spentMs[job.priority === 'retest' ? 'further' : 'search'] += wallMs;
     return runs;
   }

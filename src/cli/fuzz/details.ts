@@ -7,6 +7,8 @@ import type { CampaignSpec } from '../../campaign/storage/database/rows.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { type FuzzReport, listedFailures, type ReportedOdd } from '../../commands/fuzz/report.ts';
+import { presetOfCampaign, resumeWords } from '../../commands/verdict/campaign.ts';
+import { percent } from '../../commands/verdict/outcomes.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -19,6 +21,8 @@ import { plainText } from '../../report/plain-text.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { paceText, roundedText } from './progress-text.ts';
 
+const LISTED_APART = ['unexpected-failure', 'lost-run', 'nondeterminism'];
+
 /** All counts of a campaign, for `--verbose`. */
 export function detailLines(report: FuzzReport, paint: Painter, columns: number): string[] {
   const isModel = isBuiltIn(report.campaign.system);
@@ -26,7 +30,7 @@ export function detailLines(report: FuzzReport, paint: Painter, columns: number)
     ...signatureLines(report, paint, columns),
     ...oddLines('lost (says nothing about the system)', report.lost, paint),
     ...oddLines('nondeterministic', report.nondeterministic, paint),
-    ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
+    ...report.reasons.flatMap(({ rule, text }) => (LISTED_APART.includes(rule) ? [] : paint.doubtful(plainText(text)))),
     ...report.problems.map((problem) => paint.bad(problem)),
     ...totalsLines(report, paint),
     ...[...(report.exercised?.lines ?? []), ...excusedBundleLines(report)].map(plainText),
@@ -47,8 +51,6 @@ export function unfinishedLines(report: FuzzReport): string[] {
   const line = (what: string, runs: number | undefined, verb: string): string[] =>
     runs ? [`${what} because the campaign ended first: ${runs}${resumeAdvice(report, verb)}`] : [];
   return [
-    ...line('runs whose accepted failure may hide another,', report.owed, 'checks'),
-    ...line('failed or inconclusive runs that were not stored', report.unjudged, 'repeats'),
     ...line('runs that were cut off, and have no verdict,', report.unfinished, 'repeats'),
     ...line('failed runs that were not repeated', report.summary.unrepeated, 'repeats'),
   ];
@@ -69,13 +71,8 @@ function commitLines({ campaign: { project } }: FuzzReport): string[] {
   return [`commit ${project.commit}${project.dirty ? ' with changed files' : ''}`];
 }
 
-/** A campaign that ends with its time goes on only with new time. */
-export function resumeWords({ seedTo, runs, state }: FuzzReport['campaign']): string {
-  return seedTo < 0 && (runs === undefined || state === 'finished') ? '--resume --for 10m' : '--resume';
-}
-
 function resumeAdvice({ campaign }: FuzzReport, verb: string): string {
-  return campaign.shards === undefined ? `; ${resumeWords(campaign)} ${verb} them` : '';
+  return campaign.shards === undefined ? `; ${resumeWords(campaign, campaign.state)} ${verb} them` : '';
 }
 
 export function extentText({ seedFrom, seedTo }: Pick<CampaignSpec, 'seedFrom' | 'seedTo'>): string {
@@ -85,31 +82,26 @@ export function extentText({ seedFrom, seedTo }: Pick<CampaignSpec, 'seedFrom' |
 function stateText({ campaign }: FuzzReport): string {
   const { state, scenarios, variants, shards } = campaign;
   const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
-  const advice = shards === undefined ? ` go on with ${resumeWords(campaign)};` : '';
+  const advice = shards === undefined ? ` go on with ${resumeWords(campaign, campaign.state)};` : '';
   const partial = state === 'interrupted' ? ` PARTIAL, interrupted;${advice}` : '';
   return `${state};${partial} ${extentText(campaign)} of ${what.join(', ')} (${strategyText(campaign)})`;
 }
 
 function totalsLines(report: FuzzReport, paint: Painter): string[] {
   const { summary, bound, features } = report;
-  const { runs, passed, failed, inconclusive, unexpected, accepted = 0, bars, byReason } = summary;
+  const { runs, passed, failed, inconclusive, unexpected, accepted = 0, missedAim = 0, byReason } = summary;
   const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${countText(unexpected, 'run')} did not end as expected)`}`;
-  const barred = new Set(bars.map(({ reason }) => reason));
-  const others = Object.entries(byReason).filter(([reason]) => !barred.has(reason));
-  const shares = [
-    ...bars
-      .filter((bar) => bar.runs > 0)
-      .map((bar) => {
-        const text = `${bar.runs} ${bar.reason} = ${percent(bar.share)} of at most ${percent(bar.barShare)}`;
-        return bar.within ? text : paint.doubtful(text);
-      }),
-    ...(summary.missedAim
-      ? [
-          `${summary.missedAim} derived from others, in which no fault took effect, which does not count against the system`,
-        ]
-      : []),
-    ...others.map(([reason, count]) => `${count} ${reason}`),
-  ];
+  const { limits } = presetOfCampaign(report.campaign);
+  const shares = Object.entries(byReason).flatMap(([reason, all]) => {
+    const count = reason === 'vacuous' ? all - missedAim : all;
+    const limit = limits.find(({ outcomes }) => outcomes.some((each) => each === reason));
+    const share = limit ? ` = ${percent(count / (runs - missedAim))} of at most ${percent(limit.share)}` : '';
+    return count === 0 ? [] : `${count} ${reason}${share}`;
+  });
+  if (missedAim > 0)
+    shares.push(
+      `${missedAim} derived from others, in which no fault took effect, which does not count against the system`,
+    );
   return [
     `${countText(runs, 'run')}: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
     ...report.accepted.lines.map(plainText),
@@ -118,8 +110,6 @@ function totalsLines(report: FuzzReport, paint: Painter): string[] {
       ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
       : []),
     ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
-    ...(summary.firstVacuous ? [plainText(summary.firstVacuous)] : []),
-    ...(summary.doubts ?? []).map(plainText),
     ...(bound === null ? [] : [paint.good(bound.text)]),
     ...(features === 0 ? [] : [`coverage: ${features} features`]),
   ];
@@ -247,11 +237,6 @@ export function markLines({ rareMarks, summary }: FuzzReport, columns: number): 
     if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${countText(runs, 'run')} all the same`);
   }
   return lines;
-}
-
-/** Shares in per cent, with the digits that a bar of 0.5 % needs. */
-export function percent(share: number): string {
-  return `${Number((share * 100).toFixed(share < 0.01 ? 3 : 2))} %`;
 }
 
 /** Only a user who has chosen a strategy needs its name. */

@@ -2,7 +2,6 @@ import { dirname, join } from 'node:path';
 import type { Commit } from '../../campaign/commit.ts';
 import type { FuzzReport } from '../../commands/fuzz/report.ts';
 import { makeFolder, OTHER_REPORTS, orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
-import { percent } from './details.ts';
 import { paceText } from './progress-text.ts';
 import { fuzzText } from './text.ts';
 
@@ -38,10 +37,6 @@ function markdown(report: FuzzReport, command: string, { commit, dirty }: Commit
     ['state', campaign.state],
     ['runs', String(summary.runs)],
     ['passed / failed / inconclusive', `${summary.passed} / ${summary.failed} / ${summary.inconclusive}`],
-    ...summary.bars.map(({ reason, runs, share, barShare }): [string, string] => [
-      reason,
-      `${runs} (${percent(share)}, at most ${percent(barShare)})`,
-    ]),
     ['bound', bound === null ? 'none: there were failures, or no run' : bound.text],
     ...summary.sizes.map(({ name, median }): [string, string] => [`median ${name}`, String(median)]),
     ['throughput', `${paceText(session.runsPerSecond)}, ${Math.round(session.eventsPerSecond)} events/s`],

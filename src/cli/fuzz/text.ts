@@ -15,7 +15,7 @@ import { isAccount } from '../../report/account.ts';
 import { groupedByCause } from '../../report/causes.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, listText } from '../../report/explain/words.ts';
-import { type FailureDocument, failureOf, runWords, unexplained } from '../../report/failure.ts';
+import { type FailureDocument, failureOf, unexplained } from '../../report/failure.ts';
 import { painter } from '../../report/paint.ts';
 import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { noticedParts } from '../../report/screen/noticed.ts';
@@ -26,12 +26,11 @@ import {
   limitItems,
   noFailureText,
   plainOutcomesText,
-  REASONS,
   readBackItems,
   workItems,
 } from '../../report/screen/tested.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
-import { detailLines, percent, resumeWords, unfinishedLines } from './details.ts';
+import { detailLines, unfinishedLines } from './details.ts';
 
 /** `isNewest` says that the database has no later campaign, so that `report` shows this one by default. */
 export function fuzzText(
@@ -174,10 +173,8 @@ function limitRows(report: FuzzReport): Part[] {
     ...ignoredItems(exercised),
   ];
   const expired = accepted.counts.filter((each) => hasExpired(each, todayInUtc())).length;
-  const canResume = campaign.state === 'interrupted' && campaign.shards === undefined;
   const hasFailed = report.exitCode === EXIT.unexpected;
   const limits = [
-    canResume && `the search is not complete, and ${resumeWords(campaign)} continues it`,
     ...unfinishedLines(report),
     expired > 0 && `the acceptance of ${countText(expired, 'failure')} has expired`,
     ...wideWarnings(accepted.counts),
@@ -196,21 +193,9 @@ function limitRows(report: FuzzReport): Part[] {
   ];
 }
 
-function problemRows({ nothingTested, problems, lost, nondeterministic, summary }: FuzzReport): Part[] {
-  const exceeded = summary.bars.filter(({ within }) => !within);
-  const items = [
-    nothingTested,
-    ...problems,
-    ...nondeterministic.map((run) => `${runWords(run)} ended differently when it ran again`),
-    ...lost.map((run) => `firedrill ${run.reason} in ${runWords(run)}, which says nothing about the system`),
-    ...exceeded.map(({ reason, runs, share, barShare }) => {
-      const what = REASONS[reason] ?? `ended as ${reason}`;
-      return `${countText(runs, 'run')} ${what} (${percent(share)}, and firedrill's fixed limit is ${percent(barShare)})`;
-    }),
-    exceeded.some(({ reason }) => reason === 'vacuous') && summary.firstVacuous,
-    ...(summary.doubts ?? []),
-  ];
-  return row('Problem', items, { rank: 'limit', most: 10 });
+function problemRows({ reasons, problems }: FuzzReport): Part[] {
+  const texts = reasons.flatMap(({ rule, text }) => (rule === 'unexpected-failure' ? [] : text));
+  return row('Problem', [...texts, ...problems], { rank: 'limit', most: 10 });
 }
 
 function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdict {

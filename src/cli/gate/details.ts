@@ -6,7 +6,7 @@ import { absenceText } from '../../campaign/known-failures/accepted.ts';
 import type { Attested } from '../../commands/gate/attestation.ts';
 import { canaryLines, foundText } from '../../commands/gate/canaries.ts';
 import { failsFor } from '../../commands/gate/news.ts';
-import type { GateReason } from '../../commands/gate/rules/reason.ts';
+import type { Reason } from '../../commands/verdict/rules.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import { briefCoverageLines } from '../../report/binary-coverage.ts';
@@ -16,10 +16,7 @@ import { plainText } from '../../report/plain-text.ts';
 import { outcomesText } from '../../report/screen/tested.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 
-export function reasonLines(
-  { rule, text, replay }: GateReason,
-  { signatures }: Pick<ReportModel, 'signatures'>,
-): string[] {
+export function reasonLines({ rule, text, replay }: Reason, { signatures }: Pick<ReportModel, 'signatures'>): string[] {
   const row = signatures.find((each) => failsFor([{ rule, text }], each));
   return [`  ${rule}: ${text}`, ...[replay, row?.note].filter(Boolean).map((line) => `    ${line}`)];
 }

@@ -4,8 +4,8 @@ import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import type { Attested } from '../../commands/gate/attestation.ts';
 import type { GateScope } from '../../commands/gate/basis.ts';
-import type { GateReason } from '../../commands/gate/rules/reason.ts';
 import { withoutClientText } from '../../commands/report/without-client.ts';
+import type { Reason } from '../../commands/verdict/rules.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
@@ -23,7 +23,6 @@ import {
   outcomesText,
   plainOutcomesText,
   RANDOM_RUNS_MIN,
-  REASONS,
   readBackItems,
   workItems,
 } from '../../report/screen/tested.ts';
@@ -50,7 +49,6 @@ export function gateText(gate: EndedGate, style: ScreenStyle): string {
       ...testedRows(gate),
       ...(failures.length === 0 ? limitRows(gate) : retestRow(attestation)),
       ...problemRows(others, next),
-      ...row('', reasonMeanings(others), { rank: 'limit' }),
       ...row('Report', [page]),
     ],
     details: detailLines(attestation, model, written),
@@ -81,7 +79,7 @@ function failuresOf({ attestation: { reasons, totals }, model }: EndedGate): Sho
   });
 }
 
-function problemRows(reasons: readonly GateReason[], next: string | undefined): Part[] {
+function problemRows(reasons: readonly Reason[], next: string | undefined): Part[] {
   return [...Map.groupBy(reasons, ({ rule }) => rule).values()].flatMap((own) => {
     const replay = own[0]!.replay ?? next;
     return [
@@ -93,14 +91,6 @@ function problemRows(reasons: readonly GateReason[], next: string | undefined): 
       ...(replay === next ? [] : command('Replay', replay)),
     ];
   });
-}
-
-/** Problems name a reason as a policy's `allow` does, so the word stays and is explained. */
-function reasonMeanings(reasons: readonly GateReason[]): string[] {
-  const words = new Set(reasons.flatMap(({ text }) => text.split(/[^\w-]+/)));
-  return Object.entries(REASONS).flatMap(([word, meaning]) =>
-    words.has(word) ? `"${word}" means that a run ${meaning}` : [],
-  );
 }
 
 function testedRows({ attestation, model }: EndedGate): Part[] {
@@ -211,7 +201,7 @@ function verdictOf(attestation: Attested, failures: number, problems: number): V
 }
 
 /** A shard has no verdict, so it never says that the gate has passed. */
-export function shardLines(shard: Shard, totals: ReportTotals, reasons: readonly GateReason[], path: string): string[] {
+export function shardLines(shard: Shard, totals: ReportTotals, reasons: readonly Reason[], path: string): string[] {
   return [
     ...reasons.flatMap((reason) => reasonLines(reason, { signatures: [] })),
     outcomesText(totals),

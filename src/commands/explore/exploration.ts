@@ -290,7 +290,7 @@ class Exploration {
       // A new failure is shrunk and recorded next, and those runs confirm it.
       confirm: async () => null,
     }).catch(ignoreOutOfTime);
-    if (settled === undefined) this.tally.addUnfinished();
+    if (settled === undefined) this.tally.unfinished++;
     return settled ?? [];
   }
 

@@ -6,11 +6,13 @@ import type { CampaignStore } from '../../campaign/storage/database/campaign-sto
 import type { CampaignRecord, RunRow } from '../../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { countText } from '../../plan/count-text.ts';
 import { noWorkText } from '../../report/first-run.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { withLoggedErrors } from '../report/logged-errors.ts';
 import type { Engine } from '../runner/engine.ts';
 import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
+import { campaignVerdict } from '../verdict/campaign.ts';
 import { type Again, oddRuns, reportedSignatures } from './failures.ts';
 import type { FuzzOptions } from './options.ts';
 import { type Ending, type FuzzReport, fuzzReport } from './report.ts';
@@ -30,6 +32,16 @@ export interface Concluded {
   readonly ending: Ending;
 }
 
+/** No stored run shows these, so they are stored with the campaign. A resumed one makes the missing runs. */
+function gapsOf({ owed, unjudged, mayHang }: Ending): string[] {
+  const endedBefore = 'the campaign ended before it had';
+  return [
+    owed && `${endedBefore} looked behind the accepted failure of ${countText(owed, 'run')}, which may hide another`,
+    unjudged && `${endedBefore} stored ${countText(unjudged, 'run')} that failed or left something open`,
+    mayHang && 'the time cut off a run that may hang, because it had taken far longer than all others',
+  ].flatMap((gap) => gap || []);
+}
+
 export async function conclude(
   record: CampaignRecord,
   context: FuzzContext,
@@ -40,11 +52,12 @@ export async function conclude(
   const { options, engine, store, accepted } = context;
   const { id, spec } = record;
   const { bundles } = again;
-  store.setState(id, ending.state);
+  const isFinished = ending.state === 'finished';
+  store.setState(id, ending.state, isFinished ? gapsOf(ending).join('; ') : '');
   const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
   for (const run of countedRuns(store, id, isAccepted)) totals.add(run);
   const summary = totals.summary(store, id);
-  const isWhole = ending.state === 'finished' && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
+  const isWhole = isFinished && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
   const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
   const { session } = ending;
   const beganMs = performance.now();
@@ -58,10 +71,7 @@ export async function conclude(
   };
   const isTimed = engine.beganMs !== undefined && spec.shards === undefined;
   const whole = isTimed && { commandMs: Math.round(performance.now() - engine.beganMs) };
-  const nothingTested =
-    noWork ||
-    totals.lastChecks.lack(spec.unrestricted) ||
-    (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : '');
+  const nothingTested = noWork || (summary.runs === 0 ? (ending.nothingTested ?? '') : '');
   const report = fuzzReport({
     ...ending,
     session: { ...session, ...whole, ...(spentMs && { spentMs }) },
@@ -74,7 +84,7 @@ export async function conclude(
     nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
     exercised: withLoggedErrors(totals, options.reports, engine.versions),
     firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
-    nothingTested,
+    verdict: campaignVerdict(store, id, totals, { noWork: nothingTested, gaps: isFinished ? [] : gapsOf(ending) }),
     accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
     scenarios: (await engine.source()).list(),
     problems: bundles.problem === null ? [] : [bundles.problem],

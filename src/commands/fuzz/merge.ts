@@ -29,7 +29,7 @@ export function mergeShards(shards: readonly EndedShard[], context: FuzzContext)
   return conclude(
     store.campaign(id)!,
     context,
-    { ...ending, nothingTested: untestedIn(shards) },
+    { ...ending, nothingTested: '' },
     { bundles, engine: null, campaign: '', own: engine },
   );
 }
@@ -79,6 +79,7 @@ function mergedEnding(endings: readonly Ending[], reports: string): Ending {
     owed: sum(({ owed = 0 }) => owed),
     unjudged: sum(({ unjudged = 0 }) => unjudged),
     unfinished: sum(({ unfinished = 0 }) => unfinished),
+    mayHang: endings.some(({ mayHang }) => mayHang),
     excusedBundles: [...excused].map((bundle) => join(reports, bundle)),
     session: {
       runs: sum(({ session }) => session.runs),

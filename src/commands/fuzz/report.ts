@@ -8,12 +8,11 @@ import type { Exercised } from '../../report/exercised.ts';
 import type { LoggedLine } from '../../report/model.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
-import { hasSearched } from '../../system/explain/race-summary.ts';
 import type { RaceSearch } from '../../system/results.ts';
 import type { FurtherWork } from '../investigate/investigation.ts';
 import type { Shrinkage } from '../runner/handed-over.ts';
-import { conclusionOf } from '../totals/campaign-conclusion.ts';
 import type { CampaignSummary, OddRun } from '../totals/campaign-summary.ts';
+import type { Reason, Verdict } from '../verdict/rules.ts';
 import type { SessionFigures } from './meter.ts';
 
 /** A signature with what is needed to look at its first failure. */
@@ -96,6 +95,8 @@ export interface FuzzReport {
   readonly rareMarks: readonly RareMark[];
   readonly session: SessionFigures & { readonly runsPerSecond: number; readonly eventsPerSecond: number };
   readonly problems: readonly string[];
+  /** What keeps it from passing, by the rules that also judge a gate. */
+  readonly reasons: readonly Reason[];
   readonly exitCode: number;
 }
 
@@ -106,6 +107,8 @@ export interface Ending
       Pick<FuzzReport, 'owed' | 'unjudged' | 'unfinished' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'>
     > {
   readonly session: SessionFigures;
+  /** One of the unfinished runs had taken far longer than any that has ended. */
+  readonly mayHang?: boolean | undefined;
 }
 
 export interface ReportParts
@@ -113,14 +116,14 @@ export interface ReportParts
     Pick<FuzzReport, 'summary' | 'features' | 'signatures' | 'lost' | 'nondeterministic' | 'problems'>,
     Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'firstRunErrors'>> {
   readonly record: CampaignRecord;
+  readonly verdict: Verdict;
   readonly db: string;
   readonly scenarios: readonly ScenarioEntry[];
 }
 
 export function fuzzReport(parts: ReportParts): FuzzReport {
   const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
-  const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
-  const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
+  const { reasons, exitCode } = parts.verdict;
   const { campaignSeed: _, config: _digest, firstRun: _shownApart, untested: _inNothingTested, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
@@ -133,7 +136,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     ...(excusedBundles.length > 0 && { excusedBundles }),
     ...(races && { races }),
     firstRunErrors,
-    nothingTested,
+    nothingTested: reasons.find(({ rule }) => rule === 'no-work' || rule === 'no-verdict')?.text ?? '',
     ...(parts.owed && { owed: parts.owed }),
     ...(parts.unjudged && { unjudged: parts.unjudged }),
     ...(parts.unfinished && { unfinished: parts.unfinished }),
@@ -146,11 +149,8 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,
-    exitCode: worstExit([
-      conclusionOf(record.spec, summary, exercised).exitCode,
-      problems.length === 0 ? EXIT.expected : EXIT.usage,
-      nothingTested === '' && !parts.owed && !parts.unjudged ? EXIT.expected : EXIT.inconclusive,
-    ]),
+    reasons,
+    exitCode: problems.length === 0 ? exitCode : worstExit([exitCode, EXIT.usage]),
   };
 }
 

@@ -80,6 +80,7 @@ export async function runSession(
       owed: end.owed,
       unjudged: end.unjudged,
       unfinished: end.unfinished,
+      mayHang: end.mayHang,
       excusedBundles: bundles.excused,
       ...(races && { races }),
       nothingTested: whyNoRun(end),

@@ -8,9 +8,9 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
 import type { RaceSearch } from '../../system/results.ts';
+import type { Reason } from '../verdict/rules.ts';
 import type { Comparison } from './comparison.ts';
 import type { Canary, GateBaseline } from './rules/evidence.ts';
-import type { GateReason } from './rules/reason.ts';
 
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;
@@ -41,7 +41,7 @@ export interface Attestation {
   readonly subject: string;
   readonly note: string;
   readonly verdict: 'passed' | 'failed';
-  readonly reasons: readonly GateReason[];
+  readonly reasons: readonly Reason[];
   readonly exitCode: number;
   /** The user's systems that ran, each with the digest of its code. Absent where only built-in models ran. */
   readonly code?: readonly { readonly system: string; readonly digest: string }[];

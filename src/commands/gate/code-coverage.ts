@@ -4,13 +4,13 @@ import { BinaryFolder } from '../../campaign/code-coverage/binary-folder.ts';
 import type { SentNews } from '../../campaign/code-coverage/reached.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { BinaryCoverage } from '../../plan/own-code.ts';
+import { type Reason, reason } from '../verdict/rules.ts';
 import type { GatePolicy } from './policy/policy.ts';
-import { type GateReason, reason } from './rules/reason.ts';
 
 export interface GateCoverage {
   readonly binaries: readonly BinaryCoverage[];
   readonly lcov: readonly string[];
-  readonly reasons: readonly GateReason[];
+  readonly reasons: readonly Reason[];
 }
 
 export function coverageOf({ coverage }: GatePolicy, runs: readonly SentNews[]): GateCoverage {
@@ -22,7 +22,7 @@ export function coverageOf({ coverage }: GatePolicy, runs: readonly SentNews[]):
     const checked = demanded.length > 0 ? folder.read(({ isCutShort }) => !isCutShort) : [];
     const reasons = demanded
       .filter((name) => !checked.some((tally) => tally.hasReached(name)))
-      .map((name): GateReason => {
+      .map((name): Reason => {
         const text = tallies.some((tally) => tally.hasReached(name))
           ? `${name} was reached only in runs that failed before their data was read back`
           : `no run reached ${name}`;

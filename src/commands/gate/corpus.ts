@@ -10,8 +10,8 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { isInShard, type Shard } from '../../plan/shard.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { keepingRuns, type RunReading } from '../runner/kept-runs.ts';
+import type { Reason } from '../verdict/rules.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
-import type { GateReason } from './rules/reason.ts';
 import type { RunStream } from './stream.ts';
 import { onRelease, UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import type { GateWork } from './work.ts';
@@ -95,7 +95,7 @@ export async function retestCorpus(
 export function judgedCorpus(
   work: GateWork,
   shards: readonly GateRecords[],
-): { readonly lines: string[]; readonly reasons: GateReason[] } {
+): { readonly lines: string[]; readonly reasons: Reason[] } {
   const all = shards.flatMap(({ retests }) => retests);
   const retests = work.corpus.flatMap(({ name }) => all.filter((each) => each.name === name));
   const omitted = [...groupsOf(work)].flatMap(([omission, entries]) =>

@@ -5,7 +5,6 @@ import { addedSystems } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { ReportContext } from '../report/context.ts';
-import { gateExit } from '../totals/gate-exit.ts';
 import type { Attestation, Attested } from './attestation.ts';
 import { basisOf, type GateScope, scopeOf } from './basis.ts';
 import { type Builds, changedIn, noticesOf } from './builds.ts';
@@ -18,8 +17,8 @@ import { ownCode } from './own-code.ts';
 import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
 import { gateModel } from './report.ts';
 import type { GateEvidence } from './rules/evidence.ts';
-import { isWaived } from './rules/outcome-rules.ts';
-import { gateReasons, runReasons } from './rules/rules.ts';
+import { gateVerdict } from './rules/rules.ts';
+import { isWaived } from './rules/waived-runs.ts';
 import { windowOf } from './searches.ts';
 import type { GateWork } from './work.ts';
 
@@ -85,8 +84,7 @@ const longestMs = (shards: readonly GateRecords[]): number => Math.max(...shards
 /** What the runs of one shard show by themselves. */
 export function judgeShard(judging: Judging, records: GateRecords): Pick<Attested, 'reasons' | 'exitCode' | 'totals'> {
   const { ledger, evidence } = sumsOf(judging, [records]);
-  const reasons = runReasons(judging.work.policy, evidence);
-  return { reasons, exitCode: gateExit(reasons), totals: ledger.totals.counts.result() };
+  return { ...gateVerdict(judging.work.policy, evidence, [], true), totals: ledger.totals.counts.result() };
 }
 
 export function judge(judging: Judging, shards: readonly GateRecords[]): Judgement {
@@ -104,8 +102,8 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   );
   const corpus = judgedCorpus(work, shards);
   const isWhole = evidence.late!.length === 0;
-  const further = isWhole ? [...own.reasons, ...code.reasons, ...corpus.reasons] : [];
-  const reasons = [...gateReasons(work.policy, { ...evidence, canaries }), ...further];
+  const further = [...own.reasons, ...code.reasons, ...corpus.reasons];
+  const { reasons, exitCode } = gateVerdict(work.policy, { ...evidence, canaries }, further);
   const races = shards.flatMap((each) => each.races);
   const twins = shards.flatMap((each) => each.twins);
   const isUsers =
@@ -115,7 +113,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     subject: ledger.assembly.subject(),
     verdict: reasons.length === 0 ? 'passed' : 'failed',
     reasons,
-    exitCode: gateExit(reasons),
+    exitCode,
     ...(own.code.length > 0 && { code: own.code, builds: builds.of(ledger.judged) }),
     ...(work.upgrade && isWhole && { upgrade: compare(work.upgrade, compared, twins) }),
     ...(isUsers ? { commit: work.commit, dirty: shards.some(({ dirty }) => dirty) } : ownCommit()),

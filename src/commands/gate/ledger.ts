@@ -16,6 +16,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, recordOf } from '../../plan/run-record.ts';
 import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { noWorkText } from '../../report/first-run.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { noticedIn, noticedText } from '../../report/screen/noticed.ts';
 import { ReportAssembly } from '../report/assemble.ts';
@@ -24,14 +25,14 @@ import { withLoggedErrors } from '../report/logged-errors.ts';
 import { runOfResult } from '../report/run.ts';
 import { checksEndMs, explainBundled } from '../runner/explained.ts';
 import { type CountedRun, RunTotals } from '../totals/totals.ts';
+import type { TestedSystem } from '../verdict/tested.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import { keepsWrites } from './durability.ts';
 import type { GateRecords } from './records.ts';
 import type { GateEvidence, GateRun } from './rules/evidence.ts';
-import { appliesTo, isWaived } from './rules/outcome-rules.ts';
 import { baselineOf } from './rules/rules.ts';
+import { appliesTo, isWaived } from './rules/waived-runs.ts';
 import { wideWaivers } from './rules/wide-waivers.ts';
-import { gatedSystem } from './rules/work-rules.ts';
 import { drawnSystems, type GatedRun } from './runs.ts';
 import { shortDetail } from './short-run.ts';
 import type { GateWork } from './work.ts';
@@ -189,12 +190,18 @@ export class GateLedger {
 
   evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks' | 'systems'> {
     const severities = new Map([...this.context.entries].map(([id, { severity }]) => [id, severity]));
-    const systems = this.systemIds.map((id) => {
-      const isDrawn = this.drawn.some((system) => system.id === id);
-      return gatedSystem(systemOf(id), this.bySystem.get(id) ?? new RunTotals(), isDrawn);
-    });
+    const systems = this.systemIds.map((id) => this.testedSystem(id));
     const marks = new Map(this.totals.marksIn('checkedRuns'));
     return { runs: this.runs, systems, severities, features: this.featureCount(), marks };
+  }
+
+  private testedSystem(id: string): TestedSystem {
+    const totals = this.bySystem.get(id) ?? new RunTotals();
+    const isDrawn = this.drawn.some((system) => system.id === id);
+    // A scenario starts its clients again and again, so they may get through although they did not in the first run.
+    const hasWorkedLater =
+      !isDrawn && totals.exercised.result().routes.some(({ statuses }) => '2xx' in statuses || '3xx' in statuses);
+    return { id, totals, isDrawn, noWork: hasWorkedLater ? '' : noWorkText(systemOf(id).firstRun) };
   }
 
   /** What the verdict rests on. */

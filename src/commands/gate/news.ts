@@ -5,8 +5,8 @@ import { explained } from '../../campaign/known-failures/triage.ts';
 import { withoutLines } from '../../campaign/reduce/retest/sought.ts';
 import { attempt } from '../../plan/attempt.ts';
 import type { ReportSignature } from '../../report/model.ts';
+import type { Reason } from '../verdict/rules.ts';
 import { type Attestation, readAttestation } from './attestation.ts';
-import type { GateReason } from './rules/reason.ts';
 
 /** To be called before the gate removes that file. */
 export function lastGateIn(folder: string): Attestation | null {
@@ -14,10 +14,7 @@ export function lastGateIn(folder: string): Attestation | null {
 }
 
 /** Whether a failure with this signature, which no waiver covers, is among the reasons. */
-export function failsFor(
-  reasons: readonly Pick<GateReason, 'rule' | 'text'>[],
-  { signature }: ReportSignature,
-): boolean {
+export function failsFor(reasons: readonly Pick<Reason, 'rule' | 'text'>[], { signature }: ReportSignature): boolean {
   const named = `: ${withoutLines(signature)} (`;
   return reasons.some(({ rule, text }) => rule === 'unexpected-failure' && withoutLines(text).includes(named));
 }

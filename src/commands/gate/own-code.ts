@@ -2,22 +2,22 @@
 
 import { activeConfig } from '../../campaign/active-config.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
+import { type Reason, reason } from '../verdict/rules.ts';
+import type { TestedSystem } from '../verdict/tested.ts';
 import type { Attestation } from './attestation.ts';
-import type { GatedSystem } from './rules/evidence.ts';
-import { type GateReason, reason } from './rules/reason.ts';
 
 export interface OwnCode {
   /** The user's systems that had a run with a verdict. */
   readonly code: NonNullable<Attestation['code']>;
-  readonly reasons: readonly GateReason[];
+  readonly reasons: readonly Reason[];
   readonly warnings: readonly string[];
 }
 
 /** `judged`: the ids of all systems with a run that passed or failed. */
-export function ownCode(judged: ReadonlySet<string>, systems: readonly GatedSystem[] = []): OwnCode {
+export function ownCode(judged: ReadonlySet<string>, systems: readonly TestedSystem[] = []): OwnCode {
   // The gate has another reason for a system that does no work.
   const idle = systems.filter(({ noWork }) => noWork !== '').map(({ id }) => id);
-  const tried = new Set(systems.filter(({ runs }) => runs > 0).map(({ id }) => id));
+  const tried = new Set(systems.filter(({ totals }) => totals.counts.runs > 0).map(({ id }) => id));
   const config = activeConfig();
   const code = addedSystems()
     .filter(({ id }) => judged.has(id))

@@ -6,9 +6,9 @@ import { leavingJson } from '../../plan/secrets/leaving.ts';
 import type { Shard } from '../../plan/shard.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { SentExplanation } from '../runner/explaining-run.ts';
+import type { Reason } from '../verdict/rules.ts';
 import type { Attestation, Build } from './attestation.ts';
 import type { Canary } from './rules/evidence.ts';
-import type { GateReason } from './rules/reason.ts';
 import type { GatedRun } from './runs.ts';
 
 export type CanaryRow = MutantFate & Canary & { readonly killingSeed: number };
@@ -32,7 +32,7 @@ interface RetestRecord {
   readonly name: string;
   readonly text: string;
   /** Of a retest that has neither passed nor failed. */
-  readonly reason?: GateReason;
+  readonly reason?: Reason;
 }
 
 export interface GateRecords {

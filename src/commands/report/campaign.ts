@@ -20,12 +20,10 @@ import { commandFor } from '../../campaign/target-words.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
-import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { ignoreUserError, UserError, unlessUserError } from '../../plan/user-error.ts';
-import { hadTriedRaces } from '../../report/clients/older-files.ts';
 import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
@@ -33,8 +31,9 @@ import { recordingBeside } from '../../report/recording/load.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../runner/explained.ts';
 import type { HandedOver } from '../runner/handed-over.ts';
-import { conclusionOf } from '../totals/campaign-conclusion.ts';
-import { type CampaignSummary, CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
+import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
+import { campaignVerdict } from '../verdict/campaign.ts';
+import type { Reason } from '../verdict/rules.ts';
 import { ReportAssembly } from './assemble.ts';
 import { coverageOf, marksOf } from './campaign-coverage.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
@@ -75,14 +74,19 @@ async function modelOf(
   const context = contextOf(record, options.db, present);
   const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
   if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
-  const { summary, work, indexOf, notes, races, hasTested, lack } = addRuns(assembly, store, record, context, accepted);
+  const { totals, work, indexOf, notes, races } = addRuns(assembly, store, record, context, accepted);
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
-  const shortfalls = maskedData(shortfallsOf(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack));
-  const problems = shortfalls.map(({ text }) => text);
+  const gaps = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
+  const noWork = firstRun?.noWork ? `nothing was tested: ${firstRun.noWork}` : '';
+  const { reasons, exitCode } = maskedData(campaignVerdict(store, record.id, totals, { noWork, gaps }));
+  const shortfalls = shortfallsOf(reasons, record.state === 'finished' ? '' : store.errorOf(record.id));
+  const problems: string[] = [];
   const lines = [...work.lines, ...(record.spec.unchecked ? [`Left out: ${record.spec.unchecked}`] : [])];
   const restsOn = { exercised: { ...work, lines }, firstRunErrors: firstRun?.errors ?? [] };
-  const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
-  const conclusion = conclusionOf(record.spec, summary, work, [...problems, ...owed]);
+  const conclusion = {
+    exitCode,
+    reasons: reasons.flatMap(({ rule, text }) => (rule === 'unexpected-failure' ? [] : text)),
+  };
   const parts = {
     kind: 'campaign',
     title: `campaign ${record.id} of ${options.db}`,
@@ -111,14 +115,12 @@ async function modelOf(
 }
 
 interface StoredRuns {
-  readonly summary: CampaignSummary;
+  readonly totals: CampaignTotals;
   readonly work: NonNullable<ReportModel['exercised']>;
   /** The indexes of the failed runs by their ids, and the notes of accepted failures by their signatures. */
   readonly indexOf: ReadonlyMap<string, number>;
   readonly notes: ReadonlyMap<string, string>;
   readonly races: readonly string[];
-  readonly hasTested: boolean;
-  readonly lack: string;
 }
 
 function addRuns(
@@ -144,12 +146,9 @@ function addRuns(
     totals.add(row);
     assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
   }
-  const hasTriedRaces = store.hasTriedRaces(record.id) ?? hadTriedRaces(races);
-  const hasTested = store.storedIndexes(record.id).size > 0 || indexOf.size > 0 || hasTriedRaces;
   const loggedErrors = totals.logged.report(dirname(store.path), () => {}).list;
   const work = { ...totals.exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
-  const lack = totals.lastChecks.lack(record.spec.unrestricted);
-  return { summary: totals.summary(store, record.id), work, indexOf, notes, races, hasTested, lack };
+  return { totals, work, indexOf, notes, races };
 }
 
 /** The artifact of a CI job is often read where its config or its programs are missing. */
@@ -210,17 +209,11 @@ function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstR
   return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
 }
 
-function shortfallsOf({ state, spec }: CampaignRecord, error: string, hasTested: boolean, lack: string): Shortfall[] {
-  if (spec.prunedFrom !== undefined) {
-    const text = `PARTIAL: of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`;
-    return [{ kind: 'partial', text }];
-  }
-  const untested = lack || spec.untested || (hasTested ? '' : 'the campaign has no run');
-  const all: Shortfall[] = [];
-  if (error !== '') all.push({ kind: 'stopped', text: `STOPPED BY AN ERROR: ${error}` });
-  if (state !== 'finished') all.push({ kind: 'partial', text: `PARTIAL: the campaign is ${state}` });
-  if (untested !== '') all.push({ kind: 'untested', text: `NOTHING TESTED: ${untested}` });
-  return all;
+function shortfallsOf(reasons: readonly Reason[], error: string): Shortfall[] {
+  return reasons.flatMap(({ rule, text }): Shortfall[] => {
+    if (rule === 'incomplete') return [{ kind: error !== '' && text.endsWith(error) ? 'stopped' : 'partial', text }];
+    return rule === 'no-work' || rule === 'no-verdict' ? [{ kind: 'untested', text }] : [];
+  });
 }
 
 function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOptions): CampaignRecord {

@@ -10,7 +10,7 @@ import type { ListedFailure, PageModel, Verdict } from '../../report/overview.ts
 import { plainTexts } from '../../report/plain-text.ts';
 import { roundRows } from '../../report/round-table.ts';
 import { ignoredItems, limitItems, readBackItems, workItems } from '../../report/screen/tested.ts';
-import { gateExit } from '../totals/gate-exit.ts';
+import { exitOfReasons } from '../verdict/rules.ts';
 
 const NAMED_MAX = 3;
 
@@ -83,7 +83,7 @@ function gateVerdict(model: ReportModel): Verdict | null {
   const reasons = gate.reasons.filter(
     (reason) => !failedRunOf(reason, model) || !signatures.some(({ replay }) => replay === reason.replay),
   );
-  const exitCode = gateExit(gate.reasons);
+  const exitCode = exitOfReasons(gate.reasons);
   if (exitCode === EXIT.internal) return { ...OWN_FAILURE, reasons };
   return { outcome: outcomeOf(exitCode), heading: title, reasons };
 }

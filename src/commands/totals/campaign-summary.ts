@@ -4,26 +4,9 @@ import type { CampaignStore } from '../../campaign/storage/database/campaign-sto
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { derivedName } from '../../campaign/storage/run-row.ts';
 import type { Notices } from '../../plan/facts/notices.ts';
-import { type Allowable, type Objection, type Outcome, outcomeOf } from '../../plan/outcome.ts';
-import { runName } from '../../plan/run-name.ts';
+import { type Outcome, outcomeOf } from '../../plan/outcome.ts';
 import type { ReportTotals } from '../../report/model.ts';
 import { type CountedRun, RunTotals } from './totals.ts';
-
-/** Shares of inconclusive runs above which a campaign proves too little (R19). */
-const SHARES: Readonly<Record<Allowable, number>> = {
-  vacuous: 0.005,
-  excused: 0.025,
-  'out-of-budget': 0,
-  undecided: 0,
-  'out-of-model': 0,
-  unfinished: 0,
-};
-
-/** Beyond the fault budget these ends are what was asked for. */
-const SHARES_UNRESTRICTED: typeof SHARES = { ...SHARES, excused: 1, 'out-of-model': 1 };
-
-/** A summary has the limits of these even if no run has ended so. */
-const ALWAYS_LISTED: readonly Allowable[] = ['vacuous', 'excused', 'out-of-budget'];
 
 /** A median of a drawn run's size and the bounds that it should keep. */
 interface SizeMedian {
@@ -32,14 +15,6 @@ interface SizeMedian {
   readonly min: number;
   /** Infinity is not JSON: -1 for no upper bound. */
   readonly max: number;
-  readonly within: boolean;
-}
-
-interface InconclusiveBar {
-  readonly reason: string;
-  readonly runs: number;
-  readonly share: number;
-  readonly barShare: number;
   readonly within: boolean;
 }
 
@@ -66,8 +41,6 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   readonly failedLeftOut: number;
   /** Derived runs that were vacuous, which count for no bar. Absent if there are none. */
   readonly missedAim?: number;
-  /** A sentence that says why the first vacuous seed proved nothing. */
-  readonly firstVacuous?: string;
   /** Failures whose second run was interrupted. Absent if there are none. */
   readonly unrepeated?: number;
   /** The passed runs that seeds gave. Derived runs are no independent samples. */
@@ -79,11 +52,6 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   readonly byReason: Readonly<Record<string, number>>;
   /** Each run is counted under exactly one of them. */
   readonly outcomes: Partial<Record<Outcome, number>>;
-  /** The outcomes that stand against a pass. */
-  readonly objections: readonly Objection[];
-  /** A sentence for each reason for which such runs were left open. Absent if there are none. */
-  readonly doubts?: readonly string[];
-  readonly bars: readonly InconclusiveBar[];
   readonly sizes: readonly SizeMedian[];
   /** Marks with the number of runs that reached them, by name. */
   readonly marks: readonly (readonly [mark: string, runs: number])[];
@@ -97,8 +65,6 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   readonly lost: readonly OddRun[];
   readonly nondeterministic: readonly OddRun[];
 }
-
-const ODD_MAX = 20;
 
 /** The stored runs as they count now. An accepted failure counts as expected. */
 export function* countedRuns(
@@ -130,18 +96,11 @@ export function* countedRuns(
 export class CampaignTotals extends RunTotals<RunRow & CountedRun> {
   private readonly sources = new SourceSum();
   private readonly sizes: readonly [number[], number[], number[]] = [[], [], []];
-  private readonly lost: OddRun[] = [];
-  private readonly nondeterministic: OddRun[] = [];
-  private readonly firstUnexpected = new Map<string, number>();
 
   override add(row: RunRow & CountedRun): void {
     super.add(row);
     this.sources.add({ ...row, isAccepted: row.expected && row.verdict === 'failed' });
-    const outcome = outcomeOf(row);
-    if (outcome === 'failed' && !this.firstUnexpected.has(row.signature))
-      this.firstUnexpected.set(row.signature, row.index);
-    if (outcome === 'lost') return void keep(this.lost, row);
-    if (outcome === 'nondeterministic') keep(this.nondeterministic, row);
+    if (outcomeOf(row) === 'lost') return;
     this.sizes[0].push(row.events);
     this.sizes[1].push(row.acknowledged);
     this.sizes[2].push(row.faultsFired);
@@ -153,7 +112,7 @@ export class CampaignTotals extends RunTotals<RunRow & CountedRun> {
     const unrepeated = store.unrepeated(id).length;
     const notices = this.notices.result().facts;
     const { outcomes } = this;
-    const [vacuous] = outcomes.byReason('vacuous');
+    const firsts = Map.groupBy(outcomes.unexpected, ({ first }) => first.signature);
     const missedAim = outcomes.count('missed-aim');
     return {
       ...counts,
@@ -164,12 +123,11 @@ export class CampaignTotals extends RunTotals<RunRow & CountedRun> {
       accepted: this.accepted,
       leftOut: 0,
       failedLeftOut: 0,
-      firstUnexpected: [...this.firstUnexpected],
+      firstUnexpected: [...firsts].map(([signature, [alike]]) => [signature, alike!.first.index]),
       ...(unrepeated > 0 && { unrepeated }),
-      ...(vacuous && { firstVacuous: vacuousText(vacuous.first) }),
       ...(missedAim > 0 && { missedAim }),
       sources: this.sources.result(),
-      ...this.judged(store.campaign(id)?.spec.unrestricted ? SHARES_UNRESTRICTED : SHARES),
+      outcomes: outcomes.result(),
       sizes: [
         sizeOf('events', events, 10_000, 40_000),
         sizeOf('acknowledged', acknowledged, 100, -1),
@@ -178,49 +136,14 @@ export class CampaignTotals extends RunTotals<RunRow & CountedRun> {
       marks: this.marksIn('runs'),
       ...(this.jvms.size > 0 && { jvms: [...this.jvms].sort() }),
       ...(notices && { notices }),
-      lost: this.lost,
-      nondeterministic: this.nondeterministic,
-    };
-  }
-
-  private judged(shares: typeof SHARES): Pick<CampaignSummary, 'outcomes' | 'objections' | 'doubts' | 'bars'> {
-    const { outcomes } = this;
-    const isWithin = (outcome: Allowable): boolean => outcomes.count(outcome) <= shares[outcome] * outcomes.counted;
-    const listed = (Object.keys(shares) as Allowable[]).filter(
-      (outcome) => shares[outcome] < 1 && (ALWAYS_LISTED.includes(outcome) || outcomes.count(outcome) > 0),
-    );
-    const bars = listed.map((reason) => {
-      const runs = outcomes.count(reason);
-      return {
-        reason,
-        runs,
-        share: runs && runs / outcomes.counted,
-        barShare: shares[reason],
-        within: isWithin(reason),
-      };
-    });
-    const doubts = listed
-      .filter((outcome) => outcome !== 'vacuous' && !isWithin(outcome))
-      .flatMap((outcome) => outcomes.reasonLines(outcome, doubtText));
-    return {
-      outcomes: outcomes.result(),
-      objections: outcomes.objections(isWithin),
-      ...(doubts.length > 0 && { doubts }),
-      bars,
+      lost: outcomes.lost.map(oddRun),
+      nondeterministic: outcomes.nondeterministic.map(oddRun),
     };
   }
 }
 
-function vacuousText({ seed, why }: RunRow & CountedRun): string {
-  return `seed ${seed} is vacuous, because what it should test did not happen${why ? ` (${why})` : ''}`;
-}
-
-const doubtText = (run: RunRow & CountedRun): string =>
-  `${runName(run)} is ${run.reason}${run.why ? `: ${run.why}` : ''}`;
-
-function keep(list: OddRun[], row: RunRow): void {
-  const { index, seed, scenario, variant, reason, detail } = row;
-  if (list.length < ODD_MAX) list.push({ index, seed, derived: derivedName(row), scenario, variant, reason, detail });
+function oddRun({ index, seed, derived, scenario, variant, reason, detail }: RunRow & CountedRun): OddRun {
+  return { index, seed, derived, scenario, variant, reason, detail };
 }
 
 /** The lower of the two middle values where their number is even. */

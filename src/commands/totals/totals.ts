@@ -1,28 +1,24 @@
 /**
  * Adds up the records of runs. `explore` gives it each record as the run ends, `fuzz` those of its database, and `gate`
- * those of its shards. Their verdicts allow different outcomes of the same tally: see src/commands/explore/tally.ts,
- * src/commands/totals/campaign-conclusion.ts and src/commands/gate/judgement.ts.
+ * those of its shards. src/commands/verdict judges the sums.
  */
 
+import { RETRY } from '../../campaign/search/derivers.ts';
 import { FactLog } from '../../plan/facts/fact-log.ts';
 import { noticesOf } from '../../plan/facts/notices.ts';
 import { toReportedMarks } from '../../plan/facts/stored.ts';
-import { OutcomeTally } from '../../plan/outcome.ts';
 import type { RunRecord } from '../../plan/run-record.ts';
 import { countsAsTried, LastChecks } from '../../plan/tried.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { VerdictCounts } from '../../report/verdict-counts.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { LoggedErrorSum } from './logged-errors.ts';
+import { NamedOutcomes, type NamedRun } from './named-outcomes.ts';
 
 /** Acceptance is decided when a record is read, so that a new waiver also covers stored runs. */
-export interface CountedRun extends RunRecord {
+export interface CountedRun extends RunRecord, NamedRun {
   /** It has failed, and all of its failures are accepted or waived. */
   readonly isAccepted: boolean;
-  /** The name of a run that no seed gives. */
-  readonly derived?: string | undefined;
-  /** Why it has no verdict, in words. */
-  readonly why?: string | undefined;
   /** The search for races keeps only its findings, so they do not show how far its runs have got. */
   readonly isRaceFinding?: boolean;
 }
@@ -35,7 +31,7 @@ interface MarkCount {
 }
 
 export class RunTotals<Run extends CountedRun = CountedRun> {
-  readonly outcomes = new OutcomeTally<Run>();
+  readonly outcomes = new NamedOutcomes<Run>();
   readonly counts = new VerdictCounts();
   /** The runs of seeds alone. Derived runs are no independent samples. */
   readonly seeds = new VerdictCounts();
@@ -48,11 +44,14 @@ export class RunTotals<Run extends CountedRun = CountedRun> {
   readonly jvms = new Set<string>();
   readonly notices = new FactLog();
   readonly faults = { fired: 0, tried: 0 };
+  /** A seed has a verdict, or the retry that stands in for a vacuous one. */
+  hasJudgedSeed = false;
 
   add(run: Run): void {
     const isTried = countsAsTried(run);
     this.counts.add(run);
     if (run.derived === undefined) this.seeds.add(run);
+    this.hasJudgedSeed ||= run.verdict !== 'inconclusive' && (run.derived?.startsWith(RETRY) ?? true);
     this.outcomes.add(run);
     this.exercised.add(run);
     this.logged.add(run);

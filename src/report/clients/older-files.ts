@@ -47,8 +47,10 @@ export function wasGivenUp(pending: string): boolean {
 
 /** A shard said this if there were more shards than seeds. */
 export function hadNoSeed(nothingTested: string): boolean {
-  return nothingTested === 'nothing was tested: the campaign has no run';
+  return nothingTested === NO_RUN;
 }
+
+export const NO_RUN = 'nothing was tested: the campaign has no run';
 
 /** Up to version 9, the database kept only the lines of a search for races. */
 export function hadTriedRaces(lines: readonly string[]): boolean {

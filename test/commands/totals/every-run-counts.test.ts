@@ -2,6 +2,7 @@
  * Crosses every command with every kind of run and every outcome. Each cell has one such run among passing ones, and goes
  * through the command's own search, settling and verdict. Only the runs, and the explanations of failures, are scripted.
  */
+
 import childProcess from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -19,7 +20,8 @@ import { retestExit } from '../../../src/cli/replay/retest.ts';
 import { exploreSeeds } from '../../../src/commands/explore/exploration.ts';
 import { Findings } from '../../../src/commands/explore/findings.ts';
 import { testEntries } from '../../../src/commands/explore/test-corpus.ts';
-import { fuzzReport } from '../../../src/commands/fuzz/report.ts';
+import { FuzzBundles } from '../../../src/commands/fuzz/bundles.ts';
+import { conclude } from '../../../src/commands/fuzz/conclusion.ts';
 import { buildsOf } from '../../../src/commands/gate/builds.ts';
 import { GateCampaign } from '../../../src/commands/gate/campaign.ts';
 import { readGateInputs } from '../../../src/commands/gate/inputs.ts';
@@ -28,12 +30,11 @@ import { emptyRecords, type GateRecords } from '../../../src/commands/gate/recor
 import { readShards, writeShard } from '../../../src/commands/gate/shard-file.ts';
 import { workOf } from '../../../src/commands/gate/work.ts';
 import { reportContext } from '../../../src/commands/report/context.ts';
-import { CampaignTotals, countedRuns } from '../../../src/commands/totals/campaign-summary.ts';
 import { defined } from '../../../src/engine/systems/defined.ts';
 import { register, systemOf } from '../../../src/engine/systems/known.ts';
 import { worstExit } from '../../../src/plan/exit-codes.ts';
 import { OutOfTime } from '../../../src/plan/out-of-time.ts';
-import { OUTCOMES, outcomeOf, UNFINISHED } from '../../../src/plan/outcome.ts';
+import { OUTCOMES, outcomeOf } from '../../../src/plan/outcome.ts';
 import { INCONCLUSIVE_REASONS } from '../../../src/plan/result.ts';
 import { type Shard, WHOLE } from '../../../src/plan/shard.ts';
 import { campaignIn, SPEC } from '../../campaign/coordinator-kit.ts';
@@ -100,21 +101,20 @@ async function fuzzed(script: Script): Promise<Ended> {
   };
   const task = { search, accepted: accepted(), endsMs: -Infinity, isOver: () => isOver, signal: stop.signal };
   const end = await run(script.workers, task);
-  const totals = new CampaignTotals();
-  for (const row of countedRuns(store, id, ({ signature }) => signature === KNOWN.signature)) totals.add(row);
-  const summary = totals.summary(store, id);
-  expect(Object.values(summary.outcomes).reduce((sum, runs) => sum + runs, 0)).toBe(summary.runs);
+  const engine = fakeEngine();
+  const context = {
+    options: { db: 'x', reports: 'out' },
+    out: listen(),
+    engine,
+    store,
+    kept: [],
+    accepted: accepted(),
+  };
   const session = { runs: 0, events: 0, virtualUs: 0, wallMs: 1 };
-  const lists = { signatures: [], lost: [], nondeterministic: [], problems: [], scenarios: [] };
-  const report = fuzzReport({
-    ...end,
-    ...lists,
-    record: store.campaign(id)!,
-    db: 'x',
-    state: 'finished',
-    session,
-    summary,
-  });
+  const ending = { ...end, state: stop.signal.aborted ? 'interrupted' : 'finished', session };
+  const again = { bundles: new FuzzBundles('out', engine.versions, []), engine: null, campaign: '', own: engine };
+  const { report } = await conclude(store.campaign(id)!, context, ending, again);
+  expect(Object.values(report.summary.outcomes).reduce((sum, runs) => sum + runs, 0)).toBe(report.summary.runs);
   store.close();
   return { code: report.exitCode, said: fuzzText(report, { colour: false }) };
 }
@@ -223,12 +223,7 @@ const JUDGES: Record<string, Judge> = {
     run: explored,
     allows: (end) => end === 'vacuous' || end === 'unfinished',
   },
-  fuzz: {
-    ...search,
-    run: fuzzed,
-    // Without its first seed it has no run at all.
-    allows: (end, kind) => missedAim(end, kind) || (end === 'unfinished' && kind === 'derived run'),
-  },
+  fuzz: { ...search, run: fuzzed },
   gate: { ...search, run: gated },
   'a gate with inconclusive_max': { ...allowing(), run: (script) => gated(script, { inconclusive_max: '50%' }) },
   'a gate that allows doubts': {
@@ -289,7 +284,7 @@ it('the cells have every reason, and every outcome but a failure that a scenario
       isAccepted: result.property === 'INV-ALWAYS',
     })),
     { verdict: 'inconclusive', reason: 'nondeterminism', expected: false },
-    UNFINISHED,
+    { verdict: 'inconclusive', reason: 'unfinished', expected: false },
   ];
   const outcomes = runs.flatMap((run) => [outcomeOf(run), outcomeOf({ ...run, derived: 'crash-1' })]);
   expect(OUTCOMES.filter((each) => !outcomes.includes(each))).toEqual(['expected']);

@@ -45,8 +45,8 @@ it.each([
 });
 
 it.each([
-  [inconclusive('excused'), 'inconclusive', 'recovery impossible'],
-  [inconclusive('crashed'), 'inconclusive', 'crashed or hung'],
+  [inconclusive('excused'), 'inconclusive', 'more injected damage'],
+  [inconclusive('crashed'), 'inconclusive', 'crashed: it says nothing'],
   [inconclusive('nondeterminism'), 'failed', 'ended differently'],
   [{ state: 'interrupted' }, 'inconclusive', 'interrupted'],
   [{ spec: { prunedFrom: 9 } }, 'inconclusive', 'kept only'],

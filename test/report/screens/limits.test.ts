@@ -137,16 +137,6 @@ it('a gate lists each symptom of a signature', () => {
   expect(gateText({ ...gate, model }, PLAIN)).toMatch(/^FAILED .*\nFAILED +n2 crashed\n/s);
 });
 
-it('a gate explains the reason for which runs have no verdict', () => {
-  enterRecords();
-  const gate = storedGate('gate-failed');
-  const reasons = [
-    { rule: 'verdict-not-allowed', text: '2 runs are vacuous, first not-excused', replay: null },
-  ] as const;
-  const screen = gateText({ ...gate, attestation: { ...gate.attestation, reasons } }, PLAIN);
-  expect(screen.match(/"\S+" means/g)).toEqual(['"vacuous" means']);
-});
-
 it('a night that is not the newest of its database names its number', () => {
   enterRecords();
   expect(fuzzText(readJson('night-passed/fuzz.json'), PLAIN, false)).toContain('--campaign 1 --open');

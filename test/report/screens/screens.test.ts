@@ -42,9 +42,10 @@ describe.each([
 
 it('night-inconclusive', () => {
   const report = readJson(STORED, 'night-passed/fuzz.json');
-  const bars = [{ reason: 'excused', runs: 1, share: 0.5, barShare: 0.025, within: false }];
-  const summary = { ...report.summary, passed: 1, inconclusive: 1, bars };
-  return expectScreen('night-inconclusive', fuzzText({ ...report, summary, bound: null, exitCode: 2 }, listen()));
+  const text = '1 of 2 runs is inconclusive, and the limit is 2.5 %; kv with random faults, seed 2 is excused';
+  const verdict = { reasons: [{ rule: 'too-many-inconclusive', text, replay: null }], exitCode: 2 };
+  const summary = { ...report.summary, passed: 1, inconclusive: 1 };
+  return expectScreen('night-inconclusive', fuzzText({ ...report, ...verdict, summary, bound: null }, listen()));
 });
 
 describe('one failure', () => {

@@ -1,33 +1,22 @@
 import type { KeyedFailure, Waiver } from '../../../campaign/known-failures/waivers.ts';
-import type { CrashPointCount } from '../../../plan/crash-point-sum.ts';
 import type { ReadBack } from '../../../plan/read-back.ts';
 import type { RunRecord } from '../../../plan/run-record.ts';
 import type { Shard } from '../../../plan/shard.ts';
+import type { NamedRun } from '../../totals/named-outcomes.ts';
+import type { TestedSystem } from '../../verdict/tested.ts';
 
 /** One run as a gate judges it. Times are virtual microseconds; -1: none. */
-export interface GateRun extends Pick<RunRecord, 'verdict' | 'reason' | 'property' | 'expected'> {
-  readonly scenario: string;
-  readonly variant: string;
+export interface GateRun extends NamedRun, Pick<RunRecord, 'property'> {
   readonly profile: string;
-  readonly seed: number;
-  readonly derived?: string | undefined;
   /** A shard has run this seed in the place of one that was cut short, although the gate may be above `waived_max`. */
   readonly isFurtherOfShard?: true;
-  /** Of a failure; a shrunk run keeps property and site, so it has the same one. */
-  readonly signature: string;
   /** All failures of a failed run. Absent: its signature is the only one. */
   readonly failures?: readonly Pick<KeyedFailure, 'key' | 'exact'>[];
   readonly recoveryUs: number;
   /** From the first fault to each alert that had to fire and did. */
   readonly alerts: readonly { readonly id: string; readonly severity: string; readonly afterUs: number }[];
   readonly again: string;
-  /** Of a run of Linux programs that ended differently the second time: the first differing system call, in words. */
-  readonly difference?: string;
-  /** What more is known about its end: why it is inconclusive, or a likely cause of its failure. */
-  readonly why?: string;
   readonly readBack?: ReadBack | undefined;
-  /** Of a failure in a runbook or a rule file: `FILE:LINE: what is wrong`. */
-  readonly placed?: string;
 }
 
 /** One variant of a scenario in one profile that the policy requires. */
@@ -45,21 +34,6 @@ export interface GateBaseline {
   readonly features: number;
   /** Median over the safe runs of each scenario that recovered. */
   readonly recoveries: readonly { readonly scenario: string; readonly medianUs: number }[];
-}
-
-/** What the runs of one system rest on. */
-export interface GatedSystem {
-  readonly id: string;
-  readonly runs: number;
-  readonly faultsFired: number;
-  /** Those of them that count as tried. By default all do. */
-  readonly faultsTried?: number;
-  /** Whether the policy generates plans for it. */
-  readonly isDrawn: boolean;
-  /** Why it does no work; '' when it does some. */
-  readonly noWork: string;
-  /** Absent if no run has reached one. */
-  readonly crashPoints?: CrashPointCount | undefined;
 }
 
 /** A known bug that the gate had to find. */
@@ -86,7 +60,7 @@ export interface GateEvidence {
   readonly today: string;
   readonly required: readonly RequiredGroup[];
   readonly runs: readonly GateRun[];
-  readonly systems?: readonly GatedSystem[];
+  readonly systems?: readonly TestedSystem[];
   /** By scenario id: the runbook's severity. */
   readonly severities: ReadonlyMap<string, string>;
   readonly features: number;

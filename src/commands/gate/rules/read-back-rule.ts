@@ -1,14 +1,14 @@
 /** The rule of a gate about the members from which its runs have read the data back. */
 import { countText } from '../../../plan/count-text.ts';
 import { EXCUSES, isNoMember, readBackText } from '../../../plan/read-back.ts';
+import { type Reason, reason } from '../../verdict/rules.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateEvidence } from './evidence.ts';
-import { type GateReason, reason } from './reason.ts';
 
 const ASK_EACH_NODE =
   'send each request to the `node` that it names; if your client cannot, add a `dump` that does, or not-asked to read_back.except';
 
-export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): GateReason[] {
+export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
   if (wanted === undefined) return [];
   const rule = 'not-read-back';
   // A run may come to its end and have an accepted failure.

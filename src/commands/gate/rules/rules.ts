@@ -1,26 +1,34 @@
+/** The rules that only a policy turns on. src/commands/verdict/rules.ts has their exit codes, and all other rules. */
+
 import { covers } from '../../../campaign/known-failures/signature.ts';
 import { hasExpired, waives } from '../../../campaign/known-failures/waivers.ts';
 import { SPARED } from '../../../campaign/settle/spared-runs.ts';
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
+import type { CrashPointCount } from '../../../plan/crash-point-sum.ts';
 import { shardText } from '../../../plan/shard.ts';
 import { medianUs } from '../../../report/service-times.ts';
-import { GATE_RULES } from '../../totals/gate-exit.ts';
+import { NamedOutcomes } from '../../totals/named-outcomes.ts';
+import { nameOf, percent, whyOf } from '../../verdict/outcomes.ts';
+import { presetOfPolicy } from '../../verdict/presets.ts';
+import { type Reason, reason, type Verdict, verdictOf } from '../../verdict/rules.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
-import { appliesTo, failuresIn, isWaived, name, outcomeReasons, percent, waiversOf, whyOf } from './outcome-rules.ts';
 import { readBackReasons } from './read-back-rule.ts';
-import { type GateReason, reason } from './reason.ts';
-import { untriedCrashPoints, workReasons } from './work-rules.ts';
+import { appliesTo, failuresIn, isWaived, waiversOf } from './waived-runs.ts';
 
-/** Why a gate stays shut, in order of weight; empty: it opens. */
-export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
-  // While runs are missing, a canary or a coverage point that is missing too says nothing.
-  if (evidence.late?.length) return runReasons(policy, evidence);
-  const reasons: GateReason[] = [
-    ...outcomeReasons(policy, evidence, true),
-    ...changedBuild(evidence),
-    ...workReasons(policy, evidence),
+/** `further` has the reasons about retests and the code that ran. A part of the runs gives only those that no further run can take away. */
+export function gateVerdict(
+  policy: GatePolicy,
+  evidence: GateEvidence,
+  further: readonly Reason[] = [],
+  isPart = !!evidence.late?.length,
+): Verdict {
+  const waivers = waiversOf(policy, evidence);
+  const outcomes = new NamedOutcomes();
+  for (const run of evidence.runs) outcomes.add({ ...run, isAccepted: !run.expected && isWaived(waivers, run) });
+  const tested = { outcomes, systems: isPart ? [] : (evidence.systems ?? []), isPart };
+  const ofWhole = (): Reason[] => [
     ...readBackReasons(policy, evidence),
     ...missingRuns(evidence),
     ...survivingCanaries(evidence),
@@ -29,31 +37,19 @@ export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateRea
     ...lateRuns(policy, evidence),
     ...uncovered(policy, evidence),
     ...comparison(policy, evidence),
+    ...further,
   ];
-  return byWeight(reasons);
+  const ofPolicy = [...changedBuild(evidence), ...lateShards(policy, evidence), ...(isPart ? [] : ofWhole())];
+  return verdictOf(tested, presetOfPolicy(policy, isPart), ofPolicy);
 }
 
-function byWeight(reasons: GateReason[]): GateReason[] {
-  const weight = ({ rule }: GateReason): number => GATE_RULES.indexOf(rule);
-  return reasons.sort((one, other) => weight(one) - weight(other));
-}
-
-/** The reasons that no further run can take away, so that a shard can give them too. */
-export function runReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
-  return byWeight([
-    ...outcomeReasons(policy, evidence, false),
-    ...changedBuild(evidence),
-    ...lateShards(policy, evidence),
-  ]);
-}
-
-function changedBuild({ changed = [] }: GateEvidence): GateReason[] {
+function changedBuild({ changed = [] }: GateEvidence): Reason[] {
   if (changed.length === 0) return [];
   const remedy = 'run the gate again, and leave its files alone until it has ended';
   return [reason('build-changed', `${changed.join(', ')} changed while the gate ran; ${remedy}`)];
 }
 
-function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEvidence): GateReason[] {
+function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEvidence): Reason[] {
   return late.map((shard) => {
     const runs = shard.count === 1 ? 'the runs' : `the runs of shard ${shardText(shard)}`;
     return reason(
@@ -64,7 +60,7 @@ function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEv
 }
 
 /** A required variant must have been judged at least once; what proved nothing proves nothing here either. */
-function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason[] {
+function missingRuns({ required, runs, systems = [] }: GateEvidence): Reason[] {
   const isExplained = systems.some(({ noWork }) => noWork !== '');
   if (required.length === 0 && runs.length === 0 && !isExplained)
     return [reason('required-run-missing', 'nothing ran')];
@@ -79,7 +75,7 @@ function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason
   });
 }
 
-function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
+function survivingCanaries({ canaries }: GateEvidence): Reason[] {
   return canaries
     .filter(({ killed, isUndecided }) => !killed && !isUndecided)
     .map(({ id, part, status, hasLostRun }) => {
@@ -95,13 +91,13 @@ function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
     });
 }
 
-function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures = [] }: GateEvidence): GateReason[] {
+function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures = [] }: GateEvidence): Reason[] {
   // The seeds change with the commit, so a rare accepted failure comes and goes. That must not shut the gate.
   const occurring = acceptedFailures.filter((waiver) => runs.some((run) => !run.expected && appliesTo(waiver, run)));
   return [...waivers, ...occurring].flatMap((waiver) => {
     const { scenario, signature, owner, expires } = waiver;
     const what = `${scenario}: ${signature} (${owner === undefined ? '' : `owner ${owner}, `}expires ${expires})`;
-    const reasons: GateReason[] = [];
+    const reasons: Reason[] = [];
     if (hasExpired(waiver, today)) reasons.push(reason('waiver-expired', `${what} has expired`));
     if (runs.some((run) => !run.expected && appliesTo(waiver, run))) return reasons;
     const declared = runs.some((run) => appliesTo(waiver, run));
@@ -114,7 +110,7 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures 
 }
 
 /** A run ends at its first failure, so a waived run shows little. Derived runs count, but must not make up for waived seeds. */
-function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): Reason[] {
   if (evidence.systems?.every(({ id }) => isBuiltIn(id))) return [];
   const waivers = waiversOf(policy, evidence);
   // A run that was made again to go on after an accepted crash has that crash too, which has been counted already.
@@ -122,7 +118,7 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
     .filter((run) => run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected))
     .filter((run) => !(run.derived?.startsWith(SPARED) && isWaived(waivers, run)));
   const waivedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isWaived(waivers, run));
-  const check = (what: string, all: readonly GateRun[]): GateReason[] => {
+  const check = (what: string, all: readonly GateRun[]): Reason[] => {
     const seeds = all.filter(({ derived, isFurtherOfShard }) => derived === undefined && !isFurtherOfShard);
     const runs = [seeds, all].find((each) => waivedOf(each).length > policy.waived_max * each.length);
     if (runs === undefined) return [];
@@ -136,7 +132,7 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
   return reasons.length > 0 ? reasons : check('this gate', judged);
 }
 
-function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidence): GateReason[] {
+function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidence): Reason[] {
   return bounds.flatMap(({ severity, alert, recovery }) => {
     const own = runs.filter(({ variant }) => variant === 'safe');
     const slow =
@@ -156,7 +152,7 @@ function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidenc
         : [
             reason(
               'recovery-too-slow',
-              `${countText(slow.length, 'run')} of severity ${severity} recovered later than ${seconds(recovery!)}; ${name(worst)} took ${seconds(worst.recoveryUs)}`,
+              `${countText(slow.length, 'run')} of severity ${severity} recovered later than ${seconds(recovery!)}; ${nameOf(worst)} took ${seconds(worst.recoveryUs)}`,
               worst.again,
             ),
           ]),
@@ -165,7 +161,7 @@ function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidenc
         : [
             reason(
               'alert-too-late',
-              `${countText(late.length, 'alert')} of severity ${severity} fired later than ${seconds(alert!)}; ${latest.each.id} in ${name(latest.run)} after ${seconds(latest.each.afterUs)}`,
+              `${countText(late.length, 'alert')} of severity ${severity} fired later than ${seconds(alert!)}; ${latest.each.id} in ${nameOf(latest.run)} after ${seconds(latest.each.afterUs)}`,
               latest.run.again,
             ),
           ]),
@@ -173,10 +169,26 @@ function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidenc
   });
 }
 
-function uncovered({ coverage }: GatePolicy, { features, marks, systems = [] }: GateEvidence): GateReason[] {
+/** Says for each system with crash points if fewer than this share of them were tried. Some system must have any. */
+export function untriedCrashPoints(
+  share: number,
+  systems: readonly { readonly id: string; readonly crashPoints?: CrashPointCount | undefined }[],
+): string[] {
+  if (share > 0 && systems.every(({ crashPoints }) => crashPoints === undefined))
+    return ['no run reached a crash point; the policy needs `random`, for a system whose services write files'];
+  return systems.flatMap(({ id, crashPoints }) => {
+    if (crashPoints === undefined || crashPoints.tried / crashPoints.reached >= share) return [];
+    const count = `${crashPoints.tried} of ${crashPoints.reached} crash points tried`;
+    const wanted = `the policy demands ${Number((100 * share).toFixed(3))}%`;
+    return [`${id}: ${count}, and ${wanted}; give it more runs or seeds, or add crash-points to random.strategies`];
+  });
+}
+
+function uncovered({ coverage }: GatePolicy, { features, marks, systems = [] }: GateEvidence): Reason[] {
   const wanted = coverage?.features ?? 0;
+  const points = systems.map(({ id, totals }) => ({ id, crashPoints: totals.exercised.result().crashPoints }));
   return [
-    ...untriedCrashPoints(coverage?.crash_points ?? 0, systems).map((text) => reason('coverage-too-low', text)),
+    ...untriedCrashPoints(coverage?.crash_points ?? 0, points).map((text) => reason('coverage-too-low', text)),
     ...(coverage?.marks ?? [])
       .filter((mark) => (marks.get(mark) ?? 0) === 0)
       .map((mark) => reason('mark-not-reached', `no run reached ${mark}`)),
@@ -186,11 +198,11 @@ function uncovered({ coverage }: GatePolicy, { features, marks, systems = [] }: 
   ];
 }
 
-function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+function comparison(policy: GatePolicy, evidence: GateEvidence): Reason[] {
   const { accepted: rule } = policy;
   const { accepted, features, runs } = evidence;
   if (rule === undefined || accepted === null) return [];
-  const reasons: GateReason[] = [];
+  const reasons: Reason[] = [];
   // What is waived is looked at by its waiver.
   const now = baselineOf({ features, runs: runs.filter((run) => !isWaived(waiversOf(policy, evidence), run)) });
   if (rule.new_failures === 'refused') {
