@@ -1,6 +1,7 @@
 /** What many runs have tested and what limits their meaning, in the few words that `fuzz` and `gate` have room for. */
 
 import { countText } from '../../plan/count-text.ts';
+import { outcomeWords } from '../../plan/outcome.ts';
 import type { Exercised } from '../exercised.ts';
 import type { ReportTotals } from '../model.ts';
 
@@ -11,6 +12,14 @@ type Outcomes = Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'
 
 /** The smallest search that `init` writes into the policy of a cluster. */
 export const RANDOM_RUNS_MIN = 40;
+
+/** The reasons for which a run is inconclusive, in words. */
+export const REASONS: Readonly<Record<string, string>> = Object.fromEntries(
+  (['vacuous', 'undecided', 'excused', 'out-of-budget', 'out-of-model'] as const).map((each) => [
+    each,
+    outcomeWords(each),
+  ]),
+);
 
 /** For runs of which none has failed unexpectedly. */
 export const noFailureText = ({ failed }: Outcomes): string =>
