@@ -36,6 +36,10 @@ export const CRASH_POINTS = 'crash-points';
 /** The kind of fault that chooses crash points while its plan runs. */
 export const SWEEP = 'host.crash-points';
 
+/** These keep one file call pending until they end. It then succeeds, or returns an I/O error. */
+export const HELD_CALL = 'disk.stall-in-call';
+export const LATE_ERROR = 'disk.late-error-in-call';
+
 /** Whether this fault of a plan is a recorded hit of a crash point or a message point. */
 export const isAtSite = ({ params }: FaultPlan): boolean => Boolean(params['site']);
 

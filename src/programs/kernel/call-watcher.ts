@@ -1,4 +1,5 @@
 import type { Journal } from '../../sim/disk/journal/journal.ts';
+import type { RequestHold } from '../../sim/disk/request-hold.ts';
 import type { Owner } from './owner.ts';
 
 /** A write is `inside` when its bytes are in the page cache, and its program has no answer yet. */
@@ -23,6 +24,8 @@ export interface CallInProgress {
   readonly isSync: boolean;
   /** Lets that sync report success and do nothing. */
   skipSync(): void;
+  /** Keeps it pending. Undefined for a call that takes no time, such as a synchronous one of a Node program. */
+  readonly hold: (() => RequestHold) | undefined;
   /** False for a folder. */
   isOnFile(): boolean;
   /** Whether it needs blocks, and the disk still has some. */

@@ -1,5 +1,6 @@
 import type { DiskOp } from '../../sim/api.ts';
 import { TEAR_UNIT_BYTES } from '../../sim/disk/context.ts';
+import { RequestHold } from '../../sim/disk/request-hold.ts';
 import type { SyncScope } from '../../sim/disk/sector.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { scale } from '../../sim/mix.ts';
@@ -45,6 +46,7 @@ export class FileRequests {
   wasLongWrite = false;
   private readonly watcher: CallWatcher;
   private readonly skippedSyncs = new WeakSet<FileCall>();
+  private readonly holds = new WeakMap<FileCall, RequestHold>();
   private count = 0;
 
   constructor(host: Machine, files: Files, watcher: CallWatcher) {
@@ -60,7 +62,7 @@ export class FileRequests {
     if (name !== 'write' && name !== 'fsync' && !changesNames(call)) return this.withErrors(owner, call);
     const path = typeof file === 'string' ? file : (this.files.descriptors.get(file)?.name ?? '');
     watcher.passes(host.id, 'before', name, path);
-    const visit = this.announce(owner, call);
+    const visit = this.announce(owner, call, false);
     if (owner.isAlive && call[0] === 'write') this.passPages(call);
     if (owner.isAlive && name === 'fsync') watcher.retired.passesSync(host.id, path);
     if (!owner.isAlive) return KILLED;
@@ -72,7 +74,7 @@ export class FileRequests {
   }
 
   /** Tells the run that a program is about to make a call. The caller reports the later moments to the result. */
-  announce(owner: Owner, call: FileCall): CallVisit | undefined {
+  announce(owner: Owner, call: FileCall, takesTime = true): CallVisit | undefined {
     const { files, host } = this;
     const [name, file] = call;
     const changes = name === 'open' ? changesNames(call) : CHANGING_CALLS.some((each) => each === name);
@@ -80,6 +82,7 @@ export class FileRequests {
     const path = typeof file === 'string' ? file : files.descriptors.get(file)?.name;
     if (path === undefined) return undefined;
     const write = call[0] === 'write' ? call : undefined;
+    const waitsForDisk = takesTime && name !== 'chmod' && name !== 'utime';
     const visit = this.watcher.visit({
       host: host.id,
       owner,
@@ -92,6 +95,7 @@ export class FileRequests {
       isSync:
         name === 'fsync' || (write !== undefined && (files.descriptors.get(write[1])!.flags & OPEN.O_DSYNC) !== 0),
       skipSync: () => void this.skippedSyncs.add(call),
+      hold: waitsForDisk ? () => this.holds.set(call, new RequestHold()).get(call)! : undefined,
       isOnFile: () => !isFolder(path),
       needsRoom: () => this.needsRoom(call, path),
       writeSomePages: (draw) => write && this.writeSomePages(write, draw),
@@ -121,6 +125,12 @@ export class FileRequests {
   }
 
   begin(owner: Owner, call: FileCall, done: Done, instead?: Instead): void {
+    const hold = this.holds.get(call);
+    if (hold === undefined) this.submit(owner, call, done, instead);
+    else this.host.disk.holding(hold, () => this.submit(owner, call, done, instead));
+  }
+
+  private submit(owner: Owner, call: FileCall, done: Done, instead: Instead | undefined): void {
     const { files, host } = this;
     if (call[0] === 'write') this.write(owner, call, done);
     else if (call[0] === 'read') {

@@ -44,7 +44,13 @@ import { NodeReader, type Reading } from './node-reader.ts';
 import { PRESETS } from './presets.ts';
 import { waitsFreely } from './rest.ts';
 
-const FAILING_DISK: readonly string[] = [...DISK_ERRORS, 'disk.error-in-call', 'disk.full', 'disk.full-in-call'];
+const FAILING_DISK: readonly string[] = [
+  ...DISK_ERRORS,
+  'disk.error-in-call',
+  'disk.late-error-in-call',
+  'disk.full',
+  'disk.full-in-call',
+];
 
 export class MemoryWatch {
   private readonly engine: Engine;

@@ -3,6 +3,7 @@ import { SECOND, type Us } from '../time.ts';
 const LONG_STALL_US: Us = 10 * SECOND;
 
 import type { DiskBurst } from './burst.ts';
+import type { RequestHold } from './request-hold.ts';
 
 /**
  * Quantiles of the exponential distribution with mean 1 in units of 1/1024: entry i is the rounded value of
@@ -54,6 +55,8 @@ export class DiskQueue {
   busyUs: Us;
   /** Rate limit of a cloud volume; null where nothing limits it. */
   burst: DiskBurst | null;
+  /** The requests that a fault keeps pending. They take no lane meanwhile. */
+  readonly holds = new Map<object, RequestHold>();
   private lanes: Float64Array;
   /** Requests in service at one time after the next boot. */
   private depthAtBoot: number;
@@ -112,7 +115,7 @@ export class DiskQueue {
   }
 
   isBusy(nowUs: Us): boolean {
-    return this.lanes.some((endUs) => endUs >= nowUs);
+    return this.holds.size > 0 || this.lanes.some((endUs) => endUs >= nowUs);
   }
 
   /** Requests in service at one time. */
@@ -142,6 +145,7 @@ export class DiskQueue {
   reset(): void {
     if (this.lanes.length !== this.depthAtBoot) this.lanes = new Float64Array(this.depthAtBoot);
     this.lanes.fill(0);
+    this.holds.clear();
     this.pipeUnits = 0;
     this.nextStartUs = 0;
   }

@@ -125,6 +125,8 @@ const RECIPES: Readonly<Record<string, (params: Params) => Recipe>> = {
   'disk.lying-fsync': lyingSync,
   'disk.stall': () =>
     injected('fsync', 'delay_enter=60s', 'This holds only the syncs of the file. Stop strace to end it.'),
+  'disk.stall-in-call': ({ call }) => injected(call, 'delay_enter=5s:when=$N', WHICH_CALL),
+  'disk.late-error-in-call': ({ call }) => injected(call, 'error=EIO:delay_exit=5s:when=$N', WHICH_CALL),
   'net.partition': cutLinks,
   'net.flap': cutLinks,
   'net.degrade': badLinks,

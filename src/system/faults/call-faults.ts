@@ -4,7 +4,7 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
-import { isAtSite, SWEEP } from '../../plan/crash-points.ts';
+import { HELD_CALL, isAtSite, LATE_ERROR, SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { CallInProgress, CallVisit, CallWatcher } from '../../programs/kernel/call-watcher.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
@@ -78,6 +78,7 @@ export class CallFaults implements CallWatcher {
 
   arm(strike: Strike): InjectionResult {
     const { fault, hosts } = strike;
+    if (fault.kind === HELD_CALL || fault.kind === LATE_ERROR) return this.points.held.arm(strike);
     if (fault.kind === SWEEP || isAtSite(fault)) return this.points.arm(strike);
     const [call, when, left] = [strike.choice('call'), strike.choice('when'), strike.number('nth')];
     const armed = { fault, host: hosts[0]!, call, when, left, pauseUs: strike.number('pauseUs') };

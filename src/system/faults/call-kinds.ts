@@ -2,7 +2,7 @@
 import { choice, type FaultKind, HOUR_US, number, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
-import { SWEEP } from '../../plan/crash-points.ts';
+import { HELD_CALL, LATE_ERROR, SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { CHANGING_CALLS } from '../../programs/kernel/file-requests.ts';
 import { JAVA_SITES } from '../code/stacks.ts';
@@ -85,6 +85,18 @@ const errorKind = (kind: string, words: string): FaultKind =>
     mistake: ({ site }) => (site ? null : `site is missing; ${COPY_SITE}`),
   });
 
+/** Only a fault that has taken effect knows the `words` of its call's site. */
+const holdKind = (kind: string, calls: readonly string[], ending: string): FaultKind =>
+  ownKind({
+    ...AT_CALL,
+    kind,
+    words: `one file call stays pending until the fault ends${ending}`,
+    describe: ({ words }) => `${words ? `the ${words}` : 'one file call'} stays pending for a while${ending}`,
+    disturbs: 'progress',
+    lasts: 'lasting',
+    params: [choice('call', ['any', ...calls], 'any'), number('nth', 1, 1e9, 1)],
+  });
+
 /** The engine's own lying fsync needs the zones of a replicated log, so plans for services have this one in its place. */
 export const LIE = ownKind({
   kind: 'disk.fsync-lie',
@@ -103,6 +115,8 @@ export const CALL_FAULTS: readonly FaultKind[] = [
   LIE,
   errorKind(DISK_FULL, 'the disk fills up for a moment, at a call that needs room'),
   errorKind(DISK_ERROR, 'a write or an fsync returns an error'),
+  holdKind(HELD_CALL, CHANGING_CALLS, ''),
+  holdKind(LATE_ERROR, ['write', 'fsync'], ', and then returns an error'),
   ownKind({
     ...AT_CALL,
     kind: SWEEP,
