@@ -73,6 +73,17 @@ describe('firedrill report', () => {
     expect(await shown(path, { format: 'shiviz' })).toMatch(/^\S+ \{"/);
   });
 
+  it('of a bundle whose plan passes now: the stored failure in every format, and no other trace', async () => {
+    const path = join(folder(), 'b.json');
+    const { result } = await runPlan(failingPlan(), { recording: false });
+    writeBundle(path, bundleOf({ ...result, plan: goldenPlan(3) }, VERSIONS));
+    const model = JSON.parse(await shown(path)) as ReportModel;
+    expect(model).toMatchObject({ totals: { passed: 0, failed: 1 }, signatures: [{ property: result.property }] });
+    expect(model.problems[0]).toMatch(/^NOT REPRODUCED.*verdict failed and passed/);
+    expect(await shown(path, { format: 'junit' })).toContain('failures="1"');
+    await expect(shown(path, { format: 'perfetto' })).rejects.toThrow('cannot be made again');
+  });
+
   it('of a campaign: the first failure of a signature is made again, and its bundle written', async () => {
     const at = folder();
     const path = join(at, 'c.db');

@@ -1,5 +1,5 @@
 import { basename, extname, join } from 'node:path';
-import { onlyBundles, tracedBundle } from '../../commands/report/bundle.ts';
+import { onlyBundles, traceOfBundle } from '../../commands/report/bundle.ts';
 import { type ReportContext, reportContext } from '../../commands/report/context.ts';
 import { withLaunches } from '../../commands/report/launches.ts';
 import { otherBuildOf } from '../../commands/report/other-build.ts';
@@ -99,7 +99,7 @@ async function wholeTrace({ what, format }: ReportOptions, source: ReportContext
   if (source instanceof SavedRun)
     return { result: source.result, trace: source.trace(), subject: source.report().subject };
   if (isDatabase(what) || readReportSource(what).kind !== 'bundle') onlyBundles(what, format);
-  const { result, trace } = (await tracedBundle(what, source)).traced;
+  const { result, trace } = await traceOfBundle(what, source);
   return { result, trace, subject: `Subject: ${subjectOf([result.plan])}` };
 }
 

@@ -1,5 +1,6 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { completeSystem } from '../../campaign/config.ts';
+import { failureSignature } from '../../campaign/known-failures/signature.ts';
 import { Runner } from '../../campaign/reduce/runner.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { type BundleContent, readBundle, readIntact, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
@@ -8,10 +9,12 @@ import { commandFor } from '../../campaign/target-words.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { maskedOutputs } from '../../plan/secrets/quotes.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { isAccount } from '../../report/account.ts';
+import { propertyMeaning } from '../../report/findings.ts';
 import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { excerptsOf } from '../../report/recording/around-steps.ts';
@@ -25,14 +28,32 @@ import type { ReportContext } from './context.ts';
 import { withProject } from './context.ts';
 import { reportRun, runOfResult } from './run.ts';
 
+interface Replayed {
+  readonly bundle: BundleContent;
+  readonly traced: TracedRun;
+  /** Sentences that say how this run differs from the stored one. There are none if it is the same. */
+  readonly parted: readonly string[];
+}
+
 /** Reads a bundle and makes its run again, with its whole trace. */
-export async function tracedBundle(
-  path: string,
-  { engine }: ReportContext,
-): Promise<{ readonly bundle: BundleContent; readonly traced: TracedRun }> {
+async function replayed(path: string, { engine }: ReportContext): Promise<Replayed> {
   const bundle = readBundle(path);
   await completeSystem(bundle.plan.system);
-  return { bundle, traced: await traceRun(bundle.plan, await engine.runPlan()) };
+  const traced = await traceRun(bundle.plan, await engine.runPlan());
+  const changes = differences(bundle.expected, fingerprint(traced.result));
+  const why = isOtherBuild(bundle, engine.versions) ? [changedSince(bundle, engine.versions)] : [];
+  const parted = changes.length === 0 ? [] : [`NOT REPRODUCED (bundle and this replay): ${changes.join('; ')}`, ...why];
+  return { bundle, traced, parted };
+}
+
+/** For the formats that have nothing but the trace. Another run must not be drawn under the bundle's name. */
+export async function traceOfBundle(path: string, context: ReportContext): Promise<TracedRun> {
+  const { traced, parted } = await replayed(path, context);
+  if (parted.length === 0) return traced;
+  throw new UserError(
+    `the trace of ${path} cannot be made again: ${parted.join('; ')}`,
+    `use the build that wrote it, or show what it has stored: ${commandFor('report', path)} --format markdown`,
+  );
 }
 
 /** Explains a failure of Linux programs, and saves that as the bundle's recording. Only `rerun` allows further runs. */
@@ -67,8 +88,11 @@ export async function bundleModel(
   mutants: readonly MutantFate[],
   rerun: boolean,
 ): Promise<ReportModel> {
-  const { bundle, traced } = await tracedBundle(path, context);
-  const parted = differences(bundle.expected, fingerprint(traced.result));
+  const { bundle, traced, parted } = await replayed(path, context);
+  if (parted.length > 0) {
+    const wasExpected = isExpected({ ...traced.result, ...bundle.expected, findings: [] } as RunResult);
+    return storedModel(path, bundle, context, { mutants, problems: [...parted, ONLY_STORED], wasExpected });
+  }
   const run = runOfBundle(path, traced);
   const assembly = new ReportAssembly(context);
   assembly.add(run);
@@ -78,15 +102,9 @@ export async function bundleModel(
     source: path,
     mutants,
     shown: run.signature === '' ? await checkedDetail(traced, run, context.engine) : null,
-    problems: [
-      ...parted.map((each) => `NOT REPRODUCED (bundle and this replay): ${each}`),
-      ...(parted.length > 0 && isOtherBuild(bundle, context.engine.versions)
-        ? [changedSince(bundle, context.engine.versions)]
-        : []),
-    ],
   } as const;
   const detailOf = async (): Promise<ReportDetail> =>
-    traced.watched !== undefined && parted.length === 0
+    traced.watched !== undefined
       ? { run, ...(await recordedDetail(path, bundle, traced, context, rerun)) }
       : checkedDetail(traced, run, context.engine);
   const model = withExcerpts(await assembly.model(parts, detailOf), systemOf(bundle.plan.system));
@@ -111,6 +129,7 @@ export const hasLinuxPrograms = (path: string): boolean => readIntact(path).cont
 
 const cannotRun = (path: string): boolean => activeConfig()?.problem !== undefined && hasLinuxPrograms(path);
 
+const ONLY_STORED = 'This report shows the run as the bundle has stored it, and has no trace.';
 const NOT_RUN = 'The plan cannot run here, and the bundle has no recording beside it. So this report has no trace.';
 
 /** The report of a bundle's own account, without a run. Undefined if it has none, or if `why` has added to it. */
@@ -122,34 +141,46 @@ export async function keptModel(
 ): Promise<ReportModel | undefined> {
   const isAlone = cannotRun(path);
   const bundle = isAlone ? (readIntact(path).content as unknown as BundleContent) : readBundle(path);
-  const { plan, expected, account, project, firedrill: writer, node } = bundle;
-  if (!isAccount(account) || (!isAlone && savedOdds(path, expected.hash) !== undefined)) return undefined;
+  if (!isAccount(bundle.account) || (!isAlone && savedOdds(path, bundle.expected.hash) !== undefined)) return undefined;
+  const replay = commandFor('replay', path, withProject(present, bundle.project).firedrill);
+  const lack = `The bundle has no recording beside it, so this report has no trace. This command adds one: ${replay} --record`;
+  const problems = isAlone ? [NOT_RUN] : showsTrace ? [lack] : [];
+  return storedModel(path, bundle, present, { mutants, problems, wasExpected: bundle.account.isExpected });
+}
+
+/** A bundle that was never explained has only its verdict and its property. */
+async function storedModel(
+  path: string,
+  { plan, expected, account: given, project, firedrill: writer, node }: BundleContent,
+  present: ReportContext,
+  { wasExpected, ...parts }: Pick<ReportModel, 'mutants' | 'problems'> & { readonly wasExpected: boolean },
+): Promise<ReportModel> {
   const context = withProject(present, project);
-  const { explanation, signature, virtualUs, listings } = account;
+  const account = isAccount(given) ? given : undefined;
   const run = reportRun(plan, {
     ...expected,
-    expected: account.isExpected,
+    expected: account?.isExpected ?? wasExpected,
     reason: '',
-    signature,
-    explanation: explanation.headline,
+    signature: account?.signature ?? (expected.property && failureSignature(expected.property, '')),
+    explanation: account?.explanation.headline ?? (expected.property && propertyMeaning(expected.property)),
     traceHash: expected.hash,
-    virtualUs,
+    virtualUs: account?.virtualUs ?? 0,
     wallMs: 0,
     alertToRecoveryUs: -1,
     bundle: path,
     replay: commandFor('replay', path, context.firedrill),
   });
-  const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${plan.system}` : undefined);
+  const assembly = new ReportAssembly(context, cannotRun(path) ? `Subject: the programs of ${plan.system}` : undefined);
   assembly.add(run);
-  const title = runTitle(plan);
-  const lack = `The bundle has no recording beside it, so this report has no trace. This command adds one: ${run.replay} --record`;
-  const problems = isAlone ? [NOT_RUN] : showsTrace ? [lack] : [];
-  const parts = { kind: 'bundle', title, source: path, mutants, problems } as const;
-  const model = await assembly.model(parts, async () => ({ ...NO_TRACE, run, explanation }));
+  const detail = account ? { ...NO_TRACE, run, explanation: account.explanation } : null;
+  const model = await assembly.model(
+    { kind: 'bundle', title: runTitle(plan), source: path, ...parts },
+    async () => detail,
+  );
   return {
     ...model,
     made: { ...model.made, firedrill: writer, node },
-    ...(listings && { listings: maskedOutputs(listings) }),
+    ...(account?.listings && { listings: maskedOutputs(account.listings) }),
   };
 }
 
