@@ -90,6 +90,8 @@ const FORMS = {
 
   /** The sentence of a broken rule of a log. */
   breach: TEXT,
+  /** The functions in which the node has reported the state that breaks it, from the innermost. */
+  hookStack: LINES,
   /** The term that has two leaders or two votes. */
   term: NUMBER,
   /** The ballot that has two leaders. */

@@ -11,6 +11,7 @@ const WORDS = {
   passed: 'passed',
   expected: 'failed as the scenario expects',
   accepted: 'ended in an accepted failure',
+  unjudged: 'ended in a failure that is accepted only by its symptom',
   failed: 'did not end as expected',
   'missed-aim': 'missed the faults that they were derived for',
   vacuous: 'had too little work or too few faults',
@@ -30,22 +31,29 @@ export const outcomeWords = (outcome: Outcome): string => WORDS[outcome];
 /** The outcomes of which a command or a policy may allow some. */
 export type Allowable = 'vacuous' | 'undecided' | 'excused' | 'out-of-budget' | 'out-of-model' | 'unfinished';
 
-export interface EndedRun {
-  readonly verdict: string;
-  readonly reason: string;
-  /** It has ended as its plan declares. */
-  readonly expected: boolean;
-  /** It has failed, and all of its failures are accepted or waived. */
-  readonly isAccepted?: boolean | undefined;
-  /** The name of a run that no seed gives. */
-  readonly derived?: string | undefined;
+/** What the accepted failures and waivers make of a run. */
+export interface Acceptance {
+  /** It has failed, and each of its failures matches one of them. Such failures are not listed as new. */
+  readonly isAccepted: boolean;
+  /** They also identify each of its bugs. Without this, the run is not judged. */
+  readonly isIdentified?: boolean | undefined;
   /** Why it has no verdict, in words. */
   readonly why?: string | undefined;
 }
 
-export function outcomeOf({ verdict, reason, expected, isAccepted, derived }: EndedRun): Outcome {
+export interface EndedRun extends Partial<Acceptance> {
+  readonly verdict: string;
+  readonly reason: string;
+  /** It has ended as its plan declares. */
+  readonly expected: boolean;
+  /** The name of a run that no seed gives. */
+  readonly derived?: string | undefined;
+}
+
+export function outcomeOf({ verdict, reason, expected, isAccepted, isIdentified, derived }: EndedRun): Outcome {
   if (verdict === 'passed') return expected ? 'passed' : 'failed';
-  if (verdict === 'failed') return isAccepted ? 'accepted' : expected ? 'expected' : 'failed';
+  if (verdict === 'failed' && isAccepted) return isIdentified ? 'accepted' : 'unjudged';
+  if (verdict === 'failed') return expected ? 'expected' : 'failed';
   switch (reason) {
     case 'vacuous':
       return derived === undefined ? 'vacuous' : 'missed-aim';
@@ -75,6 +83,8 @@ export function exitOfOutcome(outcome: Outcome, isAllowed: (outcome: Allowable) 
       return EXIT.expected;
     case 'failed':
       return EXIT.unexpected;
+    case 'unjudged':
+      return EXIT.inconclusive;
     case 'vacuous':
     case 'undecided':
     case 'excused':

@@ -16,6 +16,7 @@ export interface Finding {
 const UNSHOWN_ARGS: readonly string[] = [
   'conditions',
   'earlierEvents',
+  'hookStack',
   'needs',
   'causes',
   'files',

@@ -118,6 +118,6 @@ export function comparable(rows: readonly RunRow[]): Omit<RunRow, 'wallMs'>[] {
 
 export function summaryOf(store: CampaignStore, id: number) {
   const totals = new CampaignTotals();
-  for (const run of countedRuns(store, id, () => false)) totals.add(run);
+  for (const run of countedRuns(store, id, () => ({ isAccepted: false }))) totals.add(run);
   return totals.summary(store, id);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
-import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
+import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { type FailureKey, failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { comparisonLines } from '../../src/cli/accept/others.ts';
 import type { System } from '../../src/engine/system.ts';
@@ -35,7 +35,7 @@ describe.each(Object.entries(STYLES))('with %s lines', (_, style) => {
     const failure = (second: number, message: string) => failureOf(property, site, { [name]: style(second, message) });
     const { key } = failure(10, 'cannot register metric 7');
     const others = [failure(42, 'cannot register metric 815'), failure(10, 'entry 7 is missing')];
-    expect([widthOf(key), ...others.map((each) => waives(key, each))]).toEqual([undefined, true, false]);
+    expect([sortOf(key), ...others.map((each) => waives(key, each))]).toEqual(['symptom', true, false]);
   });
 });
 
@@ -62,33 +62,34 @@ it.each([
   expect([waives(first!.key, first!), waives(first!.key, second!)]).toEqual([true, isCovered]);
 });
 
-it('a stored entry keeps its meaning, and is called wide', () => {
+it('a stored entry still matches, but only as a symptom', () => {
   const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-exit: db', detail: '#:#:#' };
   const error = STYLES['timestamped']!(10, 'anything');
   expect(waives(stored, failureOf('INV-NO-EXCEPTION', 'fatal-exit: db', { error }))).toBe(true);
-  expect(widthOf(stored)?.covers).toContain('every fatal exit of db');
+  expect(sortOf(stored)).toBe('symptom');
 });
 
-it.each<[string, Partial<FailureKey>, boolean]>([
-  ['INV-NO-EXCEPTION @ crash at db', { message: 'SIGABRT' }, true],
-  ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line' }, true],
-  ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line', stack: 'log_line < compact' }, false],
-  ['INV-RECOVERS @ no-progress', { circumstance: 'without a printed error' }, true],
-  ['INV-RECOVERS @ no-progress', { circumstance: 'printing ERROR no snapshot' }, false],
-  ['INV-WORKLOAD @ lost', { circumstance: 'across a restart' }, true],
-  ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to LOG'] }, true],
-  ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to wal'], files: ['wal'] }, false],
-  ['INV-AT-END @ charged twice', {}, false],
-])('%s with %j is wide: %s', (signature, more, isWide) => {
-  expect(widthOf({ scenario: 'app-swarm', signature, ...more }) !== undefined).toBe(isWide);
+it.each<[string, Partial<FailureKey>, string]>([
+  ['INV-NO-EXCEPTION @ crash at db', { message: 'SIGABRT' }, 'symptom'],
+  ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line' }, 'symptom'],
+  ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line', stack: 'log_line < compact' }, 'crash'],
+  ['INV-NO-EXCEPTION @ crash at bbolt/tx.go:101', {}, 'crash'],
+  ['INV-RECOVERS @ no-progress', { circumstance: 'printing ERROR no snapshot' }, 'symptom'],
+  ['INV-WORKLOAD @ lost', { circumstance: 'across a restart' }, 'symptom'],
+  ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to LOG'] }, 'symptom'],
+  ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to wal'], files: ['wal'] }, 'loss'],
+  ['INV-AT-END @ charged twice', {}, 'symptom'],
+  ['INV-NO-RACE @ POST /audits races on audits', {}, 'rule'],
+])('%s with %j is known as a %s', (signature, more, sort) => {
+  expect(sortOf({ scenario: 'app-swarm', signature, ...more })).toBe(sort);
 });
 
-it('lint warns about a wide entry, and fails nothing', async () => {
+it('lint warns about the entry of a symptom, and fails nothing', async () => {
   const text = 'version: 1\nwaivers:\n  - {scenario: a, signature: "INV-WORKLOAD @ lost", reason: known}\n';
   const { code, out } = await firedrill('lint', `${userProject({ 'a.yaml': text })}/a.yaml`, '--no-config');
   expect([code, out]).toEqual([
     0,
-    expect.stringMatching(/a\.yaml:3:.*warning: the accepted failure is not specific.*\(accepted\)/s),
+    expect.stringMatching(/a\.yaml:3:.*warning: the accepted failure names only a symptom.*\(accepted\)/s),
   ]);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
-import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
+import { acceptanceOf } from '../../src/campaign/known-failures/acceptance.ts';
+import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
 import type { System } from '../../src/engine/system.ts';
@@ -28,11 +28,11 @@ describe.each([
     return keyed((await resultOfSketch({ state, more: { properties } })).findings[0]!);
   }
 
-  it('is too wide without a cause, and does not cover a failure without its restart', async () => {
+  it('names only a symptom, and does not match a failure without its restart', async () => {
     const restarted = await brokenIf(({ hasRestarted }) => hasRestarted);
     const running = await brokenIf(({ upMs }) => upMs > 1_000);
     expect([restarted.key.needs, running.key.needs]).toEqual([['an earlier restart'], undefined]);
-    for (const { key } of [restarted, running]) expect(widthOf(key)?.covers).toMatch(/^every bug that breaks/);
+    for (const { key } of [restarted, running]) expect(sortOf(key)).toBe('symptom');
     expect(waives(restarted.key, running)).toBe(false);
     expect(shownArgs(restarted.finding.args).flat()).not.toContain('earlierEvents');
   });
@@ -42,27 +42,60 @@ function isBounded(_: unknown, { nodes }: { nodes: Map<string, { op_number: numb
   return [...nodes.values()].every(({ op_number }) => op_number === 5);
 }
 
-it.each<[string, string, Finding['args'], boolean]>([
-  ['INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS, files: '*.wal' }, true],
-  ['INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS }, false],
-  ['INV-ALWAYS', BOUND, { earlierEvents: '', needs: 'a crash at the rename of *.tmp' }, true],
-  ['INV-ALWAYS', 'in a node', { earlierEvents: '', at: 'node.js:7' }, false],
-  ['INV-ALWAYS', 'in a web service', { at: 'shop.js:7' }, true],
-  ['INV-RECOVERS', 'holds eventually', { holds: 'never' }, false],
-  ['INV-RECOVERS', 'needless-election', {}, false],
-  ['INV-QUORUM-SERVES', 'stall', {}, false],
-  ['INV-WRITE-NEEDS-QUORUM', 'write', {}, false],
-])('%s at %s with %j is specific: %s', (property, site, args, isSpecific) => {
-  expect(widthOf(failureOf(property, site, args).key) === undefined).toBe(isSpecific);
+it.each<[string, string, Finding['args'], string]>([
+  ['INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS, files: '*.wal' }, 'loss'],
+  ['INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS }, 'symptom'],
+  ['INV-ALWAYS', BOUND, { earlierEvents: 'a crash at a rename', needs: 'a crash at a rename' }, 'symptom'],
+  ['INV-ALWAYS', 'a rule', { earlierEvents: 'an earlier restart', hookStack: 'report\non_vote' }, 'rule'],
+  ['INV-ALWAYS', 'in a node', { earlierEvents: '', at: 'node.js:7' }, 'rule'],
+  ['INV-ALWAYS', 'in a web service', { at: 'shop.js:7' }, 'rule'],
+  ['INV-ALWAYS', 'at a time', { at: '10:00:07' }, 'symptom'],
+  ['INV-RECOVERS', 'holds eventually', { holds: 'never' }, 'symptom'],
+  ['INV-QUORUM-SERVES', 'stall', {}, 'symptom'],
+  ['INV-WRITE-NEEDS-QUORUM', 'write', {}, 'symptom'],
+])('%s at %s with %j is known as a %s', (property, site, args, sort) => {
+  const failure = failureOf(property, site, args);
+  expect(sortOf(failure.key)).toBe(sort);
+  const { isAccepted, isIdentified = false } = acceptanceOf([failure.key], [failure]);
+  expect([isAccepted, isIdentified]).toEqual([true, sort !== 'symptom']);
+});
+
+it('the entry of a rule matches no breach in another function', () => {
+  const [one, other] = ['on_vote', 'on_append'].map((name) =>
+    failureOf('INV-ALWAYS', 'a rule', { earlierEvents: '', hookStack: `report\n${name}` }),
+  );
+  expect(acceptanceOf([one!.key], [other!]).isAccepted).toBe(false);
+});
+
+it('a run is judged only if each of its failures is identified', () => {
+  const crash = failureOf('INV-NO-EXCEPTION', 'crash at db', { function: 'compact' });
+  const stale = failureOf('INV-WORKLOAD', 'not linearizable', {});
+  expect(acceptanceOf([crash.key, stale.key], [crash])).toEqual({ isAccepted: true, isIdentified: true });
+  expect(acceptanceOf([crash.key, stale.key], [crash, stale])).toEqual({
+    isAccepted: true,
+    why: expect.stringContaining('not linearizable names only a symptom'),
+  });
+});
+
+it('a loss that stays when its files are spared is not judged', () => {
+  const entry = { scenario: 'app-swarm', signature: 'INV-WORKLOAD @ lost', files: ['*.wal'], reason: 'known' };
+  const findings = [{ property: 'INV-WORKLOAD', site: 'lost', atUs: 0, args: {} }];
+  const run = { isAccepted: true, property: 'INV-WORKLOAD', facts: {}, findings };
+  const ends = [];
+  for (let each: RunPlan | undefined = plan; each; each = sparedPlan([entry], run, () => each!))
+    ends.push(acceptanceOf([entry], failuresOf(system, { ...run, plan: each })).isIdentified);
+  expect(ends).toEqual([true, true, undefined]);
 });
 
 describe('an entry that has only the name of an invariant', () => {
   const stored = { scenario: 'app-swarm', signature: `INV-ALWAYS @ ${BOUND}`, reason: 'known' };
 
-  it('still covers it, and gets a warning with a remedy', () => {
-    const accepted = new Accepted('a.yaml', [stored], '2030-01-01');
-    expect(accepted.sift([failureOf('INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS })])).toEqual([]);
-    expect(accepted.lines(['app-swarm'], true)[1]).toMatch(/is not specific: .*; accept a shrunk bundle/);
+  it('still matches, and says why the run is not judged', () => {
+    const failure = failureOf('INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS, files: '*.wal' });
+    expect(acceptanceOf([stored], [failure])).toEqual({
+      isAccepted: true,
+      why: expect.stringMatching(/symptom.*; fix/),
+    });
   });
 
   it('has its run repeated without the loss once it names files', () => {
@@ -101,7 +134,7 @@ describe('a stall is known by', () => {
 
   it('a warning that is neither routine nor about peers', () => {
     const lines = ['WARN fsync failed', 'WARN no config file', 'WARN cannot connect to n2'];
-    expect(lines.map((line) => widthOf(stallAfter([line]).key) === undefined)).toEqual([true, false, false]);
+    expect(lines.map((line) => stallAfter([line]).key.lines !== undefined)).toEqual([true, false, false]);
   });
 
   it('the last line of a traceback, and still by the error that was stored for it', () => {

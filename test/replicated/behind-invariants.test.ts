@@ -40,7 +40,7 @@ async function fallingStore(isHarmful: boolean) {
   return { system, plan, run: async (each: RunPlan) => (await runOn(system, each, { recording: false })).result };
 }
 
-/** For each run that is made for the plan: its failed checks, and whether somebody must look at it. */
+/** For each run that is made for the plan: its failed checks, and whether it is listed as a failure. */
 async function settledWith(accepted: readonly string[], isHarmful: boolean) {
   const { plan, run } = await fallingStore(isHarmful);
   const waivers = accepted.map(
@@ -53,10 +53,7 @@ async function settledWith(accepted: readonly string[], isHarmful: boolean) {
     confirm: async () => null,
   });
   for (const { result } of settled) expect(readPlan(result.plan).kind).toBe('plan');
-  return settled.map((each) => [
-    each.result.findings.map(({ site }) => site),
-    outcomeOf(endedRun(each)) !== 'accepted',
-  ]);
+  return settled.map((each) => [each.result.findings.map(({ site }) => site), outcomeOf(endedRun(each)) === 'failed']);
 }
 
 it('a run ends at a broken invariant that is not accepted', async () => {

@@ -7,13 +7,13 @@ import type { Diagnostic } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';
 import { readForm } from '../../plan/input/yaml.ts';
-import { widthOf } from './identity/width.ts';
+import { ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
 import { WAIVER, type Waiver, waiverText } from './waivers.ts';
 
 const WHAT = 'list of accepted failures';
 /** Removing the last entry by hand leaves `waivers:` without a value. */
 const FORM = z.strictObject({ version: z.literal(1), waivers: z.array(WAIVER).nullish() });
-const EMPTY = `# Known failures, which explore, the tests, fuzz and gate count apart and do not fail for.
+const EMPTY = `# Known failures, which explore, the tests, fuzz and gate do not report as new.
 # \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
 version: 1
 `;
@@ -22,15 +22,15 @@ export function readWaivers(file: string): Waiver[] {
   return readForm(readText(file, WHAT), file, FORM).value.waivers ?? [];
 }
 
-/** A warning for each entry that may hide other bugs. The file is a list of accepted failures, or a valid policy. */
-export function wideEntriesIn(file: string): Diagnostic[] {
+/** A warning for each entry whose runs are not judged. The file is a list of accepted failures, or a valid policy. */
+export function symptomEntriesIn(file: string, isOfModel: (scenario: string) => boolean): Diagnostic[] {
   const { value, located } = readForm(readText(file, WHAT), file, z.object({ waivers: FORM.shape.waivers }));
-  return (value.waivers ?? []).flatMap((waiver, at) => {
-    const width = widthOf(waiver);
-    return width
-      ? [located.at(['waivers', at], `the accepted failure is not specific: it covers ${width.covers}`, width.remedy)]
-      : [];
-  });
+  const problem = `the accepted failure ${ONLY_A_SYMPTOM}, so no search or gate passes with a run that it matches`;
+  return (value.waivers ?? []).flatMap((waiver, at) =>
+    sortOf(waiver) === 'symptom' && !isOfModel(waiver.scenario)
+      ? [located.at(['waivers', at], problem, symptomRemedy(waiver))]
+      : [],
+  );
 }
 
 /** Keeps the user's comments. An entry for the same failure is updated, and then the result is false. */

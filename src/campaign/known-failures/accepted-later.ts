@@ -1,5 +1,4 @@
 /** A failure that was accepted after its run has been stored still needs the run that looks behind it. */
-import { SPARES_DATA } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { SPARED, sparedPlan } from '../settle/spared-runs.ts';
 import { type CampaignStore, FIRST_INDEX } from '../storage/database/campaign-store.ts';
@@ -22,12 +21,8 @@ export function owedRuns(store: CampaignStore, id: number, accepted: Accepted | 
     const name = index < 0 ? `${row.origin}-again` : `${SPARED}-${index}`;
     const isOfSearch = index >= 0 || row.source === SPARED;
     if (!isOfSearch || made.has(name) || wasAccepted(row) || !accepted.coversAll(failuresOfRow(row))) return [];
-    const stored: RunPlan = JSON.parse(row.planJson);
-    // A run that has spared the files of older entries has not spared those of the new one.
-    const { [SPARES_DATA]: _, ...settings } = stored.settings ?? {};
-    const unspared = row.property === 'INV-WORKLOAD' ? { ...stored, settings } : stored;
     const findings = failuresOfRow(row).map(({ finding }) => finding);
-    const plan = sparedPlan(accepted.inForce, { ...row, findings, isAccepted: true }, () => unspared);
+    const plan = sparedPlan(accepted.inForce, { ...row, findings, isAccepted: true }, () => JSON.parse(row.planJson));
     return plan === undefined ? [] : [{ index, name, plan: { ...plan, derived: name } }];
   });
 }

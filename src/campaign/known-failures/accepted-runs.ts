@@ -1,15 +1,18 @@
 /** Accepted failures among the runs of a campaign. They are looked up when runs are read, so an entry also counts for stored runs. */
 import { findSystem, systemOf } from '../../engine/systems/known.ts';
+import type { Acceptance } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import type { RunRow } from '../storage/database/rows.ts';
+import { acceptanceOf, NOT_ACCEPTED } from './acceptance.ts';
 import type { Accepted } from './accepted.ts';
 import { failuresOf, type KeyedFailure, type Waiver } from './waivers.ts';
 
-/** The waiver of a stored run all of whose failures are accepted. This also counts the run's failures in `accepted`. */
-export function waiverOfRow(accepted: Accepted, row: RunRow): Waiver | undefined {
+/** `waiver` is that of its first failure. This also counts the run's failures in `accepted`. */
+export function acceptanceOfRow(accepted: Accepted, row: RunRow): Acceptance & { readonly waiver?: Waiver } {
   const failures = accepted.waivers.length === 0 ? [] : failuresOfRow(row);
-  return failures.length > 0 && accepted.sift(failures).length === 0 ? accepted.waiverOf(failures[0]!) : undefined;
+  if (failures.length === 0 || accepted.sift(failures).length > 0) return NOT_ACCEPTED;
+  return { ...acceptanceOf(accepted.inForce, failures), waiver: accepted.waiverOf(failures[0]!)! };
 }
 
 /** The failures of a stored run that its scenario does not declare. */
@@ -24,8 +27,15 @@ export function failuresOfRow(row: RunRow): KeyedFailure[] {
 }
 
 /** A resumed search must learn the same from a run again, although the file of accepted failures may have changed. */
-export function withAcceptance(row: RunRow): RunRow {
-  return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true }) };
+export function withAcceptance(row: RunRow, wasIdentified = false): RunRow {
+  return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true, wasIdentified }) };
+}
+
+/** For a report without the config, which has no entries to match. */
+export function storedAcceptance(row: RunRow): Acceptance {
+  if (!wasAccepted(row)) return NOT_ACCEPTED;
+  if (JSON.parse(row.detail).wasIdentified === true) return { isAccepted: true, isIdentified: true };
+  return { isAccepted: true, why: 'the campaign does not record that an accepted failure identifies its bug' };
 }
 
 /** Whether all failures of a stored run were accepted when it ran. */

@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { countText } from '../../plan/count-text.ts';
 import { projectFolders } from '../config.ts';
-import { widthOf } from './identity/width.ts';
 import { hasExpired, type KeyedFailure, type Waiver, waiverText, waives } from './waivers.ts';
 
 const FILE_NAME = 'firedrill.accepted.yaml';
@@ -76,24 +75,10 @@ export class Accepted {
       const what = waiverText(count);
       if (hasExpired(count, this.today))
         return [`No longer accepted: ${what} expired on ${count.expires}. Renew or remove it in ${this.file}.`];
-      if (count.runs > 0)
-        return [
-          `Accepted: ${what}, in ${countText(count.runs, 'run')}: ${count.reason}`,
-          ...wideWarnings([count]).map((each) => `Warning: ${each}.`),
-        ];
+      if (count.runs > 0) return [`Accepted: ${what}, in ${countText(count.runs, 'run')}: ${count.reason}`];
       return isWhole ? [absenceText(what, this.file)] : [];
     });
   }
-}
-
-/** For the entries that have covered a failure, and may have hidden another bug by that. */
-export function wideWarnings(counts: readonly AcceptedCount[]): string[] {
-  return counts.flatMap((count) => {
-    const width = count.runs > 0 ? widthOf(count) : undefined;
-    return width
-      ? [`the accepted failure ${count.signature} is not specific: it covers ${width.covers}; ${width.remedy}`]
-      : [];
-  });
 }
 
 export function absenceText(failure: string, file = FILE_NAME): string {

@@ -7,7 +7,7 @@ import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
 import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { formerFinding } from '../../plan/former-finding.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
-import { neededFilesOf } from '../../plan/losses.ts';
+import { listIn, neededFilesOf, SPARES } from '../../plan/losses.ts';
 import { withoutValues } from '../../plan/messages.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
@@ -73,6 +73,9 @@ export interface KeyedFailure {
   readonly origin?: Origin;
   /** The sources of a binary may be missing where it is tested. */
   readonly lacksSource?: boolean;
+  readonly isOfModel?: boolean;
+  /** The kinds of files that the power losses of its run have left whole. */
+  readonly spared?: readonly string[];
   readonly finding: Finding;
 }
 
@@ -91,7 +94,7 @@ export function matchedOf(key: FailureKey): Matched {
 
 /** A failed run, or what a campaign has stored of one. */
 export interface FailedRun {
-  readonly plan: Pick<RunPlan, 'scenario' | 'cluster'>;
+  readonly plan: Pick<RunPlan, 'scenario' | 'cluster' | 'settings'>;
   readonly property: string;
   readonly findings: readonly Finding[];
 }
@@ -114,8 +117,8 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
   for (const finding of counted) {
     const exact = failureSignature(finding.property, finding.site);
     const failure = isOurs
-      ? { key: { scenario: plan.scenario, signature: exact }, exact, finding }
-      : usersFailure(system, plan, finding);
+      ? { key: { scenario: plan.scenario, signature: exact }, exact, finding, isOfModel: true }
+      : { ...usersFailure(system, plan, finding), spared: listIn(plan.settings?.[SPARES]) };
     const name = JSON.stringify([failure.key, readFacts(finding.args).conditions]);
     if (!failures.has(name)) failures.set(name, failure);
   }

@@ -2,10 +2,11 @@
 import { systemOf } from '../../engine/systems/known.ts';
 import { worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
-import { type EndedRun, exitOfOutcome, type Outcome, outcomeOf } from '../../plan/outcome.ts';
+import { type Acceptance, type EndedRun, exitOfOutcome, type Outcome, outcomeOf } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
 import { NONDETERMINISM, type RunRecord, recordOf } from '../../plan/run-record.ts';
+import { acceptanceOf, NOT_ACCEPTED } from '../known-failures/acceptance.ts';
 import { withOpenFirst } from '../known-failures/accepted-runs.ts';
 import { failuresOf, type KeyedFailure, type Waiver, waives } from '../known-failures/waivers.ts';
 import type { PoolRun } from '../workers/pool.ts';
@@ -13,13 +14,11 @@ import { sameOutcome } from './second-run.ts';
 import { sparedPlan } from './spared-runs.ts';
 
 /** A run, before its second run. */
-export interface FirstRun {
+export interface FirstRun extends Acceptance {
   /** As a replay gives it. */
   readonly run: PoolRun;
   /** The same result, named after its first failure that is not accepted. */
   readonly result: RunResult;
-  /** It has failed, and only in accepted ways. */
-  readonly isAccepted: boolean;
 }
 
 export interface ConfirmedRun extends FirstRun {
@@ -55,14 +54,10 @@ export async function settle(plan: RunPlan, how: Settling, isOwed = false): Prom
 }
 
 function named(run: PoolRun, waivers: readonly Waiver[]): FirstRun {
-  if (run.result.verdict !== 'failed' || waivers.length === 0) return { run, result: run.result, isAccepted: false };
+  if (run.result.verdict !== 'failed' || waivers.length === 0) return { run, result: run.result, ...NOT_ACCEPTED };
   const isWaived = (failure: KeyedFailure): boolean => waivers.some((waiver) => waives(waiver, failure));
   const failures = isExpected(run.result) ? [] : failuresOf(systemOf(run.result.plan.system), run.result);
-  return {
-    run,
-    result: withOpenFirst(run.result, isWaived),
-    isAccepted: failures.length > 0 && failures.every(isWaived),
-  };
+  return { run, result: withOpenFirst(run.result, isWaived), ...acceptanceOf(waivers, failures) };
 }
 
 /** An entry accepts its failure, and nothing else. If the run has also left something open, it ends by that. */
@@ -70,7 +65,7 @@ function withoutAccepted(first: FirstRun): FirstRun {
   const { leftOpen, ...result } = first.result;
   if (!first.isAccepted || leftOpen === undefined) return first;
   const open: RunResult = { ...result, ...leftOpen, verdict: 'inconclusive', property: '', findings: [] };
-  return { run: first.run, result: open, isAccepted: false };
+  return { run: first.run, result: open, ...NOT_ACCEPTED };
 }
 
 /** Whether the second run has ended differently (R28). One that has lost its worker shows no difference. */
@@ -102,7 +97,8 @@ export function confirmedEnd(confirmed: Omit<ConfirmedRun, 'isAccepted'>): {
 /** A settled run as a tally takes it. */
 export function endedRun(confirmed: ConfirmedRun): EndedRun {
   const { judged, end } = confirmedEnd(confirmed);
-  return { ...end, isAccepted: confirmed.isAccepted, derived: judged.plan.derived, why: judged.pending };
+  const { isAccepted, isIdentified, why = judged.pending } = confirmed;
+  return { ...end, isAccepted, isIdentified, derived: judged.plan.derived, why };
 }
 
 /** The run by which a settled plan counts, where only one can. That is the first with the worst outcome. */

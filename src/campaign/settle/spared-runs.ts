@@ -11,6 +11,7 @@ import {
   hasNeeds,
   INVARIANT,
   listIn,
+  SPARES,
   SPARES_CRASH,
   SPARES_DATA,
   SPARES_INVARIANTS,
@@ -71,7 +72,11 @@ export function sparedPlan(
   const namesFiles = waivers.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
   if (![...properties].some((each) => (each === INVARIANT ? namesFiles : hasNeeds(each)))) return undefined;
   const { endsEarly: _, ...plan } = planOf();
-  const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));
-  if (files.length > 0 && !plan.settings?.[SPARES_DATA]) return sparing(plan, [...new Set(files)], SPARES_DATA);
+  const files = [...new Set(waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : [])))];
+  // Sparing the data is tried first, because a real file system can do that. It does not undo a lost rename.
+  const setting = [SPARES_DATA, SPARES].find((name) =>
+    files.some((file) => !listIn(plan.settings?.[name]).includes(file)),
+  );
+  if (setting !== undefined) return sparing(plan, files, setting);
   return facts?.hasEndedEarly ? plan : undefined;
 }

@@ -12,7 +12,7 @@ import type { RunRow } from './database/rows.ts';
 import { rowOf } from './run-row.ts';
 
 export function settledRow(slot: Slot, strategy: string, settled: Settled): RunRow {
-  const { run, result, second, isAccepted } = decidingRun(settled);
+  const { run, result, second, isAccepted, isIdentified } = decidingRun(settled);
   const makers = result.plan.derived?.startsWith(SPARED) ? { source: SPARED, strategy: '' } : makersOf(slot, strategy);
   const differing = second !== null && !sameOutcome(run.result, second.result) ? second : null;
   const origin = makers.source === SEED ? strategy : makers.source;
@@ -21,7 +21,7 @@ export function settledRow(slot: Slot, strategy: string, settled: Settled): RunR
   // A run that went on after the accepted crash has checked the same faults.
   const checked = settled.find((each) => countsAsTried({ ...each.result, isAccepted: each.isAccepted }));
   const { reached, facts } = checked?.result ?? row;
-  return withAcceptance({ ...row, reached, facts });
+  return withAcceptance({ ...row, reached, facts }, isIdentified);
 }
 
 function makersOf({ derived, scenario, seed }: Slot, asked: string): Required<Pick<RunRow, 'source' | 'strategy'>> {

@@ -1,13 +1,14 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { addWaiver } from '../../campaign/known-failures/accepted-file.ts';
-import { coverageLines, type Width, widthOf } from '../../campaign/known-failures/identity/width.ts';
+import { sortOf } from '../../campaign/known-failures/identity/sort.ts';
 import { isDay, waiverText } from '../../campaign/known-failures/waivers.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { coverageLines, sortLines } from './coverage.ts';
 import { failureIn } from './failure.ts';
 import { compare, comparisonLines } from './others.ts';
 
@@ -27,10 +28,7 @@ const FEW_FAULTS = 6;
 const NEEDLESS =
   'The same failure comes without the crash points that this run has hit near it, so the accepted failure names none.';
 
-const COVERS_OTHERS: Width = {
-  covers: 'other failures of the search, which look like other bugs',
-  remedy: 'give these failures different messages or functions',
-};
+const OTHERS = 'other failures of the search, which look like other bugs';
 
 export async function accept(options: AcceptOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const { bundle, reason, owner, expires, db, force, json } = options;
@@ -41,23 +39,23 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, engine);
   const { key } = failure;
   const comparison = await compare(key, failure, bundle, db);
-  const width = widthOf(key) ?? (comparison.alsoCovered.length > 0 ? COVERS_OTHERS : undefined);
-  const covers = coverageLines(key);
+  const sort = failure.isOfModel ? 'rule' : sortOf(key);
+  const isWide = comparison.alsoCovered.length > 0;
+  const covers = [...coverageLines(key), ...sortLines(sort, key)];
   const shown = `${[...covers, ...(hasNeedlessHits ? [NEEDLESS] : []), ...comparisonLines(comparison)].join('\n')}\n`;
   if (json) out.stderr(shown);
   else out.stdout(shown);
-  if (width !== undefined && !force)
+  if (isWide && !force)
     throw new UserError(
-      `the description of the failure is not specific, and was not written: it covers ${width.covers}`,
-      `${width.remedy}; or add --force to accept all of that`,
+      `the description of the failure is not specific, and was not written: it covers ${OTHERS}`,
+      'give these failures different messages or functions; or add --force to accept all of that',
     );
   const waiver = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
   const added = addWaiver(file, waiver);
-  const document = { version: 1, file, added, waiver, covers, comparison, wide: width?.covers ?? null };
+  const document = { version: 1, file, added, waiver, sort, covers, comparison, wide: isWide ? OTHERS : null };
   if (json) out.stdout(`${JSON.stringify(document, null, 2)}\n`);
   else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${waiverText(key)}\n`);
-  if (width !== undefined)
-    out.stderr(`firedrill: warning: the accepted failure is not specific: it covers ${width.covers}\n`);
+  if (isWide) out.stderr(`firedrill: warning: the accepted failure is not specific: it covers ${OTHERS}\n`);
   if (faults > FEW_FAULTS && key.needs !== undefined && key.files === undefined)
     out.stderr(
       `This run has ${countText(faults, 'fault')}, so its description may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,

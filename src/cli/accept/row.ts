@@ -5,9 +5,9 @@ import type { AcceptOptions } from './accept.ts';
 export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOptions }> = {
   name: 'accept',
   usage: 'accept <bundle>',
-  summary: 'record a known failure, so that searches and gates do not fail for it',
+  summary: 'record a known failure, so that searches and gates do not report it as new',
   brief: {
-    summary: 'let a known failure pass until it is fixed',
+    summary: 'set a known failure aside until it is fixed',
     typical: 'FAILURE --reason TEXT',
     options: ['reason', 'owner', 'expires'],
     notes: 'The failure is added to firedrill.accepted.yaml beside your config. Commit that file.',
@@ -18,14 +18,15 @@ export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOpti
     value('owner', 'who answers for it'),
     value('expires', 'the last day on which it is accepted, such as 2027-03-31'),
     value('db', 'the campaigns with other failures that it must not cover (default: those beside the bundle)'),
-    flag('force', 'accept the failure even if its description is not specific'),
+    flag('force', 'accept the failure even if its description also covers a different stored failure'),
     JSON_FLAG,
   ],
   examples: [['$0 accept aa6d6e0d --reason "the view counter is approximate"', 'accept one failure']],
   notes: [
     'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. Its description has no line',
     'number and no seed, so it survives unrelated edits. To take it back, remove it from the file.',
-    'The command first shows what that description covers. It exits with 64 if nothing tells the failure from other bugs.',
+    'A run can pass only if the description identifies the bug: a crash by its stack, a rule by its function, or a loss by',
+    'the run that spares it. With any other description the run is not judged. The command says which sort it has written.',
   ].join(' '),
   read(values) {
     const reason = text(values, 'reason')?.trim() ?? '';

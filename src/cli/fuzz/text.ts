@@ -1,6 +1,6 @@
 /** What a campaign prints at its end. */
 
-import { todayInUtc, wideWarnings } from '../../campaign/known-failures/accepted.ts';
+import { todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { seenText } from '../../campaign/known-failures/triage.ts';
 import { hasExpired } from '../../campaign/known-failures/waivers.ts';
 import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
@@ -177,7 +177,6 @@ function limitRows(report: FuzzReport): Part[] {
   const limits = [
     ...unfinishedLines(report),
     expired > 0 && `the acceptance of ${countText(expired, 'failure')} has expired`,
-    ...wideWarnings(accepted.counts),
     ...(hasFailed ? [] : limitItems(exercised, report.firstRunErrors)),
     bound !== null &&
       (bound.probabilityMax < 1

@@ -59,7 +59,6 @@ export function detailLines(attestation: Attested, model: ReportModel, written: 
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
-    ...(attestation.wideWaivers ?? []).map((warning) => `warning: ${warning}`),
     ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),
     ...(hasModel(attestation) ? [] : [subject]),
     ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),

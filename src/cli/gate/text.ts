@@ -150,7 +150,6 @@ function limitRows({ attestation, scope, model }: EndedGate): Part[] {
     attestation.dirty && 'the code has uncommitted changes',
     seeds.commit === UNKNOWN_COMMIT && 'the commit is unknown (use --commit NAME)',
     !!config?.refusals.length && `the product itself would reject ${config.file}`,
-    !!attestation.wideWaivers?.length && 'an accepted failure may hide other bugs',
     ...(attestation.noticed ?? []),
     ...limitItems(exercised, attestation.firstRunErrors),
     isShort &&

@@ -1,11 +1,12 @@
 /** `firedrill lint`: reads files with the readers of the commands that use them, and tells what those would refuse. */
 
-import { readWaivers, wideEntriesIn } from '../../campaign/known-failures/accepted-file.ts';
+import { readWaivers, symptomEntriesIn } from '../../campaign/known-failures/accepted-file.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { policyNames } from '../../commands/gate/inputs.ts';
 import { readConfig } from '../../commands/gate/policy/config.ts';
 import { policyWarnings, readPolicy } from '../../commands/gate/policy/read-policy.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { FILE_KINDS, type FileKind, kindOfText } from '../../plan/input/file-kind.ts';
@@ -100,8 +101,10 @@ async function read(
     accepted: () => readWaivers(file),
   };
   await readers[kind]();
-  if (kind === 'policy') return [...policyWarnings(readText(file, kind), file), ...wideEntriesIn(file)];
-  return kind === 'accepted' ? wideEntriesIn(file) : [];
+  if (kind !== 'policy' && kind !== 'accepted') return [];
+  const ofModels = (await engine.source()).list().filter(({ system }) => isBuiltIn(system));
+  const symptoms = symptomEntriesIn(file, (scenario) => ofModels.some(({ id }) => id === scenario));
+  return [...(kind === 'policy' ? policyWarnings(readText(file, kind), file) : []), ...symptoms];
 }
 
 function lintedText({ file, kind, mistakes, warnings }: Linted): string {

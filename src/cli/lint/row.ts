@@ -16,7 +16,7 @@ export const LINT: Row<{ readonly name: 'lint'; readonly options: LintOptions }>
   ],
   examples: [['$0 lint drills/*.yaml gate.yaml', 'print each error with its place and a remedy']],
   notes:
-    'The exit code is 0 or 64. A valid alert rule that firedrill cannot evaluate causes a warning, and so does an accepted failure that is not specific.',
+    'The exit code is 0 or 64. A valid alert rule that firedrill cannot evaluate causes a warning, and so does an accepted failure that names only a symptom.',
   read: (values) => ({
     name: 'lint',
     options: {

@@ -2,6 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { NOT_ACCEPTED } from '../../campaign/known-failures/acceptance.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { keyText, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import { CampaignOrder, type Slot } from '../../campaign/order.ts';
@@ -188,9 +189,9 @@ class Exploration {
   private async runKept(kept: Kept): Promise<void> {
     const { path } = kept;
     const first = (): Promise<RunResult> => keptResult(this.system, kept, this.lastMs);
-    for (const { run, result, isAccepted } of this.mustStop ? [] : await this.settle(kept.plan, SPARED, first)) {
+    for (const { run, result, ...acceptance } of this.mustStop ? [] : await this.settle(kept.plan, SPARED, first)) {
       if (run.result.verdict === 'failed') await this.findings.add(run.result, { kept: path }, this.all);
-      if (this.tally.addBeside(result, isAccepted, path) === 'vacuous')
+      if (this.tally.addBeside(result, acceptance, path) === 'vacuous')
         this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
     }
     await this.hearSignals();
@@ -201,7 +202,7 @@ class Exploration {
     for (const plan of this.mustStop ? [] : (this.system.firstRun?.failedPlans ?? [])) {
       const result = await repeatedFirstRun(this.system, plan, this.lastMs);
       if (result.verdict === 'failed') await this.findings.add(result, { isFirstRun: true }, this.all);
-      else this.tally.addBeside(result, false, 'the run without faults');
+      else this.tally.addBeside(result, NOT_ACCEPTED, 'the run without faults');
     }
   }
 
@@ -254,7 +255,7 @@ class Exploration {
         signature: narrowSignatureOf(first.result),
       });
       for (const each of settled) {
-        tally.add(each.result, each === first ? slot.derived?.kind : SPARED, each.isAccepted);
+        tally.add(each.result, each === first ? slot.derived?.kind : SPARED, each);
         await this.hear(slot, each.run.result);
       }
       if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
@@ -299,7 +300,7 @@ class Exploration {
     const result = await Promise.race([ofWorker, undefined]);
     if (!this.hasComparedJobs || this.jobs.count === 0 || (this.mustStop && !this.isInterrupted)) return;
     if (result === undefined || !isInQuestion(outcomeAlone(result, this.accepted.inForce))) return;
-    this.tally.addBeside(result, false, runName(result.plan));
+    this.tally.addBeside(result, NOT_ACCEPTED, runName(result.plan));
     if (this.all || this.findings.list.length === 0) await this.hear(slot, result);
   }
 
@@ -373,6 +374,8 @@ class Exploration {
     if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
     if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');
     const sums = { ...tally.end(budget.isReplay || this.only === 'races'), ...(races && { races }) };
+    // The run without faults and the search for races are in no tally.
+    if (findings.doubt !== undefined) throw new NothingProved(`a run is not judged: ${findings.doubt}`);
     for (const line of tally.totals.unsupportedUses().warning()) this.watcher.progress(line);
     for (const line of notes) this.watcher.tell(line);
     const acceptedFailures = accepted

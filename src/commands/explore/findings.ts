@@ -1,4 +1,5 @@
 /** The failures that one exploration has met. Each part of the search hands its failed runs to `add`. */
+import { acceptanceOf } from '../../campaign/known-failures/acceptance.ts';
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { failuresOf, type KeyedFailure, keyText } from '../../campaign/known-failures/waivers.ts';
 import type { System } from '../../engine/system.ts';
@@ -9,6 +10,8 @@ import type { FindingsOptions, Source } from './failure.ts';
 export class Findings {
   /** Runs all of whose failures are accepted. */
   acceptedRuns = 0;
+  /** Why one of those is not judged. */
+  doubt: string | undefined;
   /** Real time that went into shrinking and explaining. It does not count against the time of the search. */
   spentMs = 0;
   private readonly system: System;
@@ -33,6 +36,7 @@ export class Findings {
    */
   async add(result: RunResult, source: Source, all: boolean): Promise<void> {
     const failures = failuresOf(this.system, result);
+    this.doubt ??= acceptanceOf(this.accepted.inForce, failures).why;
     // The run without faults is none of the runs that are counted, so it only adds what is new.
     const isKnown = (each: KeyedFailure): boolean =>
       this.found.has(keyText(each.key)) || !!this.accepted.waiverOf(each);

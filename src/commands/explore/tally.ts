@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { RETRY } from '../../campaign/search/derivers.ts';
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
-import { type Outcome, OutcomeTally } from '../../plan/outcome.ts';
+import { type Acceptance, type Outcome, OutcomeTally } from '../../plan/outcome.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
 import { recordOf } from '../../plan/run-record.ts';
@@ -13,10 +13,11 @@ import { EXPLORE } from '../verdict/presets.ts';
 import { verdictOf } from '../verdict/rules.ts';
 import { conditionsOf } from '../verdict/work.ts';
 
-function namedRun(result: RunResult, isAccepted: boolean, name: string): CountedRun {
+function namedRun(result: RunResult, acceptance: Acceptance, name: string): CountedRun {
   const { scenario, variant, seed, derived } = result.plan;
-  const why = result.verdict === 'inconclusive' ? explanation(result) : '';
-  return { ...recordOf(result), scenario, variant, seed, derived, signature: result.property, isAccepted, why, name };
+  const { isAccepted, isIdentified, why = result.verdict === 'inconclusive' ? explanation(result) : '' } = acceptance;
+  const named = { scenario, variant, seed, derived, signature: result.property, name };
+  return { ...recordOf(result), ...named, isAccepted, isIdentified, why };
 }
 
 /** Adds up the runs of an exploration, for its verdict and its result. */
@@ -43,21 +44,22 @@ export class Tally {
   }
 
   /** `kind` is given for a derived run. */
-  add(result: RunResult, kind: string | undefined, isAccepted: boolean): void {
+  add(result: RunResult, kind: string | undefined, acceptance: Acceptance): void {
+    const { isAccepted, isIdentified } = acceptance;
     const record = recordOf(result);
-    this.totals.add({ ...namedRun(result, isAccepted, runName(result.plan)), derived: kind });
+    this.totals.add({ ...namedRun(result, acceptance, runName(result.plan)), derived: kind });
     this.hash.update(record.traceHash);
-    const run = { ...record, isAccepted, derived: kind };
+    const run = { ...record, isAccepted, isIdentified, derived: kind };
     (kind === undefined ? this.ofSeeds : this.derived).add(run);
     if (kind === RETRY) this.retries.add(run);
-    const outcome = this.addBeside(result, isAccepted, runName(result.plan));
+    const outcome = this.addBeside(result, acceptance, runName(result.plan));
     if (kind !== undefined && kind !== RETRY) return;
     this.isHopeless ||= outcome === 'out-of-budget' || outcome === 'lost';
   }
 
   /** For a run that can stand against a pass, but is none of those by which the search has tested the system. */
-  addBeside(result: RunResult, isAccepted: boolean, name: string): Outcome {
-    return this.outcomes.add(namedRun(result, isAccepted, name));
+  addBeside(result: RunResult, acceptance: Acceptance, name: string): Outcome {
+    return this.outcomes.add(namedRun(result, acceptance, name));
   }
 
   /** The outcomes of the seeds, after their retries. */

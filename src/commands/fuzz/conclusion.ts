@@ -1,9 +1,9 @@
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { waiverOfRow } from '../../campaign/known-failures/accepted-runs.ts';
+import { acceptanceOfRow } from '../../campaign/known-failures/accepted-runs.ts';
 import type { KeptEntry } from '../../campaign/known-failures/corpus.ts';
 import { Triage } from '../../campaign/known-failures/triage.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
-import type { CampaignRecord, RunRow } from '../../campaign/storage/database/rows.ts';
+import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { countText } from '../../plan/count-text.ts';
@@ -54,8 +54,7 @@ export async function conclude(
   const { bundles } = again;
   const isFinished = ending.state === 'finished';
   store.setState(id, ending.state, isFinished ? gapsOf(ending).join('; ') : '');
-  const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
-  for (const run of countedRuns(store, id, isAccepted)) totals.add(run);
+  for (const run of countedRuns(store, id, (row) => acceptanceOfRow(accepted, row))) totals.add(run);
   const summary = totals.summary(store, id);
   const isWhole = isFinished && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
   const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);

@@ -110,8 +110,6 @@ export interface Attestation {
   readonly acceptedButAbsent?: readonly string[];
   /** The runs whose failures are all waived or accepted, and those that were added to look behind such a failure. */
   readonly waivedRuns?: { readonly accepted: number; readonly behind: number };
-  /** A warning for each waiver or accepted failure that may hide other bugs. */
-  readonly wideWaivers?: readonly string[];
   readonly baseline: GateBaseline;
   readonly startedAt: string;
   readonly wallSeconds: number;

@@ -31,8 +31,7 @@ import { keepsWrites } from './durability.ts';
 import type { GateRecords } from './records.ts';
 import type { GateEvidence, GateRun } from './rules/evidence.ts';
 import { baselineOf } from './rules/rules.ts';
-import { appliesTo, isWaived } from './rules/waived-runs.ts';
-import { wideWaivers } from './rules/wide-waivers.ts';
+import { acceptanceIn, appliesTo, isWaived } from './rules/waived-runs.ts';
 import { drawnSystems, type GatedRun } from './runs.ts';
 import { shortDetail } from './short-run.ts';
 import type { GateWork } from './work.ts';
@@ -94,10 +93,11 @@ export class GateLedger {
     this.hashes.push(planHash(JSON.stringify(plan)));
     if (result.verdict === 'passed') this.notePass(result);
     if (plan.derived?.startsWith(SPARED)) this.runsBehind++;
-    const isAccepted = !run.expected && isWaived(this.waivers, run);
+    const acceptance = acceptanceIn(this.waivers, run);
+    const { isAccepted } = acceptance;
     const accepted = isAccepted ? this.accepted.find((each) => appliesTo(each, run)) : undefined;
     const expected = run.expected || accepted !== undefined;
-    this.count(result, { ...recordOf(result), ...run, expected, isAccepted });
+    this.count(result, { ...recordOf(result), ...run, expected, ...acceptance });
     if (plan.variant === 'swarm') for (const feature of result.coverage ?? []) this.features.add(feature);
     const { length } = result.faultsSuppressed;
     if (length > 0) this.suppressed.runs++;
@@ -226,7 +226,7 @@ export class GateLedger {
   }
 
   /** Waivers that were used, with the number of their runs, and accepted failures that no run of their scenario had. */
-  waived(): Pick<Attestation, 'waived' | 'waivedRuns' | 'acceptedButAbsent' | 'wideWaivers'> {
+  waived(): Pick<Attestation, 'waived' | 'waivedRuns' | 'acceptedButAbsent'> {
     const runsOf = (waiver: Waiver): number =>
       this.runs.filter((run) => !run.expected && appliesTo(waiver, run)).length;
     const waived = this.waivers.flatMap((waiver) => {
@@ -236,12 +236,10 @@ export class GateLedger {
     const absent = this.accepted.filter(
       (waiver) => runsOf(waiver) === 0 && this.runs.some(({ scenario }) => scenario === waiver.scenario),
     );
-    const wide = wideWaivers(this.waivers, this.runs);
     const { accepted } = this.totals;
     return {
       waived,
       ...(accepted > 0 && { waivedRuns: { accepted, behind: this.runsBehind } }),
-      ...(wide.length > 0 && { wideWaivers: wide }),
       ...(absent.length > 0 && { acceptedButAbsent: absent.map(withoutSourceLine).map(keyText) }),
     };
   }

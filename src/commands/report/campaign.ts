@@ -4,7 +4,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { completeSystem } from '../../campaign/config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { owedRuns } from '../../campaign/known-failures/accepted-later.ts';
-import { waiverNote, waiverOfRow, wasAccepted } from '../../campaign/known-failures/accepted-runs.ts';
+import { acceptanceOfRow, storedAcceptance, waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
 import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
 import { Symptoms, symptomOfRow } from '../../campaign/known-failures/symptoms.ts';
 import { seenText, Triage } from '../../campaign/known-failures/triage.ts';
@@ -20,6 +20,7 @@ import { commandFor } from '../../campaign/target-words.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
+import type { Acceptance } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
@@ -135,12 +136,16 @@ function addRuns(
   const totals = new CampaignTotals();
   const symptoms = new Symptoms();
   const races = store.racesOf(record.id);
-  const isAccepted = (row: RunRow): boolean => {
-    const note = acceptanceOf(row, accepted);
-    if (note !== undefined) notes.set(row.signature, note);
-    return note !== undefined;
+  // Only its system can match a failure with the present entries.
+  const accepts = (row: RunRow): Acceptance => {
+    const { waiver, ...acceptance } = accepted
+      ? acceptanceOfRow(accepted, row)
+      : { waiver: undefined, ...storedAcceptance(row) };
+    if (acceptance.isAccepted)
+      notes.set(row.signature, waiver ? waiverNote(waiver, 'accepted') : 'accepted when the campaign ran');
+    return acceptance;
   };
-  for (const row of countedRuns(store, record.id, isAccepted)) {
+  for (const row of countedRuns(store, record.id, accepts)) {
     const run = runOfRow(row, record, context);
     if (run.signature !== '') indexOf.set(run.id, row.index);
     totals.add(row);
@@ -173,13 +178,6 @@ function contextOf(record: CampaignRecord, db: string, present: ReportContext): 
       return paths.find(hasRecording) ?? paths.find(existsSync) ?? paths[0]!;
     },
   };
-}
-
-/** The note of an accepted run. Only its system can match a failure with the present entries. */
-function acceptanceOf(row: RunRow, accepted: Accepted | undefined): string | undefined {
-  if (accepted === undefined) return wasAccepted(row) ? 'accepted when the campaign ran' : undefined;
-  const waiver = waiverOfRow(accepted, row);
-  return waiver && waiverNote(waiver, 'accepted');
 }
 
 /** `notes` has the notes of accepted failures. The others say whether they are new. */

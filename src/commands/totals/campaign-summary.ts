@@ -4,7 +4,7 @@ import type { CampaignStore } from '../../campaign/storage/database/campaign-sto
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { derivedName } from '../../campaign/storage/run-row.ts';
 import type { Notices } from '../../plan/facts/notices.ts';
-import { type Outcome, outcomeOf } from '../../plan/outcome.ts';
+import { type Acceptance, type Outcome, outcomeOf } from '../../plan/outcome.ts';
 import type { ReportTotals } from '../../report/model.ts';
 import { type CountedRun, RunTotals } from './totals.ts';
 
@@ -70,11 +70,11 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
 export function* countedRuns(
   store: CampaignStore,
   id: number,
-  accepts: (row: RunRow) => boolean,
+  accepts: (row: RunRow) => Acceptance,
 ): Generator<RunRow & CountedRun> {
   const hasRaces = store.racesOf(id).length > 0;
   for (const row of store.allRuns(id)) {
-    const isAccepted = accepts(row);
+    const { isAccepted, isIdentified, why = '' } = accepts(row);
     const isRaceFinding = hasRaces && row.index < 0 && row.source !== SPARED;
     const { pending, leftOpen } = JSON.parse(((isAccepted || row.verdict === 'inconclusive') && row.detail) || '{}');
     const run = { ...row, derived: derivedName(row), isRaceFinding };
@@ -88,7 +88,8 @@ export function* countedRuns(
         isAccepted: false,
         why: leftOpen.pending,
       };
-    else yield { ...run, expected: row.expected || isAccepted, isAccepted, why: isAccepted ? '' : pending };
+    else
+      yield { ...run, expected: row.expected || isAccepted, isAccepted, isIdentified, why: isAccepted ? why : pending };
   }
 }
 

@@ -70,7 +70,7 @@ export class RunTotals<Run extends CountedRun = CountedRun> {
   }
 
   get accepted(): number {
-    return this.outcomes.count('accepted');
+    return this.outcomes.count('accepted', 'unjudged');
   }
 
   get derived(): number {

@@ -228,7 +228,7 @@ export function maskedOutput(text: string): string {
 
 /** Failures, faults and files are found again by these fields, also under their former names. A setting may be a part of such a name. */
 const NAMING_FIELD =
-  /(^|:)((former|wrapper|crash)?([sS]ite|[fF]unction|[sS]tack|[cC]ircumstance)|at|causes|conditions|crashLine|earlierEvents|faults|files?|needed|needs|on|path|plannedAs|property|signature)$/;
+  /(^|:)((former|wrapper|crash|hook)?([sS]ite|[fF]unction|[sS]tack|[cC]ircumstance)|at|causes|conditions|crashLine|earlierEvents|faults|files?|needed|needs|on|path|plannedAs|property|signature)$/;
 
 /** For all that is said about a run. A program's words can reach any of it through an answer, an error or a state. */
 export function maskedOutputs<Value>(value: Value): Value {

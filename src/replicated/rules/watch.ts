@@ -1,4 +1,5 @@
 /** Gives the rules the states of a run, and ends the run at a breach that nothing excuses. */
+import { nonEmpty } from '../../plan/finding-facts.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
@@ -48,9 +49,12 @@ export class RuleWatch {
     for (const breach of breaches.filter(({ rule }) => this.invariants.isOn(rule))) {
       if (this.broken.has(breach.rule) || this.isExcused(breach)) continue;
       this.broken.add(breach.rule);
-      if (engine.world.trace.recording) this.note(breach, report, stack?.() ?? []);
+      const frames = stack?.() ?? [];
+      if (engine.world.trace.recording) this.note(breach, report, frames);
+      // The stack of one node says nothing about a rule that another has broken.
+      const where = nonEmpty({ hookStack: breach.node === name ? frames.map((frame) => frame.name) : [] });
       const { hint } = STATE_RULES.find((rule) => rule.name === breach.rule)!;
-      this.invariants.fail(this.machine(breach.node), breach.rule, { breach: breach.sentence, hint });
+      this.invariants.fail(this.machine(breach.node), breach.rule, { breach: breach.sentence, hint, ...where });
       if (!engine.running) return;
     }
   }

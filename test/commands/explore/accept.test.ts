@@ -51,10 +51,8 @@ it('--all lists each failure once, and an accepted failure hides no other of the
   appendFileSync(join(cwd, 'gate.yaml'), 'waived_max: 100%\n');
   for (const command of sweep([GATE], [EXPLORE, FUZZ, GATE])) {
     const { code, out, err } = firedrillIn(cwd, ...command);
-    expect([code, out + err]).toEqual([0, expect.stringContaining('a: "b" # c')]);
-    if (command !== GATE) expect(out).toContain('passed, so an accepted failure may hide others');
+    expect([code, out + err]).toEqual([2, expect.stringContaining('names only a symptom')]);
   }
-  expect(readFileSync(join(cwd, 'reports/gate/junit.xml'), 'utf8')).not.toContain('<failure');
 });
 
 it(

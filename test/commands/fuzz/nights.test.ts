@@ -38,13 +38,18 @@ function nights() {
 
 it('a night is no pass unless a run has reached its last checks', async () => {
   const { add, report } = nights();
-  const cutShort = withAcceptance(crash(0, 'torn tail'));
+  const cutShort = withAcceptance(crash(0, 'torn tail'), true);
   const id = add([cutShort]);
   expect(await report(id)).toMatch(/^# Nothing was tested/);
   expect(await report(id, 'junit')).toMatch(/<error message=".*no run reached its last checks/);
   expect(await report(id, 'github')).toContain('no run reached its last checks');
   expect(await report(add([cutShort, passedRow(1)]))).toMatch(/^# As expected/);
   expect(await report(add([{ ...cutShort, facts: { hasFinishedAtEnd: true } }]))).toMatch(/^# As expected/);
+});
+
+it('nor is one with a failure that was accepted by its symptom', async () => {
+  const { add, report } = nights();
+  expect(await report(add([withAcceptance(crash(0, 'x')), passedRow(1)]))).toMatch(/^# Not passed.*unjudged/s);
 });
 
 it('nor is one whose runs have all gone beyond the fault budget', async () => {
@@ -56,9 +61,9 @@ it('nor is one whose runs have all gone beyond the fault budget', async () => {
 
 it('nor is an exploration', () => {
   const tally = new Tally([]);
-  tally.add(failedResult(['INV-NO-EXCEPTION']), undefined, true);
+  tally.add(failedResult(['INV-NO-EXCEPTION']), undefined, { isAccepted: true, isIdentified: true });
   expect(() => tally.end(false)).toThrow('no run reached its last checks');
-  tally.add(sampleResult(), undefined, false);
+  tally.add(sampleResult(), undefined, { isAccepted: false });
   expect(tally.end(false).passed).toBe(1);
 });
 

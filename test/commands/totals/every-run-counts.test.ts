@@ -41,7 +41,7 @@ import { campaignIn, SPEC } from '../../campaign/coordinator-kit.ts';
 import { fakeEngine, listen } from '../../cli/kit.ts';
 import { sampleResult } from '../../support/sample-plan.ts';
 import { scratch } from '../../support/scratch.ts';
-import { draw, ENDS, type End, type Kind, KNOWN, Script, STORED, useToy, WHY } from './scripted.ts';
+import { draw, ENDS, type End, type Kind, KNOWN, Script, STORED, SYMPTOM, useToy, WHY } from './scripted.ts';
 
 interface Ended {
   readonly code: number;
@@ -49,7 +49,7 @@ interface Ended {
 }
 
 const SEEDS = 5;
-const accepted = (): Accepted => new Accepted('', [KNOWN], '2026-01-01');
+const accepted = (): Accepted => new Accepted('', [KNOWN, SYMPTOM], '2026-01-01');
 const home = process.cwd();
 
 afterEach(() => {
@@ -270,6 +270,7 @@ describe.each(Object.entries(JUDGES))('%s', (name, { kinds, run, repeats, allows
     expect(code === 0, said).toBe(mayPass);
     expect([0, 1, 2, 3, 70]).toContain(code);
     if (!mayPass && DOUBTS.includes(end)) expect(said.replace(/\s+/g, ' ')).toContain(WHY);
+    if (end === 'accepted by its symptom') expect(said.replace(/\s+/g, ' ')).toContain('names only a symptom');
     if (mayPass && end === 'unfinished') expect(said).toMatch(/when the time was over|cut off/);
   });
 });
@@ -281,7 +282,8 @@ it('the cells have every reason, and every outcome but a failure that a scenario
     ...results.map((result) => ({
       ...result,
       expected: result.verdict === 'passed',
-      isAccepted: result.property === 'INV-ALWAYS',
+      isAccepted: ['INV-ALWAYS', 'INV-WORKLOAD'].includes(result.property),
+      isIdentified: result.property === 'INV-ALWAYS',
     })),
     { verdict: 'inconclusive', reason: 'nondeterminism', expected: false },
     { verdict: 'inconclusive', reason: 'unfinished', expected: false },

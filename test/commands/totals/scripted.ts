@@ -12,7 +12,8 @@ import { CALL_FAULTS } from '../../../src/system/faults/call-kinds.ts';
 import { samplePlan, sampleResult } from '../../support/sample-plan.ts';
 
 export const WHY = 'n3 has ended, and nobody knows why';
-export const KNOWN = { scenario: 'toy-swarm', signature: 'INV-ALWAYS @ known', reason: 'known' };
+export const KNOWN = { scenario: 'toy-swarm', signature: 'INV-ALWAYS @ known', stack: 'commit', reason: 'known' };
+export const SYMPTOM = { scenario: 'toy-swarm', signature: 'INV-WORKLOAD @ stale', reason: 'known' };
 const SITE = 'write of data in put';
 
 const HIT: FaultPlan = {
@@ -60,13 +61,13 @@ export const STORED = {
   },
 } satisfies StoredFailure;
 
-const failure = (property: string, site: string): Partial<RunResult> => ({
+const failure = (property: string, site: string, args = {}): Partial<RunResult> => ({
   verdict: 'failed',
   property,
-  findings: [{ property, site, atUs: 1, args: {} }],
+  findings: [{ property, site, atUs: 1, args }],
 });
 const open = (reason: InconclusiveReason): Partial<RunResult> => ({ verdict: 'inconclusive', reason, pending: WHY });
-const ACCEPTED = failure('INV-ALWAYS', 'known');
+const ACCEPTED = failure('INV-ALWAYS', 'known', { hookStack: 'commit' });
 
 /** How the one run ends. A nondeterministic one passes when it is repeated, and an unfinished one has no end in time. */
 export const ENDS = {
@@ -74,6 +75,7 @@ export const ENDS = {
   failed: failure('INV-RECOVERS', 'new'),
   'failed as stored': failure(sought.property, 'stored'),
   accepted: ACCEPTED,
+  'accepted by its symptom': failure('INV-WORKLOAD', 'stale'),
   'accepted with a doubt': { ...ACCEPTED, leftOpen: { reason: 'undecided', pending: WHY } },
   vacuous: { ...open('vacuous'), faultsFired: [] },
   undecided: open('undecided'),

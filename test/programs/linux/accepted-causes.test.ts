@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
@@ -83,21 +83,21 @@ it('a lost write is tied to the file that a run must be spared, and the headline
   expect([await verdictWith(['*.log']), await verdictWith(['LOG'])]).toEqual(['passed', 'failed']);
 });
 
-it('accept refuses an entry that nothing distinguishes, and the gate warns if the user insists', async () => {
+it('accept says that an entry names only a symptom, and no gate passes with it', async () => {
   const definition = { services: { db: { command: ['sh', '-c', 'kill -ABRT $$'] } }, ...SHORT };
   const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
   const cwd = userProject({ 'firedrill.config.js': config });
   writeFileSync(join(cwd, 'gate.yaml'), 'version: 1\nname: x\ndrawn: { seeds: 1 }\n');
   const bundle = /firedrill replay (\S+)/.exec((await inProcess(cwd, 'fuzz', '--seeds', '1', '--jobs', '1')).out)![1]!;
   expect(await inProcess(cwd, 'accept', bundle, '--reason', 'x')).toMatchObject({
-    code: 64,
-    out: expect.stringMatching(/The entry covers every failure .*It covers \d+ of \d+ failures? in campaign 1/s),
-    err: expect.stringContaining('not specific'),
+    code: 0,
+    out: expect.stringMatching(
+      /The entry covers every .*names only a symptom.*It covers \d+ of \d+ failures? in campaign 1/s,
+    ),
   });
-  expect(() => readFileSync(join(cwd, 'firedrill.accepted.yaml'))).toThrow('ENOENT');
-  expect((await inProcess(cwd, 'accept', bundle, '--reason', 'x', '--force')).code).toBe(0);
   const gate = await inProcess(cwd, 'gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
-  expect(gate.out).toMatch(/warning: the accepted failure .* is not specific/s);
+  expect(gate.code).not.toBe(0);
+  expect(gate.out).toMatch(/unjudged.*names only a symptom/s);
 });
 
 /** A project whose service exits once with each of these texts, and a function that changes them. */

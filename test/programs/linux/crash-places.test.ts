@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { widthOf } from '../../../src/campaign/known-failures/identity/width.ts';
+import { sortOf } from '../../../src/campaign/known-failures/identity/sort.ts';
 import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
 import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { keepPlanOf } from '../../../src/cli/keep-plan.ts';
@@ -37,7 +37,7 @@ describe('a crash in a stripped library', () => {
     const { key } = await failureOf(['./server', bug]);
     expect(key.signature).toBe('INV-NO-EXCEPTION @ crash at libpackaged.so');
     expect(key.stack ?? key.function).toMatch(stack);
-    expect(widthOf(key)).toBeUndefined();
+    expect(sortOf(key)).toBe('crash');
   });
 
   it('is the same behind a start script, and still has the name that was stored for it', async () => {

@@ -48,7 +48,7 @@ function lineOf({ property, site, args }: Finding): string {
 }
 
 export function originOf(finding: Finding, hostNames: readonly string[]): Origin {
-  const { crashStack = [], linesAround = [] } = readFacts(finding.args);
+  const { hookStack = [], crashStack = hookStack, linesAround = [] } = readFacts(finding.args);
   const reduced = (line: string): string => shortened(messageOf(line, hostNames));
   return {
     message: reduced(lineOf(finding)),

@@ -49,7 +49,7 @@ export class RetestTally {
     this.behind += settled.length - 1;
     if (isInQuestion(outcome)) this.inQuestion++;
     if (outcome === 'failed') this.open ??= result;
-    if (result.verdict === 'failed' || isLost(result)) this.others.push(result);
+    if (outcome !== 'unjudged' && (result.verdict === 'failed' || isLost(result))) this.others.push(result);
     // Its bundle must be that of the run as it replays, with any accepted failure.
     else if (isInQuestion(outcome)) this.undecided.push(deciding.run.result);
   }

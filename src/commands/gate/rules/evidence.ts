@@ -1,4 +1,4 @@
-import type { KeyedFailure, Waiver } from '../../../campaign/known-failures/waivers.ts';
+import type { Matched, Waiver } from '../../../campaign/known-failures/waivers.ts';
 import type { ReadBack } from '../../../plan/read-back.ts';
 import type { RunRecord } from '../../../plan/run-record.ts';
 import type { Shard } from '../../../plan/shard.ts';
@@ -10,8 +10,8 @@ export interface GateRun extends NamedRun, Pick<RunRecord, 'property'> {
   readonly profile: string;
   /** A shard has run this seed in the place of one that was cut short, although the gate may be above `waived_max`. */
   readonly isFurtherOfShard?: true;
-  /** All failures of a failed run. Absent: its signature is the only one. */
-  readonly failures?: readonly Pick<KeyedFailure, 'key' | 'exact'>[];
+  /** All failures of a failed run. Absent: its signature is the only one, as in a model. */
+  readonly failures?: readonly Matched[];
   readonly recoveryUs: number;
   /** From the first fault to each alert that had to fire and did. */
   readonly alerts: readonly { readonly id: string; readonly severity: string; readonly afterUs: number }[];

@@ -15,7 +15,7 @@ import { type Reason, reason, type Verdict, verdictOf } from '../../verdict/rule
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import { readBackReasons } from './read-back-rule.ts';
-import { appliesTo, failuresIn, isWaived, waiversOf } from './waived-runs.ts';
+import { acceptanceIn, appliesTo, failuresIn, isWaived, waiversOf } from './waived-runs.ts';
 
 /** `further` has the reasons about retests and the code that ran. A part of the runs gives only those that no further run can take away. */
 export function gateVerdict(
@@ -26,7 +26,7 @@ export function gateVerdict(
 ): Verdict {
   const waivers = waiversOf(policy, evidence);
   const outcomes = new NamedOutcomes();
-  for (const run of evidence.runs) outcomes.add({ ...run, isAccepted: !run.expected && isWaived(waivers, run) });
+  for (const run of evidence.runs) outcomes.add({ ...run, ...acceptanceIn(waivers, run) });
   const tested = { outcomes, systems: isPart ? [] : (evidence.systems ?? []), isPart };
   const ofWhole = (): Reason[] => [
     ...readBackReasons(policy, evidence),

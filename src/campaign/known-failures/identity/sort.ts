@@ -1,0 +1,38 @@
+/** What an accepted failure knows its bug by. Any number of bugs may share a symptom, so a symptom covers no run. */
+import { hasNeeds, INVARIANT } from '../../../plan/losses.ts';
+import type { FailureKey } from '../waivers.ts';
+import { isAssertionPlace } from './needs.ts';
+import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
+
+export type Sort = 'crash' | 'rule' | 'loss' | 'symptom';
+
+const CRASH = 'INV-NO-EXCEPTION';
+const AT_LINE = / @ crash at .+:\d+$/;
+/** The signatures of these name the handlers of a web service, and each of their trials stands alone. */
+const OF_HANDLERS = ['INV-NO-RACE', 'INV-ALL-OR-NOTHING'];
+
+const propertyOf = ({ signature }: FailureKey): string => signature.split(' @ ')[0]!;
+
+function namesFunction({ stack, function: name, message = '' }: FailureKey): boolean {
+  const functions = (stack ?? name)?.split(' < ') ?? [];
+  return functions.some((each) => BAD_ACCESS.test(message) || !LIKE_HELPER.test(each));
+}
+
+export function sortOf(key: FailureKey): Sort {
+  const property = propertyOf(key);
+  if (property === CRASH && (namesFunction(key) || key.code !== undefined || AT_LINE.test(key.signature)))
+    return 'crash';
+  if (hasNeeds(property) && key.files?.length) return 'loss';
+  if (property === INVARIANT && (namesFunction(key) || key.needs?.some(isAssertionPlace))) return 'rule';
+  return OF_HANDLERS.includes(property) ? 'rule' : 'symptom';
+}
+
+export const ONLY_A_SYMPTOM = 'names only a symptom, which another bug may share';
+
+/** What the user can do about an entry that names only a symptom. */
+export function symptomRemedy(key: FailureKey): string {
+  const property = propertyOf(key);
+  if (property === CRASH) return 'fix the bug, or accept it again from a build with -g, in which it has a stack';
+  const crash = 'let the program crash where the bug is, and accept that crash';
+  return `fix the bug, or ${hasNeeds(property) ? 'accept a bundle whose failure needs a lost write, or ' : ''}${crash}`;
+}

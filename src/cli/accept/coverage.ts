@@ -1,0 +1,40 @@
+/** What `accept` says about the entry that it writes. */
+import { ONLY_A_SYMPTOM, type Sort, symptomRemedy } from '../../campaign/known-failures/identity/sort.ts';
+import type { FailureKey } from '../../campaign/known-failures/waivers.ts';
+import { fileOfOffset } from '../../plan/own-code.ts';
+
+/** What a failure must have to match, a line for each key. */
+export function coverageLines(key: FailureKey): string[] {
+  const { scenario, signature, stack = key.function, code, message = key.detail, exit, lines = [], needs = [] } = key;
+  const conditions = [
+    stack && `is in ${stack}`,
+    code && `is at the line \`${code}\``,
+    exit !== undefined && `has the exit code ${exit}`,
+    message && `has the message "${message}"${message.includes('#') ? ', with any number or id for #' : ''}`,
+    ...lines.map((line) => `comes with the line "${line}"`),
+    key.circumstance && `comes ${key.circumstance}`,
+    ...needs.map((need) => `comes with ${need}`),
+  ].filter((each) => typeof each === 'string');
+  const stripped = fileOfOffset(stack ?? '');
+  return [
+    `The entry covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
+    ...conditions.map((each) => `  ${each}`),
+    ...(stripped ? [`Its offsets hold only for this build of ${stripped}, which has no symbols for them.`] : []),
+    ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),
+  ];
+}
+
+const KNOWN_BY = {
+  crash: 'a crash by its stack',
+  rule: 'a broken rule by its function',
+  loss: 'a loss by the run that spares it',
+};
+
+export function sortLines(sort: Sort, key: FailureKey): string[] {
+  if (sort !== 'symptom') return [`It identifies ${KNOWN_BY[sort]}, so searches and gates can pass with it.`];
+  return [
+    `It ${ONLY_A_SYMPTOM}. It keeps that symptom off the list of new failures.`,
+    'The runs that it matches are not judged, so searches, gates and retests exit with 2 if they have one.',
+    `To get a pass, ${symptomRemedy(key)}.`,
+  ];
+}
