@@ -1,4 +1,4 @@
-/** A retest goes on from the runs that an earlier one has made on the same build, and from no others. */
+/** With --resume, a retest goes on from the runs that an earlier one has made on the same build, and from no others. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -44,7 +44,7 @@ async function counted(line: string, change = (result: RunResult, _number: numbe
   return { ...ended, made };
 }
 
-const RETEST = 'corpus run --jobs 1';
+const RETEST = 'corpus run --jobs 1 --resume';
 const forget = () => rmSync(join(cache, 'retests'), { recursive: true, force: true });
 
 /** Ctrl-C comes when so many runs have ended. */
@@ -89,11 +89,12 @@ describe.skipIf(!needs())('a retest', () => {
     expect([code, 4 + made, out]).toEqual([0, whole, expect.stringContaining('4 runs came from an earlier retest')]);
   });
 
-  it('of replay does the same, and the gate goes on from there', async () => {
+  it('of replay does the same, but neither a gate nor a plain retest takes its runs', async () => {
     const { err } = await interruptedAfter(3, `replay ${bundle}`);
     expect(err).toMatch(/the first run here .* has passed.*needs about.*made 4 of about/s);
     const { out } = await counted('gate --commit a --jobs 1');
-    expect(out.replace(/\s+/g, ' ')).toContain('3 runs came from an earlier retest');
+    expect(out.replace(/\s+/g, ' ')).toMatch(/corpus entry(?!.*came from an earlier retest)/);
+    expect((await counted('corpus run --jobs 1 --runs 3')).made).toBe(3);
   });
 
   it('keeps no run that was in doubt', async () => {
@@ -113,6 +114,7 @@ describe.skipIf(!needs())('a retest', () => {
   const ACCEPTED = `version: 1\nwaivers:\n  - { scenario: store-swarm, signature: 'INV-ALWAYS @ x', reason: known }\n`;
   it.each<[string, () => unknown]>([
     ['a file that only a restart reads', () => appendFileSync(join(cwd, 'late'), '!')],
+    ['the names in the project', () => writeFileSync(join(cwd, 'settings-prod.json'), '{}')],
     ['the program', () => build('getpid()<0')],
     ['the config', () => appendFileSync(join(cwd, 'firedrill.config.mjs'), '// more')],
     ['a file that the config reads', () => appendFileSync(join(cwd, 'limits.json'), '0')],

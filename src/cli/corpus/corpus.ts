@@ -52,8 +52,14 @@ export interface CorpusOptions extends RetestLimits, CorpusRunOptions {
  */
 export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Engine): Promise<number> {
   if (options.action === 'list') return list(options, out);
-  const { jobs, runs, forMs } = options;
-  const setting = { width: jobs ?? defaultJobs(), runs, forMs, say: (text: string) => out.stderr(`corpus: ${text}\n`) };
+  const { jobs, runs, forMs, resume } = options;
+  const setting = {
+    width: jobs ?? defaultJobs(),
+    runs,
+    forMs,
+    resume,
+    say: (text: string) => out.stderr(`corpus: ${text}\n`),
+  };
   return withWorkers(setting, engine, ({ keeping, ...runner }) =>
     options.action === 'add'
       ? add(options, out, runner, engine)

@@ -22,7 +22,8 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   options: [
     value('note', 'for add: one line on what went wrong'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
-    flag('quick', 'for run: only one or two short runs of each file whose fix is proved; the others get a full retest'),
+    flag('quick', 'for run: only the variations of each file whose fix is proved; the others get a full retest'),
+    flag('resume', 'for run: take the passed runs of an earlier retest of this build'),
     flag('screens', 'for run: also show the steps of each failure, which costs one more run'),
     value('junit', 'for run: also write the verdicts to this file, as JUnit XML'),
     value('corpus', 'folder of the corpus (default: corpus)'),
@@ -65,13 +66,16 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
     throw new UserError(`corpus ${action} takes no ${what}`, 'leave it out, or use corpus add');
   }
   const [quick, screens, junit] = [isSet(values, 'quick'), isSet(values, 'screens'), text(values, 'junit')];
-  const ofRun = (quick && 'quick') || (screens && 'screens') || (junit !== undefined && 'junit');
+  const resume = isSet(values, 'resume');
+  const ofRun =
+    (quick && 'quick') || (resume && 'resume') || (screens && 'screens') || (junit !== undefined && 'junit');
   if (action !== 'run' && ofRun)
     throw new UserError(`corpus ${action} takes no --${ofRun}`, 'leave it out, or use corpus run');
   if (junit === '') throw new UserError('--junit names no file', 'give one, as in --junit junit.xml');
   return {
     ...(action === 'run' && named.length > 0 && { entries: named }),
     ...(quick && { quick }),
+    ...(resume && { resume }),
     ...(screens && { screens }),
     ...(junit !== undefined && { junit }),
     action,

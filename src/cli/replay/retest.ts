@@ -66,7 +66,7 @@ export function tellFirstRun(bundle: BundleContent, result: RunResult, out: Comm
 
 /** For a bundle of another build. Returns undefined where its replay is the whole answer. */
 export async function retestBundle(
-  { file, bundle, result, ownMs, runs, forMs }: Replayed,
+  { file, bundle, result, ownMs, runs, forMs, resume }: Replayed,
   out: CommandOutput,
   engine: Engine,
 ): Promise<Retested | undefined> {
@@ -78,7 +78,7 @@ export async function retestBundle(
     ({ entry }) =>
       entry.measured && (planText(entry.plan) === planText(plan) || isVariationOf(plan, entry.measured.plan)),
   )?.entry.measured;
-  const setting = { width: 1, runs, forMs, say: (text: string) => out.stderr(`replay: ${text}\n`) };
+  const setting = { width: 1, runs, forMs, resume, say: (text: string) => out.stderr(`replay: ${text}\n`) };
   let progress: Progress | undefined;
   const watched = { ownMs, onProgress: (now: Progress) => (progress = now) };
   const soFar = (): FoundSoFar => ({ lines: progressLines(progress), isUnexpected: false });

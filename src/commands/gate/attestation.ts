@@ -32,6 +32,8 @@ export interface Build {
   readonly hasModes?: true;
   /** It has what the requests of Node programs for modules have led to, and their lookups in packages. */
   readonly hasModules?: true;
+  /** The digest of all files that git tracks. Absent outside a repository, and in attestations of earlier releases. */
+  readonly tracked?: string | undefined;
 }
 
 /** What a gate tried and found, for a deploy to cite. Its `sha256` covers everything else: a hash, not a signature. */

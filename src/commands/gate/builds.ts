@@ -8,6 +8,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Engine } from '../runner/engine.ts';
 import { type Build, sha256 } from './attestation.ts';
+import { trackedDigest } from './tracked-files.ts';
 import { releasePlan, type Upgrade } from './upgrade-plans.ts';
 
 /** Only a run shows which libraries and scripts a program loads. The first release has had one when its system was prepared. */
@@ -91,9 +92,10 @@ const programsOf = ({ parts }: Build): [string, string][] => Object.entries(part
 /** To be called before other runs in this process, which may load further files. */
 export async function buildsOf(upgrade: Upgrade | null, engine: Engine): Promise<Builds> {
   const builds: Build[] = [];
+  const tracked = addedSystems().length === 0 ? undefined : trackedDigest();
   const afterRun = async (system: System, role: Build['role'], release: string): Promise<Build> => {
     await runOfRelease(system, release, engine);
-    return buildOf(system, role, release);
+    return { ...buildOf(system, role, release), ...(tracked && { tracked }) };
   };
   for (const system of addedSystems().filter(({ own }) => own !== undefined))
     builds.push(await afterRun(system, 'candidate', system === upgrade?.system ? upgrade.to : ''));

@@ -9,7 +9,6 @@ import { announceWait } from '../../campaign/workers/run-progress.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isInShard, type Shard } from '../../plan/shard.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
-import { keepingRuns, type RunReading } from '../runner/kept-runs.ts';
 import type { Reason } from '../verdict/rules.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
 import type { RunStream } from './stream.ts';
@@ -49,13 +48,10 @@ export async function retestCorpus(
     plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
       ? onRelease(plan, upgrade.to)
       : plan;
-  const run: RunReading = (plan, endsAtMs) =>
-    stream.run(onCandidate(plan), { isUrgent: true, isRetest: true, endsAtMs });
-  const execute: Execute = (plans, endsAtMs) =>
-    Promise.all(plans.map(async (plan) => (await run(plan, endsAtMs)).result));
-  // A kept run shows no coverage of code, and `durability: none` changes each plan.
-  const mayKeep = policy.coverage?.functions === undefined && policy.durability !== 'none';
-  const keeping = mayKeep ? keepingRuns(run, (system, files) => stream.addFiles(system, files)) : undefined;
+  const execute: Execute = (plans, endsAtMs) => {
+    const how = { isUrgent: true, isRetest: true, endsAtMs };
+    return Promise.all(plans.map(async (plan) => (await stream.run(onCandidate(plan), how)).result));
+  };
   const waivers = [...acceptedFailures.inForce, ...policy.waivers];
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
   // A retest may make more runs than it needs. They count for the coverage of code, which must not depend on the workers.
@@ -69,8 +65,7 @@ export async function retestCorpus(
     checkPlanNames(entry.plan, `${name}: plan`);
     announceWait(`retesting corpus file ${name} with variations of its plan; corpus_time in the policy limits that`);
     const release = entry.plan.system === upgrade?.system.id ? upgrade.to : undefined;
-    const attempt = (): Promise<Retest> =>
-      retest(storedFailure(entry), { execute, width, forMs, waivers, release, keeping });
+    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, waivers, release });
     const wasAlone = isAlone;
     const first = await attempt();
     // Time that went to the gate's other runs must not cost the verdict.

@@ -8,7 +8,6 @@ import { type CampaignEngine, type GateRequest, runSingle, workersOf } from '../
 import { hashOf } from '../../campaign/workers/expand.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
-import type { FilesRead } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -94,11 +93,6 @@ export class RunStream {
     this.setting.explaining?.requests.heard(run);
     onRun(run, isRetest ? 'retest' : explain ? 'explanation' : 'search');
     return run;
-  }
-
-  /** The attestation must list the files of a retest's kept runs too. */
-  addFiles(system: string, files: FilesRead): void {
-    this.setting.builds.add(system, files);
   }
 
   /** Makes the first run of a plan that will be settled later. */

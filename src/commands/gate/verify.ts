@@ -27,6 +27,7 @@ import type { Engine } from '../runner/engine.ts';
 import { type Attestation, type Build, readAttestation } from './attestation.ts';
 import { buildOf, runOfRelease } from './builds.ts';
 import { keepingWrites } from './durability.ts';
+import { trackedDifferences } from './tracked-files.ts';
 
 const isOfPods = (name: string): boolean => name.startsWith(POD_PART) || name.startsWith(NOT_SIMULATED);
 /** An earlier release recorded the key `pod`, and nothing of its context. */
@@ -137,6 +138,8 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
   const problems = verdict === 'passed' ? [] : ['its gate did not pass'];
   for (const build of builds)
     if (build.role === 'candidate') problems.push(...(await problemsOf(build, attestation, engine)));
+  const { tracked } = builds[0]!;
+  if (tracked !== undefined) problems.push(...trackedDifferences(tracked, attestation.commit));
   const holds = problems.length === 0;
   const covered = [...new Set(builds.map(({ system }) => system))];
   const notCovered = addedSystems().flatMap(({ id }) => (covered.includes(id) ? [] : [id]));
@@ -159,6 +162,9 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
     )
       ? []
       : ['it is of an earlier release, which did not record how Node programs found their modules']),
+    ...(tracked === undefined
+      ? ['it has no digest of the files that git tracks, so only those that its runs used were compared']
+      : []),
     ...notCovered.map((id) => `it says nothing about ${id}, ${why(id)}`),
   ].map((line) => plainText(line));
   out.stdout(

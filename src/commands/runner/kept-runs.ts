@@ -1,11 +1,13 @@
 /**
- * Keeps the runs of a retest for as long as the build is the same, so that the next retest goes on from there.
+ * Keeps the runs of a retest for as long as the build is the same, so that one with `--resume` goes on from there.
+ * No record of what runs have read is sure to be complete. So only the user can ask for them, and a gate never does.
  *
  * Only runs in which nothing was in question are kept: those that passed, and those whose faults did not come. Any other
  * run is made again. A kept run has only the counts and names by which a retest chooses its next runs.
  */
 import { hash } from 'node:crypto';
-import { resolve } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { configFilesOf } from '../../campaign/config-files.ts';
@@ -22,6 +24,7 @@ import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
+import { isOwnOutput } from '../../programs/node/loading/own-output.ts';
 import { installation } from '../../system/programs/cached-result.ts';
 
 const KIND = 'retests';
@@ -29,7 +32,7 @@ const KIND = 'retests';
 const FILES_MAX = 256;
 
 /** Makes a run, and asks its worker for the files that it has read. */
-export type RunReading = (plan: RunPlan, endsAtMs?: number) => Promise<PoolRun>;
+type RunReading = (plan: RunPlan, endsAtMs?: number) => Promise<PoolRun>;
 
 interface KeptRun {
   readonly result: Partial<RunResult>;
@@ -63,6 +66,12 @@ function areUnchanged({ own }: System, files: FilesRead): boolean {
   );
 }
 
+/** The lookups of a run leave out those of these names that may be the output of a job. */
+function namesBeside(config: string): string[] {
+  const folder = dirname(config);
+  return readdirSync(folder).filter((name) => name !== 'reports' && !isOwnOutput(resolve(folder, name)));
+}
+
 function keyOf({ digest, environment, own }: System, stem: RunPlan, waivers: readonly Waiver[]): string {
   const { file, files } = activeConfig()!;
   const variables = possibleVariablesOf(file);
@@ -70,7 +79,7 @@ function keyOf({ digest, environment, own }: System, stem: RunPlan, waivers: rea
   const parts = Object.entries(own!.digests('')).filter(([name]) => !name.startsWith('/'));
   const isEmulated = process.env['FIREDRILL_EMULATE'];
   const build = [installation(), isEmulated, digest, environment, parts];
-  return JSON.stringify([build, resolve(file), files, variables, waivers, hashOf(stem)]);
+  return JSON.stringify([build, resolve(file), namesBeside(file), files, variables, waivers, hashOf(stem)]);
 }
 
 class RunsOfBuild implements KeptRuns {
@@ -125,17 +134,16 @@ class RunsOfBuild implements KeptRuns {
   }
 }
 
-/** `onFiles` hears which files the kept runs have read. A worker lists those of one release, so a system with several keeps none. */
-export function keepingRuns(run: RunReading, onFiles?: (system: string, files: FilesRead) => void): Keeping {
+/** A worker lists those of one release, so a system with several keeps none. */
+export function keepingRuns(run: RunReading, resumes: boolean): Keeping {
   return (stem, waivers) => {
     const system = systemOf(stem.system);
     const knowsConfig = Object.keys(activeConfig()?.files ?? {}).length > 0;
     if (!knowsConfig || system.own === undefined || system.own.releases.length > 1) return undefined;
     const key = keyOf(system, stem, waivers);
-    const found = readCached<Kept>(KIND, key);
+    const found = resumes ? readCached<Kept>(KIND, key) : undefined;
     if (found === undefined || !areUnchanged(system, found.files))
       return new RunsOfBuild(key, { files: {}, runs: new Map() }, run);
-    onFiles?.(system.id, found.files);
     return new RunsOfBuild(key, found, run);
   };
 }

@@ -21,7 +21,7 @@ export async function withWorkers<Value>(
   const reading = async (plan: RunPlan, endsAtMs?: number) =>
     (await pool.run([plan], endsAtMs, undefined, systemOf(plan.system).own && ''))[0]!;
   try {
-    return await work({ ...setting, execute, keeping: keepingRuns(reading) });
+    return await work({ ...setting, execute, keeping: keepingRuns(reading, setting.resume === true) });
   } finally {
     pool.close();
   }

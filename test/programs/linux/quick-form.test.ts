@@ -47,7 +47,8 @@ it('a fixed bug gets a quick form, which fails when the bug is back', { timeout:
   expect([proof.code, quickForm()]).toEqual([0, [expect.any(Number)]]);
   expect(proof.err).toMatch(/gets a full retest.*now has a quick form/s);
   copyFileSync(join(cwd, path), join(cwd, 'corpus/other.json'));
-  const quick = { runs: 1, quick: true, answer: 'passes', text: expect.stringContaining('no full retest') };
+  // 7 of 7 variations have failed, so three must pass.
+  const quick = { runs: 3, quick: true, answer: 'passes', text: expect.stringContaining('no full retest') };
   expect(await retests(`${path.slice(-13, -5)} --quick`)).toMatchObject([quick]);
   expect(await retests(`other ${path} --quick`)).toMatchObject([quick, quick]);
   // Three variations would do, but this plan has no neighbourhood that could show a rarer failure.
@@ -61,6 +62,10 @@ it('a fixed bug gets a quick form, which fails when the bug is back', { timeout:
   const unreached = { ...entry, measured: { ...entry.measured, trigger: ['host.power-loss'] } };
   writeFileSync(join(cwd, 'corpus/other.json'), JSON.stringify(unreached));
   expect(await retests('other --quick')).toMatchObject([{ answer: 'unsure', runs: 3 }]);
+  const rarer = { ...entry, measured: { ...entry.measured, failing: [1, 2, 3, 4, 5] } };
+  writeFileSync(join(cwd, 'corpus/other.json'), JSON.stringify(rarer));
+  expect(await retests('other --quick')).toMatchObject([{ answer: 'passes', runs: 6 }]);
+  expect(await retests('other --quick --runs 1')).toMatchObject([{ answer: 'unsure', runs: 1 }]);
   copyFileSync(join(cwd, path), join(cwd, 'corpus/other.json'));
 
   const nodeTest = () => spawnSync(process.execPath, ['--test', 'fixed.test.mjs'], { cwd, encoding: 'utf8' });

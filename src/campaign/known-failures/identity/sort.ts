@@ -32,6 +32,8 @@ export const ONLY_A_SYMPTOM = 'names only a symptom, which another bug may share
 /** What the user can do about an entry that names only a symptom. */
 export function symptomRemedy(key: FailureKey): string {
   const property = propertyOf(key);
+  if (key.signature.includes(' @ fatal-exit'))
+    return 'fix the bug, or name its message under `logLines` in the config if the exit is meant';
   if (property === CRASH) return 'fix the bug, or accept it again from a build with -g, in which it has a stack';
   const crash = 'let the program crash where the bug is, and accept that crash';
   return `fix the bug, or ${hasNeeds(property) ? 'accept a bundle whose failure needs a lost write, or ' : ''}${crash}`;

@@ -34,7 +34,7 @@ export interface StoredFailure {
   readonly plan: RunPlan;
   readonly sought: Sought;
   readonly measured?: Measurement | undefined;
-  /** With this, only these variations of the measured plan run. That is no full retest. */
+  /** With this, only variations of the measured plan run, and these come first. That is no full retest. */
   readonly quick?: readonly number[] | undefined;
 }
 
@@ -205,22 +205,26 @@ export class Experiments {
   get needed(): number {
     const { stored, runs, runsMax } = this;
     const made = runs.usual + runs.nearby + runs.extra;
-    if (stored.quick) return made + this.quickRunsLeft(stored.quick);
+    if (stored.quick) return Math.min(runsMax, made + this.passesLeft);
     if (made === 0) return Math.min(runsMax, plannedRuns(stored));
     const nearby = this.neighbours.left + this.otherPlans.length + this.hiddenNearby.repeated.length;
     const left = Math.max(this.variationsLeft + nearby, PASSES_MIN - this.reached.length - this.nearbyPassed);
     return Math.max(made, Math.min(runsMax, made + left));
   }
 
-  /** If all of them pass. */
-  private get variationsLeft(): number {
+  /** The variations that the measured rate still needs, if all of them pass. */
+  private get passesLeft(): number {
     const { measured } = this.stored;
     if (measured === undefined) return this.numbers.length;
     const passed = this.passedVariations.length;
     let left = 0;
     while (left < this.numbers.length && missChance(measured, passed + left, this.hidden) > MISS_CHANCE_WANTED) left++;
+    return left;
+  }
+
+  private get variationsLeft(): number {
     const forSites = this.mayTellRareSites && this.rareSites.hasDoubt ? RUNS_FOR_SITES + 1 - this.runs.usual : 0;
-    return Math.max(left, forSites);
+    return Math.max(this.passesLeft, forSites);
   }
 
   /** The passes with the trigger. If a stored site turns up after all, the passes at the one that took its place no longer count. */
@@ -245,9 +249,9 @@ export class Experiments {
   }
 
   private quickRunsLeft(quick: readonly number[]): number {
-    if (this.mayHideFailure) return 1;
-    const runsMax = this.runsMax === Infinity ? quick.length + QUICK_SPARES : this.runsMax;
-    return Math.max(0, Math.min(quick.length - this.reached.length, runsMax - this.runs.usual));
+    const usual = this.hidden > 0 ? RUNS_USUAL : this.reached.length > 0 ? RUNS_MAX : quick.length + QUICK_SPARES;
+    const runsMax = this.runsMax === Infinity ? usual : this.runsMax;
+    return Math.max(0, Math.min(this.passesLeft, runsMax - this.runs.usual));
   }
 
   /** Whether further variations can still show that too few runs were hidden to have been those with the bug. */

@@ -24,7 +24,7 @@ export interface Progress {
   readonly runs: number;
   /** About how many runs a pass takes, with those that are made. */
   readonly needed: number;
-  /** The next retest of this build will find runs of this one. */
+  /** A retest of this build with `--resume` will find runs of this one. */
   readonly canGoOn: boolean;
 }
 
@@ -40,7 +40,7 @@ export const shareText = ({ runs, needed }: Pick<Progress, 'runs' | 'needed'>): 
   `${runs} of about ${countText(needed, 'run')}`;
 
 export const goingOnText = ({ canGoOn }: Progress): string =>
-  canGoOn ? '; the next retest of this build goes on from there' : '';
+  canGoOn ? '; with --resume, the next retest of this build goes on from there' : '';
 
 /** What Ctrl-C prints of the retest that is under way. */
 export function progressLines(progress: Progress | undefined): string[] {

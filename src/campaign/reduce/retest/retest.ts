@@ -23,9 +23,9 @@
  *   - Results are taken in the order of a single job (batches.ts). Several jobs may make further runs. Those count
  *     last, and are set aside only if nothing was in question in them.
  *
- * A command may keep the runs in which nothing was in question, so that the next one goes on from there (progress.ts).
+ * A command may keep the runs in which nothing was in question, so that `--resume` goes on from there (progress.ts).
  *
- * The quick form of a corpus entry is the exception. It runs only a few stored variations, tries no neighbourhood, and
+ * The quick form of a corpus entry is the exception. It makes only the variations, tries no neighbourhood, and
  * says that it is no full retest.
  *
  * Read experiments.ts next, which chooses each further run, and then the files above. docs/internals/retests.md has the
@@ -172,7 +172,7 @@ function answerOf({
   // Where most runs end in another failure, that one may hide the one that is sought.
   if (others.length > passed + nearby || !rulesOutHidden(before, passed, hidden)) return 'unsure';
   // The few runs of a quick form do not show that the trigger is gone.
-  if (left.isQuick) return passed === 0 ? 'unsure' : 'passes';
+  if (left.isQuick) return passed > 0 && missChance(before!, passed) <= MISS_CHANCE_MAX ? 'passes' : 'unsure';
   if (passed === 0) return 'not-reached';
   if (left.unchecked !== undefined || left.doubt !== undefined) return 'unsure';
   if (before === undefined) return 'passes';
@@ -220,6 +220,7 @@ function quickText(tested: Retest): string {
   }
   if (doubts.length > 0) return `inconclusive: a run of its quick form had no verdict: ${doubts.join('; ')}`;
   if (open !== undefined) return `inconclusive: a run of its quick form ended with ${signatureOf(open)}`;
+  if (passed > 0) return `inconclusive: ${countsText(tested)}; that does not rule the bug out`;
   return `inconclusive: its quick form passed with the failure's faults in none of ${countText(runs, 'run')}; a full retest also tries other places`;
 }
 

@@ -13,6 +13,8 @@ export interface RetestLimits {
   readonly runs?: number | undefined;
   /** The real time for one failure. */
   readonly forMs?: number | undefined;
+  /** The user has asked to go on from the runs of an earlier retest. */
+  readonly resume?: boolean | undefined;
 }
 
 /** The answers do not depend on `width`. A gate has an `execute` of its own, because its runs may go to a queue. */
