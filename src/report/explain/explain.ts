@@ -192,6 +192,9 @@ export function explain(
   };
 }
 
+/** Longer facts get a line each, because a screen cuts the end off. */
+const FACTS_LINE_MAX = 140;
+
 function violationStep(system: System, run: FailedRun, sentence: string, facts: readonly string[]): Step {
   const { atUs, property, args } = run.finding;
   const { on, replica, host, at } = readFacts(args);
@@ -202,7 +205,10 @@ function violationStep(system: System, run: FailedRun, sentence: string, facts: 
     actor: 'firedrill',
     kind: 'violation',
     text: `${property} fails: ${sentence}`,
-    details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
+    details: [
+      ...(facts.join(', ').length > FACTS_LINE_MAX ? facts : [facts.join(', ')]).filter(Boolean),
+      ...ruleLines(run),
+    ],
     ...(typeof at === 'string' && at !== '' ? { source: at } : {}),
   };
 }

@@ -7,6 +7,7 @@ import { pendingWords } from '../../plan/named-hosts.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { factsOf, factText } from '../findings.ts';
+import { type Detail, detailLines } from './detail-lines.ts';
 import { cut } from './words.ts';
 
 /** Sentences for the checks that every system has, by property and site, or by property alone. */
@@ -69,13 +70,14 @@ export function violationOf(
   // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
   const unused = readFacts(rest);
   const given = writeFacts({ on: undefined, at: undefined, assumes: undefined, hint: undefined }, rest);
-  const about = Object.entries(given)
-    .map(([name, value]) => `${name.replace(/Us$/, '')}: ${factText(name, value)}`)
-    .join(', ');
+  const details = Object.entries(given).map(
+    ([name, value]): Detail => [name.replace(/Us$/, ''), factText(name, value)],
+  );
+  const about = details.map(([name, text]) => `${name}: ${text}`).join(', ');
   const where = on === undefined ? '' : ` on ${on}`;
   const isShort = about.length <= ABOUT_MAX;
   const below = [
-    ...(isShort ? [] : [cut(about, 600)]),
+    ...(isShort ? [] : detailLines(details)),
     ...(unused.assumes === undefined ? [] : [`this assumes that ${unused.assumes}`]),
     ...factsOf(writeFacts({ hint: unused.hint })),
   ];
