@@ -21,6 +21,9 @@ import { type Facilities, variablesOf } from './facilities.ts';
 import { withoutQuotedValues } from './quoted-data.ts';
 import type { Unit } from './unit.ts';
 
+/** A script that has waited for a child ends within this time after it. A round figure of our own. */
+const WAITED_US_MAX = 1_000;
+
 const FIND_COMMAND = 'check `command`; name further executables under `tools`, and further folders under `mounts`';
 const FIND_LIBRARY =
   "install the library, or name its folder as in `env: { LD_LIBRARY_PATH: '/app/lib' }`; the project is at /app, and a folder outside it also needs `mounts`";
@@ -43,6 +46,7 @@ export class LinuxProgram implements Running {
   private unread = { bytes: 0, sinceUs: 0 };
   private hasEnded = false;
   /** The fatal error of a child that has been judged already. */
+  private failedChild: { readonly atUs: Us; readonly code: number } | undefined;
   private judgedError: string | undefined;
   private wasSignalled = false;
 
@@ -177,6 +181,7 @@ export class LinuxProgram implements Running {
     const { watch, unit } = this;
     const { around, machine } = this.host;
     watch.keepExit(program, code);
+    if (child !== undefined) this.failedChild = { atUs: this.host.world.nowUs, code };
     if (child === undefined || !unit.isService || !unit.servers?.has(child)) return;
     if (!around.crashes.hasStartedWell(unit) || watch.crashAt() !== undefined || watch.blamed(undefined)) return;
     const exit = watch.exitAt({ code, signal: '', signalOfChild: '', leavesOthers: true });
@@ -205,9 +210,16 @@ export class LinuxProgram implements Running {
   }
 
   private leftOthers(ending: Ending): void {
-    const { around, machine } = this.host;
+    const { around, machine, world } = this.host;
+    const { failedChild } = this;
     if (around.crashes.hasStartedWell(this.unit))
       around.crashes.exited(machine.id, this.unit, this.watch.exitAt(ending), this.startedUs);
+    else if (failedChild !== undefined && world.nowUs - failedChild.atUs <= WAITED_US_MAX)
+      around.diedOf(
+        machine.id,
+        `${this.name} has ended, because a program that it had started exited with ${failedChild.code}`,
+        'correct the error that this program has printed',
+      );
     else
       around.diedOf(
         machine.id,

@@ -82,6 +82,7 @@ it('a crash below a start script fails the run', async () => {
 
 it.each([
   ['sleep infinity &', /left processes in the background/],
+  ["sh -c 'sleep infinity & exit 3' & wait $!; true", /a program that it had started exited with 3/],
   ['sleep --wrong', /before any fault.*unrecognized option/],
   ['no-such-server', /exits with 127.*not found/],
 ])('the service `%s` is bad input', async (text, message) => {
