@@ -5,6 +5,7 @@ import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { frameText } from '../../../report/explain/words.ts';
 import type { CodeStack } from '../../../sim/events.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { RECORD } from '../../../sim/trace.ts';
 import { STATE_RULES } from '../../definition/state-rules.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil } from './elections.ts';
@@ -20,8 +21,13 @@ const FRAMES_SHOWN = 3;
 function messageOf(scene: Scene, { host, atUs, event: { promise, last } }: Broken): Message | undefined {
   if (promise !== undefined)
     return scene.messages(host, [promise.to], 0, promise.byUs).findLast(hasArrived(scene, promise.to, promise.byUs));
+  // What was sent before the node's present start went to another process.
+  const start = scene.run.records.findLast(
+    (each) => each.kind === RECORD.start && each.host === last.host && each.atUs <= atUs,
+  );
+  const fromUs = Math.max(atUs - SECOND, start?.atUs ?? 0);
   const sent = scene.nodes.flatMap((peer) =>
-    peer === last.host ? [] : scene.messages(peer, [last.host], atUs - SECOND, atUs),
+    peer === last.host ? [] : scene.messages(peer, [last.host], fromUs, atUs),
   );
   return sent.sort((one, other) => one.place - other.place).findLast(hasArrived(scene, last.host, atUs));
 }
