@@ -18,12 +18,15 @@ export interface ListOptions {
   readonly topic?: string;
 }
 
+const NO_SCENARIOS =
+  'Your system has no scenario files, and the standard incidents need a defineSystem with a workload.';
+
 const isOwn = ({ system, file }: ScenarioEntry): boolean => file !== undefined || !isBuiltIn(system);
 
-function footerLines(own: readonly ScenarioEntry[], hidden: number): string[] {
+function footerLines(own: readonly ScenarioEntry[] | undefined, hidden: number): string[] {
   const random = `random faults: firedrill run ${drawnId(addedSystem()?.id ?? FIRST_SYSTEM_ID)} --seeds 1..100`;
   const incidents = [...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name));
-  if (own.length === 0) return [`incidents by name: firedrill run ${incidents.join(' ')}`, random];
+  if (own === undefined) return [`incidents by name: firedrill run ${incidents.join(' ')}`, random];
   return [
     ...new Set(own.map(({ system }) => `all scenarios of ${system}: firedrill run --system ${system}`)),
     random,
@@ -58,10 +61,11 @@ export async function list(
     }));
     out.stdout(`${JSON.stringify(rows, null, 2)}\n`);
   } else {
-    const own = topic === '' && addedSystem() !== undefined ? entries.filter(isOwn) : [];
-    const shown = own.length > 0 ? own : entries;
+    const own = topic === '' && addedSystem() !== undefined ? entries.filter(isOwn) : undefined;
+    const shown = own ?? entries;
     const lines = footerLines(own, entries.length - shown.length);
-    out.stdout(`${listTable(plainTexts(shown), columnsOf(out))}\n\n${lines.join('\n')}\n`);
+    const table = shown.length > 0 ? listTable(plainTexts(shown), columnsOf(out)) : NO_SCENARIOS;
+    out.stdout(`${table}\n\n${lines.join('\n')}\n`);
   }
   return EXIT.expected;
 }

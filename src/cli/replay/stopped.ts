@@ -82,10 +82,10 @@ export class Stopper {
   }
 }
 
+/** The bundle of a run that has passed in a campaign has no checkpoints. */
 export function hasDiverged({ expected }: BundleContent, { result }: RunOutcome): boolean {
-  return (
-    result.events > expected.events || result.traceCheckpoints.some((each, at) => each !== expected.checkpoints[at])
-  );
+  const differs = result.traceCheckpoints.some((each, at) => each !== expected.checkpoints[at]);
+  return result.events > expected.events || (differs && expected.checkpoints.length > 0);
 }
 
 export interface StoppedReplay extends Stopped {
@@ -111,8 +111,9 @@ function endingOf({ outcome, bundle, isChanged }: StoppedReplay) {
       text: `NOT REPRODUCED: the first difference lies ${windowText(window)}`,
     };
   const compared = traceCheckpoints.length * CHECKPOINT_EVENTS;
-  const agreement =
-    compared === 0 ? 'That is too few to compare with' : `Up to position ${compared}, its trace agrees with`;
+  let agreement = `Up to position ${compared}, its trace agrees with`;
+  if (compared === 0) agreement = 'That is too few to compare with';
+  else if (expected.checkpoints.length === 0) agreement = 'Only a whole replay can be compared with';
   const text = `${stop}. ${agreement} the saved run, which ended as ${expected.verdict}.`;
   if (expected.verdict === 'inconclusive') return { window, code: EXIT.inconclusive, text };
   const isExpected = isAccount(account)

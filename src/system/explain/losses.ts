@@ -212,6 +212,8 @@ export function lastRestartCause(run: FailedRun, place: number, all: readonly Lo
   const losses = all.filter((loss) => loss.place > place);
   const what = `the ${event.losesPower ? 'power loss' : 'restart'} at the end of the run`;
   const blamed = neededFilesOf(run.finding)?.length ? losses : [];
+  // `atEnd` always runs after it, and may have found a wrong answer from long before.
+  if (property === 'INV-AT-END' && blamed.length === 0) return undefined;
   if (losses.length > 0) return blamed.length === 0 ? what : `${what}, which undid ${lossText(blamed, 1)}`;
   return property === 'INV-WORKLOAD' || site === 'service-stays-down' ? what : undefined;
 }

@@ -66,7 +66,8 @@ export function judgedFirstRun(
   const [finding] = result.findings;
   const isOfService =
     Object.hasOwn(definition.services, readFacts(finding?.args).on ?? '') || finding?.site === 'service-stays-down';
-  const when = finding === undefined ? '' : afterLastRestart(lastRestart);
+  // `atEnd` always runs after that restart, whenever the harm was done.
+  const when = finding === undefined || finding.property === 'INV-AT-END' ? '' : afterLastRestart(lastRestart);
   const how = finding === undefined ? `has no verdict: ${explanation(result)}` : `failed${when}: ${finding.site}`;
   const ending = result.verdict === 'passed' ? [] : [cut(maskedOutput(`the run ${how}`), LINE_LENGTH_MAX)];
   const lack = definition.requireWork === false ? undefined : noWork;
