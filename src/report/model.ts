@@ -57,6 +57,8 @@ export interface ReportModel {
   readonly runbookFindings: readonly RunbookFinding[];
   /** Only in the report of `firedrill drill`. */
   readonly drills?: readonly DrillView[];
+  /** What the verdict of a campaign or a gate rests on. Missing in reports of former releases. */
+  readonly rows?: readonly ReportRow[];
   /** What a gate decided; null in every other report. */
   readonly gate: ReportGate | null;
   /** Of a campaign. Missing in reports of former releases. */
@@ -67,6 +69,11 @@ export interface ReportModel {
   readonly problems: readonly string[];
   /** Those of a campaign's problems that keep it from passing. */
   readonly shortfalls?: readonly Shortfall[];
+}
+
+export interface ReportRow {
+  readonly label: string;
+  readonly items: readonly string[];
 }
 
 export interface Shortfall {
@@ -360,7 +367,7 @@ interface ReportGate {
   readonly verdict: 'passed' | 'failed';
   readonly policy: string;
   readonly policySha256: string;
-  /** What was checked and tried, and what was not. */
+  /** Reports of former releases have these lines in the place of rows. */
   readonly basis?: readonly string[];
   /** In order of weight. */
   readonly reasons: readonly { readonly rule: string; readonly text: string; readonly replay: string | null }[];

@@ -20,3 +20,9 @@ export function shortfallOf(model: ReportModel): (Shortfall & { heading: string 
   }
   return undefined;
 }
+
+/** What keeps a campaign from passing, apart from its failures. Reports of former releases have only their shortfalls. */
+export function objectionsOf(model: ReportModel): readonly string[] {
+  const shortfall = shortfallOf(model);
+  return model.conclusion?.reasons ?? (shortfall ? [shortfall.text] : []);
+}

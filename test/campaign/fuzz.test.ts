@@ -280,8 +280,8 @@ describe('firedrill fuzz', () => {
     const pressed = child(['--reports', join(folder, 'reports'), '--seeds', '1..100000', '--jobs', '2', '--db', path]);
     await untilStored(path, 20);
     pressed.process.kill('SIGINT');
-    expect(await pressed.ended).toBe('0');
-    expect(pressed.said()).toContain('the search is not complete, and --resume continues it');
+    expect(await pressed.ended).toBe('2');
+    expect(pressed.said()).toContain('the search is interrupted, and --resume continues it');
   });
 
   it('goes on for a time, and counts every stored run', REPETITION, async () => {
@@ -328,7 +328,9 @@ describe('firedrill fuzz', () => {
       summary: report.summary,
     });
     const text = readFileSync(`${base}.md`, 'utf8');
-    expect(text).toContain('| bound | 0 of 3 failed, and these are too few runs to estimate a failure rate |');
+    expect(text).toContain(
+      '| bound | only 3 independent runs: it takes 300 to show a failure rate below 1 % (--seeds 1..300) |',
+    );
     expect(text).toContain('| recovery-complete | 3 |');
   });
 

@@ -18,6 +18,7 @@ import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { rowLines } from '../../report/rows.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { paceText, roundedText } from './progress-text.ts';
 
@@ -33,6 +34,7 @@ export function detailLines(report: FuzzReport, paint: Painter, columns: number)
     ...report.reasons.flatMap(({ rule, text }) => (LISTED_APART.includes(rule) ? [] : paint.doubtful(plainText(text)))),
     ...report.problems.map((problem) => paint.bad(problem)),
     ...totalsLines(report, paint),
+    ...rowLines(report.rows.filter(({ label }) => label === 'Checked' || label === 'Left out')).map(plainText),
     ...[...(report.exercised?.lines ?? []), ...excusedBundleLines(report)].map(plainText),
     ...sourceLines(report, columns),
     ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
@@ -47,7 +49,7 @@ export function detailLines(report: FuzzReport, paint: Painter, columns: number)
 }
 
 /** The checks that the end of the campaign has cut off. */
-export function unfinishedLines(report: FuzzReport): string[] {
+function unfinishedLines(report: FuzzReport): string[] {
   const line = (what: string, runs: number | undefined, verb: string): string[] =>
     runs ? [`${what} because the campaign ended first: ${runs}${resumeAdvice(report, verb)}`] : [];
   return [

@@ -1,13 +1,10 @@
 /** What a campaign prints at its end. */
 
-import { todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { seenText } from '../../campaign/known-failures/triage.ts';
-import { hasExpired } from '../../campaign/known-failures/waivers.ts';
 import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { type FuzzReport, listedFailures, type ReportedSignature } from '../../commands/fuzz/report.ts';
-import { withoutClientText } from '../../commands/report/without-client.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -17,20 +14,14 @@ import { durationText } from '../../report/duration.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { type FailureDocument, failureOf, unexplained } from '../../report/failure.ts';
 import { painter } from '../../report/paint.ts';
+import { withoutClientText } from '../../report/rows.ts';
 import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { noticedParts } from '../../report/screen/noticed.ts';
 import { type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
-import {
-  ignoredItems,
-  limitItems,
-  noFailureText,
-  plainOutcomesText,
-  readBackItems,
-  workItems,
-} from '../../report/screen/tested.ts';
-import { summaryLines } from '../../system/explain/race-summary.ts';
-import { detailLines, unfinishedLines } from './details.ts';
+import { noFailureText } from '../../report/screen/tested.ts';
+import { reasonParts, rowParts } from '../../report/screen/verdict-rows.ts';
+import { detailLines } from './details.ts';
 
 /** `isNewest` says that the database has no later campaign, so that `report` shows this one by default. */
 export function fuzzText(
@@ -46,7 +37,7 @@ export function fuzzText(
   const screen = {
     subject: isBuiltIn(system) ? `Subject: ${report.subject}` : undefined,
     failures,
-    rows: [...testedRows(report), ...limitRows(report), ...problemRows(report)],
+    rows: partsOf(report),
     details: detailLines(report, painter(style.colour), style.columns ?? Infinity),
     next: again ?? nextOf(report) ?? page,
     verdict: verdictOf(report, failures),
@@ -153,48 +144,19 @@ function timeText({ wallMs, commandMs }: FuzzReport['session']): string {
     : `took ${durationText(commandMs * 1_000)}, of which ${search} for the search`;
 }
 
-function testedRows({ summary, session, exercised, races, exitCode }: FuzzReport): Part[] {
-  const time = session.runs === summary.runs && timeText(session);
-  const data = exitCode === EXIT.unexpected ? [] : readBackItems(exercised);
+/** Only a terminal adds the real time, and has room for the bundles of what was noticed. */
+function partsOf({ rows, reasons, problems, session, summary, exercised }: FuzzReport): Part[] {
+  const time = session.runs === summary.runs ? [timeText(session)] : [];
+  const { noticed, others = [] } = Object.groupBy(rows, ({ label }) => (label === 'Noticed' ? 'noticed' : 'others'));
   return [
-    ...row('Tested', [plainOutcomesText(summary), time]),
-    ...row('', [...workItems(exercised), races && summaryLines(races)[0]]),
-    ...row('Data', data),
+    ...rowParts(others.map((each) => (each.label === 'Tested' ? { ...each, items: [...each.items, ...time] } : each))),
+    ...(noticed ? noticedParts(exercised?.loggedErrors) : []),
+    ...reasonParts(
+      reasons.filter(({ rule }) => rule !== 'unexpected-failure'),
+      undefined,
+    ),
+    ...row('Problem', problems, { rank: 'limit' }),
   ];
-}
-
-function limitRows(report: FuzzReport): Part[] {
-  const { summary, exercised, campaign, races, bound, accepted } = report;
-  const scope = findSystem(campaign.system)?.scope?.plain;
-  const expected = summary.failed - (summary.accepted ?? 0) - summary.unexpected;
-  const ignored = [
-    !!summary.accepted && `accepted failures in ${countText(summary.accepted, 'run')}`,
-    expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
-    ...ignoredItems(exercised),
-  ];
-  const expired = accepted.counts.filter((each) => hasExpired(each, todayInUtc())).length;
-  const hasFailed = report.exitCode === EXIT.unexpected;
-  const limits = [
-    ...unfinishedLines(report),
-    expired > 0 && `the acceptance of ${countText(expired, 'failure')} has expired`,
-    ...(hasFailed ? [] : limitItems(exercised, report.firstRunErrors)),
-    bound !== null &&
-      (bound.probabilityMax < 1
-        ? bound.text
-        : `only ${countText(bound.runs, 'independent run')}: it takes 300 to show a failure rate below 1 % (--seeds 1..300)`),
-  ];
-  return [
-    ...row('Checked', hasFailed ? [] : [scope && listText(scope.checks)]),
-    ...row('Left out', hasFailed ? [] : [...(scope?.turnedOff ?? []), ...(races?.leftOut ?? [])], { rank: 'limit' }),
-    ...row('Ignored', ignored, { rank: 'limit' }),
-    ...row('Caveats', limits, { rank: 'limit' }),
-    ...(hasFailed ? [] : noticedParts(exercised?.loggedErrors)),
-  ];
-}
-
-function problemRows({ reasons, problems }: FuzzReport): Part[] {
-  const texts = reasons.flatMap(({ rule, text }) => (rule === 'unexpected-failure' ? [] : text));
-  return row('Problem', [...texts, ...problems], { rank: 'limit', most: 10 });
 }
 
 function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdict {

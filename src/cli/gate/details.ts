@@ -43,7 +43,6 @@ export function detailLines(attestation: Attested, model: ReportModel, written: 
       `seeds from ${seeds.from}, of commit ${seeds.commit}` +
       (seeds.shards ? `, in ${countText(seeds.shards, 'shard')}` : ''),
     ...(attestation.basis ?? []),
-    ...(attestation.notSimulated ?? []),
     ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
     ...(seeds.repeated
       ? [
@@ -54,7 +53,6 @@ export function detailLines(attestation: Attested, model: ReportModel, written: 
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
     ...attestation.exercised!.lines,
     ...(attestation.restsOn ?? []),
-    ...(attestation.corpus ?? []),
     ...(model.binaries ?? []).flatMap(briefCoverageLines),
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),

@@ -202,7 +202,7 @@ function tellShard(
 
 /** Writes the reports and prints the verdict, which is printed even where they cannot be written. */
 async function tell(
-  { attestation, scope, code, warnings, report }: Judgement,
+  { attestation, code, warnings, report }: Judgement,
   { out: folder, json }: GateOptions,
   out: CommandOutput,
 ): Promise<number> {
@@ -212,7 +212,7 @@ async function tell(
   const text = attestationText(attestation);
   const { written, problem } = writeGateReports(folder, model, text, lcov);
   if (json) out.stdout(text);
-  else out.stdout(gateText({ attestation, model, scope, written }, out), 'painted');
+  else out.stdout(gateText({ attestation, model, written }, out), 'painted');
   if (problem === null) return attestation.exitCode;
   out.stderr(`firedrill: ${problem.message}\n`);
   return worstExit([attestation.exitCode, EXIT.usage]);

@@ -79,7 +79,7 @@ export function versionsOf({ versions }: Engine, system: string): Pick<CampaignS
 async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpec> {
   const { seeds, firstSeed, runs, window, shard } = options;
   const chosen = await casesOf(options, engine);
-  const { firstRun, scope } = systemDrawnAs(chosen.scenarios[0]!) ?? {};
+  const { firstRun } = systemDrawnAs(chosen.scenarios[0]!) ?? {};
   const seedFrom = seeds.kind === 'range' ? seeds.from : (firstSeed ?? engine.entropy() % (SEED_MAX >>> 1));
   const lastDefault = options.forMs === null && runs === undefined ? seedFrom + SEEDS_DEFAULT - 1 : -1;
   const usualWindow =
@@ -96,7 +96,6 @@ async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpe
     profile: options.profile ?? 'intended',
     ...versionsOf(engine, chosen.system),
     ...(!isBuiltIn(chosen.system) && { project: projectOf() }),
-    ...(scope?.unchecked && { unchecked: scope.unchecked }),
     ...(firstRun && { firstRun: maskedData({ errors: firstRun.errors, noWork: firstRun.noWork }) }),
   };
 }

@@ -12,7 +12,7 @@ import type { TextOutput } from '../../report/text-output.ts';
 import { withLoggedErrors } from '../report/logged-errors.ts';
 import type { Engine } from '../runner/engine.ts';
 import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
-import { campaignVerdict } from '../verdict/campaign.ts';
+import { judgeCampaign } from '../verdict/campaign.ts';
 import { type Again, oddRuns, reportedSignatures } from './failures.ts';
 import type { FuzzOptions } from './options.ts';
 import { type Ending, type FuzzReport, fuzzReport } from './report.ts';
@@ -55,9 +55,20 @@ export async function conclude(
   const isFinished = ending.state === 'finished';
   store.setState(id, ending.state, isFinished ? gapsOf(ending).join('; ') : '');
   for (const run of countedRuns(store, id, (row) => acceptanceOfRow(accepted, row))) totals.add(run);
-  const summary = totals.summary(store, id);
+  const noWork =
+    noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun) ||
+    (totals.counts.runs === 0 ? (ending.nothingTested ?? '') : '');
+  const restsOn = {
+    exercised: withLoggedErrors(totals, options.reports, engine.versions),
+    firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
+  };
+  const { unfinished, races } = ending;
+  const cutOff = !!unfinished && `the time cut off ${countText(unfinished, 'run')} without a verdict`;
+  const own = { 'Left out': races?.leftOut ?? [], Caveats: [cutOff] };
+  const gaps = isFinished ? [] : gapsOf(ending);
+  const judged = judgeCampaign(store, id, totals, { ...restsOn, noWork, gaps, accepted, own });
+  const { summary } = judged;
   const isWhole = isFinished && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
-  const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
   const { session } = ending;
   const beganMs = performance.now();
   const triage = new Triage(store, id, context.kept, accepted);
@@ -70,23 +81,20 @@ export async function conclude(
   };
   const isTimed = engine.beganMs !== undefined && spec.shards === undefined;
   const whole = isTimed && { commandMs: Math.round(performance.now() - engine.beganMs) };
-  const nothingTested = noWork || (summary.runs === 0 ? (ending.nothingTested ?? '') : '');
   const report = fuzzReport({
     ...ending,
     session: { ...session, ...whole, ...(spentMs && { spentMs }) },
     record,
     db: options.db,
-    summary,
+    ...judged,
+    ...restsOn,
     features: store.featureCount(id),
     signatures,
     lost: oddRuns(store, id, summary.lost, bundles),
     nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
-    exercised: withLoggedErrors(totals, options.reports, engine.versions),
-    firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
-    verdict: campaignVerdict(store, id, totals, { noWork: nothingTested, gaps: isFinished ? [] : gapsOf(ending) }),
     accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
     scenarios: (await engine.source()).list(),
     problems: bundles.problem === null ? [] : [bundles.problem],
   });
-  return { report, ending: { ...ending, nothingTested } };
+  return { report, ending: { ...ending, nothingTested: noWork } };
 }

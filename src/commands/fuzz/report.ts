@@ -5,14 +5,15 @@ import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { Exercised } from '../../report/exercised.ts';
-import type { LoggedLine } from '../../report/model.ts';
+import type { LoggedLine, ReportRow } from '../../report/model.ts';
+import { type Bound, boundOf } from '../../report/rows.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import type { RaceSearch } from '../../system/results.ts';
 import type { FurtherWork } from '../investigate/investigation.ts';
 import type { Shrinkage } from '../runner/handed-over.ts';
 import type { CampaignSummary, OddRun } from '../totals/campaign-summary.ts';
-import type { Reason, Verdict } from '../verdict/rules.ts';
+import type { Reason } from '../verdict/rules.ts';
 import type { SessionFigures } from './meter.ts';
 
 /** A signature with what is needed to look at its first failure. */
@@ -47,14 +48,6 @@ export const listedFailures = (signatures: readonly ReportedSignature[]): Report
 /** A crashed, hung or nondeterministic run, with the line that makes it again. */
 export interface ReportedOdd extends OddRun {
   readonly again: string | null;
-}
-
-/** R19: what no failure in so many runs says about the next one. */
-interface Bound {
-  readonly runs: number;
-  /** 3/N, the upper end of the 95 % interval of the probability that a run fails (rule of three). */
-  readonly probabilityMax: number;
-  readonly text: string;
 }
 
 /** The one JSON document of `firedrill fuzz`, and what its text is made from. Wall times stand in `session` only. */
@@ -95,6 +88,8 @@ export interface FuzzReport {
   readonly rareMarks: readonly RareMark[];
   readonly session: SessionFigures & { readonly runsPerSecond: number; readonly eventsPerSecond: number };
   readonly problems: readonly string[];
+  /** What the verdict rests on. */
+  readonly rows: readonly ReportRow[];
   /** What keeps it from passing, by the rules that also judge a gate. */
   readonly reasons: readonly Reason[];
   readonly exitCode: number;
@@ -114,16 +109,16 @@ export interface Ending
 export interface ReportParts
   extends Ending,
     Pick<FuzzReport, 'summary' | 'features' | 'signatures' | 'lost' | 'nondeterministic' | 'problems'>,
+    Pick<FuzzReport, 'rows' | 'reasons' | 'exitCode'>,
     Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'firstRunErrors'>> {
   readonly record: CampaignRecord;
-  readonly verdict: Verdict;
   readonly db: string;
   readonly scenarios: readonly ScenarioEntry[];
 }
 
 export function fuzzReport(parts: ReportParts): FuzzReport {
   const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
-  const { reasons, exitCode } = parts.verdict;
+  const { rows, reasons, exitCode } = parts;
   const { campaignSeed: _, config: _digest, firstRun: _shownApart, untested: _inNothingTested, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
@@ -149,18 +144,8 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,
+    rows,
     reasons,
     exitCode: problems.length === 0 ? exitCode : worstExit([exitCode, EXIT.usage]),
   };
-}
-
-/** Only seeds with a verdict count. An inconclusive run could not fail, and a derived one depends on earlier runs. */
-function boundOf({ runs, passedSeeds: judged, failed, unexpected }: CampaignSummary): Bound | null {
-  if (failed > 0 || unexpected > 0 || judged <= 0) return null;
-  const text =
-    judged <= 3
-      ? `0 of ${judged} failed, and these are too few runs to estimate a failure rate`
-      : `0 of ${judged} failed, so with 95 % confidence fewer than 3 in ${judged} such runs fail`;
-  const counted = judged < runs ? ' (only seeds with a verdict count)' : '';
-  return { runs: judged, probabilityMax: 3 / judged, text: text + counted };
 }

@@ -6,7 +6,7 @@ import { readText } from '../../plan/input/text.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
-import type { ReportTotals } from '../../report/model.ts';
+import type { ReportRow, ReportTotals } from '../../report/model.ts';
 import type { RaceSearch } from '../../system/results.ts';
 import type { Reason } from '../verdict/rules.ts';
 import type { Comparison } from './comparison.ts';
@@ -81,7 +81,8 @@ export interface Attestation {
   /** First 32 hexadecimal digits of the SHA-256 of each plan that ran, in their order, and the SHA-256 of that list. */
   readonly plans: { readonly sha256: string; readonly hashes: readonly string[] };
   readonly totals: ReportTotals;
-  /** The lines that say what was checked and tried in the user's systems, and what was not. */
+  /** What the verdict rests on, and the same in lines. Attestations of earlier releases have at most other lines. */
+  readonly rows?: readonly ReportRow[];
   readonly basis?: readonly string[];
   readonly runsBySystem?: Readonly<Record<string, number>>;
   /** What the scenarios that passed have assumed, or could not check. */

@@ -13,7 +13,7 @@ import type { HuntRecord } from './records.ts';
 import { onRelease } from './upgrade-plans.ts';
 
 /** The property that fails when the workload's answers contradict each other. */
-export const CHECK_OF_DATA = 'INV-WORKLOAD';
+const CHECK_OF_DATA = 'INV-WORKLOAD';
 
 /** Old disks lose nearly all data, so a check that misses that three times will always miss it. */
 const CALM_RUNS_MAX = 3;

@@ -4,9 +4,9 @@ import { ownBuild } from '../../campaign/workers/bullmq/build.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ReportModel } from '../../report/model.ts';
+import { rowLines } from '../../report/rows.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { Attestation, Attested } from './attestation.ts';
-import { basisOf, type GateScope, scopeOf } from './basis.ts';
 import { type Builds, changedIn, noticesOf } from './builds.ts';
 import { canaryRows } from './canaries.ts';
 import { coverageOf, type GateCoverage } from './code-coverage.ts';
@@ -16,6 +16,7 @@ import { GateLedger } from './ledger.ts';
 import { ownCode } from './own-code.ts';
 import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
 import { gateModel } from './report.ts';
+import { gateRows } from './rows.ts';
 import type { GateEvidence } from './rules/evidence.ts';
 import { gateVerdict } from './rules/rules.ts';
 import { isWaived } from './rules/waived-runs.ts';
@@ -37,7 +38,6 @@ export interface Judging {
 
 export interface Judgement {
   readonly attestation: Attested;
-  readonly scope: GateScope;
   readonly code: GateCoverage;
   readonly warnings: readonly string[];
   /** Makes the report, for which failed runs are repeated and explained. */
@@ -134,8 +134,9 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     startedAt: shards.map(({ startedAt }) => startedAt).sort()[0]!,
     wallSeconds: Math.round(longestMs(shards) / 100) / 10,
   };
-  const basis = basisOf(work, facts, evidence.runs);
-  const attestation = { ...facts, ...(basis.length > 0 && { basis }) };
+  const checks = new Map([...ledger.bySystem].map(([id, totals]) => [id, totals.exercised.result().checks]));
+  const rows = gateRows(facts, { work, runs: evidence.runs, checks });
+  const attestation = { ...facts, rows, basis: rowLines(rows) };
   const warnings = [
     ...ledger.totals
       .unsupportedUses()
@@ -144,7 +145,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`),
   ];
   const report = (): Promise<ReportModel> => gateModel(work, attestation, ledger, canaries, judging.last);
-  return { attestation, scope: scopeOf(work), code, warnings, report };
+  return { attestation, code, warnings, report };
 }
 
 function seedsOf(

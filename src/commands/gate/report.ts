@@ -11,9 +11,9 @@ import { githubReport } from '../../report/export/github.ts';
 import { junitReport } from '../../report/export/junit.ts';
 import { markdownReport } from '../../report/export/markdown.ts';
 import type { ReportModel } from '../../report/model.ts';
+import { withoutClientText } from '../../report/rows.ts';
 import { reportLines } from '../../system/explain/race-summary.ts';
 import { htmlReport } from '../report/html.ts';
-import { withoutClientText } from '../report/without-client.ts';
 import type { Attestation, Attested } from './attestation.ts';
 import { withPlace } from './canaries.ts';
 import type { GateLedger } from './ledger.ts';
@@ -32,7 +32,7 @@ export async function gateModel(
   canaries: readonly CanaryRow[],
   last: Attestation | null,
 ): Promise<ReportModel> {
-  const { verdict, reasons, exitCode, commit, dirty, races, upgrade, basis, notSimulated = [] } = attestation;
+  const { verdict, reasons, exitCode, commit, dirty, races, upgrade, rows = [] } = attestation;
   const { cited, policy, config } = work;
   const caveat = verdict === 'passed' ? withoutClientText([...work.systems].map(findSystem)) : '';
   const features = ledger.featureCount();
@@ -66,7 +66,7 @@ export async function gateModel(
   return {
     ...model,
     signatures,
-    gate: { ...model.gate!, ...(basis && { basis: [...basis, ...notSimulated] }) },
+    rows,
     made: { ...model.made, commit, dirty },
     ...ledger.restsOn(),
     ...(races && { races: races.flatMap(reportLines) }),

@@ -30,10 +30,11 @@ import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall }
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { recordingBeside } from '../../report/recording/load.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
+import { withoutClientText } from '../../report/rows.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../runner/explained.ts';
 import type { HandedOver } from '../runner/handed-over.ts';
 import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
-import { campaignVerdict } from '../verdict/campaign.ts';
+import { judgeCampaign } from '../verdict/campaign.ts';
 import type { Reason } from '../verdict/rules.ts';
 import { ReportAssembly } from './assemble.ts';
 import { coverageOf, marksOf } from './campaign-coverage.ts';
@@ -41,7 +42,6 @@ import { againOf, type ReportContext, withProject } from './context.ts';
 import { otherBuildOf } from './other-build.ts';
 import { reportRun } from './run.ts';
 import { trendOf } from './trend.ts';
-import { withoutClientText } from './without-client.ts';
 
 const ACCEPTED_LATER = 'A failure was accepted after its run, so no run has checked whether it hides another.';
 
@@ -79,11 +79,11 @@ async function modelOf(
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
   const gaps = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
   const noWork = firstRun?.noWork ? `nothing was tested: ${firstRun.noWork}` : '';
-  const { reasons, exitCode } = maskedData(campaignVerdict(store, record.id, totals, { noWork, gaps }));
+  const restsOn = { exercised: work, firstRunErrors: firstRun?.errors ?? [] };
+  const judged = judgeCampaign(store, record.id, totals, { ...restsOn, noWork, gaps, accepted });
+  const { reasons, exitCode, rows } = maskedData(judged);
   const shortfalls = shortfallsOf(reasons, record.state === 'finished' ? '' : store.errorOf(record.id));
   const problems: string[] = [];
-  const lines = [...work.lines, ...(record.spec.unchecked ? [`Left out: ${record.spec.unchecked}`] : [])];
-  const restsOn = { exercised: { ...work, lines }, firstRunErrors: firstRun?.errors ?? [] };
   const conclusion = {
     exitCode,
     reasons: reasons.flatMap(({ rule, text }) => (rule === 'unexpected-failure' ? [] : text)),
@@ -106,6 +106,7 @@ async function modelOf(
     ...model,
     made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
     signatures,
+    rows,
     shortfalls,
     ...restsOn,
     conclusion: { ...conclusion, caveat: withoutClientText([findSystem(record.spec.system)]) },

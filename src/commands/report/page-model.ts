@@ -9,7 +9,7 @@ import type { ReportDetail, ReportModel, ReportSignature } from '../../report/mo
 import type { ListedFailure, PageModel, Verdict } from '../../report/overview.ts';
 import { plainTexts } from '../../report/plain-text.ts';
 import { roundRows } from '../../report/round-table.ts';
-import { ignoredItems, limitItems, readBackItems, workItems } from '../../report/screen/tested.ts';
+import { testedLines } from '../../report/rows.ts';
 import { exitOfReasons } from '../verdict/rules.ts';
 
 const NAMED_MAX = 3;
@@ -100,17 +100,6 @@ function campaignVerdict({ conclusion }: ReportModel, failures: readonly ListedF
   const outcome = outcomeOf(conclusion.exitCode);
   const heading = `fuzz ${outcome}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
   return { outcome, heading: heading + (outcome === 'passed' ? (conclusion.caveat ?? '') : ''), reasons };
-}
-
-/** In the words of the terminal. The basis of a gate says what was read back already. */
-function testedLines({ exercised, gate }: ReportModel): string[] {
-  const rows = {
-    Work: workItems(exercised),
-    Data: gate?.basis === undefined ? readBackItems(exercised) : [],
-    Ignored: ignoredItems(exercised),
-    Caveats: limitItems(exercised),
-  };
-  return Object.entries(rows).flatMap(([label, items]) => (items.length === 0 ? [] : `${label}: ${items.join('; ')}`));
 }
 
 /** What has a table of its own is left out. */

@@ -1,11 +1,15 @@
 /** The verdict of a stored campaign. `fuzz`, its merge and the campaign's report all ask here, so that they agree. */
 
+import { type Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
+import { hasExpired } from '../../campaign/known-failures/waivers.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { countText } from '../../plan/count-text.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { hadTriedRaces, NO_RUN } from '../../report/clients/older-files.ts';
-import type { RunTotals } from '../totals/totals.ts';
+import type { ReportRow } from '../../report/model.ts';
+import { boundOf, type RowItems, type RowSource, rowsOf } from '../../report/rows.ts';
+import type { CampaignSummary, CampaignTotals } from '../totals/campaign-summary.ts';
 import { FUZZ, type Preset, UNRESTRICTED } from './presets.ts';
 import { type Verdict, verdictOf } from './rules.ts';
 
@@ -18,7 +22,7 @@ export function resumeWords({ seedTo, runs }: Pick<CampaignRecord['spec'], 'seed
 }
 
 /** `stored` is the error that has stopped the campaign, or what its last session has left open. */
-function gapsOf({ state, spec }: CampaignRecord, stored: string, totals: RunTotals): string[] {
+function gapsOf({ state, spec }: CampaignRecord, stored: string, totals: CampaignTotals): string[] {
   if (spec.prunedFrom !== undefined)
     return [`of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`];
   const advice = spec.shards === undefined ? `, and ${resumeWords(spec, state)} continues it` : '';
@@ -31,24 +35,61 @@ function gapsOf({ state, spec }: CampaignRecord, stored: string, totals: RunTota
   ];
 }
 
-/** `noWork` says why the system was not put to work, if that is known. */
-export function campaignVerdict(
+/** What is known beside the stored runs. */
+export interface Beside extends Pick<RowSource, 'exercised' | 'firstRunErrors'> {
+  /** Why the system was not put to work, or ''. */
+  readonly noWork: string;
+  readonly gaps: readonly string[];
+  /** Undefined without the config. */
+  readonly accepted: Accepted | undefined;
+  /** The items that only the session which has just ended knows. */
+  readonly own?: Pick<RowItems, 'Left out' | 'Caveats'>;
+}
+
+export interface JudgedCampaign extends Verdict {
+  readonly summary: CampaignSummary;
+  readonly rows: readonly ReportRow[];
+}
+
+export function judgeCampaign(
   store: CampaignStore,
   id: number,
-  totals: RunTotals,
-  { noWork, gaps = [] }: { readonly noWork: string; readonly gaps?: readonly string[] },
-): Verdict {
+  totals: CampaignTotals,
+  beside: Beside,
+): JudgedCampaign {
   const record = store.campaign(id)!;
   const { spec } = record;
-  const hasTested = totals.counts.runs > 0 || (store.hasTriedRaces(id) ?? hadTriedRaces(store.racesOf(id)));
-  const untested = noWork || spec.untested || (hasTested || spec.prunedFrom !== undefined ? '' : NO_RUN);
-  return verdictOf(
+  const races = store.racesOf(id);
+  const hasTested = totals.counts.runs > 0 || (store.hasTriedRaces(id) ?? hadTriedRaces(races));
+  const noWork = beside.noWork || spec.untested || (hasTested || spec.prunedFrom !== undefined ? '' : NO_RUN);
+  const tested = {
+    outcomes: totals.outcomes,
+    systems: [{ id: spec.system, totals, noWork }],
+    gaps: [...gapsOf(record, store.errorOf(id), totals), ...beside.gaps],
+    isPart: spec.shard !== undefined,
+  };
+  const summary = totals.summary(store, id);
+  const hasFailed = summary.unexpected > 0;
+  const { accepted, unrepeated } = summary;
+  const expected = totals.outcomes.count('expected');
+  const expired = beside.accepted?.counts(spec.scenarios).filter((each) => hasExpired(each, todayInUtc())).length;
+  const rows = rowsOf(
+    { ...beside, totals: summary, hasFailed },
     {
-      outcomes: totals.outcomes,
-      systems: [{ id: spec.system, totals, noWork: untested }],
-      gaps: [...gapsOf(record, store.errorOf(id), totals), ...gaps],
-      isPart: spec.shard !== undefined,
+      Work: [races[0]],
+      'Left out': hasFailed ? [] : [spec.unchecked, ...(beside.own?.['Left out'] ?? [])],
+      Ignored: [
+        accepted > 0 && `accepted failures in ${countText(accepted, 'run')}`,
+        expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
+      ],
+      Caveats: [
+        tested.isPart && !hasFailed && 'only fuzz --merge demands that each check ran and each condition held',
+        ...(beside.own?.Caveats ?? []),
+        !!unrepeated && `${countText(unrepeated, 'failed run was', 'failed runs were')} not repeated`,
+        !!expired && `the acceptance of ${countText(expired, 'failure')} has expired`,
+        boundOf(summary)?.text,
+      ],
     },
-    presetOfCampaign(spec),
   );
+  return { ...verdictOf(tested, presetOfCampaign(spec)), summary, rows };
 }

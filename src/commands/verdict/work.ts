@@ -29,8 +29,9 @@ export function withoutFaults({ systems }: Tested, { demandsFaults }: Preset): O
 }
 
 /** Derived runs do not make up for seeds that were all inconclusive. */
-function seedsLack({ totals: { seeds, outcomes, hasJudgedSeed, faults } }: TestedSystem): string {
-  if (seeds.runs === 0 || hasJudgedSeed) return '';
+function seedsLack({ totals: { counts, seeds, outcomes, hasJudgedSeed, faults } }: TestedSystem): string {
+  const hasVerdict = seeds.runs > 0 ? hasJudgedSeed : counts.runs > counts.inconclusive;
+  if (hasVerdict || counts.runs === 0) return '';
   const [vacuous] = outcomes.byReason('vacuous');
   if (vacuous === undefined) return 'every run was inconclusive; make more runs, or search with fewer faults';
   if (faults.fired > 0)

@@ -4,7 +4,7 @@ import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 import { rankOf } from '../report-sums.ts';
-import { shortfallOf } from '../shortfall.ts';
+import { objectionsOf, shortfallOf } from '../shortfall.ts';
 
 /** GitHub shows at most ten annotations of a step. */
 const ANNOTATIONS_MAX = 10;
@@ -33,10 +33,8 @@ export function githubReport(model: ReportModel): string {
 }
 
 function shortfallAnnotations(model: ReportModel): Annotation[] {
-  const shortfall = shortfallOf(model);
-  if (shortfall === undefined) return [];
-  const { heading, text } = shortfall;
-  return [{ level: heading === 'Partial' ? 'warning' : 'error', title: `campaign: ${heading}`, message: text }];
+  const title = `campaign: ${shortfallOf(model)?.heading ?? 'Not passed'}`;
+  return objectionsOf(model).map((message) => ({ level: 'error', title, message }));
 }
 
 function gateAnnotations({ gate }: ReportModel): Annotation[] {

@@ -5,7 +5,8 @@ import { exercisedLines } from '../exercised.ts';
 import { type Explanation, explanationLines } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportRun } from '../model.ts';
-import { shortfallOf } from '../shortfall.ts';
+import { testedLines } from '../rows.ts';
+import { objectionsOf } from '../shortfall.ts';
 import { element, type XmlElement, xmlText } from './xml.ts';
 
 /** Runs that a test case names. */
@@ -19,7 +20,7 @@ const NAMED_MAX = 20;
 export function junitReport(model: ReportModel): string {
   const scenarios = [...new Set(model.groups.map(({ scenario }) => scenario))];
   const suites = scenarios.map((scenario) => scenarioSuite(model, scenario));
-  const all = [...(model.gate === null ? shortfallSuite(model) : [gateSuite(model)]), ...suites, ...racesSuite(model)];
+  const all = [...(model.gate === null ? campaignSuite(model) : [gateSuite(model)]), ...suites, ...racesSuite(model)];
   return xmlText(element('testsuites', { name: 'firedrill', ...sumOf(all) }, all));
 }
 
@@ -43,14 +44,16 @@ export function junitOfCases(name: string, given: readonly PlainCase[]): string 
   return xmlText(element('testsuites', { name: 'firedrill', ...sumOf(suites) }, suites));
 }
 
-/** A campaign that was cut short, or that tested nothing, must not look like one whose tests all passed. */
-function shortfallSuite(model: ReportModel): XmlElement[] {
-  const shortfall = shortfallOf(model);
-  if (shortfall === undefined) return [];
-  const mark = element(shortfall.kind === 'partial' ? 'skipped' : 'error', { message: shortfall.text });
-  const cases = [testCase('campaign', 'runs to its end and tests something', '0.000', [mark])];
-  return [element('testsuite', { name: 'campaign', ...countsOf(cases) }, cases)];
+/** A campaign that has not passed must not look like one whose tests all did, even if none of its runs has failed. */
+function campaignSuite(model: ReportModel): XmlElement[] {
+  if (model.kind !== 'campaign') return [];
+  const message = objectionsOf(model).join('; ');
+  const marks = message === '' ? [] : [element('error', { message })];
+  const cases = [testCase('campaign', 'runs to its end and tests something', '0.000', marks)];
+  return [element('testsuite', { name: 'campaign', ...countsOf(cases) }, [...cases, rowsOut(model)])];
 }
+
+const rowsOut = (model: ReportModel): XmlElement => element('system-out', {}, [testedLines(model).join('\n')]);
 
 /** It has no test case, because a note neither passes nor fails. The findings are among the runs. */
 function racesSuite({ races }: ReportModel): XmlElement[] {
@@ -161,7 +164,8 @@ function linesOf(runs: readonly ReportRun[]): string[] {
   return runs.length <= NAMED_MAX ? lines : [...lines, `... and ${runs.length - NAMED_MAX} more`];
 }
 
-function gateSuite({ gate }: ReportModel): XmlElement {
+function gateSuite(model: ReportModel): XmlElement {
+  const { gate } = model;
   const reasons = gate?.reasons ?? [];
   const failing = reasons.map(({ rule, text, replay }, index) =>
     testCase('gate', ruleName(reasons, index), '0.000', [
@@ -170,7 +174,7 @@ function gateSuite({ gate }: ReportModel): XmlElement {
     ]),
   );
   const cases = failing.length > 0 ? failing : [testCase('gate', `policy ${gate?.policy ?? ''}`, '0.000', [])];
-  return element('testsuite', { name: 'gate', ...countsOf(cases) }, cases);
+  return element('testsuite', { name: 'gate', ...countsOf(cases) }, [...cases, rowsOut(model)]);
 }
 
 /** The rule's name, with a number from its second reason on: the texts hold figures of this run. */

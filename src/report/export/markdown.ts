@@ -9,6 +9,7 @@ import { headlineWithNode } from '../headline.ts';
 import { logsAroundLines } from '../logs-around.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
+import { testedLines } from '../rows.ts';
 import { shortfallOf } from '../shortfall.ts';
 import { bugReportOf, commitSentences, problemsOf, REPLAY_WORDS } from './bug-report.ts';
 
@@ -105,12 +106,13 @@ function headPart(model: ReportModel): string {
     unexpected === 0
       ? (shortfallOf(model)?.heading ?? (model.conclusion?.exitCode ? 'Not passed' : 'As expected'))
       : `${unexpected} ${unexpected === 1 ? 'run' : 'runs'} did not end as expected`;
+  const tested = testedLines(model);
   const reasons = byReason.map(([reason, count]) => `${count} ${reason}`).join(', ');
   return [
     // A gate's title names its verdict, which may allow runs that ended not as expected.
     gate === null ? `# ${asDeclared}: ${safe(title)}` : `# ${safe(title)}`,
     '',
-    ...(gate?.basis ? [...gate.basis.map((line) => `- ${safe(line)}`), ''] : []),
+    ...(tested.length > 0 ? [...tested.map((line) => `- ${escaped(line)}`), ''] : []),
     safe(subject),
     '',
     `${countText(runs, 'run')}: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +
@@ -136,7 +138,7 @@ function gatePart({ gate }: ReportModel): string {
 
 function problemsPart(model: ReportModel): string {
   const problems = problemsOf(model);
-  return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
+  return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${escaped(each)}`)].join('\n');
 }
 
 function linesPart(title: string, lines: readonly string[] | undefined): string {

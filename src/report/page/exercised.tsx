@@ -26,18 +26,11 @@ export function LinesPart({ title, lines }: { title: string; lines: readonly str
 }
 
 /** What the verdict rests on. */
-export function Tested({
-  model: { tested, firstRunErrors = [] },
-  first,
-}: {
-  model: PageModel;
-  first: readonly string[];
-}) {
-  const lines = [...first, ...tested];
-  if (lines.length + firstRunErrors.length === 0) return null;
+export function Tested({ model: { tested, firstRunErrors = [] } }: { model: PageModel }) {
+  if (tested.length + firstRunErrors.length === 0) return null;
   return (
     <Section title="What was tested">
-      <Lines lines={lines} />
+      <Lines lines={tested} />
       {firstRunErrors.length === 0 ? null : (
         <>
           <p>The run without faults had errors:</p>

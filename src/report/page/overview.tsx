@@ -29,7 +29,7 @@ export function Overview({ model }: { model: PageModel }) {
       {hasFailed && why}
       <Problems problems={model.problems.filter((problem) => !reasons.some(({ text }) => text === problem))} />
       {rounds && <Rounds count={rounds} rows={model.roundRows} />}
-      <Tested model={model} first={gate?.basis ?? (gate?.verdict === 'passed' ? provedLines(model) : [])} />
+      <Tested model={model} />
       <LinesPart title="The upgrade" lines={model.upgrade} />
       <LinesPart title="The search for races" lines={model.races} />
       <Trend rows={model.trend ?? []} />
@@ -88,30 +88,6 @@ function Problems({ problems }: Pick<PageModel, 'problems'>) {
       </ul>
     </Section>
   );
-}
-
-/** What the runs of a passed gate showed, and what they did not. */
-function provedLines({ totals, groups, mutants, signatures, exercised }: PageModel): string[] {
-  const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
-  const drawn = sum(groups.filter(({ variant }) => variant === 'swarm').map(({ passed }) => passed));
-  const scenarios = new Set(
-    groups.filter(({ variant, passed }) => variant !== 'swarm' && passed > 0).map(({ scenario }) => scenario),
-  );
-  const expected = sum(
-    groups.filter(({ declared }) => declared !== '').map(({ failed, unexpected }) => Math.max(0, failed - unexpected)),
-  );
-  const waived = signatures.filter(({ unexpected }) => unexpected).length;
-  const lines = [
-    drawn > 0 &&
-      `${countOf(drawn, 'run')} ${exercised?.faults.length === 0 ? 'without' : 'with random'} faults passed.`,
-    scenarios.size > 0 && `${countOf(totals.passed - drawn, 'run')} of ${countOf(scenarios.size, 'scenario')} passed.`,
-    expected > 0 && `${countOf(expected, 'run')} failed in the way that the scenario expects.`,
-    mutants.length > 0 &&
-      `The checks caught ${mutants.filter(({ killed }) => killed).length} of ${countOf(mutants.length, 'canary', 'canaries')}.`,
-    totals.inconclusive > 0 && `Nothing was proved by ${countOf(totals.inconclusive, 'inconclusive run')}.`,
-    waived > 0 && `The policy tolerated ${countOf(waived, 'kind')} of failure, listed above.`,
-  ];
-  return lines.filter((line) => line !== false);
 }
 
 /** The verdict table: a row for each scenario, variant and profile; what did not end as declared stands first. */

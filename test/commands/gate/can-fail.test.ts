@@ -51,8 +51,8 @@ it('a sound store finds both canaries, says so at once, and keeps their runs apa
   const { code, out, said, folder } = await gateOf(lightKvStore(root, 'sound'));
   expect(code, said).toBe(0);
   for (const summary of [out, readFileSync(join(folder, 'reports/gate/summary.md'), 'utf8').replaceAll('\\', '')])
-    expect(summary.split('\n', 10).join('\n')).toMatch(
-      /Checked: the answers of the key-value.*1 of 1 member.*2 runs with random faults.*crash points.*no-sync was found.*old-disks was found by the check of the data.*Turned off.*disk errors/s,
+    expect(summary.split('\n', 12).join('\n')).toMatch(
+      /2 runs with random faults.*points in I\/O code.*Canaries: found 2 of 2.*Data: .*1 of 1 node.*at least 40/s,
     );
   expect(out).toContain('2 runs: 2 passed');
   const [bundle] = /reports\/gate\/canaries\/\S+/.exec(out)!;
@@ -148,9 +148,7 @@ it('a store that promises no durability has to say so', async () => {
   const keys = `${DEMANDS}\ndurability: none\nrehearsals: {scenarios: [disk-full]}`;
   expect(await gateOf(lightKvStore(root, 'unsynced'), keys)).toMatchObject({
     code: 0,
-    out: expect.stringMatching(
-      /Canaries: old-disks was found.*\nTurned off or ignored: .*power losses kept all writes/,
-    ),
+    out: expect.stringMatching(/Canaries: found 1 of 1.*\nLeft out: .*power losses kept all writes/s),
   });
 });
 
@@ -158,7 +156,7 @@ it('a store in memory is spared the scenarios that cut the power of its quorum',
   const store = { ...lightKvStore(root, 'forgetful'), faults: ['process.pause'], finalRestart: false };
   expect(await gateOf(store, `${DEMANDS}\ndurability: none\nrehearsals: {scenarios: [torn-writes]}`)).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/Tried: no scenario.*; torn-writes, in which a store in memory/s),
+    out: expect.stringMatching(/Left out: .*; torn-writes, in which a store in memory/s),
   });
 });
 

@@ -123,13 +123,13 @@ describe('the steps of a failure', () => {
     expect(heard).toEqual([]);
   });
 
-  it('a passed gate says what it proved', async () => {
+  it('a passed gate has the rows of its report', async () => {
     const model = await modelOf(await bundleFile(REMOVE_NODE));
-    const groups = [{ ...model.groups[0]!, variant: 'swarm', declared: '', passed: 120 }];
+    const rows = [{ label: 'Caveats', items: ['one', 'another'] }];
     const gate = { verdict: 'passed', policy: 'gate.yaml', policySha256: 'ab', reasons: [] } as const;
-    const { page } = await opened({ ...model, kind: 'gate', gate, groups });
+    const { page } = await opened({ ...model, kind: 'gate', gate, rows });
     expect(await page.locator('main section', { hasText: 'What was tested' }).textContent()).toMatch(
-      /^What was tested120 runs with random faults passed\./,
+      /^What was testedCaveats: one; another$/,
     );
   });
 });

@@ -5,11 +5,12 @@ import { gateText } from '../../../src/cli/gate/text.ts';
 import { withPlanted } from '../../../src/plan/planted.ts';
 import { progressTitle } from '../../../src/plan/run-name.ts';
 import { runWords } from '../../../src/report/failure.ts';
+import { rowsOf } from '../../../src/report/rows.ts';
 import { scopeOf } from '../../../src/system/definition/scope.ts';
 import { uncheckedInvariants } from '../../../src/system/definition/unchecked.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
-import { enterRecords, readJson, storedGate } from './records.ts';
+import { changedGate, enterRecords, readJson } from './records.ts';
 
 const CLUSTER = { services: { n1: {}, n2: {} }, workload: { kind: 'log', adapter: {} }, state: 'adapter' } as const;
 const UNCHECKED = uncheckedInvariants(CLUSTER, ['role', 'term', 'commit_number']);
@@ -32,14 +33,10 @@ it.each([
   expect(plain.turnedOff.includes('large values, as the workload has no valueBytesMax')).toBe(isNamed);
 });
 
-it('a gate names an unchecked invariant, and points to the attestation only for further assumptions', () => {
+it('a gate points to the attestation for the assumptions of its scenarios', () => {
   enterRecords();
-  const gate = storedGate('gate-passed');
-  const scope = { ...gate.scope, leftOut: [UNCHECKED, ...gate.scope.leftOut] };
-  const screen = (restsOn: string[]): string =>
-    gateText({ ...gate, scope, attestation: { ...gate.attestation, restsOn } }, { colour: false });
-  expect(screen([])).toContain('Left out  the check "commit_number <= op_number", because no node reports op_number');
-  expect(screen([`kv: The run left out ${UNCHECKED}.`])).toBe(screen([]));
+  const screen = (restsOn: string[]): string => gateText(changedGate('gate-passed', { restsOn }), { colour: false });
+  expect(screen([])).not.toContain('attestation.json');
   expect(screen(['kv: The command aws is a stand-in.'])).toContain('attestation.json');
 });
 
@@ -50,16 +47,17 @@ it('a night that passes lists the harm that it has noticed, with a bundle', () =
     { kind: 'error line', line: 'peer is gone', runs: 1, bundle: 'logged/peer.json' },
     { kind: 'observation', line: 'slow writes', runs: 2, bundle: 'logged/slow.json' },
   ];
-  expect(fuzzText({ ...report, exercised: { ...report.exercised, loggedErrors } }, { colour: false })).toContain(
+  const exercised = { ...report.exercised, loggedErrors };
+  const rows = rowsOf({ totals: report.summary, exercised });
+  expect(fuzzText({ ...report, exercised, rows }, { colour: false })).toContain(
     '\nNoticed in runs that passed:\n  2 runs had slow writes\n    logged/slow.json\nNext',
   );
 });
 
-it('a gate that passes has that harm among its caveats', () => {
+it('a gate that passes has that harm among its rows', () => {
   enterRecords();
-  const gate = storedGate('gate-passed');
-  const attestation = { ...gate.attestation, noticed: ['2 runs had slow writes'] };
-  expect(gateText({ ...gate, attestation }, { colour: false })).toContain('Caveats   2 runs had slow writes');
+  const gate = changedGate('gate-passed', { noticed: ['2 runs had slow writes'] });
+  expect(gateText(gate, { colour: false })).toContain('Noticed   2 runs had slow writes');
 });
 
 it('the summary of a campaign names it without the config', async () => {

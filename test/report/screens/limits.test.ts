@@ -14,7 +14,7 @@ import { widthOf } from '../../../src/report/fitted-table.ts';
 import { command, fitted, row } from '../../../src/report/screen/parts.ts';
 import { screenText } from '../../../src/report/screen/screen.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
-import { enterRecords, readJson, storedGate } from './records.ts';
+import { changedGate, enterRecords, readJson, storedGate } from './records.ts';
 
 const PLAIN = { colour: false };
 const LONG = [
@@ -64,19 +64,15 @@ it("a node's own line stays whole on a full screen", () => {
 
 it.each(LONG)('a passed gate with %s takes 12 lines, and shows each kind of limit', (_, text) => {
   enterRecords();
-  const gate = storedGate('gate-passed');
   const list = many(9, text);
-  const attestation = {
-    ...gate.attestation,
+  const changes = {
     ...{ subject: text, runsBySystem: { kimberlite: 1 }, dirty: true, restsOn: list, notSimulated: list, corpus: list },
     waived: many(3, { scenario: text, signature: text, owner: text, runs: 1 }),
     policy: { file: text, name: text, sha256: '' },
   };
-  const screen = gateText({ ...gate, attestation, written: [text] }, PLAIN);
+  const screen = gateText({ ...changedGate('gate-passed', changes), written: [text] }, PLAIN);
   expectWithin(screen, 12);
-  expect(screen).toMatch(
-    /fault types.*; and \d+ more.*3 accepted failures.*uncommitted changes.*\ngate PASSED[^\n]*\n$/s,
-  );
+  expect(screen).toMatch(/Left out.*; and \d+ more.*3 accepted failures.*uncommitted changes.*\ngate PASSED[^\n]*\n$/s);
 });
 
 it.each(LONG)('a night with one failure and %s takes 24 lines below its first', (_, text) => {
@@ -91,9 +87,8 @@ it.each(LONG)('a night with one failure and %s takes 24 lines below its first', 
 
 it('a canary that could not be judged is no second reason', () => {
   enterRecords();
-  const gate = storedGate('gate-failed');
   const canaries = [{ id: 'old-disks', system: 'kv', killed: false, isUndecided: true, status: '', seed: -1 }] as const;
-  const screen = gateText({ ...gate, attestation: { ...gate.attestation, canaries } }, PLAIN);
+  const screen = gateText(changedGate('gate-failed', { canaries }), PLAIN);
   expect(screen).toMatch(/old-disks cannot be judged.*\ngate FAILED: 1 failure, /s);
   expect(screen.match(/npx firedrill/g)).toHaveLength(1);
 });
@@ -166,8 +161,7 @@ it.each([
   const gate = storedGate('gate-passed');
   const totals = { ...gate.attestation.totals, runs: 13, passed: 11, failed: 2 };
   const waived = [{ scenario: 'a', signature: 'b', owner: '', reason: 'c', runs: accepted }];
-  const attestation = { ...gate.attestation, totals, waived, waivedRuns: { accepted, behind: 1 } };
-  const screen = gateText({ ...gate, attestation }, PLAIN);
+  const screen = gateText(changedGate('gate-passed', { totals, waived, waivedRuns: { accepted, behind: 1 } }), PLAIN);
   expect(screen).toContain(`13 runs: 11 passed, ${words}`);
   expect(screen).toContain('1 accepted failure (the gate added 1 run to see what that hides)');
 });

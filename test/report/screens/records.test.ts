@@ -29,7 +29,7 @@ const KEPT = [
 /** Hashes and counts depend on the machine's C library, so only the outcome and the fields are compared. */
 function outlineOf(root: string, name: string) {
   const document = readJson(root, name, name.startsWith('gate') ? 'attestation.json' : 'fuzz.json');
-  const failures = (document.reasons ?? document.signatures).map(
+  const failures = (document.signatures ?? document.reasons).map(
     ({ rule, signature }) => rule ?? signature.split(' ')[0],
   );
   return { fields: Object.keys(document), exitCode: document.exitCode, failures: new Set(failures) };

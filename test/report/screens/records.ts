@@ -1,9 +1,11 @@
 /** What gates and nights on a small store in C have written, and the screens that follow from those files alone. */
+
 import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { setActiveConfig } from '../../../src/campaign/active-config.ts';
 import type { EndedGate } from '../../../src/cli/gate/text.ts';
+import { gateRows } from '../../../src/commands/gate/rows.ts';
 import { scratch } from '../../support/scratch.ts';
 
 export const STORED = join(import.meta.dirname, '../../fixtures/records');
@@ -35,17 +37,6 @@ export function enterRecords(): { bundle: string } {
   };
 }
 
-/** A gate takes this from the config. */
-const SCOPE = {
-  checks: ['that the key-value test clients get correct answers and that nothing crashes by itself'],
-  leftOut: [
-    '17 of the 19 fault types that are on by default, as "faults" in defineSystem() omits them',
-    'injected disk errors, which are off by default',
-    'large values, as the workload has no valueBytesMax',
-  ],
-  hasCluster: true,
-};
-
 export function storedGate(name: string): EndedGate {
   const written = [
     'lcov.info',
@@ -61,5 +52,13 @@ export function storedGate(name: string): EndedGate {
   onTestFinished(() => setActiveConfig(undefined));
   const attestation = readJson(name, 'attestation.json');
   const paths = written.map((file) => join(name, file));
-  return { attestation, model, scope: SCOPE, written: paths };
+  return { attestation, model, written: paths };
+}
+
+/** The stored gate with these changes to what it has attested, and the rows that follow from them. */
+export function changedGate(name: string, changes: object): EndedGate {
+  const gate = storedGate(name);
+  const attestation = { ...gate.attestation, ...changes };
+  const work = { policy: {}, leftOut: [], systems: new Set() };
+  return { ...gate, attestation: { ...attestation, rows: gateRows(attestation, { work, runs: [] }) } };
 }

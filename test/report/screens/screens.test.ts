@@ -12,6 +12,7 @@ import { shrunkText } from '../../../src/cli/shrink/text.ts';
 import { sessionOf } from '../../../src/cli/tui/tui.ts';
 import { ownEngine } from '../../../src/commands/runner/own-engine.ts';
 import { recordingBeside } from '../../../src/report/recording/load.ts';
+import { rowsOf } from '../../../src/report/rows.ts';
 import { screenLines } from '../../../src/report/tui/screen.ts';
 import { firstView } from '../../../src/report/tui/view.ts';
 import { listen } from '../../cli/kit.ts';
@@ -45,7 +46,8 @@ it('night-inconclusive', () => {
   const text = '1 of 2 runs is inconclusive, and the limit is 2.5 %; kv with random faults, seed 2 is excused';
   const verdict = { reasons: [{ rule: 'too-many-inconclusive', text, replay: null }], exitCode: 2 };
   const summary = { ...report.summary, passed: 1, inconclusive: 1 };
-  return expectScreen('night-inconclusive', fuzzText({ ...report, ...verdict, summary, bound: null }, listen()));
+  const rows = rowsOf({ totals: summary, exercised: report.exercised });
+  return expectScreen('night-inconclusive', fuzzText({ ...report, ...verdict, summary, rows }, listen()));
 });
 
 describe('one failure', () => {

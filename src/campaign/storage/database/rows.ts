@@ -32,7 +32,7 @@ export interface CampaignSpec {
   readonly profile: string;
   /** What the run without faults has shown, where the campaign generates plans of a user's system. */
   readonly firstRun?: { readonly errors: readonly string[]; readonly noWork: string };
-  /** The invariants for which the nodes report too little, with the reason. */
+  /** The invariants for which the nodes report too little, with the reason. Only earlier versions stored it. */
   readonly unchecked?: string;
   /** A digest of the sources of a user's config. Campaigns of 0.5.0 and earlier lack it. */
   readonly config?: string | undefined;

@@ -56,7 +56,7 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
   const { code, out, err } = await gateIn(folder, withWorkers);
   expect(code, out + err).toBe(0);
   expect(out).toMatch(
-    /\n2 runs: 2 passed.*\nChecked: .*\nTried: .*\nCanaries: buggy was found.*\nTurned off.*\n2 more plans equal.*\n1 of 1 canary found in log\n {2}buggy: .*crash at/,
+    /\n2 runs: 2 passed.*\nTested: .*(\n.*)*\nCanaries: found 1 of 1(.*\n)+2 more plans equal.*\n1 of 1 canary found in log\n {2}buggy: .*crash at/,
   );
   const verify = () => withWorkers(folder, 'gate', '--verify', join(folder, 'reports/attestation.json'), '--json');
   expect(JSON.parse((await verify()).out)).toMatchObject({ holds: true, covered: ['log'], notCovered: ['other'] });
