@@ -86,6 +86,7 @@ export function runSystem(
   }
   const isCutShort = engine.failed ? engine.findings.length > 0 : !engine.running && engine.putOff.length > 0;
   if (isCutShort) for (const check of engine.lastChecks) check();
+  engine.subject.account?.();
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
     result: result(plan, engine, ending, options.coverage ?? false),

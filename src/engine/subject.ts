@@ -81,6 +81,8 @@ export interface Subject {
   remember?(): Remembered;
   /** Whether a property could not decide within its bounds: then the run is no proof (R21). */
   undecided?(): boolean;
+  /** Hands in the evidence of the checks that count only when the events are over. */
+  account?(): void;
   /** Reads what each node holds now. The run cannot go on after that. */
   readCopies?(): NodeCopy[];
   /** Coverage points before this time trigger no fault. */

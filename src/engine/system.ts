@@ -162,21 +162,13 @@ interface ConfiguredSystem {
   readonly scope?: Scope;
 }
 
-/** What a verdict about a system rests on. The lists are in words. */
+/** What a verdict about a system rests on. */
 export interface Scope {
   readonly hasClient: boolean;
   /** The kind of its workload. */
   readonly workload?: string;
   /** Its definition does not demand that data survives a restart of all services. */
   readonly isInMemory: boolean;
-  readonly checks: readonly string[];
-  readonly turnedOff: readonly string[];
-  /** The item of `turnedOff` with the invariants for which the nodes report too little, or ''. */
-  readonly unchecked: string;
-  /** Why no run can have a failure with this signature, or '' if its check may be on. */
-  whyUnchecked?(signature: string): string;
-  /** Both lists for the default screens, whose reader may not know the manual. */
-  readonly plain: Pick<Scope, 'checks' | 'turnedOff'>;
 }
 
 interface OwnScenarios {

@@ -1,4 +1,5 @@
 import type { Engine } from '../engine/engine.ts';
+import { checksIn } from '../plan/facts/check-log.ts';
 import { ASKED, HELD } from '../programs/supervisor/unit.ts';
 import type { Property } from '../system/definition/definition.ts';
 import type { Evidence } from '../system/run/evidence.ts';
@@ -48,6 +49,7 @@ export class Claims {
 
   private holds([name, property]: Claim): boolean {
     let fact = false;
+    checksIn(this.engine.world).compared('property', name);
     this.evidence.judge(name, this.evidence.failing('INV-ALWAYS'), () => (fact = this.evaluate(property)));
     return fact;
   }

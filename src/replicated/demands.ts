@@ -1,3 +1,4 @@
+import { checksIn } from '../plan/facts/check-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
@@ -29,6 +30,7 @@ export class Demands {
     const { world, patienceUs } = this.run.engine;
     if (clients === undefined) return;
     const sinceUs = world.nowUs;
+    if (this.run.engine.running) checksIn(world).compared('recovery', site);
     clients.isWorking = true;
     clients.pace.calm();
     if (!this.insist(() => isCalledOff() || (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))

@@ -20,6 +20,7 @@ export const mayBeApplying = (state: NodeState, before: NodeState): boolean =>
 
 export class Digests {
   private readonly world: World;
+  private readonly onCompared: (node: Machine) => void;
   /** By position: the first report. It outlasts restarts. */
   private readonly first = new Map<number, { readonly name: string; readonly digest: string }>();
   /** By digest: the position at which it was first reported. */
@@ -27,7 +28,8 @@ export class Digests {
   /** A state may be read after every event, so only its changes are taken. */
   private readonly latest = new Map<Machine, string>();
 
-  constructor(world: World) {
+  constructor(world: World, onCompared: Digests['onCompared']) {
+    this.onCompared = onCompared;
     this.world = world;
   }
 
@@ -65,6 +67,7 @@ export class Digests {
     if (trace.recording) trace.note(nowUs, node.id, `reports ${report}`, { type: 'digest', position, digest });
     const first = this.first.get(position);
     if (first === undefined) this.first.set(position, { name: node.name, digest });
+    else this.onCompared(node);
     if (first === undefined || first.digest === digest) return undefined;
     return {
       position,

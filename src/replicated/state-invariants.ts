@@ -1,4 +1,5 @@
 import type { Engine } from '../engine/engine.ts';
+import { checksIn } from '../plan/facts/check-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { type NodeState, READY } from '../system/definition/cluster.ts';
@@ -20,7 +21,7 @@ export class StateInvariants {
     this.onUnclear = onUnclear;
     this.engine = engine;
     this.properties = properties;
-    this.digests = new Digests(engine.world);
+    this.digests = new Digests(engine.world, (node) => this.compared(node, READY.digest));
   }
 
   /** Both states are of the same process. */
@@ -32,6 +33,7 @@ export class StateInvariants {
   }
 
   checkBound(node: Machine, { commit_number = -Infinity, op_number = Infinity }: NodeState): void {
+    if (commit_number > 0 && op_number < Infinity) this.compared(node, READY.bounded);
     if (commit_number > op_number) this.fail(node, READY.bounded, { commit_number, op_number });
   }
 
@@ -43,11 +45,13 @@ export class StateInvariants {
 
   checkCommitRise(node: Machine, { commit_number: is = Infinity }: NodeState, before: NodeState): void {
     const was = before.commit_number ?? -Infinity;
+    if (was > 0 && is < Infinity) this.compared(node, READY.commit_number);
     if (is < was) this.fail(node, READY.commit_number, { was, is });
   }
 
   checkTermRise(node: Machine, { term: is = Infinity }: NodeState, before: NodeState): void {
     const was = before.term ?? -Infinity;
+    if (was > -Infinity && is < Infinity) this.compared(node, READY.term);
     if (is < was) this.fail(node, READY.term, { was, is });
   }
 
@@ -56,6 +60,7 @@ export class StateInvariants {
     if (state.role !== 'leader' || term === undefined) return;
     const key = termText({ term, ballot });
     const other = this.leaders.get(key)?.name ?? node.name;
+    this.compared(node, READY.oneLeader);
     if (other !== node.name)
       this.fail(node, READY.oneLeader, ballot === undefined ? { term, other, hint: BALLOT_HINT } : { ballot, other });
     this.leaders.set(key, { name: node.name, term });
@@ -75,6 +80,10 @@ export class StateInvariants {
 
   isOn(property: string): boolean {
     return this.properties[property] !== false;
+  }
+
+  compared({ name }: Pick<Machine, 'name'>, property: string): void {
+    if (this.isOn(property)) checksIn(this.engine.world).compared('rule', property, name);
   }
 
   /** `hint` comes before the one that every invariant has. */

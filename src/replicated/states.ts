@@ -15,6 +15,7 @@ import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { disagreementOf } from './disagreement.ts';
 import type { Membership } from './membership.ts';
+import { Positions } from './positions.ts';
 import { type Reading, RuleWatch } from './rules/watch.ts';
 import { StateInvariants } from './state-invariants.ts';
 import { MalformedState, readState, STATE } from './state-shape.ts';
@@ -33,6 +34,7 @@ export class NodeStates {
   haste = 1;
   readonly invariants: StateInvariants;
   readonly rules: RuleWatch;
+  readonly positions: Positions;
   /** Of the nodes. */
   readonly names: readonly string[];
   private readonly engine: Engine;
@@ -63,6 +65,7 @@ export class NodeStates {
     });
     this.rules = new RuleWatch(run, members, this.invariants);
     this.names = this.nodes.map(({ name }) => name);
+    this.positions = new Positions(this.names);
   }
 
   /** The host that leads in the highest term, or -1. */
@@ -93,11 +96,16 @@ export class NodeStates {
     return state[field] === undefined && keys.every((key) => this.fields.get(key)?.has(field));
   }
 
-  /** The fields that any node reports. */
+  /** Whether any node has ever reported this field in this role, or at all. */
+  hasHad(field: keyof NodeState, role?: NodeState['role']): boolean {
+    return (role === undefined ? this.nodes : [role]).some((key) => this.fields.get(key)?.has(field));
+  }
+
+  /** The fields that any node has reported. */
   get reported(): string[] {
     return STATE.unwrap()
       .keyof()
-      .options.filter((field) => this.has(field));
+      .options.filter((field) => this.hasHad(field));
   }
 
   /** The views leave out a number that no node has reported. */
@@ -142,6 +150,7 @@ export class NodeStates {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
+    this.positions.take(node.name, state, this.engine.world.nowUs);
     this.noteFields(node, state);
     this.noteFields(state.role, state);
     noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {});

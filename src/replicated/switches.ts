@@ -2,6 +2,7 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { leaveNote } from '../engine/narrator.ts';
+import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 
 /** To be spread into the arguments of a finding. `edit` is the change to the definition that allows the behaviour. */
@@ -16,4 +17,10 @@ export const propertyHint = (name: string): { readonly hint: string } =>
 export function notice({ world }: Engine, text: string, promise: string): void {
   factsIn(world).add('logged', { kind: 'observation', line: `${text}; promises.${promise} makes this a failure` });
   leaveNote(world, 'phase', `notices ${text}`);
+}
+
+/** Counts a comparison under a key of `promises`, and under the site that its failure has. */
+export function countPromise({ world }: Engine, promise: string, site: string, member = ''): void {
+  checksIn(world).compared('promise', promise, member);
+  checksIn(world).compared('recovery', site, member);
 }

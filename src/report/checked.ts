@@ -3,6 +3,7 @@
 import { countText } from '../plan/count-text.ts';
 import { FactLog } from '../plan/facts/fact-log.ts';
 import type { CheckKind, CheckPlace, Counted, Fact, WithFacts } from '../plan/facts/facts.ts';
+import { lackingIn } from '../plan/facts/lacking.ts';
 import { listText } from './explain/words.ts';
 
 /** The lists are in words for the user. All are empty for a built-in model, and for runs of earlier releases. */
@@ -27,15 +28,14 @@ interface Words {
 /** More names than these are only counted. */
 const NAMED_MAX = 3;
 
-const quoted = (names: readonly string[]): string => listText(names.map((name) => `"${name}"`));
+function quoted(names: readonly string[]): string {
+  const all = names.map((name) => `"${name}"`);
+  return listText(all.length > NAMED_MAX + 1 ? [...all.slice(0, NAMED_MAX), `${all.length - NAMED_MAX} more`] : all);
+}
 const called =
   (one: string, several = `${one}s`) =>
   (names: readonly string[]): string =>
     `${names.length === 1 ? one : several} ${quoted(names)}`;
-const counted =
-  (one: string, several: string, named: Words['named']) =>
-  (names: readonly string[]): string =>
-    names.length > NAMED_MAX ? countText(names.length, one, several) : named(names);
 const ofProperties = called('your property', 'your properties');
 
 /** In the order of the row. */
@@ -48,7 +48,7 @@ const WORDS: Readonly<Record<CheckKind, Words>> = {
   member: { checked: () => 'each member after the faults', named: called('the check') },
   recovery: { checked: () => 'that the system recovers', named: called('the check') },
   promise: { checked: called('the promise'), named: called('the promise') },
-  property: { checked: counted('property', 'of your properties', ofProperties), named: ofProperties },
+  property: { checked: ofProperties, named: ofProperties },
   assertion: { checked: (names) => countText(names.length, 'assertion'), named: called('the assertion') },
   service: { checked: () => 'the built-in checks of services', named: called('the check') },
   'fatal-line': { checked: () => 'that no fatal line is printed', named: called('the pattern') },
@@ -56,7 +56,6 @@ const WORDS: Readonly<Record<CheckKind, Words>> = {
 };
 
 const KINDS = Object.keys(WORDS) as CheckKind[];
-const PLACES = ['member', 'partition', 'operation'] as const;
 
 const namesOf = (checks: readonly { readonly name: string }[]): string[] => [
   ...new Set(checks.map(({ name }) => name)),
@@ -85,26 +84,24 @@ export class CheckSum {
     return this;
   }
 
-  /** `tookEffect` has the kinds of the faults that did so in any run. */
-  result(tookEffect: readonly string[]): CheckSummary {
+  /** `tookEffect` has the kinds of the faults that did so in any run. Without it no fault is listed as left out. */
+  result(tookEffect?: readonly string[]): CheckSummary {
     const counts = this.sum.list('comparisons');
-    const isMade = (check: Fact['idleChecks'] & Partial<CheckPlace>): boolean =>
-      counts.some(
-        (each) =>
-          each.kind === check.kind &&
-          each.name === check.name &&
-          PLACES.every((place) => !check[place] || check[place] === each[place]),
-      );
-    const lacking = this.sum.list('dueChecks').filter((check) => !isMade(check));
+    const lacking = lackingIn(this.sum);
+    const keyOf = ({ kind, name }: Omit<Fact['idleChecks'], 'why'>): string => `${kind} ${name}`;
+    const told = new Set([...counts, ...lacking].map(keyOf));
+    // Runs may give different reasons, and the one that the most of them give is listed.
     const idle = this.sum
       .list('idleChecks')
-      .filter(
-        (check) => !isMade(check) && !lacking.some(({ kind, name }) => kind === check.kind && name === check.name),
-      );
+      .sort((one, other) => other.count - one.count)
+      .filter((check) => told.size < told.add(keyOf(check)).size);
     const byKind = Map.groupBy(counts, ({ kind }) => kind);
     return {
       checked: KINDS.flatMap((kind) => (byKind.has(kind) ? WORDS[kind].checked(namesOf(byKind.get(kind)!)) : [])),
-      leftOut: [...grouped(idle, ({ why }) => why && `, because ${why}`), ...this.missedFaults(tookEffect)],
+      leftOut: [
+        ...grouped(idle, ({ why }) => why && `, because ${why}`),
+        ...(tookEffect ? this.missedFaults(tookEffect) : []),
+      ],
       lacking: grouped(lacking, (check) => `${placeText(check)}: ${check.why}.`).map(
         (words) => `No run could check ${words}`,
       ),

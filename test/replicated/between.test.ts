@@ -63,7 +63,8 @@ describe('a quiet stretch', () => {
       const hasHeard = !waiting.includes(now.node) || length > lengthThen;
       return { commit_number: Number(isLate(now) && hasHeard) };
     };
-    const result = await resultOf({ state, more: idleCatchUp ? { promises: { idleCatchUp } } : {} }, (script) => {
+    const more = { properties: { 'positions move': false }, ...(idleCatchUp && { promises: { idleCatchUp } }) };
+    const result = await resultOf({ state, more }, (script) => {
       script.setting('load.idle', at(9), onHost(3), { forUs: 5e6 });
       quiet(script, endOf(script.cut(at(9), onHost(2), 2e6)), 'withheld');
     });

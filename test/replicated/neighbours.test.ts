@@ -50,6 +50,7 @@ async function retested(
   const rate = { runs: 7, failing: [1, 2, 3, 4, 5, 6, 7] };
   const measured = { ...rate, sought, plan, sites: FORMER, trigger: [`${hit.kind} at old`] };
   const factsOf = (passed: Sites) => ({
+    comparisons: sample.facts!.comparisons,
     sites: Object.entries(passed).map(([id, words]) => ({ id, words, count: 20 })),
     passedPoints: Object.keys(passed).map((id) => ({ point: pointKey(id, 'kill'), count: 20 })),
   });
@@ -151,7 +152,14 @@ describe('a sync that an edit has added', () => {
       const faultsFired = each.faults.map(({ label }) => label);
       const number = Number(each.derived?.replace('variation-', '') ?? 0);
       const seen = own.length > stored.length || isPassed(number) ? facts : {};
-      return { ...sample, plan: each, reached: [], facts: seen, faultsFired, ...failed } as RunResult;
+      return {
+        ...sample,
+        plan: each,
+        reached: [],
+        facts: { comparisons: sample.facts!.comparisons, ...seen },
+        faultsFired,
+        ...failed,
+      } as RunResult;
     };
     const runner = { execute: async (plans: readonly RunPlan[]) => plans.map(run), width: 1, ...more };
     return [(await retest({ plan, sought, measured }, runner)).answer, ...hits];

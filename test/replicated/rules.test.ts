@@ -6,7 +6,6 @@ import { logsAround } from '../../src/replicated/rules/side-by-side.ts';
 import { logsAroundLines } from '../../src/report/logs-around.ts';
 import { type NodeState, READY } from '../../src/system/definition/cluster.ts';
 import { STATE_RULES } from '../../src/system/definition/state-rules.ts';
-import { uncheckedInvariants } from '../../src/system/definition/unchecked.ts';
 
 /** A node reports, dies, or answers a poll that was sent before the previous step. */
 type Step = readonly [node: string, state: NodeState | 'dies', poll?: 'overlaps'];
@@ -24,8 +23,11 @@ const leader = (term: number, log: string, commit = 0, more: NodeState = {}): No
 
 const counting = (b: number, c = 0, more: NodeState = {}): NodeState => ({ matches: { b, c }, ...more });
 
-function broken(steps: readonly Step[], { isPolled = false, isRaft = true } = {}): string[] {
-  const rules = new LogRules(isRaft);
+function broken(
+  steps: readonly Step[],
+  { isPolled = false, isRaft = true, compared = new Set<string>() } = {},
+): string[] {
+  const rules = new LogRules(isRaft ? 'raft' : 'other', (_, rule) => compared.add(rule));
   const [lives, dead] = [new Map<string, number>(), new Set<string>()];
   const names = steps.flatMap(([node, state, poll], at) => {
     if (state === 'dies') {
@@ -83,6 +85,7 @@ const CASES: Readonly<Record<string, Case>> = {
     breaks: [['b', follower(1, '111')], ['a', follower(1, '111', 3)], ['b', follower(1, '11')]],
     keeps: {
       'a restart loses it before its sync': [['b', follower(1, '111')], ['a', follower(1, '111', 3)], ['b', 'dies'], ['b', follower(1, '11')]],
+      'a failed write loses it before its sync': [['b', follower(1, '11', 0, { synced_number: 1 })], ['a', follower(1, '11', 2)], ['b', follower(1, '1', 0, { synced_number: 1 })]],
       'an older leader overwrites it': [['b', follower(2, '11')], ['a', follower(3, '113', 3)], ['b', follower(2, '12')]],
       'it moves into a snapshot': [['b', follower(1, '111', 3)], ['b', follower(1, '...', 3)]],
     },
@@ -157,6 +160,12 @@ describe.each(Object.entries(CASES))('%s', (name, { breaks, keeps }) => {
     expect(broken(breaks, { isRaft: false })).toEqual(isOfRaft ? [] : [name]);
   });
 
+  it('counts the comparison that breaks it', () => {
+    const compared = new Set<string>();
+    broken(breaks, { compared });
+    expect(compared).toContain(name);
+  });
+
   it.each(Object.entries(keeps))('holds if %s', (_, steps) => {
     expect([broken(steps), broken(steps, { isPolled: true })]).toEqual([[], []]);
   });
@@ -215,6 +224,37 @@ it.each<[string, readonly Step[]]>([
   ],
   [READY.logsMatch, [['a', follower(3, '21')]]],
   [
+    READY.keepsCommitted,
+    [
+      ['b', follower(1, '11', 0, { synced_number: 2 })],
+      ['a', follower(1, '11', 2)],
+      ['b', follower(1, '1', 0, { synced_number: 1 })],
+    ],
+  ],
+  [
+    READY.majority,
+    [
+      ['a', leader(1, '..', 1, counting(1, 1, { voters: VOTERS }))],
+      ['a', leader(1, '..', 2, counting(1, 1, { voters: VOTERS }))],
+    ],
+  ],
+  [
+    READY.committedAgree,
+    [
+      ['a', follower(2, '12', 2)],
+      ['b', follower(2, '.2', 2)],
+      ['b', follower(2, '22', 2)],
+    ],
+  ],
+  [
+    READY.matchHeld,
+    [
+      ['a', leader(1, '11', 2, counting(2))],
+      ['b', follower(2, '..')],
+      ['b', follower(2, '.')],
+    ],
+  ],
+  [
     READY.leaderComplete,
     [
       ['a', follower(1, '11', 2)],
@@ -267,7 +307,8 @@ describe('what boot says', () => {
       'The states are checked for "commit_number <= op_number", "commit_number never falls", "one leader in a term", "equal commits have equal digests".',
       'With log_terms, they would also be checked for "committed entries agree".',
     ]);
-    expect(listing({}, [...BASIC, 'log_terms']).next?.needs).toEqual(["consensus: 'raft'"]);
+    expect(listing({}, [...BASIC, 'log_terms']).on).toContain(READY.logsMatch);
+    expect(listing({ consensus: 'other' }, [...BASIC, 'log_terms']).on).not.toContain(READY.logsMatch);
     expect(listing({}, [...BASIC, 'log_terms', 'vote']).next?.needs).toEqual(["state: 'hook'"]);
   });
 
@@ -277,18 +318,5 @@ describe('what boot says', () => {
     expect([READY.keepsVote, READY.keepsTerm].filter((name) => on('hashicorp/raft').includes(name))).toEqual([
       READY.keepsTerm,
     ]);
-  });
-
-  it('a pass of Raft names the rules of Raft that could not fail', () => {
-    const all = [...BASIC, 'log_terms', 'matches', 'voters', 'vote', 'synced_number'];
-    const unchecked = (state: string, reported: string[]) =>
-      uncheckedInvariants({ services: {}, state, consensus: 'raft' }, reported);
-    expect(unchecked('hook', all)).toBe('');
-    expect(unchecked('hook', all.slice(0, -1))).toBe(
-      'the checks "a commit is synced", "a match is synced", because no node reports synced_number',
-    );
-    expect(unchecked('adapter', all)).toBe(
-      'the checks "a commit has a majority", "a commit is synced", because the states are polled',
-    );
   });
 });

@@ -35,7 +35,7 @@ describe('the hook of a Node program', () => {
       'rm":1,"matches":{"a":1}}',
       '\n{"commit_number":1}\n{"term":2,"vote":null,"commit_number":null}\n',
       'null\n{"term":1}\n',
-      '{"role":"leader","commit_number":1}\n',
+      '{"role":"leader","commit_number":1,"vote":"a","matches":{}}\n',
     ];
     const holds = (nodes: ReadonlyMap<string, NodeState>): boolean => seen.push(JSON.stringify(nodes.get('a'))) > 0;
     const system = writing({ a: texts }, { properties: { sees: { when: 'always', holds } } });
@@ -45,7 +45,7 @@ describe('the hook of a Node program', () => {
       '{"role":"leader","term":1,"commit_number":1,"matches":{"a":1}}',
       '{"role":"leader","term":2,"vote":null}',
       '{"term":1}',
-      '{"role":"leader","term":1,"commit_number":1}',
+      '{"role":"leader","term":1,"commit_number":1,"vote":"a","matches":{}}',
     ]);
   });
 
@@ -158,7 +158,7 @@ describe('excuses', () => {
     const system = await systemOf(defined);
     const { result, records } = await runSeed(system, 1, true);
     const notes = records.flatMap(
-      ({ text }) => /^excused: "(.*?)".* \((.*); covers/.exec(text)?.slice(1).join(': ') ?? [],
+      ({ text }) => /^excused: "(.*?)".*? \((.*); covers/.exec(text)?.slice(1).join(': ') ?? [],
     );
     return [result.findings[0]?.site ?? result.verdict, ...notes];
   }
@@ -180,6 +180,45 @@ describe('excuses', () => {
     };
     expect(await excusesIn(damaging('b'))).toEqual(['passed', `${READY.keepsAcknowledged}: b had a damaged disk`]);
     expect(await excusesIn(damaging('c'))).toEqual([READY.keepsAcknowledged]);
+  });
+
+  it('a cluster without disks may forget only in a restart, and only what it had before', async () => {
+    const dropping = ({ id, ticks }: Scripted): NodeState => ({
+      role: id === 0 ? 'leader' : 'follower',
+      term: 1,
+      op_number: ticks === 5 ? 2 : 1,
+    });
+    expect(await excusesIn(scripted(dropping, { finalRestart: false }))).toEqual([READY.onlyAppends]);
+    const line = (state: NodeState): string => `${JSON.stringify({ term: 1, ...state })}\n`;
+    const b = program(`import { appendFileSync, existsSync } from 'node:fs';
+      appendFileSync(process.env.FIREDRILL_STATE, JSON.stringify({ term: 1, op_number: existsSync('log') ? 0 : 1 }) + '\\n');
+      appendFileSync('log', 'x', { flush: true });
+      setInterval(() => {}, 100);`);
+    const forgetting = (...later: string[]) => {
+      const first = line({ role: 'leader', op_number: 1, matches: { b: 1 } });
+      const a = program(`import { appendFileSync } from 'node:fs';
+        const texts = ${JSON.stringify([first, ...Array(7).fill(''), ...later])};
+        setInterval(() => texts.length > 0 && appendFileSync(process.env.FIREDRILL_STATE, texts.shift()), 100);`);
+      const strikes = [{ fault: 'process.crash', host: 'b', atMs: 300 }] as const;
+      return excusesIn(defineSystem({ services: { a, b }, state: 'hook', ...SHORT, durationMs: 2_000, strikes }));
+    };
+    const excuse = `${READY.keepsAcknowledged}: the nodes need not keep their data (finalRestart)`;
+    expect(await forgetting()).toEqual(['passed', excuse]);
+    expect(await forgetting(line({ op_number: 2, matches: { b: 2 } }))).toEqual([READY.matchHeld, excuse]);
+  });
+
+  it('a list of voters that has long been committed excuses no smaller quorum', async () => {
+    const growing = ({ id, ticks }: Scripted): NodeState => ({
+      role: id === 0 ? 'leader' : 'follower',
+      term: 1,
+      op_number: ticks < 4 ? 1 : 3,
+      commit_number: ticks < 5 ? 0 : ticks < 15 ? 2 : 3,
+      voters: ticks < 2 ? ['a'] : ['a', 'b', 'c'],
+      ...(id === 0 && { matches: { b: ticks < 5 ? 0 : 2 } }),
+    });
+    const outcome = (faultMsMax: number) => excusesIn(scripted(growing, { faultMsMax, finalRestart: false }));
+    expect(await outcome(200)).toEqual([READY.majority]);
+    expect(await outcome(5_000)).toEqual(['passed', `${READY.majority}: the voters have changed`]);
   });
 
   it('a restore excuses what contradicts the time before it, and nothing after that', async () => {

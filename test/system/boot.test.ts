@@ -99,7 +99,7 @@ it('boot tries each kind of operation, or else says who listens and connects whe
   ]);
 });
 
-it('boot and the verdicts name an invariant for which the nodes report too little', async () => {
+it('boot counts the rules for which the nodes report too little', async () => {
   const program = `import { exposeState } from 'firedrill/probes';
     exposeState(() => ({ role: 'leader', term: 1, commit_number: 0 }));
     setInterval(() => {}, 100);`;
@@ -110,10 +110,8 @@ it('boot and the verdicts name an invariant for which the nodes report too littl
     services: { n1: new URL('server.mjs', folder) },
     state: 'exposed',
   } as const;
-  const words = 'the check "commit_number <= op_number", because no node reports op_number';
-  expect((await bootOnce('app', definition, 0, () => {})).unchecked).toBe(words);
-  const { scope } = await preparePrograms('app', definition);
-  expect([scope!.unchecked, scope!.turnedOff[0], scope!.plain.turnedOff[0]]).toEqual([words, words, words]);
+  const { unchecked, rules } = await bootOnce('app', definition, 0, () => {});
+  expect([unchecked, rules?.next?.needs]).toEqual(["18 of the 21 rules on the nodes' states", ['op_number']]);
 });
 
 it('takes an indented log line for the last error, and no frame of a stack', () => {

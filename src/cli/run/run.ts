@@ -42,6 +42,7 @@ import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { findDivergences } from './check-determinism.ts';
+import { checkLines, lackingOf } from './checks.ts';
 import { type Described, describeRuns } from './classes.ts';
 import { hasBlock, runEnding } from './ending.ts';
 import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
@@ -291,6 +292,7 @@ function report(
       runs: judged.map(runReport),
       totals: totalsOf(judged),
       systems: sumsBySystem(judged),
+      ...(lackingOf(judged).length > 0 && { lacking: lackingOf(judged) }),
       ...determinism,
     };
     out.stdout(`${JSON.stringify(document, null, 2)}\n`);
@@ -306,6 +308,7 @@ function report(
   for (const line of serviceLines(judged.map(({ result }) => result))) out.stdout(`${line}\n`);
   const exercised = judged.reduce((sum, { result }) => sum.add(result), new ExerciseSum()).result();
   for (const line of [...readBackLines(exercised), ...excusedLines(exercised)]) out.stdout(`${line}\n`);
+  for (const line of checkLines(judged, out.isVerbose === true)) out.stdout(`${line}\n`);
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   const saved = judged.flatMap(({ bundle, expected }) => (bundle !== null && expected ? bundle : []));
   // That of a single run is the next command.
@@ -320,5 +323,6 @@ function exitOf(judged: readonly JudgedRun[], divergences: readonly Divergence[]
     if (expected) return EXIT.expected;
     return verdict === 'inconclusive' ? EXIT.inconclusive : EXIT.unexpected;
   });
+  if (lackingOf(judged).length > 0) codes.push(EXIT.inconclusive);
   return worstExit([...codes, ...divergences.map(() => EXIT.nondeterminism), ...(refused ? [EXIT.usage] : [])]);
 }

@@ -13,7 +13,7 @@ import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts'
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
 import { clusterOf } from '../../replicated/cluster.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
-import { type RuleListing, ruleListing } from '../../replicated/rules/listing.ts';
+import { type RuleListing, ruleListing, rulesLeftOut } from '../../replicated/rules/listing.ts';
 import { wholeParts } from '../../replicated/whole-parts.ts';
 import { cut } from '../../report/explain/words.ts';
 import { findingText } from '../../report/findings.ts';
@@ -23,7 +23,6 @@ import { resolved } from '../../system/definition/defaults.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { declareSecretsOf } from '../../system/definition/secrets.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
-import { uncheckedInvariants } from '../../system/definition/unchecked.ts';
 import { kindOfFile } from '../../system/faults/crash-points/sites.ts';
 import { obstaclesIn } from '../../system/pods/obstacles.ts';
 import { certificateError } from '../../system/prepare/certificates.ts';
@@ -85,7 +84,7 @@ export interface Booted {
   readonly cost: Cost | null;
   /** Null unless the system has come up, and for one that passes with `finalRestart: false`. */
   readonly ending: BootEnding | null;
-  /** The invariants for which the nodes report too little, with the reason, or ''. */
+  /** The rules for which the nodes report too little, in words, or ''. */
   readonly unchecked: string;
   /** The rules that runs check on the states. Null if no state was read. */
   readonly rules: RuleListing | null;
@@ -182,7 +181,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
     isBadInput: subject.evidence.mistake?.diagnosis?.code === 'wrong-answer',
     atUs,
     operations: [...firstSuccesses(engine).values()],
-    unchecked: uncheckedInvariants(parts.definition, reported),
+    unchecked: rulesLeftOut(parts.definition, reported),
     rules: reported.length === 0 ? null : ruleListing(parts.definition, reported),
     states: statesOf(subject),
     statesAtUs: world.nowUs,

@@ -33,6 +33,12 @@ export type CheckKind =
   | 'fatal-line'
   | 'other';
 
+/** The checks of the kind `other` for which a retest looks. */
+export const NO_CRASH = 'that nothing crashes by itself';
+export const WRITES_NEED_QUORUM = 'that writes need a quorum';
+export const AT_END = 'atEnd';
+export const LAST_RESTART = 'the last restart';
+
 interface OfCheck {
   readonly kind: CheckKind;
   readonly name: string;

@@ -74,6 +74,7 @@ export interface Syscalls {
   print(line: string, site: string): void;
   note(text: string, site: string, event?: RuntimeEvent): void;
   sometimes(name: string, fact: boolean): void;
+  asserted(name: string): void;
   violated(name: string, detail: string, site: string): void;
   /** An operation of the history begins; returns what ends it. Both take JSON. */
   invoke(input: string): (output: string) => void;

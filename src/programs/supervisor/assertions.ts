@@ -1,5 +1,7 @@
 /** Turns the JSON lines of Antithesis' SDKs into firedrill's `always` and `sometimes`. */
+
 import { z } from 'zod';
+import { checksIn } from '../../plan/facts/check-log.ts';
 import { shortFile } from '../../plan/own-code.ts';
 import { parseSdkJson, textAsWritten } from '../linux/debugging/sdk-json.ts';
 import type { Facilities } from './facilities.ts';
@@ -43,6 +45,11 @@ export function takeAssertion(host: Facilities, program: string, line: string): 
   const { machine, around, world } = host;
   const { message, assert_type: type, condition, hit, must_hit: mustHit, location } = assertion;
   if (mustHit) world.mark(ASKED + message, -1);
+  const checks = checksIn(world);
+  // Code that must not be reached is checked for as long as the program runs.
+  if (type === 'reachability' ? !mustHit : type === 'always' && hit)
+    checks.compared('assertion', message, machine.name);
+  else if (type === 'always') checks.leftOut('assertion', message, 'no run has reached it');
   if (!hit) return;
   const holds = type === 'reachability' ? mustHit : condition;
   if (holds && mustHit) machine.reached(HELD + message);

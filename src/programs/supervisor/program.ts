@@ -1,4 +1,5 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
+import { checksIn } from '../../plan/facts/check-log.ts';
 import { addNotice } from '../../plan/facts/notices.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { DOMAIN, mix2, mix3, mixString } from '../../sim/mix.ts';
@@ -290,6 +291,10 @@ export class Program implements Syscalls, Owner {
 
   sometimes(name: string, fact: boolean): void {
     if (this.isAlive) this.host.machine.reached((fact ? HELD : ASKED) + name);
+  }
+
+  asserted(name: string): void {
+    if (this.isAlive) checksIn(this.host.world).compared('assertion', name, this.host.machine.name);
   }
 
   violated(name: string, detail: string, site: string): void {

@@ -11,7 +11,7 @@ import type { WorkloadClients } from '../clients.ts';
 import { downtimeOf } from '../ending/context.ts';
 import type { Membership } from '../membership.ts';
 import type { NodeStates } from '../states.ts';
-import { switchHint } from '../switches.ts';
+import { countPromise, switchHint } from '../switches.ts';
 import type { Steps } from '../workloads/script.ts';
 import { isAbsence, LOOK_US, writesSince } from './steadiness.ts';
 
@@ -101,6 +101,7 @@ export class Outages {
     if (servers.length === 0 || pace.isIdle || !isWorking) this.excusedUs = this.nowUs;
     if (engine.nemesis.hasStopped && !isWorking) return;
     this.followNodes();
+    if (this.excusedUs < this.nowUs) countPromise(engine, 'outageMs', 'quorum-makes-no-progress');
     if (this.isBroken(servers)) {
       const hint = switchHint('raise or remove promises.outageMs');
       engine.report('INV-RECOVERS', 'quorum-makes-no-progress', {

@@ -14,7 +14,7 @@ import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
 import type { Membership } from '../membership.ts';
 import type { NodeStates } from '../states.ts';
-import { notice, switchHint } from '../switches.ts';
+import { countPromise, notice, switchHint } from '../switches.ts';
 import type { Outages } from './outages.ts';
 import { Steadiness } from './steadiness.ts';
 
@@ -144,6 +144,8 @@ export class QuietStretches {
     const isVoid = (): boolean => isHit() || states!.leader !== leader.id || termNow() !== term;
     const hasEnded = demands.insist(() => isVoid() || lagging() === undefined);
     const node = lagging();
+    if (definition.promises?.idleCatchUp && !isVoid() && committed > 0)
+      for (const { name } of followers) countPromise(engine, 'idleCatchUp', 'catch-up-needs-a-write', name);
     if (hasEnded || commitOf(node!) < 0) return undefined;
     return { on: node!.name, has: commitOf(node!), committed, waitedUs: engine.patienceUs };
   }

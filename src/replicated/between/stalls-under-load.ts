@@ -13,7 +13,7 @@ import type { WorkloadClients } from '../clients.ts';
 import { downtimeOf } from '../ending/context.ts';
 import { takeTurns } from '../ending/serving-pattern.ts';
 import type { Membership } from '../membership.ts';
-import { notice, switchHint } from '../switches.ts';
+import { countPromise, notice, switchHint } from '../switches.ts';
 import { LISTED_OUTAGE_MS } from './steadiness.ts';
 
 /** After any other fault a node may have to start or to repair itself, and no promise limits that time. */
@@ -125,6 +125,9 @@ export class StallsUnderLoad {
     const { site, words } = STALLS[promise];
     const promisedMs = definition.promises?.[promise];
     const waitedUs = (promisedMs ?? LISTED_OUTAGE_MS) * MS;
+    const spanUs = (writes.at(-1)?.callUs ?? 0) - (writes[0]?.callUs ?? 0);
+    if (promisedMs !== undefined && spanUs >= waitedUs)
+      for (const { name } of nodes) countPromise(engine, promise, site, name);
     if (!engine.running || nodes.length === 0 || !hasStalled(nodes, writes, waitedUs)) return false;
     const on = nodes.map(({ name }) => name).join(', ');
     const hint = switchHint(`raise or remove promises.${promise}`);

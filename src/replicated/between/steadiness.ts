@@ -12,7 +12,7 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Membership } from '../membership.ts';
 import type { NodeStates } from '../states.ts';
-import { notice, switchHint } from '../switches.ts';
+import { countPromise, notice, switchHint } from '../switches.ts';
 import { FIREWALL } from './firewall.ts';
 import { READER } from './stale-reader.ts';
 
@@ -75,6 +75,8 @@ export class Steadiness {
       hit: new Set(),
       excusedUs: nowUs,
     };
+    if (this.run.definition.promises?.stableLeader && this.period.leader !== undefined)
+      countPromise(this.run.engine, 'stableLeader', 'needless-election');
     if (this.run.definition.promises?.outageMs === undefined) this.look(this.period);
   }
 

@@ -1,7 +1,9 @@
+import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Excuse, ExcusedItem, ReadBack } from '../../plan/read-back.ts';
 import { isNoMember } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND } from '../../sim/time.ts';
+import { READY } from '../../system/definition/cluster.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import { type Check, type CheckResult, type CheckResults, isOpen, type Open } from './check.ts';
 
@@ -75,7 +77,10 @@ export class FinalChecks {
     for (let attempt = 1; engine.running; attempt++) {
       const untilUs = Math.max(fromUs, evidence.exits.putOff.restartedUs) + forUs;
       const isLast = world.nowUs >= untilUs;
-      for (const [node, outcome] of check.attempt(this.pending(check), isLast)) outcomes.set(node, outcome);
+      for (const [node, outcome] of check.attempt(this.pending(check), isLast)) {
+        outcomes.set(node, outcome);
+        if (outcome === 'proved' && engine.running) this.count(check, node);
+      }
       const pending = this.pending(check);
       if (pending.length === 0 || !engine.running) return;
       const items = pending.map((node) => outcomes.get(node)).filter(isOpen);
@@ -90,6 +95,21 @@ export class FinalChecks {
       if (world.nowUs >= untilUs) engine.losePatience();
       if (this.pending(check).length !== pendingAtFirst) return;
     }
+  }
+
+  /** A proof counts under each site at which the check could have failed. */
+  private count({ item }: Check, { name: member }: Machine): void {
+    const { engine, evidence, definition } = this.run;
+    const checks = checksIn(engine.world);
+    if (item === 'state' || item === 'voters') {
+      const rule = item === 'state' ? READY.converge : READY.voters;
+      const state = evidence.nodes.get(member);
+      const isCompared = (item === 'state' ? state : state?.voters) !== undefined;
+      if (isCompared && definition.properties?.[rule] !== false) checks.compared('rule', rule, member);
+      return;
+    }
+    checks.compared('member', 'node-does-not-answer', { member, operation: item });
+    if (item === 'data' || item === 'dump') checks.compared('member', 'no-final-read', { member, operation: item });
   }
 
   /** Applies the present excuses, and returns the nodes that have yet to pass. One that rejoins repeats every check. */

@@ -1,7 +1,10 @@
 /**
  * The deadline for everything that the checks of the states let pass during a run: a reading that is old, a field that
- * is left out, and entries that are committed but not applied. docs/internals/allowances.md lists all such allowances.
+ * is left out, entries that are committed but not applied, and a position that stands still.
+ * docs/internals/allowances.md lists all such allowances.
  */
+
+import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { type NodeState, READY } from '../../system/definition/cluster.ts';
@@ -9,14 +12,20 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
 import { LAG_HINT, shownDigest } from '../digests.ts';
+import { hasMoved, matchName, type Position, positionsOf } from '../positions.ts';
 import type { NodeStates } from '../states.ts';
 import { propertyHint } from '../switches.ts';
 import type { Nodes } from './context.ts';
 
 /** After this time without writes, a node may be one that applies its entries only in batches. */
 const IDLE_US: Us = 5 * SECOND;
+/** The time in which a position follows a write without a further one, in most systems. */
+const FOLLOW_US: Us = SECOND;
 /** The checks at the end pass over a node that leaves out one of these. */
-const COMPARED = ['role', 'term', 'commit_number', 'applied_number', 'digest', 'voters'] as const;
+const COMPARED = [
+  ...(['role', 'term', 'commit_number', 'applied_number', 'digest', 'voters'] as const),
+  ...(['op_number', 'log_terms', 'synced_number', 'vote', 'matches'] as const),
+];
 
 interface Checked extends Nodes {
   readonly clients: WorkloadClients | undefined;
@@ -25,6 +34,12 @@ interface Checked extends Nodes {
 
 interface Report extends NodeState {
   readonly node: Machine;
+}
+
+interface Held {
+  readonly node: Machine;
+  readonly name: string;
+  readonly value: Position[1];
 }
 
 interface Lag {
@@ -54,10 +69,65 @@ export class LastStates {
 
   check(): void {
     if (!this.cluster.demands.wait(() => this.omission() === undefined)) this.leaveUndecided(...this.omission()!);
-    if (!this.run.engine.running || !this.states.invariants.isOn(READY.applied)) return;
+    if (this.run.engine.running && this.states.invariants.isOn(READY.applied)) this.demandApplied();
+    if (this.run.engine.running && this.states.invariants.isOn(READY.moves)) this.demandMovement();
+  }
+
+  private demandApplied(): void {
+    for (const { node, applied_number, digest } of this.reports)
+      if ((applied_number ?? digest) !== undefined) this.states.invariants.compared(node, READY.applied);
     this.demandFurthestPosition();
     if (this.run.engine.running) this.demandAppliedNumbers();
     if (this.states.invariants.isOn(READY.digest)) this.demandDigests();
+  }
+
+  /**
+   * A position may follow a write late, or only with the next ones. So one that has not followed the last write gets
+   * further writes. If it still stands, either the node or its report is wrong, and the run cannot tell which.
+   */
+  private demandMovement(): void {
+    const { engine, definition } = this.run;
+    const { clients, demands } = this.cluster;
+    const sinceUs = clients?.writes.at(-1)?.callUs;
+    if (clients === undefined || sinceUs === undefined || this.cluster.mayBeUnavailable) return;
+    if (definition.groups !== undefined) {
+      checksIn(engine.world).leftOut('rule', READY.moves, 'the writes of a system with groups may go to other logs');
+      return;
+    }
+    for (const { node } of this.positions()) this.states.invariants.compared(node, READY.moves);
+    const unmoved = (): Held[] =>
+      this.positions().filter(({ node, name }) => !this.states.positions.hasMovedSince(node.name, name, sinceUs));
+    if (demands.wait(() => unmoved().length === 0, Math.min(FOLLOW_US, engine.subject.restUsMax))) return;
+    const [suspects, written] = [unmoved(), clients.writes.length];
+    const standing = (): Held | undefined =>
+      this.positions().find(({ node, name, value }) =>
+        suspects.some((was) => was.node === node && was.name === name && !hasMoved(was.value, value)),
+      );
+    clients.isWorking = true;
+    const still = demands.wait(() => standing() === undefined) ? undefined : standing();
+    demands.rest();
+    if (still === undefined || !engine.running) return;
+    if (clients.writes.length === written) demands.write('no-progress');
+    const how =
+      still.name === 'log_terms' && still.value === 0 ? 'stay empty' : `stays at ${shownDigest(String(still.value))}`;
+    const remedy = `report it whenever it changes, or set properties: { '${READY.moves}': false }`;
+    engine.doubt ||= `the ${still.name} of ${still.node.name} ${how} while writes are acknowledged, so its rules check nothing; ${remedy}`;
+  }
+
+  /** Those that every acknowledged write must move. The data of a lock comes back to what it was. */
+  private positions(): Held[] {
+    const { reports, states } = this;
+    const { members } = this.cluster;
+    const voters = reports.flatMap(({ node }) => (members.voters.includes(node) ? node.name : []));
+    const exempt = [
+      ...(states.invariants.isOn(READY.applied) ? [] : ['applied_number', 'digest']),
+      ...(states.invariants.isOn(READY.digest) && this.run.definition.workload!.kind !== 'lock' ? [] : ['digest']),
+    ];
+    return reports.flatMap((report) =>
+      positionsOf(report, voters)
+        .filter(([name]) => !exempt.includes(name) && name !== matchName(report.node.name))
+        .map(([name, value]) => ({ node: report.node, name, value })),
+    );
   }
 
   /** The known states of the members. A witness keeps no data, and so applies nothing. */
@@ -76,7 +146,8 @@ export class LastStates {
       const isReported = reports.some((each) => each[field] !== undefined);
       // Some systems have a digest only now and then, and one list of voters is enough.
       if (field === 'voters' ? isReported : !isReported && ['digest', 'applied_number'].includes(field)) continue;
-      const silent = reports.find(({ node }) => this.states.hasDropped(node, field));
+      const owing = reports.filter(({ role }) => field !== 'matches' || role === 'leader');
+      const silent = owing.find(({ node }) => this.states.hasDropped(node, field));
       if (silent !== undefined) return [silent.node, `${silent.node.name} no longer reports its ${field}`];
     }
     return undefined;

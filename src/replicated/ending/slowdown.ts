@@ -4,7 +4,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
-import { notice, switchHint } from '../switches.ts';
+import { countPromise, notice, switchHint } from '../switches.ts';
 
 const LISTED_FACTOR = 10;
 /** Another leader, or another phase of a batching timer, can add this much to a fast write. */
@@ -48,6 +48,7 @@ export class Slowdown {
     const beforeUs = this.usualLatency();
     // The time to acquire a lock depends on its holder.
     if (beforeUs === undefined || !engine.running || definition.workload!.kind === 'lock') return;
+    if (promised !== undefined) countPromise(engine, 'slowdownMax', 'writes-stay-slow');
     const limitUs = Math.max(beforeUs * (promised ?? LISTED_FACTOR), beforeUs + NOISE_US);
     if (!this.isSuspect(limitUs, promised !== undefined)) return;
     const waitedUs = promised === undefined ? Math.min(LISTED_AFTER_US, restUsMax) : restUsMax;

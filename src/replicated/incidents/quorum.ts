@@ -1,6 +1,8 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { inputText } from '../../engine/histories/workloads/words.ts';
+import { checksIn } from '../../plan/facts/check-log.ts';
+import { WRITES_NEED_QUORUM } from '../../plan/facts/facts.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -81,6 +83,7 @@ export class QuorumChecks {
   private onLoss(): void {
     const { world, plan } = this.engine;
     this.lostUs = world.nowUs;
+    if (this.checked.includes(NEEDS_QUORUM)) checksIn(world).compared('other', WRITES_NEED_QUORUM);
     if (++this.losses > 1 && plan.mustReach.includes(MARK.noQuorum) && !world.marks.has(MARK.noQuorum))
       this.cluster.clients!.writeNext();
   }

@@ -172,7 +172,7 @@ export class ClusterSubject extends ScenarioSubject {
     const isUsualBurst =
       this.engine.plan.scenario === 'lagging-follower' && this.definition.given.workload?.burstMax === undefined;
     return [
-      ...gapsOf(this.definition, this.cluster.states),
+      ...gapsOf(this.cluster.states),
       ...(isUsualBurst ? [shortBurstText(workload.burstMax)] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
       ...(loss ? [lossText(loss)] : []),

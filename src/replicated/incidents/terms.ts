@@ -3,9 +3,7 @@
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
-import type { Definition } from '../../system/definition/definition.ts';
 import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
-import { uncheckedInvariants } from '../../system/definition/unchecked.ts';
 import type { NodeStates } from '../states.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 
@@ -44,14 +42,10 @@ export const WITHOUT_STATE = [
 ];
 
 /** What a run could not know, because the nodes do not report it. */
-export function gapsOf(definition: Definition<unknown>, states: NodeStates | undefined): string[] {
+export function gapsOf(states: NodeStates | undefined): string[] {
   if (states === undefined) return WITHOUT_STATE;
-  const gaps: string[] = [];
-  if (!states.has('role'))
-    gaps.push('No node reports its role. Faults were aimed as if the node that had last acknowledged a write led.');
-  const unchecked = uncheckedInvariants(definition, states.reported);
-  if (unchecked !== '') gaps.push(`The run left out ${unchecked}.`);
-  return gaps;
+  if (states.has('role')) return [];
+  return ['No node reports its role. Faults were aimed as if the node that had last acknowledged a write led.'];
 }
 
 /** A follower that has missed too few writes catches up from the log, and the scenario then tests no snapshot. */

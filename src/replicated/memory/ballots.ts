@@ -57,6 +57,7 @@ function lossOf(before: Omit<Ballot, 'role'>, now: Ballot): string | undefined {
 
 interface Invariants<Node> {
   fail(node: Node, property: string, args: FindingFacts): void;
+  compared(node: Node, property: string): void;
   isOn(property: string): boolean;
 }
 
@@ -115,11 +116,15 @@ export class Ballots<Node> {
     voter.settled = ballot;
     if (voted?.life === life && voted.term === term && vote !== '' && voted.vote !== vote)
       this.invariants.fail(node, READY.oneVote, { term, was: voted.vote, is: vote });
-    if (vote !== '') voter.voted = ballot;
+    if (vote !== '') {
+      voter.voted = ballot;
+      this.invariants.compared(node, READY.oneVote);
+    }
     // The first state after a restart may come from the node's own disk.
     const isLearnt = settled?.life === life ? settled.term < term : life === voter.firstLife;
     if (vote !== '') this.demand(this.sendersOfVote(node, ballot));
     if (isLearnt && ballot.role !== undefined) this.demand(this.candidatesBehind(node, term, ''));
+    if (settled !== undefined && settled.life !== life) this.countRestart(node, voter);
     this.checkRestart(node, voter, ballot);
   }
 
@@ -147,6 +152,12 @@ export class Ballots<Node> {
     this.demands.push(senders);
     // A message may arrive after the restart of its sender.
     this.check(senders);
+  }
+
+  private countRestart(node: Node, { sent }: Voter<Node>): void {
+    if (this.mayForget(node) || sent.length === 0) return;
+    this.invariants.compared(node, READY.keepsTerm);
+    if (sent.some(({ vote }) => vote !== '')) this.invariants.compared(node, READY.keepsVote);
   }
 
   private checkRestart(node: Node, { sent, suspect }: Voter<Node>, now: Ballot): void {

@@ -1,4 +1,4 @@
-/** The terms of a node's entries. All work here is by runs of one term, so it does not grow with the length of a log. */
+/** The terms of a node's entries. All work here is by runs of one term, so it does not grow with the number of entries. */
 import type { NodeState } from '../../system/definition/cluster.ts';
 
 /** The entries between two indexes, both included, which all have one term. */
@@ -16,19 +16,40 @@ export interface Log {
 
 export function logOf({ log_terms: pairs = [], op_number: last }: NodeState): Log | undefined {
   if (last === undefined) return undefined;
-  const starts = pairs.filter(([index, term], at) => index <= last && term !== pairs[at - 1]?.[1]);
-  return { last, runs: starts.map(([from, term], at) => ({ from, to: (starts[at + 1]?.[0] ?? last + 1) - 1, term })) };
+  const runs: { from: number; to: number; term: number }[] = [];
+  for (const pair of pairs) {
+    const earlier = runs[runs.length - 1];
+    if (pair[0] > last || pair[1] === earlier?.term) continue;
+    if (earlier !== undefined) earlier.to = pair[0] - 1;
+    runs.push({ from: pair[0], to: last, term: pair[1] });
+  }
+  return { last, runs };
+}
+
+/** The place of the first of these ascending runs that ends at this index or later. */
+export function placeOf(runs: readonly Run[], index: number): number {
+  let [low, high] = [0, runs.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (runs[middle]!.to < index) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function termAt({ runs }: Log, index: number): number | undefined {
-  return runs.findLast(({ from, to }) => from <= index && index <= to)?.term;
+  const run = runs[placeOf(runs, index)];
+  return run !== undefined && run.from <= index ? run.term : undefined;
 }
 
 /** The parts of its runs between two indexes. */
 export function runsWithin({ runs }: Log, from: number, to: number): Run[] {
-  return runs
-    .filter((run) => Math.max(run.from, from) <= Math.min(run.to, to))
-    .map((run) => ({ from: Math.max(run.from, from), to: Math.min(run.to, to), term: run.term }));
+  const parts: Run[] = [];
+  for (let at = placeOf(runs, from); from <= to && (runs[at]?.from ?? Infinity) <= to; at++) {
+    const run = runs[at]!;
+    parts.push({ from: Math.max(run.from, from), to: Math.min(run.to, to), term: run.term });
+  }
+  return parts;
 }
 
 /** A term that either side does not know matches any. */
@@ -44,9 +65,20 @@ export function firstLacking(log: Log, { from, to, term }: Run): number | undefi
 
 /** The first entry of an earlier log that has since been removed or replaced. */
 export function firstDropped(earlier: Log, log: Log): number | undefined {
-  const lacking = earlier.runs.flatMap((run) => firstLacking(log, run) ?? []);
-  if (earlier.last > log.last) lacking.push(log.last + 1);
-  return lacking.length === 0 ? undefined : Math.min(...lacking);
+  let at = 0;
+  for (const { from, to, term } of earlier.runs) {
+    while (at < log.runs.length && log.runs[at]!.to < from) at++;
+    for (let next = at; next < log.runs.length && log.runs[next]!.from <= to; next++)
+      if (log.runs[next]!.term !== term) return Math.max(from, log.runs[next]!.from);
+  }
+  return earlier.last > log.last ? log.last + 1 : undefined;
+}
+
+/** From where a log may say something that the earlier one of its process has not said. */
+export function firstNew(earlier: Log | undefined, log: Log | undefined, dropped: number | undefined): number {
+  const knownFrom = (each: Log): number => each.runs[0]?.from ?? Infinity;
+  if (earlier === undefined || log === undefined || knownFrom(log) < knownFrom(earlier)) return 1;
+  return dropped ?? earlier.last + 1;
 }
 
 export function entryText(index: number, term: number | undefined): string {

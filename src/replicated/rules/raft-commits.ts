@@ -10,7 +10,7 @@ export class RaftCommits {
   private readonly highestCommits = new Map<string, number>();
   private highestOfAll = 0;
 
-  *take(report: Report, { before }: Context): Generator<Breach> {
+  *take(report: Report, { before, compared }: Context): Generator<Breach> {
     const { node, log, state } = report;
     const { commit_number: index = 0 } = state;
     const keys = [`${node} life ${report.life}`, `${node} term ${state.term}`];
@@ -27,13 +27,15 @@ export class RaftCommits {
     // A new leader inherits its commit number.
     if (before === undefined || ledTerm(before) !== term || index <= highest) return;
     const ofEntry = log && termAt(log, index);
-    if (ofEntry === undefined) return;
-    if (ofEntry !== term) {
+    if (ofEntry !== undefined) compared(READY.ownTerm);
+    // Without the entry's term, only a commit that no other node has reported is surely the leader's own.
+    if (ofEntry === undefined && wasCommitted) return;
+    if (ofEntry !== undefined && ofEntry !== term) {
       // A leader may also learn of a commit. openraft takes it from a late message of the former leader.
       if (wasCommitted && !mayHaveCounted(report, index, matches)) return;
       const sentence = `${node} has raised its commit number to ${entryText(index, ofEntry)} while it led term ${term}`;
       yield { rule: READY.ownTerm, node, sentence, index };
-    } else if (report.askedUs === undefined) yield* checkCopies(report, index, matches);
+    } else if (report.askedUs === undefined) yield* checkCopies(report, index, matches, compared);
   }
 }
 
@@ -49,9 +51,16 @@ function mayHaveCounted({ node, state }: Report, index: number, matches: Readonl
 }
 
 /** A match may rise and be reset between two polls, so this is only for nodes that report each change. */
-function* checkCopies({ node, state }: Report, index: number, matches: ReadonlyMap<string, number>): Generator<Breach> {
+function* checkCopies(
+  { node, state }: Report,
+  index: number,
+  matches: ReadonlyMap<string, number>,
+  compared: Context['compared'],
+): Generator<Breach> {
   const { voters = [], synced_number: synced = index } = state;
   if (state.matches === undefined || voters.length === 0) return;
+  compared(READY.majority);
+  if (state.synced_number !== undefined) compared(READY.syncedMajority);
   const peers = peersWith(index, matches);
   const countOf = (nodes: readonly string[]): number => nodes.filter((each) => voters.includes(each)).length;
   const copies = countOf([...peers, node]);

@@ -2,7 +2,7 @@
 import { listText } from '../../report/explain/words.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { entryText, type Log, type Run } from './log.ts';
-import { type Breach, type Context, hasTerm, isLater, isMajority, ledTerm, type Report } from './report.ts';
+import { type Breach, ByTerm, type Context, hasTerm, isLater, isMajority, ledTerm, type Report } from './report.ts';
 
 interface Election {
   /** The first report of the winner. */
@@ -13,10 +13,11 @@ interface Election {
 
 export class RaftElections {
   private readonly elections = new Map<number, Election>();
+  private readonly inOrder = new ByTerm<Election>();
   /** By term and voter: the first report that has its vote. */
   private readonly votes = new Map<number, Map<string, Report>>();
 
-  *take(report: Report, { peers }: Context): Generator<Breach> {
+  *take(report: Report, { peers, compared }: Context): Generator<Breach> {
     const { term, vote } = report.state;
     if (term === undefined || vote === undefined) return;
     const votes = this.votes.get(term) ?? new Map<string, Report>();
@@ -26,23 +27,31 @@ export class RaftElections {
     if (ledTerm(report) !== undefined && !this.elections.has(term)) {
       const election = { winner: report, against: new Set<string>() };
       this.elections.set(term, election);
-      for (const peer of peers) yield* checkMajority(election, peer, peer);
-      for (const voter of votes.values()) yield* checkNewer(report, voter, voter);
+      this.inOrder.add(term, election);
+      for (const peer of peers) yield* checkMajority(election, peer, peer, compared);
+      for (const voter of votes.values()) yield* checkNewer(report, voter, voter, compared);
       return;
     }
-    for (const election of this.elections.values())
-      if (isLater(report, election.winner)) yield* checkMajority(election, report, election.winner);
+    for (const election of this.inOrder.after(term - 1))
+      if (isLater(report, election.winner)) yield* checkMajority(election, report, election.winner, compared);
     const winner = this.elections.get(term)?.winner;
-    if (isNewVote && winner !== undefined) yield* checkNewer(winner, report, winner);
+    if (isNewVote && winner !== undefined) yield* checkNewer(winner, report, winner, compared);
   }
 }
 
 /** A node in a later term no longer shows its vote, so it may have been for the winner. */
-function* checkMajority({ winner, against }: Election, voter: Report, earlier: Report): Generator<Breach> {
+function* checkMajority(
+  { winner, against }: Election,
+  voter: Report,
+  earlier: Report,
+  compared: Context['compared'],
+): Generator<Breach> {
   const { node, state } = winner;
   const { term = Infinity, vote } = voter.state;
   const hasNoVote = term < state.term! || (term === state.term && vote !== node);
-  if (!hasNoVote || !hasTerm(voter) || vote === undefined || voter.node === node || against.has(voter.node)) return;
+  if (!hasTerm(voter) || vote === undefined || voter.node === node || against.has(voter.node)) return;
+  if (term <= state.term! && state.voters?.includes(voter.node)) compared(READY.elected);
+  if (!hasNoVote) return;
   against.add(voter.node);
   const { voters = [], learners = [] } = state;
   const forgetful = voters.filter((each) => against.has(each));
@@ -61,10 +70,11 @@ const endBefore = (log: Log | undefined, term: number): Run | undefined => log?.
  * After its vote a node takes entries only from the winner. So if its log is newer than the one with which the winner has
  * stood, it was so at the vote.
  */
-function* checkNewer(winner: Report, voter: Report, earlier: Report): Generator<Breach> {
+function* checkNewer(winner: Report, voter: Report, earlier: Report, compared: Context['compared']): Generator<Breach> {
   const term = winner.state.term!;
   const [own, elected] = [voter.log?.runs.at(-1), endBefore(winner.log, term)];
   if (voter.state.vote !== winner.node || own === undefined || elected === undefined || own.term >= term) return;
+  if (voter.node !== winner.node) compared(READY.newerLog);
   if (own.term < elected.term || (own.term === elected.term && own.to <= elected.to)) return;
   const { node } = voter;
   const sentence = `${node} had ${entryText(own.to, own.term)}, and voted in term ${term} for ${winner.node}, whose log ended with ${entryText(elected.to, elected.term)}`;

@@ -1,8 +1,8 @@
 /** Raft's rules on the entries of logs. None of them compares the times of two nodes, so they all hold for polled states. */
 import { READY } from '../../system/definition/cluster.ts';
 import type { Committed, CommittedEntries } from './committed.ts';
-import { entryText, firstDropped, firstLacking, type Log, runsWithin, termAt } from './log.ts';
-import { type Breach, type Context, ledTerm, type Report } from './report.ts';
+import { entryText, firstLacking, holds, type Log, placeOf, runsWithin, termAt } from './log.ts';
+import { type Breach, ByTerm, type Context, ledTerm, type Report } from './report.ts';
 
 /** Where the entries of a term begin, and the term of the entry before them. */
 interface Beginning {
@@ -14,40 +14,50 @@ interface Beginning {
 export class RaftLogs {
   private readonly committed: CommittedEntries;
   private readonly beginnings = new Map<number, Beginning>();
-  /** By term: the first report of its leader. */
-  private readonly leaders = new Map<number, Report>();
+  /** The first report of each term's leader. */
+  private readonly leaders = new ByTerm<Report>();
+  private readonly ledTerms = new Set<number>();
 
   constructor(committed: CommittedEntries) {
     this.committed = committed;
   }
 
   /** `added` has the entries that this report is the first to call committed. */
-  *take(report: Report, { before }: Context, added: readonly Committed[]): Generator<Breach> {
+  *take(report: Report, context: Context, added: readonly Committed[]): Generator<Breach> {
+    const { before, dropped, compared } = context;
     const { log } = report;
     if (log === undefined) return;
     const term = ledTerm(report);
-    if (term !== undefined && !this.leaders.has(term)) {
-      this.leaders.set(term, report);
-      yield* this.checkComplete(report, this.committed.all, report);
+    if (term !== undefined && !this.ledTerms.has(term)) {
+      this.ledTerms.add(term);
+      this.leaders.add(term, report);
+      yield* checkComplete(report, this.committed.all, report, context);
     }
-    for (const leader of added.length > 0 ? this.leaders.values() : [])
-      yield* this.checkComplete(leader, added, report);
-    yield* this.checkMatching(report, log);
-    const dropped = before?.log && firstDropped(before.log, log);
+    for (const leader of added.length > 0 ? this.leaders.after(report.state.term ?? Infinity) : [])
+      yield* checkComplete(leader, added, report, context);
+    yield* this.checkMatching(report, log, context);
+    if (before?.log === undefined) return;
+    const isStillLeading = term !== undefined && ledTerm(before) === term;
+    if (isStillLeading && before.log.last > 0) compared(READY.onlyAppends);
+    if (
+      before.state.term !== undefined &&
+      (before.log.runs[0]?.from ?? Infinity) <= (this.committed.all.at(-1)?.to ?? 0)
+    )
+      compared(READY.keepsCommitted);
     if (dropped === undefined) return;
-    yield* this.checkKept(report, before!, dropped);
-    if (term === undefined || ledTerm(before!) !== term) return;
-    const sentence = `${report.node} has dropped ${entryText(dropped, termAt(before!.log!, dropped))} while it led term ${term}`;
+    yield* this.checkKept(report, before, dropped, context);
+    if (!isStillLeading) return;
+    const sentence = `${report.node} has dropped ${entryText(dropped, termAt(before.log, dropped))} while it led term ${term}`;
     const { node } = report;
     yield { rule: READY.onlyAppends, node, sentence, index: dropped, earlier: before, forgetful: [node] };
   }
 
   /** One leader makes all entries of a term, so in each log they begin at the same index and follow the same term. */
-  private *checkMatching(report: Report, { runs }: Log): Generator<Breach> {
+  private *checkMatching(report: Report, { runs }: Log, { newFrom, compared }: Context): Generator<Breach> {
     const { node } = report;
-    for (const [at, { from: index, term }] of runs.entries()) {
-      const after = runs[at - 1]?.term;
-      if (after === undefined) continue;
+    for (let at = Math.max(1, placeOf(runs, newFrom)); at < runs.length; at++) {
+      const [{ from: index, term }, after] = [runs[at]!, runs[at - 1]!.term];
+      compared(READY.logsMatch);
       const known = this.beginnings.get(term) ?? { index, after, report };
       this.beginnings.set(term, known);
       const has = `${node} has ${entryText(index, term)} after one of term ${after}`;
@@ -59,27 +69,21 @@ export class RaftLogs {
     }
   }
 
-  /** A deposed leader may lack what its own term or a later one has committed. */
-  private *checkComplete(leader: Report, entries: readonly Committed[], newest: Report): Generator<Breach> {
-    const { node, log, state } = leader;
-    for (const each of entries) {
-      const { node: other, state: committing } = each.report;
-      const index = (committing.term ?? Infinity) < state.term! ? firstLacking(log!, each) : undefined;
-      if (index === undefined) continue;
-      const sentence = `${node} leads term ${state.term} without ${entryText(index, each.term)}, which ${other} has committed in term ${committing.term}`;
-      yield { rule: READY.leaderComplete, node, sentence, index, earlier: leader === newest ? each.report : leader };
-      return;
-    }
-  }
-
   /**
    * A node in an older term may still obey a leader that lacks the entry. A restart may lose an entry that the node has
-   * not acknowledged, so only `a restart keeps acknowledged entries` looks across it.
+   * not acknowledged, so only `a restart keeps acknowledged entries` looks across it. So may a failed write, and
+   * `a peer has its match` then demands what the leader has counted.
    */
-  private *checkKept({ node, log }: Report, before: Report, from: number): Generator<Breach> {
-    for (const each of this.committed.within(from, before.log!.last)) {
+  private *checkKept({ node, log }: Report, before: Report, from: number, context: Context): Generator<Breach> {
+    const { synced_number: synced = Infinity, commit_number: committed = 0 } = before.state;
+    const start = context.startOf(node);
+    // What a process finds at its start is on its disk, whether or not it says so.
+    const isFound = start.isRestart && start.askedUs === undefined && start.log !== undefined;
+    const found = isFound && holds(start.log!, from, termAt(before.log!, from)) ? start.log!.last : 0;
+    const last = Math.min(before.log!.last, Math.max(synced, committed, found));
+    for (const each of this.committed.within(from, last)) {
       if ((each.report.state.term ?? Infinity) > (before.state.term ?? 0)) continue;
-      const held = runsWithin(before.log!, each.from, each.to).find(({ term }) => term === each.term);
+      const held = runsWithin(before.log!, each.from, Math.min(each.to, last)).find(({ term }) => term === each.term);
       const index = held && firstLacking(log!, held);
       if (index === undefined) continue;
       const sentence = `${node} has dropped ${entryText(index, each.term)}, which ${each.report.node} has committed`;
@@ -87,5 +91,25 @@ export class RaftLogs {
       yield { rule: READY.keepsCommitted, node, sentence, index, earlier: before, sinceUs, forgetful: [node] };
       return;
     }
+  }
+}
+
+/** A deposed leader may lack what its own term or a later one has committed. */
+function* checkComplete(
+  leader: Report,
+  entries: readonly Committed[],
+  newest: Report,
+  { compared }: Context,
+): Generator<Breach> {
+  const { node, log, state } = leader;
+  for (const each of entries) {
+    const { node: other, state: committing } = each.report;
+    if ((committing.term ?? Infinity) >= state.term!) continue;
+    compared(READY.leaderComplete);
+    const index = firstLacking(log!, each);
+    if (index === undefined) continue;
+    const sentence = `${node} leads term ${state.term} without ${entryText(index, each.term)}, which ${other} has committed in term ${committing.term}`;
+    yield { rule: READY.leaderComplete, node, sentence, index, earlier: leader === newest ? each.report : leader };
+    return;
   }
 }

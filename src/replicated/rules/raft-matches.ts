@@ -17,6 +17,9 @@ interface Claim {
 export class RaftMatches {
   /** By term: the two latest, the newer one first. That one may overlap the poll of a peer. */
   private readonly claims = new Map<number, readonly Claim[]>();
+  /** By node: the terms whose latest claim it has not yet met in a later term. Only a loss can undo that. */
+  private readonly open = new Map<string, Set<number>>();
+  private highestCommit = 0;
 
   *take(report: Report, context: Context): Generator<Breach> {
     const term = ledTerm(report);
@@ -25,10 +28,15 @@ export class RaftMatches {
       yield* checkOwnLog(report);
       for (const peer of context.peers) yield* checkPeer(claim, peer, context, peer);
     }
-    for (const claims of this.claims.values()) {
-      const claim = claims.find((each) => isLater(report, each.report));
-      if (claim !== undefined && claim.report.node !== report.node)
-        yield* checkPeer(claim, report, context, claim.report);
+    const { node } = report;
+    const mayHaveLost = context.before?.log === undefined || (context.dropped ?? Infinity) <= this.highestCommit;
+    if (mayHaveLost || !this.open.has(node)) this.open.set(node, new Set(this.claims.keys()));
+    const open = this.open.get(node)!;
+    for (const each of open) {
+      const claims = this.claims.get(each)!;
+      const claim = claims.find((one) => isLater(report, one.report));
+      if (claim !== undefined && claim.report.node !== node) yield* checkPeer(claim, report, context, claim.report);
+      if (claim === claims[0] && report.log !== undefined && (report.state.term ?? 0) > each) open.delete(each);
     }
   }
 
@@ -39,6 +47,8 @@ export class RaftMatches {
       sinceUs.set(peer, last?.report.state.matches?.[peer] === match ? last.sinceUs.get(peer)! : report.atUs);
     const claim = { report, sinceUs };
     this.claims.set(term, last === undefined ? [claim] : [claim, last]);
+    for (const open of this.open.values()) open.add(term);
+    this.highestCommit = Math.max(this.highestCommit, report.state.commit_number ?? 0);
     return claim;
   }
 }
@@ -69,6 +79,9 @@ function* checkPeer(
   const start = context.startOf(node);
   // What a process finds at its start is on its disk, whether or not it says so.
   const isUnsynced = state.term === term && (state.synced_number ?? index) < index && (start.log?.last ?? 0) < index;
+  const hasRestarted = start.isRestart && (start.askedUs ?? start.atUs) > sinceUs.get(node)!;
+  context.compared(hasRestarted ? READY.keepsAcknowledged : READY.matchHeld);
+  if (state.term === term && state.synced_number !== undefined) context.compared(READY.matchSynced);
   if (isHeld && state.term! >= term && !isUnsynced) return;
   const counts = `${leader.node} counts ${entryText(index, ofEntry)} as acknowledged by ${node} in term ${term}`;
   const breach = { node, index, earlier, sinceUs: sinceUs.get(node)!, forgetful: [node], promisedTo: leader.node };
@@ -78,7 +91,6 @@ function* checkPeer(
     return;
   }
   const lack = isHeld ? `${node} is in term ${state.term}` : insteadText(node, log, index);
-  const hasRestarted = start.isRestart && (start.askedUs ?? start.atUs) > breach.sinceUs;
   if (hasRestarted)
     yield { ...breach, rule: READY.keepsAcknowledged, sentence: `${counts}, but after a restart ${lack}` };
   else yield { ...breach, rule: READY.matchHeld, sentence: `${counts}, but ${lack}` };

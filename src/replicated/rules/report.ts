@@ -24,6 +24,12 @@ export interface Start extends Report {
 export interface Context {
   /** The report before it, if that is of the same process. */
   readonly before: Report | undefined;
+  /** The first entry of `before` that is gone or replaced. */
+  readonly dropped: number | undefined;
+  /** The log says nothing new about the entries before this one, so they need no further look. */
+  readonly newFrom: number;
+  /** Counts a comparison by which this rule could have been broken. */
+  compared(rule: string): void;
   /** The present states of the other nodes. It is empty if states are polled, because they may then be out of date. */
   readonly peers: readonly Report[];
   /** The first report of a node's present process. */
@@ -60,3 +66,20 @@ export const ledTerm = ({ state: { role, term } }: Report): number | undefined =
 export const hasTerm = ({ state: { term = 0 } }: Report): boolean => term > 0;
 
 export const isMajority = (count: number, voters: number): boolean => 2 * count > voters;
+
+/** Things in the order of their terms. The rules need only the last few, however many terms a run has. */
+export class ByTerm<Item> {
+  private readonly items: (readonly [term: number, item: Item])[] = [];
+
+  add(term: number, item: Item): void {
+    this.items.splice(this.placeAfter(term), 0, [term, item]);
+  }
+
+  after(term: number): Item[] {
+    return this.items.slice(this.placeAfter(term)).map(([, item]) => item);
+  }
+
+  private placeAfter(term: number): number {
+    return this.items.findLastIndex(([each]) => each <= term) + 1;
+  }
+}

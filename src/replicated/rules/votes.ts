@@ -20,9 +20,14 @@ export class Votes {
   private readonly found: Breach[] = [];
   /** By node: the first report of each of its terms and votes. */
   private readonly reports = new Map<string, Report[]>();
+  private compared: Context['compared'] = () => {};
 
   constructor() {
-    const invariants = { fail: this.fail.bind(this), isOn: (): boolean => false };
+    const invariants = {
+      fail: this.fail.bind(this),
+      compared: (_: string, rule: string) => this.compared(rule),
+      isOn: (): boolean => false,
+    };
     this.ballots = new Ballots<string>(
       invariants,
       () => false,
@@ -30,13 +35,14 @@ export class Votes {
     );
   }
 
-  take(report: Report, { before }: Context): Breach[] {
+  take(report: Report, { before, compared }: Context): Breach[] {
     const { node, life, atUs, state } = report;
     const { role, term, vote } = state;
     if (report.askedUs !== undefined || term === undefined || vote === undefined || state.ballot) return [];
     if (before?.state.role === role && before?.state.term === term && before.state.vote === vote) return [];
     const ballot = { term, vote: vote ?? '', role, life };
-    this.reports.set(node, [...(this.reports.get(node) ?? []), report]);
+    this.compared = compared;
+    (this.reports.get(node) ?? this.reports.set(node, []).get(node)!).push(report);
     this.ballots.onSeen(node, ballot);
     this.ballots.onSend(node, ballot, atUs, 0);
     this.ballots.onSettled(node, ballot);

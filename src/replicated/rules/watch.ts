@@ -14,6 +14,8 @@ import type { Breach, Report } from './report.ts';
 import { LogRules } from './rules.ts';
 import { logsAround, standingText } from './side-by-side.ts';
 
+const IF_NOT_RAFT = "if your protocol is not Raft, set consensus: 'other'";
+
 /** How a state was read. */
 export interface Reading {
   /** When it was asked for. Undefined if the node reports each change. */
@@ -41,10 +43,9 @@ export class RuleWatch {
 
   take({ name }: Machine, life: number, state: NodeState, { askedUs, stack }: Reading): void {
     const { engine, definition } = this.run;
-    const hasRules = definition.consensus !== undefined || state.log_terms !== undefined || state.vote !== undefined;
-    if (!hasRules || !engine.running) return;
+    if (!engine.running) return;
     const report = { node: name, life, atUs: engine.world.nowUs, askedUs, state, log: logOf(state) };
-    this.excuses.onState(state);
+    this.excuses.onReport(report);
     const breaches = this.rules.take(report, (node) => this.isRunning(node));
     for (const breach of breaches.filter(({ rule }) => this.invariants.isOn(rule))) {
       if (this.broken.has(breach.rule) || this.isExcused(breach)) continue;
@@ -53,8 +54,10 @@ export class RuleWatch {
       if (engine.world.trace.recording) this.note(breach, report, frames);
       // The stack of one node says nothing about a rule that another has broken.
       const where = nonEmpty({ hookStack: breach.node === name ? frames.map((frame) => frame.name) : [] });
-      const { hint } = STATE_RULES.find((rule) => rule.name === breach.rule)!;
-      this.invariants.fail(this.machine(breach.node), breach.rule, { breach: breach.sentence, hint, ...where });
+      const { hint, isOfRaft } = STATE_RULES.find((rule) => rule.name === breach.rule)!;
+      const hints = [hint ?? [], isOfRaft && definition.consensus === undefined ? IF_NOT_RAFT : []].flat();
+      const args = { breach: breach.sentence, hint: hints.join('; ') || undefined, ...where };
+      this.invariants.fail(this.machine(breach.node), breach.rule, args);
       if (!engine.running) return;
     }
   }
@@ -62,11 +65,12 @@ export class RuleWatch {
   private isExcused(breach: Breach): boolean {
     const { rule, node, sentence, earlier, sinceUs = earlier?.atUs } = breach;
     const key = [rule, node, breach.forgetful, breach.support].join();
-    if (this.excused.has(key)) return true;
+    const covers = this.excuses.coversOf(breach);
+    if (this.excused.has(key) && covers.some(({ endsHistory }) => !endsHistory)) return true;
     const { excuses } = this.run.evidence;
     const now = excuses.now(this.machine(node).id);
     const suspicion = { ...now, fromUs: sinceUs ?? now.fromUs, finding: `"${rule}": ${sentence}` };
-    const cover = excuses.coverOf(suspicion, this.excuses.coversOf(breach));
+    const cover = excuses.coverOf(suspicion, covers);
     if (cover?.endsHistory) this.rules = this.newRules();
     else if (cover !== undefined) this.excused.add(key);
     return cover !== undefined;
@@ -93,7 +97,7 @@ export class RuleWatch {
   }
 
   private newRules(): LogRules {
-    return new LogRules(this.run.definition.consensus === 'raft');
+    return new LogRules(this.run.definition.consensus, (name, rule) => this.invariants.compared({ name }, rule));
   }
 
   private isRunning(node: string): boolean {

@@ -81,7 +81,7 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
   return {
     workload: workloadForm(adapter),
     state,
-    consensus: z.literal('raft'),
+    consensus: z.enum(['raft', 'other']),
     properties: z.record(z.string(), orLiteral([false], property)),
     nodes: z.array(z.string()).min(1),
     passive: z.array(z.string()),

@@ -147,6 +147,7 @@ export const READY = {
   oneVote: 'one vote in a term',
   converge: 'nodes converge',
   applied: 'committed entries are applied',
+  moves: 'positions move',
   voters: 'voters agree',
   committedAgree: 'committed entries agree',
   logsMatch: 'logs match',

@@ -142,8 +142,8 @@ export interface Definition<Part> {
   readonly workload?: Workload<unknown>;
   /** How to read where a node stands. It turns on the ready properties, and faults that aim by role. */
   readonly state?: unknown;
-  /** Says that the nodes run Raft, which turns on its rules for the fields that they report (docs/reference/state-rules.md). */
-  readonly consensus?: 'raft';
+  /** Turns Raft's rules on or off. By default they are on if the nodes report its fields (docs/reference/state-rules.md). */
+  readonly consensus?: 'raft' | 'other';
   /** A failure is reported under the property's key. `false` switches a ready property off. */
   readonly properties?: Readonly<Record<string, Property<unknown> | false>>;
   /** The services that the workload asks, and that have a state. By default all do. */

@@ -19,7 +19,7 @@ export interface StateRule {
 const LOG = ['op_number', 'log_terms'] as const;
 const LEADER = ['role', 'term'] as const;
 const MATCHES = [...LEADER, 'op_number', 'matches'] as const;
-const COPIES = [...LEADER, 'commit_number', ...LOG, 'matches', 'voters'] as const;
+const COPIES = [...LEADER, 'commit_number', 'matches', 'voters'] as const;
 const BEFORE_SENDING = 'a node must report a change before it sends a message that shows it';
 
 const OF_ANY_LOG: readonly StateRule[] = [
@@ -139,15 +139,25 @@ export const STATE_RULES: readonly StateRule[] = [
 export const reportsEachChange = (state: unknown): boolean =>
   state === 'hook' || state === 'exposed' || typeof state === 'function';
 
+/** Only the rules of Raft need the last two, and the first is made for them. */
+const FIELDS_OF_RAFT = ['log_terms', 'matches', 'synced_number'] as const;
+
+/** Whoever reports the fields of Raft expects its rules, so a forgotten `consensus` must not turn them off. */
+export function isRaft(consensus: Definition<unknown>['consensus'], has: (field: keyof NodeState) => boolean): boolean {
+  return consensus === undefined ? !has('ballot') && FIELDS_OF_RAFT.some(has) : consensus === 'raft';
+}
+
 /** What keeps a rule from being checked. `reported` has the fields that any node has reported. */
 export function lacksOf(
-  { fields, isOfRaft, needsEachChange }: StateRule,
+  { name, fields, isOfRaft, needsEachChange }: StateRule,
   { state, consensus }: Pick<Definition<unknown>, 'state' | 'consensus'>,
   reported: readonly string[],
 ): string[] {
+  const has = (field: string): boolean =>
+    reported.includes(field) || (name === READY.digest && field === 'commit_number' && has('applied_number'));
   return [
-    ...fields.filter((field) => !reported.includes(field)),
-    ...(isOfRaft && consensus !== 'raft' ? ["consensus: 'raft'"] : []),
+    ...(isOfRaft && !isRaft(consensus, has) ? ["consensus: 'raft'"] : []),
+    ...fields.filter((field) => !has(field)),
     ...(needsEachChange && !reportsEachChange(state) ? ["state: 'hook'"] : []),
   ];
 }

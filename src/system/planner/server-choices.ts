@@ -6,6 +6,7 @@ import type { Server, ServerFault } from '../../programs/servers/server.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import type { Resolved } from '../definition/defaults.ts';
+import { USUAL_FAULTS } from '../definition/definition.ts';
 import { markOf } from '../faults/of-servers.ts';
 import type { Baseline } from './draw.ts';
 
@@ -36,10 +37,19 @@ export interface Choice {
 
 export const on = (host: number): FaultPlan['target'] => ({ kind: 'hosts', hosts: [host] });
 
-export function wantedOf({ definition }: Ground, { server }: Suffering): ServerFault[] {
-  return server.faults.filter(
-    ({ kind, isOptIn }) => definition.given.faults?.some((each) => each === kind) ?? !isOptIn,
-  );
+/**
+ * A list that names any of a server's faults chooses among them. One that names none has only forgotten them, if the
+ * host is an outside one or the list has all usual faults, because no list that firedrill exports has such a kind.
+ */
+export function wantedOf(
+  { definition }: Pick<Ground, 'definition'>,
+  { server }: { readonly server: Pick<Server, 'faults'> },
+): ServerFault[] {
+  const listed: readonly string[] = definition.faults;
+  const named = server.faults.filter(({ kind }) => listed.includes(kind));
+  const isOutside = server.faults.every(({ kind }) => kind.startsWith('outside.'));
+  const keepsOwn = isOutside ? listed.length > 0 : USUAL_FAULTS.every((kind) => listed.includes(kind));
+  return named.length === 0 && keepsOwn ? server.faults.filter(({ isOptIn }) => !isOptIn) : named;
 }
 
 export function choicesOf(ground: Ground, suffering: Suffering): Choice[] {

@@ -148,7 +148,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
       realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
-      scope: scopeOf(definition, learned.baseline.exposed, learned.reported),
+      scope: scopeOf(definition),
       binaries: binariesFor(definition, hosts, system.firstRun !== undefined, learned.baseline.mainClasses),
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: {

@@ -65,8 +65,6 @@ export interface BaselineRun<Run = UserSubject> {
 /** What a system takes from its run without faults. It is plain data, so that it can be kept between processes. */
 export interface Learned {
   readonly baseline: Baseline;
-  /** The fields of their states that the nodes have reported. */
-  readonly reported?: readonly string[] | undefined;
   readonly shown: Pick<System, 'digest' | 'heads' | 'firstRun' | 'baselineId'>;
 }
 
@@ -139,8 +137,8 @@ export async function runBaseline<Run extends UserSubject>(runnable: Runnable<Ru
 /** `code` identifies the user's code that has run. */
 export function learnedFrom({ subject, result, firstRun }: BaselineRun, code: readonly unknown[]): Learned {
   const digest = hash('sha256', [result.traceHash, ...code].join()).slice(0, 8);
-  const { heads, reported } = subject.cluster?.states ?? {};
-  return { baseline: subject.baseline, reported, shown: { digest, heads, firstRun } };
+  const { heads } = subject.cluster?.states ?? {};
+  return { baseline: subject.baseline, shown: { digest, heads, firstRun } };
 }
 
 export function systemFrom(

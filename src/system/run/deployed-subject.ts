@@ -12,6 +12,7 @@ import { ContainerNames } from '../pods/names.ts';
 import { API_CALL, obstaclesIn, WITHOUT_API } from '../pods/obstacles.ts';
 import { Pods } from '../pods/pods.ts';
 import { besideEntry } from '../programs/files.ts';
+import { accountForPrograms } from './account.ts';
 import { OldDisks } from './old-disks.ts';
 import type { RunParts } from './parts.ts';
 import { ProgramsSubject } from './programs-subject.ts';
@@ -32,10 +33,11 @@ export class DeployedSubject extends ProgramsSubject {
 
   constructor(...parts: ConstructorParameters<typeof ProgramsSubject>) {
     super(...parts);
-    const [engine, , { hosts }] = parts;
+    const [engine, , { hosts }, baseline] = parts;
     const { world } = this;
     this.programsByHost = hosts;
     equipHosts(world, hosts);
+    accountForPrograms(this, this.realServers.faults.targets.values(), baseline?.exposed);
     this.pods = new Pods(engine, world, this.installations);
     const addresses = new PodAddresses(engine, world, this.pods, (host, untilUs) => {
       this.faults.failedLookupUs[host] = untilUs;

@@ -2,7 +2,9 @@ import type { Engine } from '../../engine/engine.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
+import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
+import { AT_END } from '../../plan/facts/facts.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine } from '../../plan/log-line.ts';
@@ -220,6 +222,7 @@ export class Evidence {
         fail('not linearizable', { input, output });
       },
     };
+    if (definition.atEnd !== undefined) checksIn(this.engine.world).compared('other', AT_END);
     let returned: unknown;
     const isPending = (): boolean => typeof Object(returned).then === 'function';
     this.judge('atEnd', fail, () => {

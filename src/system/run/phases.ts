@@ -26,6 +26,7 @@ import type { Subject } from '../../engine/subject.ts';
 import { partOf } from '../../faults/kind.ts';
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
+import { checksIn } from '../../plan/facts/check-log.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -361,6 +362,7 @@ export class Phases {
     this.waitFor(() => isCalledOff() || subject.pending(hosts) === '', world.nowUs + engine.patienceUs);
     if (isCalledOff()) return false;
     const pending = subject.pending(hosts);
+    if (engine.running) checksIn(world).compared('recovery', site, '', hosts.length);
     if (engine.running && pending !== '') engine.losePatience();
     // A client may wait for a node that rightly refuses to start. What it has seen until then is still checked.
     if (pending !== '' && subject.cluster?.excusesStall(pending, hosts)) return engine.running;

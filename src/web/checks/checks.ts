@@ -1,5 +1,6 @@
 /** The built-in checks. docs/guides/checks.md says what each one does and assumes. */
 
+import { checksIn } from '../../plan/facts/check-log.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Checks } from '../../system/definition/checks.ts';
@@ -80,6 +81,7 @@ export class BuiltInChecks implements ServiceChecks {
   healed(): void {
     this.healedUs = this.nowUs;
     if (!this.isOn('requestsAnswered')) return;
+    this.count('requestsAnswered', this.run.exchanges.requests().length);
     this.run.engine.repeat(this.waitUs, () => {
       this.findUnanswered();
       return this.waitUs / 8;
@@ -92,8 +94,13 @@ export class BuiltInChecks implements ServiceChecks {
     const repeats = this.isOn('requestsAnswered') || this.isOn('requestsRecover') || this.isOn('connectionsBounded');
     const requests = repeats ? this.requestsToRepeat() : [];
     const before = this.connections();
+    for (const name of Object.keys(ASSUMES) as Name[]) {
+      if (!this.isOn(name)) checksIn(engine.world).leftOut('service', name, 'the config has false under "checks"');
+    }
     if (this.isBaseline) this.learn(requests);
     else for (const request of requests) if (engine.running) this.mustRecover(request);
+    if (this.isOn('requestsRecover')) this.count('requestsRecover', requests.length);
+    if (this.isOn('transactionsEnd')) this.count('transactionsEnd', this.run.sessions().length);
     if (engine.running && this.isOn('transactionsEnd')) this.mustEndTransactions();
     if (engine.running && this.isOn('connectionsBounded') && !this.isBaseline) this.mustStopGrowing(requests, before);
     return engine.running;
@@ -104,6 +111,10 @@ export class BuiltInChecks implements ServiceChecks {
     const found = this.isOn('databasesIntact') ? damaged() : undefined;
     if (found !== undefined) this.fail('databasesIntact', `${found.file} of ${found.on} is corrupt`, found);
     return found === undefined;
+  }
+
+  private count(name: Name, count: number): void {
+    checksIn(this.run.engine.world).compared('service', name, '', count);
   }
 
   private isOn(name: Name): boolean {

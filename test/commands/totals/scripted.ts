@@ -1,9 +1,11 @@
 /** A system whose runs all pass, except for one of a given kind. No run is simulated. */
+
 import { hash } from 'node:crypto';
 import type { StoredFailure } from '../../../src/campaign/reduce/retest/experiments.ts';
 import type { CampaignEngine } from '../../../src/campaign/workers/engine.ts';
 import { register, systemOf } from '../../../src/engine/systems/known.ts';
 import { pointKey } from '../../../src/plan/crash-points.ts';
+import { NO_CRASH } from '../../../src/plan/facts/facts.ts';
 import { SPARES_INVARIANTS } from '../../../src/plan/losses.ts';
 import type { FaultPlan, RunPlan } from '../../../src/plan/plan.ts';
 import { planText } from '../../../src/plan/read.ts';
@@ -130,6 +132,7 @@ export class Script {
     const traceHash = hash('sha256', planText(plan)).slice(0, 16);
     const facts = {
       sites: [{ id: 'put', words: SITE, count: 3 }],
+      comparisons: [{ kind: 'other' as const, name: NO_CRASH, member: '', partition: '', operation: '', count: 1 }],
       passedPoints: [{ point: pointKey('put', 'kill'), count: 3 }],
       ...(isBehind(plan) && { hasFinishedAtEnd: true as const }),
     };

@@ -71,6 +71,11 @@ describe('an outside API', () => {
     });
   });
 
+  it('keeps its faults if the list names none of them', async () => {
+    const more = { faults: ['process.pause'], atEnd: chargedOnce } as unknown as SystemDefinition;
+    await expect(explore(system([CHARGES], more), { seeds: 20, shrinkRuns: 0 })).rejects.toThrow(/outside\./);
+  });
+
   it('takes a list of MSW handlers, and further ports', async () => {
     const outside = { 'api.bank.com': { entry: fixture('handlers'), ports: [8080] } };
     expect((await replay(system(['http://api.bank.com:8080/second'], { outside }), 1)).logs('shop')).toEqual([

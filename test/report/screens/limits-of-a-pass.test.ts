@@ -6,32 +6,11 @@ import { withPlanted } from '../../../src/plan/planted.ts';
 import { progressTitle } from '../../../src/plan/run-name.ts';
 import { runWords } from '../../../src/report/failure.ts';
 import { rowsOf } from '../../../src/report/rows.ts';
-import { scopeOf } from '../../../src/system/definition/scope.ts';
-import { uncheckedInvariants } from '../../../src/system/definition/unchecked.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 import { changedGate, enterRecords, readJson } from './records.ts';
 
-const CLUSTER = { services: { n1: {}, n2: {} }, workload: { kind: 'log', adapter: {} }, state: 'adapter' } as const;
-const UNCHECKED = uncheckedInvariants(CLUSTER, ['role', 'term', 'commit_number']);
-
-it.each([
-  [{}, 'role term commit_number op_number', /^$/],
-  [{}, 'role commit_number op_number', /^the checks "term never falls", "one leader in a term", .* reports term$/],
-  [{ properties: { 'one leader in a term': false } }, 'term commit_number op_number', /^$/],
-  [{ state: undefined }, '', /^"commit_number <= op_number" and all other checks that need "state"/],
-])('the unchecked invariants with %j and the fields %s', (keys, fields, words) => {
-  expect(uncheckedInvariants({ ...CLUSTER, ...keys }, fields.split(' '))).toMatch(words);
-});
-
-it.each([
-  [{ kind: 'log' }, true],
-  [{ kind: 'log', valueBytesMax: 6_000 }, false],
-  [{ kind: 'lock' }, false],
-])('with the workload %j, large values are named as left out: %s', (workload, isNamed) => {
-  const { plain } = scopeOf({ ...CLUSTER, workload: { ...CLUSTER.workload, ...workload } });
-  expect(plain.turnedOff.includes('large values, as the workload has no valueBytesMax')).toBe(isNamed);
-});
+const UNCHECKED = 'the check "commit_number <= op_number", because no node reports op_number';
 
 it('a gate points to the attestation for the assumptions of its scenarios', () => {
   enterRecords();

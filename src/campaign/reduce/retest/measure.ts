@@ -15,7 +15,7 @@ import { sitesIn } from './moved-sites.ts';
 import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
 import { endOf, resultsOf, type Setting } from './setting.ts';
-import { SOUGHT, type Sought, soughtFinding, soughtOf, withCircumstance } from './sought.ts';
+import { SOUGHT, type Sought, soughtFinding, soughtOf, withChecks, withCircumstance } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
 const MEASURED_RUNS = 20;
@@ -215,7 +215,7 @@ export async function measure(
   const sites = Object.keys(seen).length > 0 ? seen : undefined;
   const code = codeOf(plan, failures, [failed, ...results.values()]);
   const measurement: Measurement = {
-    sought: withCircumstance(sought, failures),
+    sought: withChecks(withCircumstance(sought, failures), failures),
     trigger,
     runs,
     failing,

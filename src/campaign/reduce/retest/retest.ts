@@ -19,6 +19,7 @@
  *     if the measured rate makes a miss too likely.
  *   - An accepted failure gets the run behind it, as in a search. If that cannot show the stored failure either, the
  *     run counts as one that may have had it, also in the neighbourhood (hidden-nearby.ts).
+ *   - Some run must have a count for the check that had failed (check-made.ts).
  *   - Without a measurement the runs can still pass, and the text then says that the rate is unknown.
  *   - Results are taken in the order of a single job (batches.ts). Several jobs may make further runs. Those count
  *     last, and are set aside only if nothing was in question in them.
@@ -46,6 +47,7 @@ import { SPARED } from '../../settle/spared-runs.ts';
 import type { Execute } from '../runner.ts';
 import { Batches } from './batches.ts';
 import { MISS_CHANCE_MAX, missChance, rulesOutHidden } from './chance.ts';
+import { CheckMade } from './check-made.ts';
 import { type Counts, Experiments, type StoredFailure } from './experiments.ts';
 import { hasWorkload } from './measure.ts';
 import { costText, goingOnText, type KeptRuns, type Progress, type RetestRunner, shareText } from './progress.ts';
@@ -124,6 +126,7 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
   const hasFailure = (result: RunResult): boolean => soughtFinding(result, sought) !== undefined;
   const experiments = new Experiments(stored, runner);
   const tally = new RetestTally();
+  const check = new CheckMade();
   const batches = new Batches(experiments, runner, endsAtMs, own);
   const progress = (): Progress => ({
     runs: experiments.counts.runs,
@@ -144,6 +147,7 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
     if (!isExtra) experiments.add(experiment, result, mayHide);
     else if (failed !== undefined || mayHide || standsAgainstPass(settled)) experiments.addExtra(experiment, mayHide);
     else continue;
+    for (const each of settled) check.add(each.run.result);
     if (failed === undefined) tally.add(settled);
     else failure ??= { number: experiment.number, result: failed };
     if (failed || isLost(result) || (stored.measured && tally.inQuestion >= IN_QUESTION_MAX)) mayRun = false;
@@ -154,9 +158,10 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
   if (failure !== undefined) return { ...counts, answer: 'fails', failure };
   // A slow machine must not make a pass of fewer runs.
   if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true, progress: progress() };
-  const whyCheckIsOff = systemOf(stored.plan.system).scope?.whyUnchecked?.(sought.signature ?? sought.property);
-  if (whyCheckIsOff) return { ...counts, answer: 'unsure', whyCheckIsOff };
-  return { ...counts, answer: answerOf(counts) };
+  const answer = answerOf(counts);
+  // Runs that have ended otherwise may not have come to the check, and their own reason says more.
+  const whyCheckIsOff = answer === 'unsure' ? '' : check.whyNot(sought);
+  return whyCheckIsOff === '' ? { ...counts, answer } : { ...counts, answer: 'unsure', whyCheckIsOff };
 }
 
 function answerOf({

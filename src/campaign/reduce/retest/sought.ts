@@ -17,6 +17,8 @@ export const SOUGHT = z.strictObject({
   signature: z.string().optional(),
   function: z.string().optional(),
   circumstance: z.string().optional(),
+  /** The operations and promises that every measured run with the failure had, as in "answers: trim". */
+  checks: z.array(z.string()).optional(),
 });
 
 export type Sought = z.output<typeof SOUGHT>;
@@ -43,6 +45,16 @@ function isWithoutRestart({ plan, reached, facts }: RunResult): boolean {
 export function withCircumstance(sought: Sought, failures: readonly RunResult[]): Sought {
   if (sought.property === 'INV-WORKLOAD' || !failures.every(isWithoutRestart)) return sought;
   return { ...sought, circumstance: writeCircumstance({ restart: 'none' }) };
+}
+
+/** A failure may need an optional operation without naming it, as a loss may need `trim`. */
+export function withChecks(sought: Sought, failures: readonly RunResult[]): Sought {
+  const kinds = ['answers', ...(sought.property === 'INV-RECOVERS' ? ['promise'] : [])];
+  const [first = [], ...others] = failures.map(({ facts }) =>
+    (facts?.comparisons ?? []).flatMap(({ kind, name }) => (kinds.includes(kind) ? `${kind}: ${name}` : [])),
+  );
+  const checks = [...new Set(first)].filter((check) => others.every((each) => each.includes(check))).sort();
+  return checks.length === 0 ? sought : { ...sought, checks };
 }
 
 export function soughtIn({ expected, failure }: BundleContent): Sought {

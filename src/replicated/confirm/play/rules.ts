@@ -10,15 +10,13 @@ import { LogRules } from '../../rules/rules.ts';
 import { nowUs } from './notes.ts';
 
 export class RealRules {
-  private readonly isRaft: boolean;
   private readonly rules: LogRules;
   private readonly excuses: RuleExcuses;
   private readonly current: ReadonlyMap<string, NodeState>;
 
   /** `current` has the states of the nodes that run. */
   constructor(definition: SystemDefinition, members: Membership, current: RealRules['current']) {
-    this.isRaft = definition.consensus === 'raft';
-    this.rules = new LogRules(this.isRaft);
+    this.rules = new LogRules(definition.consensus);
     this.current = current;
     // A real run has no damage and no planted bug, so only the config and changes of members excuse anything.
     const run = { definition, engine: { plan: {}, nemesis: { fireListeners: [] } } } as unknown as ClusterRun;
@@ -28,9 +26,9 @@ export class RealRules {
   /** Returns the breaches that nothing may excuse. */
   take(report: Omit<Report, 'atUs' | 'log'>): Breach[] {
     const { state } = report;
-    if (!this.isRaft && state.log_terms === undefined && state.vote === undefined) return [];
-    this.excuses.onState(state);
-    const breaches = this.rules.take({ ...report, atUs: nowUs(), log: logOf(state) }, (node) => this.current.has(node));
+    const whole = { ...report, atUs: nowUs(), log: logOf(state) };
+    this.excuses.onReport(whole);
+    const breaches = this.rules.take(whole, (node) => this.current.has(node));
     return breaches.filter((breach) => this.excuses.coversOf(breach).length === 0);
   }
 }

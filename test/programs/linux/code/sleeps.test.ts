@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { runHere, systemOf } from '../../../../src/commands/explore/seeds.ts';
+import { runHere, runSeed, systemOf } from '../../../../src/commands/explore/seeds.ts';
 import type { System } from '../../../../src/engine/system.ts';
 import { Targets } from '../../../../src/faults/search/targets.ts';
 import { defineSystem } from '../../../../src/library/node.ts';
@@ -108,8 +108,10 @@ it('seeds keep to faultMsMax', async () => {
 });
 
 it('a verdict names the fault as left out if no thread can sleep', async () => {
-  const leftOut = async (more: Partial<SystemDefinition>) =>
-    (await systemOf(defined('reign', more))).scope!.plain.turnedOff.filter((each) => each.includes('thread.sleep'));
+  const leftOut = async (more: Partial<SystemDefinition>) => {
+    const { result } = await runSeed(await systemOf(defined('reign', more)), 1, false);
+    return result.facts!.idleChecks!.filter(({ name }) => name === 'thread.sleep');
+  };
   const services = { db: { command: ['sleep', '1000'] } };
   expect(await leftOut({ services })).toHaveLength(1);
   expect(await leftOut({ services, faults: ['process.pause'] })).toEqual([]);

@@ -11,6 +11,7 @@ const probes = {
     life.host.sometimes(name, fact.length === 0 || Boolean(fact[0]));
   },
   always(name: string, fact: unknown, detail?: unknown): void {
+    life.host.asserted(name);
     if (!fact) life.host.violated(name, JSON.stringify(detail) ?? '', here());
   },
   exposeState(read: () => unknown): void {

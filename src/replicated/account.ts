@@ -1,0 +1,59 @@
+/** What the checks of a cluster hand in when its run is over. Those that count while it goes on only add their reasons here. */
+import { type Attempt, partitionOf } from '../engine/histories/workloads/attempt.ts';
+import { operationsOf } from '../engine/histories/workloads/check.ts';
+import { comparedIn, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
+import { checksIn } from '../plan/facts/check-log.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
+import type { WorkloadClients } from './clients.ts';
+import type { Nodes } from './ending/context.ts';
+import { accountForRules } from './rules/coverage.ts';
+import type { NodeStates } from './states.ts';
+
+/** Fewer requests of a rare operation may all have met a fault. */
+const REQUESTS_MIN = 10;
+
+interface Accounted extends Nodes {
+  readonly clients: WorkloadClients | undefined;
+  readonly states: NodeStates | undefined;
+}
+
+/** Only a run that has come to its end can say that the occasion of a check has come. */
+export function accountForCluster(run: ClusterRun, cluster: Accounted, hasEnded: boolean): void {
+  const { definition, engine } = run;
+  const { clients, states, members } = cluster;
+  const checks = checksIn(engine.world);
+  if (clients !== undefined) accountForAnswers(run, clients.checked, hasEnded);
+  const hasWrites = hasEnded && !cluster.mayBeUnavailable && Boolean(clients?.writes.length) && !definition.groups;
+  const isDue = (node: (typeof members.quorumGroup)[number]): boolean =>
+    hasWrites && cluster.excuseOf(node) === undefined && !members.isPassive(node);
+  if (states !== undefined || (clients !== undefined && cluster.nodes.length > 1))
+    accountForRules(run, states, members.quorumGroup.filter(isDue));
+  for (const [name, value] of Object.entries(definition.promises ?? {}))
+    if (value !== undefined && value !== false) checks.leftOut('promise', name, 'no run had an occasion');
+  for (const [name, property] of Object.entries(definition.properties ?? {})) {
+    if (property === false) checks.leftOut('rule', name, 'the config has false under "properties"');
+    else if (hasEnded && property.when === 'always') checks.due('property', name, 'no state was read');
+    else checks.leftOut('property', name, 'no run had an occasion');
+  }
+}
+
+function accountForAnswers({ definition, engine }: ClusterRun, history: readonly Attempt[], hasEnded: boolean): void {
+  const checks = checksIn(engine.world);
+  const workload = definition.workload!;
+  const keyOf = (attempt: Attempt): string => `${attempt.input.op} ${partitionOf(attempt)}`;
+  for (const alike of Map.groupBy(comparedIn(history), (each) => `${keyOf(each)} ${each.node}`).values()) {
+    const first = alike[0]!;
+    checks.compared('answers', first.input.op, { member: first.node, partition: partitionOf(first) }, alike.length);
+  }
+  for (const op of operationsOf(workload))
+    if (!UNCOMPARED.includes(op)) checks.leftOut('answers', op, 'no run had one that could be wrong');
+  for (const alike of hasEnded ? Map.groupBy(history, keyOf).values() : []) {
+    const { op } = alike[0]!.input;
+    // The data of a lock may be empty whenever it is dumped.
+    const isDue = op === 'dump' ? workload.kind !== 'lock' : alike.length >= REQUESTS_MIN && !UNCOMPARED.includes(op);
+    const why = 'each request failed, was refused or returned nothing; correct the adapter, or turn the operation off';
+    if (isDue) checks.due('answers', op, why, { partition: partitionOf(alike[0]!) });
+  }
+  if (workload.valueBytesMax === 0 && workload.kind !== 'lock')
+    checks.leftOut('other', 'large values', 'the workload has no valueBytesMax');
+}
