@@ -114,6 +114,7 @@ function traceModel(
   const { plan, virtualUs, events } = result;
   const isReplicated = systemOf(plan.system).narrator?.isReplicated === true;
   const nameOf = hostNames(plan);
+  const lives = records.filter(({ kind }) => kind === RECORD.start || kind === RECORD.crash);
   const { messages, messageOf } = traceMessages(records);
   const entries = records.map((record, place): TraceEntry => {
     const { event, atUs, host, kind, detail } = traceLine(record);
@@ -131,7 +132,7 @@ function traceModel(
       stateSpans(states, virtualUs, heads)
         .filter(({ kind }) => kind === 'down' || isReplicated)
         .flatMap((span) =>
-          span.kind === 'down' && showsOutputFirst(systemOf(plan.system)) ? byLife(span, records) : span,
+          span.kind === 'down' && showsOutputFirst(systemOf(plan.system)) ? byLife(span, lives) : span,
         ),
     ),
     servers: isReplicated ? 'replicas' : 'services',
@@ -229,10 +230,10 @@ function stateSpans(states: readonly TraceState[], virtualUs: number, heads?: He
 }
 
 /** A user's node also has no state while it runs and has not reported one, which must not be drawn as being down. */
-function byLife(span: TraceSpan, records: readonly TraceRecord[]): TraceSpan[] {
+function byLife(span: TraceSpan, lives: readonly TraceRecord[]): TraceSpan[] {
   const parts = [{ ...span, name: 'no state' }];
-  for (const { kind, host, atUs } of records) {
-    if (host !== span.host || atUs >= span.toUs || (kind !== RECORD.start && kind !== RECORD.crash)) continue;
+  for (const { kind, host, atUs } of lives) {
+    if (host !== span.host || atUs >= span.toUs) continue;
     const fromUs = Math.max(atUs, span.fromUs);
     parts.at(-1)!.toUs = fromUs;
     parts.push({ ...span, name: kind === RECORD.start ? 'no state' : 'down', fromUs });

@@ -94,12 +94,16 @@ export const goroutineOf = (thread: Thread): number => wordAt(thread, thread.tra
 export function goroutineStacks(thread: Thread): StackFrame[][] {
   const stacks: StackFrame[][] = [];
   const bytes = Buffer.alloc(CHUNK_BYTES + G.size - 8);
+  const halves = new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length >> 2);
   for (const { from, to, rights, path } of thread.tracee.mappings()) {
     if (rights !== 'rw-p' || path.startsWith('/') || from >= SHARED_AT) continue;
     for (let start = from; start < to; start += CHUNK_BYTES) {
       const length = thread.tracee.control.read(start, bytes, Math.min(bytes.length, to - start));
+      const lower = start | 0;
       for (let at = 0; at + G.size <= length; at += 8) {
-        if (readLong(bytes, at + G.offsetOf.g) !== start + at) continue;
+        const place = at + G.offsetOf.g;
+        // A heap has many millions of words, and the lower half rules nearly all of them out.
+        if (halves[place >> 2] !== ((lower + at) | 0) || readLong(bytes, place) !== start + at) continue;
         const { lo, hi, sp, pc } = G.read(bytes, at);
         if (lo < sp && sp < hi) stacks.push(unwind(thread, pc - 1, { rsp: sp, rbp: 0 }));
       }

@@ -44,16 +44,30 @@ function wordsOf(scene: Scene, { event }: Call): string | undefined {
   return sentenceOf({ ...event, path, formerPath: undefined, ...('to' in event && { to: fileName(event.to) }) });
 }
 
+const kindOf = ({ event }: Call): string => ('path' in event ? kindOfName(event.path) : '');
+
+const knownKinds = new WeakMap<Scene, Map<string | undefined, Set<string>>>();
+
+/** For each line of code, the kinds of files that it has changed. */
+function kindsByLine(scene: Scene): Map<string | undefined, Set<string>> {
+  if (knownKinds.has(scene)) return knownKinds.get(scene)!;
+  const kinds = new Map<string | undefined, Set<string>>();
+  for (const change of scene.all('write', 'sync-begin', 'rename', 'remove', 'truncate', 'create')) {
+    const kind = kindOf(change);
+    for (const { source } of stackOf(change)) kinds.set(source, (kinds.get(source) ?? new Set()).add(kind));
+  }
+  knownKinds.set(scene, kinds);
+  return kinds;
+}
+
 /** A line that handles several kinds of files belongs to a helper, and its caller says more. */
 function tellingFrame(scene: Scene, call: Call): CodeStack[number] | undefined {
-  const kindOf = ({ event }: Call): string => ('path' in event ? kindOfName(event.path) : '');
   const stack = stackOf(call);
   const kind = kindOf(call);
-  const changes = kind === '' ? [] : scene.all('write', 'sync-begin', 'rename', 'remove', 'truncate', 'create');
-  const shared = new Set(
-    changes.filter((each) => kindOf(each) !== kind).flatMap((each) => stackOf(each).map(({ source }) => source)),
-  );
-  return stack.find(({ source }) => !shared.has(source)) ?? stack[0];
+  if (kind === '') return stack[0];
+  const isShared = ({ source }: CodeStack[number]): boolean =>
+    [...(kindsByLine(scene).get(source) ?? [])].some((each) => each !== kind);
+  return stack.find((frame) => !isShared(frame)) ?? stack[0];
 }
 
 export function callLink(scene: Scene, call: Call, rank: number, otherwise?: string): Link {
