@@ -24,13 +24,14 @@ const OTHER_COPY =
 
 const CI_BINARIES = 'reports/binaries.tar.gz';
 
-/** A gate vouches for a build, so it makes the run without faults itself. */
+/** A gate vouches for a build, so it makes the run without faults and its saved disks itself. A worker may serve a gate. */
 const BASELINE_USE: Readonly<Record<string, BaselineUse>> = {
   list: 'none',
   lint: 'none',
   explain: 'none',
   report: 'none',
   gate: 'fresh',
+  worker: 'fresh',
 };
 
 /** Loads the config that is named or found. `tell` hears which one was found, and `add` prepares its systems. */

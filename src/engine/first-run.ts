@@ -19,6 +19,8 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'facts' | 'acknowl
   readonly failure?: RunResult;
   /** An earlier command has seen that failure twice, and nothing has changed since. */
   readonly isRepeated?: true;
+  /** Its first boot was costly, and a start from its saved disks has been much cheaper. */
+  readonly disksPay?: boolean;
   /** Its failed requests, rejected statements and printed errors, a line each. */
   readonly errors: readonly string[];
 }

@@ -174,7 +174,7 @@ export interface Scope {
 interface OwnScenarios {
   cluster(): Partial<RunPlan['cluster']>;
   /** What the config and the seed choose for the disks. */
-  settings(seed: number): Settings;
+  settings(seed: number, scenario: string): Settings;
   /** The kinds of faults that mean something to it. The others need a replicated model. */
   readonly faultKinds: readonly string[];
   /** Its Prometheus rule files. */

@@ -1,8 +1,15 @@
 /** A command tells its workers through their environment which systems have passed through their run without faults. */
 
+/** Names a file of the cache that has saved disks, and opens it. */
+export interface DisksKey {
+  readonly kind: 'disks' | 'disks-in-use';
+  readonly secret: string;
+}
+
 /** What that run has decided. */
 export interface KnownSystem {
   readonly hasRealAdapter: boolean;
+  readonly disks?: DisksKey | undefined;
 }
 
 const VARIABLE = 'FIREDRILL_KNOWN_SYSTEMS';

@@ -15,7 +15,9 @@ import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { declareSecretsOf } from '../../system/definition/secrets.ts';
 import { requireUsedSettings } from '../../system/definition/settings.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
+import { Build } from '../../system/prepare/inputs.ts';
 import { NOTHING_LEARNED, type Parts, runnableOf, systemOf, withProcessRules } from '../../system/prepare/prepare.ts';
+import { SavedDisks, withSavedDisks } from '../../system/prepare/saved-disks.ts';
 import { definitionWithout, orFallingBack } from '../../system/programs/fallbacks.ts';
 import { WEB_PARTS } from '../../web/parts.ts';
 import { baselineOf } from './kept-baseline.ts';
@@ -31,39 +33,43 @@ export function preparePrograms(
   const whole = withStartup(given);
   declareSecretsOf(name, whole);
   if (known !== undefined || use === 'none')
-    return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none');
+    return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none', new SavedDisks(known?.disks));
   tellWorkersOf(name, undefined);
   return onFittingRuntime(whole, (fitting) =>
     orFallingBack(
       async () => {
-        const system = await prepare(name, fitting, use);
-        if (canSkipFirstRun(fitting)) tellWorkersOf(name, { hasRealAdapter: hasRealAdapter(fitting) });
+        const disks = new SavedDisks();
+        const system = await prepare(name, fitting, use, disks);
+        if (canSkipFirstRun(fitting))
+          tellWorkersOf(name, { hasRealAdapter: hasRealAdapter(fitting), disks: disks.key });
         return system;
       },
-      (reason) => prepare(name, definitionWithout(fitting, reason), 'fresh'),
+      (reason) => prepare(name, definitionWithout(fitting, reason), 'fresh', new SavedDisks()),
       ({ firstRun }) => firstRun?.noWork === '' && !firstRun.hasFailed,
     ),
   );
 }
 
-async function systemOfParts(parts: Parts, use: BaselineUse): Promise<System> {
+async function systemOfParts(parts: Parts, use: BaselineUse, disks: SavedDisks): Promise<System> {
   const runnable = runnableOf(parts, REPLICATION);
-  return systemOf(parts, runnable, use === 'none' ? NOTHING_LEARNED : await baselineOf(parts, use));
+  return systemOf(parts, runnable, use === 'none' ? NOTHING_LEARNED : await baselineOf(parts, use, disks));
 }
 
-async function prepare(name: string, given: SystemDefinition, use: BaselineUse): Promise<System> {
+async function prepare(name: string, given: SystemDefinition, use: BaselineUse, disks: SavedDisks): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = given?.journeys?.length ? new (await import('./journeys.ts')).Journeys(given) : undefined;
   const parts = await wholeParts(name, given, journeys !== undefined, WEB_PARTS);
   requireUsedSettings(given, parts.hosts.flat());
+  if (disks.key !== undefined) disks.openWith(disks.key, new Build(parts));
   const { definition, programs } = parts;
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
-  const whole = await (journeys?.systemOf(parts, use) ?? systemOfParts(parts, use));
+  const whole = await (journeys?.systemOf(parts, use) ?? systemOfParts(parts, use, disks));
   const ruled = use === 'none' ? whole : await withProcessRules(whole, parts);
-  return withScenarios(journeys?.withTrials(ruled) ?? ruled, given, {
+  const system = await withScenarios(journeys?.withTrials(ruled) ?? ruled, given, {
     ...parts,
     programs: byHost,
     replication: REPLICATION,
     incidents: given.workload && CLUSTER_INCIDENTS,
   });
+  return withSavedDisks(system, runnableOf(parts, REPLICATION), definition, disks);
 }

@@ -4,13 +4,14 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, wri
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { attempt } from '../../plan/attempt.ts';
 import { cacheFolder } from './cache-folder.ts';
 
 const SEAL_BYTES = 20;
 /** Of each kind, only so many of the newest files stay. */
 const FILES_MAX = 24;
 /** The files of a database are mostly zeros. */
-const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 }, chunkSize: 1 << 20 };
+export const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 }, chunkSize: 1 << 20 };
 
 const nameOf = (key: string): string => hash('sha256', `${process.version} ${key}`).slice(0, 32);
 
@@ -44,4 +45,9 @@ export function writeCached(kind: string, key: string, value: unknown, filesMax 
   } catch {
     // A cache that cannot be written only costs time.
   }
+}
+
+export function removeCached(kind: string, key: string): void {
+  const folder = cacheFolder();
+  if (folder !== null) attempt(() => rmSync(join(folder, kind, nameOf(key))), undefined);
 }

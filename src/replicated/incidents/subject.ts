@@ -31,6 +31,8 @@ import { WriteFaults } from './write-faults.ts';
 const LOOK_US = 50 * MS;
 /** A relapse shows in the workload at once, so a repaired cluster is watched only briefly. */
 const WATCH_US = 2 * SECOND;
+const FROM_SAVED_DISKS =
+  'A run that begins from saved disks does not show that the files of the first boot survive. The seeds 8, 16 and so on make that boot.';
 
 /** A run of a scenario on a system with a workload. The workload and the nodes' states say when it has recovered. */
 export class ClusterSubject extends ScenarioSubject {
@@ -174,6 +176,7 @@ export class ClusterSubject extends ScenarioSubject {
     return [
       ...gapsOf(this.cluster.states),
       ...(isUsualBurst ? [shortBurstText(workload.burstMax)] : []),
+      ...(this.startup?.isRestored ? [FROM_SAVED_DISKS] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
       ...(loss ? [lossText(loss)] : []),
     ];

@@ -47,7 +47,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
   const cluster = clusterOf(scenario);
   const ofConfig = addedSystems()
     .find(({ id }) => id === scenario.system)
-    ?.own?.settings(seed);
+    ?.own?.settings(seed, scenario.id);
   return {
     version: PLAN_VERSION,
     system: scenario.system,

@@ -22,6 +22,14 @@ export interface DiskImage {
   readonly inodes: Inodes;
 }
 
+/** The disks of a whole system. */
+export interface Saved {
+  /** By the name of the host, because a scenario has further hosts. */
+  readonly disks: ReadonlyMap<string, DiskImage>;
+  /** The clocks go on from here, so that nothing on the disks is from the future. */
+  readonly unixMs: number;
+}
+
 function piecesOf(disk: Disk, name: string, { sectors, sizeBytes }: DiskFile): SavedFile['pieces'] {
   const { sectorBytes } = disk.options;
   const pieces: [number, Uint8Array | number][] = [];

@@ -18,6 +18,8 @@ const POLL_US = 50 * MS;
 export class StartupRun {
   /** The run begins with saved disks, on which the setup has done its work. */
   isRestored = false;
+  /** Nobody has promised that the system starts from those disks. */
+  mayStayDown = false;
   /** Called just before the clients start, and when the faults may begin. */
   onSetUp?: () => void;
   onReady?: () => void;

@@ -16,7 +16,7 @@ export interface Startup<Step> {
   readonly afterStart?: Step;
   /** No fault comes before this holds, and the times of faults count from then. A program must succeed for each `NODE`. */
   readonly ready?: Readiness | Step;
-  /** Whether seven of eight seeds start from the disks of a cluster that was set up once. The default is true with `setup`. */
+  /** Whether seven of eight seeds start from the disks of a cluster that was set up once. The default is true with `setup` or a costly first boot. */
   readonly saveDisks?: boolean;
 }
 

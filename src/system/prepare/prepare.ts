@@ -39,7 +39,7 @@ import type { ProgramsSubject } from '../run/programs-subject.ts';
 import type { Replication } from '../run/replication.ts';
 import { withColdReplays } from './cold-replays.ts';
 import { episodesFor } from './repeating.ts';
-import { fromSavedDisks, withSavedDisks } from './saved-disks.ts';
+import { fromSavedDisks } from './saved-disks.ts';
 import { prepareServers, withGeneralFaults, withServers } from './servers.ts';
 import { type BaselineRun, type Builder, type Learned, learnedFrom, type Runnable, systemFrom } from './system.ts';
 
@@ -170,7 +170,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
     servers,
     outside?.hosts,
   );
-  const whole = withSavedDisks(withFileSystem(faulty, definition), planning.blank(0), definition);
+  const whole = withFileSystem(faulty, definition);
   return { ...whole, ...plannerOf(await planningOf(faulty, parts, learned, planning)) };
 }
 
@@ -197,7 +197,7 @@ async function planningOf(
     episodes: await episodesFor({ ...system, ...plannerOf(single) }, definition.given, hosts),
     swarmSteps: [endingsAtAnswers(definition, ofLinux, baseline)],
     steps: [
-      (plan) => fromSavedDisks(plan, definition),
+      (plan) => fromSavedDisks(plan, definition, system.firstRun?.disksPay),
       (plan) => withDiskSettings(plan, definition),
       (plan) => withPodSettings(plan, definition),
       diskErrorsInCalls(definition),

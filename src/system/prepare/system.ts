@@ -69,7 +69,7 @@ export interface Learned {
 }
 
 /** A user's definition on the contract of a system. Its plans have no faults yet. */
-function blankSystem({ id, definition, build, replication }: Runnable, baseline: Baseline | null): System {
+export function blankSystem({ id, definition, build, replication }: Runnable, baseline: Baseline | null): System {
   if (isBuiltIn(id))
     throw new UserError(`${id} is the name of one of firedrill's own systems`, 'choose another `name`');
   const names = partsOf(definition).map(([name]) => name);
@@ -116,17 +116,24 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
   };
 }
 
+export const baselinePlanOf = (runnable: Runnable): RunPlan => ({
+  ...blankSystem(runnable, null).draw(runnable.definition[FIRST_SEED] ?? 0),
+  isBaseline: true,
+});
+
 /** Runs a definition once without faults, which shows where to aim them. */
-export async function runBaseline<Run extends UserSubject>(runnable: Runnable<Run>): Promise<BaselineRun<Run>> {
+export async function runBaseline<Run extends UserSubject>(
+  runnable: Runnable<Run>,
+  mustStop?: () => boolean,
+): Promise<BaselineRun<Run>> {
   const { definition } = runnable;
   const system = blankSystem(runnable, null);
-  const plan: RunPlan = { ...system.draw(definition[FIRST_SEED] ?? 0), isBaseline: true };
   const run = cutOffAt(
     preparationLimitMs(),
     (each: RunPlan, how) => runOn(system, each, how),
     'the run without faults',
   );
-  const { subject, result } = await run(plan, { recording: false });
+  const { subject, result } = await run(baselinePlanOf(runnable), { recording: false, mustStop });
   return {
     subject: subject as Run,
     result,

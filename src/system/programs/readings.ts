@@ -5,6 +5,7 @@
  */
 import { hash } from 'node:crypto';
 import { inspect } from 'node:util';
+import { attempt } from '../../plan/attempt.ts';
 import type { Image } from '../../programs/node/realm/image.ts';
 import { installation } from './cached-result.ts';
 import type { Compiled } from './compiled.ts';
@@ -55,6 +56,13 @@ export function areUnchanged(readings: readonly Reading[], sources: readonly Sou
     }
   });
 }
+
+/** The contents of the files among these readings. */
+export const contentsOf = (readings: readonly Reading[], sources: readonly Source[]): (string | Uint8Array)[] =>
+  readings
+    .filter(({ method }) => method === 'bytes' || method === 'text')
+    .map(({ source, method, args }) => attempt(() => (sources[source]![0] as Methods)[method]!(...args), ''))
+    .filter((content) => typeof content === 'string' || content instanceof Uint8Array);
 
 /** Notes what is asked of the sources while `run` lasts. */
 export async function withReadings<Result>(

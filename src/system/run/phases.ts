@@ -53,6 +53,8 @@ const RECOVERY_US = SECOND;
 /** How often a condition is tested during a long wait. */
 const POLL_US = 10 * MS;
 const SEE_BOOT = '`firedrill boot` shows what each node does; if the boot only needs longer, raise `timeoutMs`';
+const NOT_PROMISED =
+  'the system did not come up from saved disks, which `finalRestart: false` does not promise; `saveDisks: false` turns them off';
 
 /** What the phases need of the system that they drive. */
 export interface PhasedSubject extends Subject {
@@ -132,7 +134,9 @@ export class Phases {
   /** Waits for the steps and the condition, starts the clients, and waits for the workload's first write. */
   private awaitReady(startup: StartupRun): void {
     const { engine, world, definition, clients, cluster } = this.subject;
-    const earliestUs = Math.max(HEAD_START_US, definition.bootMs * MS);
+    // Saved disks are synced already, and the first write shows when the cluster is up.
+    const bootMs = startup.isRestored && definition.workload !== undefined ? 0 : definition.bootMs;
+    const earliestUs = Math.max(HEAD_START_US, bootMs * MS);
     // It may read the states that `ready` waits for.
     world.machine(ADMIN)?.scheduleStart(earliestUs);
     if (!engine.advance(earliestUs) || !this.awaitBootStep(startup, () => startup.pending())) return;
@@ -158,6 +162,10 @@ export class Phases {
     const { engine, world, evidence, restUsMax } = this.subject;
     const host = world.machine(SETUP_HOST);
     const printed = host !== null && startup.pending() !== '' ? lastErrorIn(evidence.logs(host.id)) : undefined;
+    if (startup.mayStayDown && !engine.plan.isBaseline) {
+      engine.giveUp(NOT_PROMISED);
+      return;
+    }
     if (!engine.plan.isBaseline) {
       const site = startup.isRestored ? 'not-ready-from-saved-disks' : 'not-ready';
       engine.report('INV-RECOVERS', site, { pending, ...nonEmpty({ printed }) });

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
-import type { SystemDefinition } from '../../system/definition/programs.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
 
 /** A function that reads whole logs at each call would cost more to record than a run costs. */
 const RECORDED_BYTES_MAX = 32 << 20;
