@@ -3,6 +3,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { shortestPrefix } from '../../src/campaign/reduce/shrink/prefix.ts';
+import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Run } from '../../src/commands/investigate/causes/changed-runs.ts';
 import { explainChecked } from '../../src/commands/investigate/causes/checks.ts';
@@ -67,7 +68,7 @@ async function failure(
       ...more,
     }),
   );
-  const run: Run = (plan, how) => runOn(system, plan, how);
+  const run: RunPlanFunction = (plan, how) => runOn(system, plan, how);
   for (const seed of SEEDS) {
     const recorded = await run(
       { ...system.draw(seed), rarities: true, settings: { 'chosen.mode': 'usual', ...settings } },

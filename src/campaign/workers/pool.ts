@@ -180,11 +180,11 @@ function guessedLengthUs({ mttrUs, batching }: RunPlan): number {
 export async function runPool(
   plans: readonly RunPlan[],
   options: PoolOptions,
-  heard?: (run: PoolRun, index: number) => void,
+  heard?: (run: PoolRun, index: number, pool: Pool) => void,
 ): Promise<PoolRun[]> {
   const pool = new Pool(options);
   try {
-    return await pool.run(plans, undefined, heard);
+    return await pool.run(plans, undefined, (run, index) => heard?.(run, index, pool));
   } finally {
     pool.close();
   }

@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { findSystem } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { InconclusiveReason } from '../../plan/result.ts';
+import { type StepsMessage, showSteps } from './first-steps.ts';
 import { RENEWED_SHARE, RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
 import { hearRunProgress } from './run-progress.ts';
 import { workerFlags } from './worker-flags.ts';
@@ -58,7 +59,8 @@ export class Worker {
         clearTimeout(timer);
         timer = watch(limitMs * SLOW_RUN_FACTOR);
       };
-      const onAnswer = (answer: RunAnswer): void => end(judge(answer, plan));
+      const onAnswer = (answer: RunAnswer | StepsMessage): void =>
+        answer.kind === 'steps' ? showSteps(answer.traceHash, answer.text) : end(judge(answer, plan));
       const onExit = (code: number | null, signal: string | null): void =>
         end({ kind: 'lost', reason: 'crashed', text: deathText(code, signal, this.said) });
       const onError = (error: Error): void => end({ kind: 'lost', reason: 'crashed', text: error.message });

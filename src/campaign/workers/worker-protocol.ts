@@ -9,6 +9,7 @@ import { isUserError } from '../../plan/user-error.ts';
 import type { runPlan } from '../../scenarios/run.ts';
 import { collectFor, type SentNews } from '../code-coverage/reached.ts';
 import { type PackedCalls, packedCalls } from '../settle/differing-call.ts';
+import { sendStepsWith } from './first-steps.ts';
 import { endWithParent } from './parent-watch.ts';
 
 /** Runs one plan; as a type, so that nothing is loaded for it and tests can hand in another. */
@@ -108,6 +109,7 @@ export type RunAnswer =
  */
 export function serveRuns(load: () => Promise<RunPlanFunction>): void {
   endWithParent();
+  sendStepsWith((message) => void process.send?.(message));
   const loaded = load();
   let turn: Promise<void> = Promise.resolve();
   process.on('message', (request: RunRequest) => {

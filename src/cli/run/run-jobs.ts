@@ -1,9 +1,12 @@
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
-import { type PoolRun, runPool } from '../../campaign/workers/pool.ts';
+import { areStepsAwaited } from '../../campaign/workers/first-steps.ts';
+import { type Pool, type PoolRun, runPool } from '../../campaign/workers/pool.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
+import { ExplainRequests } from '../../commands/runner/explain-requests.ts';
 import type { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import { runWords } from '../../report/failure.ts';
 import { isMainIncident, mainIncidentsText } from '../../report/main-incidents.ts';
 import { painter } from '../../report/paint.ts';
@@ -25,17 +28,23 @@ export async function runJobs(
 ): Promise<PoolRun[]> {
   let done = 0;
   progress.show({ label, total: jobs.length, done, latest: '' });
+  const heard = ({ result }: PoolRun, index: number, pool: Pool): void => {
+    const { plan, verdict } = result;
+    const expected = isExpected(result, jobs[index]!.expectation);
+    // A scenario on a model is over before anybody waits for it.
+    if (verdict === 'failed' && !expected) failures?.add(result, isBuiltIn(plan.system));
+    const latest = `${runWords(plan)} ${expected && verdict !== 'passed' ? 'done' : verdict}`;
+    progress.show({ label, total: jobs.length, done: ++done, latest });
+    if (jobs.length - done <= pool.jobs || !areStepsAwaited(result)) return;
+    // The steps of a failure do not wait for the runs that have not begun. The worker sends them before its answer.
+    const explain = new ExplainRequests(engine.versions).within(result, 0);
+    void pool.runOne(plan, { explain }, true).catch(ignoreUserError);
+  };
+  const plans = jobs.map(({ plan }) => plan);
   return runPool(
-    jobs.map(({ plan }) => plan),
+    plans,
     { jobs: options.jobs ?? defaultJobs(), worker: engine.worker, watchdogMs: engine.watchdogMs },
-    ({ result }, index) => {
-      const { plan, verdict } = result;
-      const expected = isExpected(result, jobs[index]!.expectation);
-      // A scenario on a model is over before anybody waits for it.
-      if (verdict === 'failed' && !expected) failures?.add(result, isBuiltIn(plan.system));
-      const latest = `${runWords(plan)} ${expected && verdict !== 'passed' ? 'done' : verdict}`;
-      progress.show({ label, total: jobs.length, done: ++done, latest });
-    },
+    heard,
   );
 }
 

@@ -159,7 +159,7 @@ async function addAccounts(
   if (failed.length === 0) return explanations;
   if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
   const { checksEndMs, explainBundled } = await import('../../commands/runner/explained.ts');
-  const untilMs = checksEndMs(0);
+  const untilMs = checksEndMs(performance.now() - (engine.beganMs ?? performance.now()));
   for (const alike of groupedByFailure(failed)) {
     const first = alike.find(hasBlock) ?? alike[0]!;
     const { plan, traceHash } = first.result;

@@ -19,6 +19,7 @@ import { differences, fingerprint } from '../../campaign/storage/bundles/diverge
 import { keepKnownRuns } from '../../campaign/storage/bundles/known-runs.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
+import { awaitSteps } from '../../campaign/workers/first-steps.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
@@ -93,7 +94,8 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     lastMs,
     runPlan,
     'the run of the bundle',
-  )(bundle.plan, { recording: false, recordDecisions: true });
+  )(bundle.plan, { recording: bundle.environment !== undefined, recordDecisions: true });
+  awaitSteps(whole.result, (text) => out.stderr(text));
   const parted = differences(bundle.expected, fingerprint(whole.result));
   if (parted.length > 0) {
     const changed = isOtherBuild(bundle, engine.versions);

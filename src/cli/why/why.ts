@@ -6,6 +6,7 @@ import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundl
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
+import { awaitSteps } from '../../campaign/workers/first-steps.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
 import { findOdds } from '../../commands/investigate/why/jumps.ts';
@@ -29,6 +30,7 @@ import { painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { runForRecording } from '../../report/recording/save.ts';
 import { oddsPath, saveOdds } from '../../report/recording/saved-odds.ts';
+import { showFirstSteps } from '../../report/screen/first-steps.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
@@ -72,6 +74,8 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const secondsMax = given.secondsMax * (given.forMs === undefined ? slowdown() : 1);
   const { beganMs = performance.now() } = engine;
   const untilMs = beganMs + secondsMax * 1_000;
+  awaitSteps(result, (text) => out.stderr(text));
+  showFirstSteps(system, recorded, finding, untilMs);
   const inquire = async (runs: Runner) => {
     runs.keep(bundle.plan, result);
     const progress = progressOn(out, given.json);

@@ -275,7 +275,8 @@ async function withRemedy(name: string, definition: SystemDefinition, booted: Bo
   if (!ending?.problem || ending.restart !== 'power loss' || isBadInput || hasWaited) return booted;
   if (ending.lostFiles.length === 0) return booted;
   const bootMs = WRITTEN_BACK_MS + Math.floor(atUs / (5 * SECOND)) * 5_000;
-  announceWait(`${name} fails after a power loss, and boots again to see whether bootMs: ${bootMs} helps`);
+  announceWait(`${name} fails after a power loss: ${ending.problem}`);
+  announceWait(`it boots at most ${FURTHER_BOOTS_MS.length} more times, to see whether bootMs: ${bootMs} helps`);
   let firstBootFiles = ending.lostFiles;
   for (const extraMs of FURTHER_BOOTS_MS) {
     const later = await attempt(name, { ...definition, bootMs: bootMs + extraMs }, 0, () => {}).catch(ignoreUserError);

@@ -7,6 +7,7 @@ import type { Shrunk } from '../../campaign/reduce/shrink/shrink.ts';
 import { differenceInReruns } from '../../campaign/settle/differing-call.ts';
 import { keepKnownRuns } from '../../campaign/storage/bundles/known-runs.ts';
 import { cutOffAt, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
+import { awaitSteps, isCostly } from '../../campaign/workers/first-steps.ts';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
@@ -134,8 +135,9 @@ async function explained(
   const beganMs = performance.now();
   const untilMs = Math.min(lastMs, beganMs + (shrinkMs || Infinity));
   const first = isShrunk
-    ? await cutOffAt(lastMs, run)(result.plan, { recording: false, recordDecisions: true })
+    ? await cutOffAt(lastMs, run)(result.plan, { recording: isCostly(result), recordDecisions: true })
     : { result };
+  if (isShrunk && shrinkMs > 0 && shrinkRuns > 0) awaitSteps(result, (text) => watcher.tell(text.trimEnd()));
   const isWatched = saved.bundle !== null && system.environment !== undefined;
   const recording = source.recorded && { recorded: source.recorded };
   const budget = {

@@ -10,6 +10,7 @@ import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { GRACE_MS, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
+import { awaitSteps } from '../../campaign/workers/first-steps.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
@@ -104,6 +105,7 @@ export class FuzzNews implements FailureNews {
     if (!this.isOpen(result) || this.printed.has(signature)) return;
     this.printed.add(signature);
     out.stderr(foundText(result, bundles.save(result)));
+    awaitSteps(result, (text) => out.stderr(text));
   }
 
   heard(run: PoolRun): void {

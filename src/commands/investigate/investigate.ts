@@ -1,13 +1,12 @@
 /** The one way from a failed run to its explanation: reduce it, record the smallest run, and test its causes. */
 
 import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
-import type { RunPlan } from '../../plan/plan.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { type Depth, TRIAL_WAIT_US } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { isRecorded } from '../../report/recording/trace-of-run.ts';
+import { showFirstSteps } from '../../report/screen/first-steps.ts';
 import { accountOf } from '../../system/explain/account.ts';
-import { checkCauses } from './causes/checks.ts';
+import { checkCauses, uncheckedNote } from './causes/checks.ts';
 import { Inquiry } from './inquiry.ts';
 import type { Budget, FailedPlan, FurtherWork, Investigation, Recording, Reduced, Shown } from './investigation.ts';
 import { REDUCTIONS } from './reduce.ts';
@@ -23,6 +22,14 @@ export async function investigate(failed: FailedPlan, depth: Depth, budget: Budg
   const named = failed.finding ? first : (listing?.named ?? (await namedAfterOpenFailure(first)));
   const inquiry = new Inquiry(failed, budget, named, listing);
   budget.runs.keep(first.plan, first);
+  const { records = [] } = failed.first;
+  if (records.length > 0 && (budget.isMidway || budget.untilMs > performance.now()))
+    showFirstSteps(
+      failed.system,
+      { result: named, records },
+      inquiry.finding,
+      depth === 'cut' ? (budget.lastMs ?? budget.untilMs) : budget.untilMs,
+    );
   // A hasty result is lost unless there is time to record it.
   const hasRoom = budget.untilMs - performance.now() > 2 * (budget.recordingMs ?? 0);
   return concluded(inquiry, depth, failed.system.hasWorkload && hasRoom ? TRIAL_WAIT_US : undefined);
@@ -83,10 +90,4 @@ async function explained(recording: Recording, inquiry: Inquiry, depth: Depth, {
   const notes = [...checked.explanation.notes, ...(inquiry.tester.isCutShort ? [uncheckedNote(result.plan)] : [])];
   const explanation = { ...checked.explanation, notes };
   return { ...shown, finding: checked.finding, explanation, account: accountOf(system, shown.recorded, explanation) };
-}
-
-/** Some checks may have ended in time, so this must also be true beside a fault that is marked as needed. */
-function uncheckedNote(plan: RunPlan): string {
-  const command = isRecorded(plan) ? 'report --rerun' : 'replay';
-  return `The time for this explanation was too short to finish the checks of what this failure depends on. \`firedrill ${command}\` makes them with further runs.`;
 }

@@ -17,7 +17,8 @@ export interface Recording {
 export interface FailedPlan {
   readonly system: System;
   /** The run that has failed. For the depths `coarse` and `whole` it must have recorded its decisions. */
-  readonly first: Pick<RunOutcome, 'result' | 'faultsInForce' | 'decisions' | 'invoked'>;
+  readonly first: Pick<RunOutcome, 'result' | 'faultsInForce' | 'decisions' | 'invoked'> &
+    Partial<Pick<RunOutcome, 'records'>>;
   /** The same run, if it has been recorded already. */
   readonly recording?: Recording | undefined;
   /** The default is the first failure of the run that is not accepted. */
@@ -41,6 +42,8 @@ export interface Budget {
   readonly runsMax?: number;
   /** How long a recorded run of the failed plan is expected to take. */
   readonly recordingMs?: number;
+  /** The command goes on afterwards, so its reader waits for the last screen even if there is no time for further runs. */
+  readonly isMidway?: boolean;
   /** Ctrl-C. The best plan so far is then recorded, and no cause is tested. */
   readonly signal?: AbortSignal | undefined;
   readonly onPass?: ShrinkOptions['onPass'];

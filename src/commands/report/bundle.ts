@@ -6,6 +6,8 @@ import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built
 import { type BundleContent, readBundle, readIntact, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { commandFor } from '../../campaign/target-words.ts';
+import { awaitSteps } from '../../campaign/workers/first-steps.ts';
+import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
@@ -23,6 +25,7 @@ import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts
 import { listingsOf } from '../../system/explain/account.ts';
 import { checkedDetail } from '../runner/detail.ts';
 import { explainTraced } from '../runner/explained.ts';
+import { rerunEndMs } from '../runner/explaining-time.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
 import { withProject } from './context.ts';
@@ -66,7 +69,7 @@ async function recordedDetail(
 ): Promise<Omit<ReportDetail, 'run'>> {
   const runner = new Runner(await engine.runPlan());
   const odds = savedOdds(path, bundle.expected.hash);
-  const { detail, recording } = await explainTraced(traced, runner, engine, rerun ? Infinity : 0, odds);
+  const { detail, recording } = await explainTraced(traced, runner, engine, rerun ? rerunEndMs() : 0, odds);
   // A report can also be made of a folder that cannot be written.
   unlessUserError(() => writeRecording(path, bundle, recording), undefined);
   return detail;
@@ -93,6 +96,7 @@ export async function bundleModel(
     const wasExpected = isExpected({ ...traced.result, ...bundle.expected, findings: [] } as RunResult);
     return storedModel(path, bundle, context, { mutants, problems: [...parted, ONLY_STORED], wasExpected });
   }
+  awaitSteps(traced.result, (text) => announceWait(`the report follows\n${text.trimEnd()}`));
   const run = runOfBundle(path, traced);
   const assembly = new ReportAssembly(context);
   assembly.add(run);

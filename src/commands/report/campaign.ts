@@ -32,6 +32,7 @@ import { recordingBeside } from '../../report/recording/load.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import { withoutClientText } from '../../report/rows.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../runner/explained.ts';
+import { rerunEndMs } from '../runner/explaining-time.ts';
 import type { HandedOver } from '../runner/handed-over.ts';
 import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
 import { judgeCampaign } from '../verdict/campaign.ts';
@@ -293,7 +294,7 @@ async function detailOfRow(
     problems.push(unexplainedText(run.traceHash, bundle, plan, store.path, context));
     return null;
   }
-  const untilMs = rerun ? Infinity : checksEndMs(0);
+  const untilMs = rerun ? rerunEndMs() : checksEndMs(0);
   const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored!;
   if (explained === null) {
     problems.push(

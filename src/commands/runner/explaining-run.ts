@@ -66,6 +66,7 @@ export async function explainingRun(
     runs,
     untilMs,
     lastMs,
+    isMidway: true,
   }))!;
   const steps = sent(await explainedOf(smallest, engine));
   const isCut = smallest.traced !== traced;

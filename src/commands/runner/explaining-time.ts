@@ -9,3 +9,6 @@ export const EXPLAINING_MS_MIN = 5_000;
 /** The time that is left for that work after `passedMs`, of which it has had `usedMs`. What it uses adds to the whole. */
 export const explainingMs = (passedMs: number, usedMs = 0, leastMs = EXPLAINING_MS_MIN * slowdown()): number =>
   Math.max(leastMs, (EXPLAINING_SHARE * passedMs - usedMs) / (1 - EXPLAINING_SHARE));
+
+/** When the tests of causes end that a user has asked for with `report --rerun`. */
+export const rerunEndMs = (): number => performance.now() + 600_000 * slowdown();

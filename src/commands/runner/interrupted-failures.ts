@@ -3,6 +3,7 @@ import { firedrill } from '../../campaign/project.ts';
 import { saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { targetWords } from '../../campaign/target-words.ts';
+import { awaitSteps } from '../../campaign/workers/first-steps.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -36,13 +37,10 @@ export class InterruptedFailures {
     const first = this.firsts.get(name) ?? { result, runs: 0 };
     first.runs++;
     this.firsts.set(name, first);
-    if (first.runs === 1 && !isQuiet)
-      this.out.stderr(
-        foundText(
-          result,
-          attempt(() => this.save(result), null),
-        ),
-      );
+    if (first.runs > 1 || isQuiet) return;
+    const bundle = attempt(() => this.save(result), null);
+    this.out.stderr(foundText(result, bundle));
+    awaitSteps(result, (text) => this.out.stderr(text));
   }
 
   /** The command has made its own report. */

@@ -1,9 +1,12 @@
 /** One run does not show what its failure depends on. This file has the order of the tests that do. */
+import { Runner } from '../../../campaign/reduce/runner.ts';
+import type { RunPlanFunction } from '../../../campaign/workers/worker-protocol.ts';
 import type { System } from '../../../engine/system.ts';
 import { withOnly } from '../../../faults/dropping.ts';
-import type { FaultPlan } from '../../../plan/plan.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { findingAtCheck, isInDoubt, mainFinding } from '../../../plan/same-failure.ts';
+import { slowdown } from '../../../plan/slowdown.ts';
 import { ignoreUserError } from '../../../plan/user-error.ts';
 import {
   explain,
@@ -14,6 +17,8 @@ import {
   type Recorded,
 } from '../../../report/explain/explain.ts';
 import type { Explanation, Odds } from '../../../report/explanation.ts';
+import { isRecorded } from '../../../report/recording/trace-of-run.ts';
+import { showFirstSteps } from '../../../report/screen/first-steps.ts';
 import type { Run } from './changed-runs.ts';
 import { checkFaults } from './needed-faults.ts';
 import { withNeededFiles } from './needed-files.ts';
@@ -23,6 +28,7 @@ import { probesOf } from './probes.ts';
 
 /** Each fault takes one or two whole runs to check, and the reader is waiting. */
 const CHECKS_MAX = 5;
+const VIEW_MS = 60_000;
 
 interface CheckOptions {
   readonly odds?: Odds | undefined;
@@ -69,16 +75,22 @@ export async function checkCauses(
   return { explanation: { ...explanation, notes }, finding: tested, smaller: smaller?.recorded.result };
 }
 
-/** For a view that has a recorded run and no limit of time. Null for a run that did not fail. */
+/** For a view that has a recorded run, and no limit of time of its own. Null for a run that did not fail. */
 export async function explainChecked(
   system: System,
   recorded: Recorded,
-  run: Run,
+  run: RunPlanFunction,
   odds?: Odds,
 ): Promise<Explanation | null> {
   const finding = mainFinding(system, recorded.result);
   if (finding === undefined || recorded.result.verdict !== 'failed') return null;
-  return (await checkCauses(system, recorded, finding, run, { odds })).explanation;
+  const untilMs = performance.now() + VIEW_MS * slowdown();
+  showFirstSteps(system, recorded, finding, untilMs);
+  const tester = new Runner(run).within({ untilMs });
+  const { explanation } = await checkCauses(system, recorded, finding, tester.run, { odds });
+  return tester.isCutShort
+    ? { ...explanation, notes: [...explanation.notes, uncheckedNote(recorded.result.plan)] }
+    : explanation;
 }
 
 /** Runs the plan without each fault that the headline would name. It rejects if a run does. */
@@ -117,4 +129,10 @@ async function checkNamedFaults(
     if (!isEnough) needless.add(label);
   }
   return { ...ofLosses, needless, ...(doubts > 0 && { needed: new Set() }) };
+}
+
+/** Some checks may have ended in time, so this must also be true beside a fault that is marked as needed. */
+export function uncheckedNote(plan: RunPlan): string {
+  const command = isRecorded(plan) ? 'report --rerun' : 'replay';
+  return `The time for this explanation was too short to finish the checks of what this failure depends on. \`firedrill ${command}\` makes them with further runs.`;
 }

@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { needs } from '../programs/linux/kit.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
+import { userProject } from '../support/user-project.ts';
+
+needs('perl');
+
+/** It makes so many system calls at its start, and never syncs. */
+const SERVER = `use IO::Socket::INET; kill 0, $$ for 1..$ENV{CALLS};
+  $server = IO::Socket::INET->new(LocalPort => 7000, Listen => 5, ReuseAddr => 1);
+  while ($client = $server->accept) {
+    sysread $client, $line, 99; push @set, $1 if $line =~ /^add (.*)/;
+    print $client join " ", "ok", @set; close $client }`;
+
+const project = (calls: number) =>
+  userProject({
+    'adapter.mjs': readFileSync(new URL('../fixtures/boot/adapter.mjs', import.meta.url), 'utf8'),
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem({
+        name: 'db',
+        services: { n1: { command: ['perl', '-e', ${JSON.stringify(SERVER)}], env: { CALLS: '${calls}' } } },
+        workload: { kind: 'set', adapter: new URL('adapter.mjs', import.meta.url), clients: 1, burstMax: 0 },
+        faults: [], strikes: [{ fault: 'process.crash', host: 'n1', atMs: 400 }],
+        finalRestart: false, durationMs: 600,
+      });`,
+  });
+
+const STEPS = /^FAILED .*^These steps are from one run\. Further runs now refine them, for at most \d+ s\.$/ms;
+
+it('a costly failure shows its steps before the runs that refine them, and --json stays one document', async () => {
+  const folder = project(5_000);
+  // A worker sends them, because this command has further runs to make.
+  const ran = firedrillIn(folder, 'run', 'db-swarm', '--seeds', '1..3', '--jobs', '1', '--json');
+  expect(ran.err).toMatch(/^FAILED .*^These steps are from one run.*the failures are saved/ms);
+  expect(ran.err.match(/^FAILED/gm)).toHaveLength(1);
+  const { bundle } = JSON.parse(ran.out).runs.at(-1);
+  const { out, err } = await inProcess(folder, 'shrink', bundle, '--runs', '1', '--jobs', '1', '--json');
+  expect([err, JSON.parse(out).bundle]).toEqual([expect.stringMatching(STEPS), bundle]);
+});
+
+it('a cheap failure has only its last screen', async () => {
+  const { out, err } = await inProcess(project(0), 'run', 'db-swarm', '--seed', '1');
+  expect([out, err]).toEqual([expect.stringMatching(/^FAILED/m), expect.not.stringMatching(/^FAILED/m)]);
+});
