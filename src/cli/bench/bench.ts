@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { realpathSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { workerFlags } from '../../campaign/workers/worker-flags.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
@@ -11,13 +12,14 @@ import { AGAINST_REAL, type Comparison, compareWithReal } from './against-real.t
 import { campaignCost } from './campaign.ts';
 import { commandCosts, firedrillOf } from './commands.ts';
 import { comparePaired, type Pairing } from './paired.ts';
+import { waitCosts } from './waits.ts';
 import { type BenchResult, runWorkload } from './workloads.ts';
 
 export interface BenchOptions {
   /** Empty: all that need no real server. */
   readonly workloads: readonly string[];
   readonly json: boolean;
-  /** It takes the place of the workloads, or goes with `commands`. */
+  /** It takes the place of the workloads, or goes with `commands` or `waits`. */
   readonly against?: Pairing;
 }
 
@@ -31,11 +33,15 @@ export async function bench({ json, workloads, against }: BenchOptions, out: Com
   }
   const other = against && firedrillOf(against.folder);
   const offered = [...allSystems().flatMap((system) => system.workloads ?? []), ...NODE_WORKLOADS];
-  const known = [...offered.map(({ name }) => name), 'commands', 'campaign', AGAINST_REAL];
+  const known = [...offered.map(({ name }) => name), 'commands', 'campaign', AGAINST_REAL, 'waits'];
   const unknown = workloads.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new UserError(`there is no workload ${unknown}`, `name some of ${known.join(', ')}`);
-  // A machine need not have the real servers, so their workloads run only when they are named.
-  const onRequest = [...NODE_WORKLOADS.filter(({ needsServer }) => needsServer).map(({ name }) => name), AGAINST_REAL];
+  // A machine need not have the real servers, and `waits` takes minutes. So these run only when they are named.
+  const onRequest = [
+    ...NODE_WORKLOADS.filter(({ needsServer }) => needsServer).map(({ name }) => name),
+    AGAINST_REAL,
+    'waits',
+  ];
   const names = workloads.length === 0 ? known.filter((name) => !onRequest.includes(name)) : workloads;
   const results: BenchResult[] = [];
   const isFresh = names.length === 1 && missingFlags().length === 0;
@@ -48,21 +54,22 @@ export async function bench({ json, workloads, against }: BenchOptions, out: Com
     compared.push(isFresh ? await compareWithReal(report) : (await inFreshProcess(AGAINST_REAL, report)).againstReal);
   const own = [process.execPath, ...ownWords()];
   const commands = names.includes('commands') ? await commandCosts(own, other, report) : undefined;
+  const waits = names.includes('waits') ? await waitCosts(own, other, report) : undefined;
   const withCampaign = names.includes('campaign');
   if (withCampaign) report('campaign: a fresh fuzz ...');
   const costs = withCampaign ? [await campaignCost(own)] : [];
-  const tables = [results, commands ?? [], costs, compared]
+  const tables = [results, commands ?? [], waits ?? [], costs, compared]
     .filter((rows) => rows.length > 0)
     .map((rows) => benchTable(rows, columnsOf(out)));
   out.stdout(
-    `${json ? JSON.stringify({ results, commands, campaign: costs[0], againstReal: compared[0] }, null, 2) : tables.join('\n')}\n`,
+    `${json ? JSON.stringify({ results, commands, waits, campaign: costs[0], againstReal: compared[0] }, null, 2) : tables.join('\n')}\n`,
   );
   return EXIT.expected;
 }
 
 /** The arguments of Node that start this program again. */
 function ownWords(): string[] {
-  return [...process.execArgv, process.argv[1] ?? ''];
+  return [...process.execArgv, realpathSync(process.argv[1] ?? '')];
 }
 
 /** Plans run in workers, so that is the kind of process to measure. */

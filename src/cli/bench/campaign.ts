@@ -32,21 +32,31 @@ export interface Timed {
   readonly wallSeconds: number;
 }
 
+export async function timeIn(
+  folder: string,
+  words: readonly string[],
+): Promise<Timed & { readonly stderr: string; readonly exitCode: number }> {
+  const startedMs = performance.now();
+  // Node cannot tell the CPU time of its children; the shell can.
+  const script = '"$@"; code=$?; times >&2; echo "$code" >&2';
+  const { stdout, stderr } = await promisify(execFile)('sh', ['-c', script, 'sh', ...words], {
+    cwd: folder,
+    maxBuffer: OUTPUT_BYTES_MAX,
+  });
+  const wallSeconds = Math.round(performance.now() - startedMs) / 1_000;
+  const exitCode = Number(stderr.trimEnd().split('\n').at(-1));
+  return { stdout, stderr, exitCode, cpuSeconds: childrenSeconds(stderr), wallSeconds };
+}
+
 /** Runs a command in an empty folder. */
 export async function timeCommand(words: readonly string[]): Promise<Timed> {
   const folder = await mkdtemp(join(tmpdir(), 'firedrill-bench-'));
   try {
-    const startedMs = performance.now();
-    // Node cannot tell the CPU time of its children; the shell can. Exit codes 1 and 2 are verdicts, not errors.
-    const script = '"$@"; code=$?; times >&2; test "$code" -le 2';
-    const { stdout, stderr } = await promisify(execFile)('sh', ['-c', script, 'sh', ...words], {
-      cwd: folder,
-      maxBuffer: OUTPUT_BYTES_MAX,
-    });
-    const wallSeconds = Math.round(performance.now() - startedMs) / 1_000;
-    // Node also exits with 1 if it cannot load the program.
-    if (stdout === '') throw Object.assign(new Error(`the command has printed nothing: ${stderr}`), { stderr });
-    return { stdout, cpuSeconds: childrenSeconds(stderr), wallSeconds };
+    const { stderr, exitCode, ...timed } = await timeIn(folder, words);
+    // Exit codes 1 and 2 are verdicts, but Node also exits with 1 if it cannot load the program.
+    if (exitCode > 2 || timed.stdout === '')
+      throw Object.assign(new Error(`the command has given no result: ${stderr}`), { stderr });
+    return timed;
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

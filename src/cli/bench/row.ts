@@ -16,9 +16,9 @@ function read(values: Record<string, unknown>): BenchOptions {
       'add --against FOLDER, or leave them out',
     );
   }
-  if (workloads.join() === 'commands') {
+  if (['commands', 'waits'].includes(workloads.join())) {
     if (seeds.kind !== 'unset' || plans.length > 0)
-      throw new UserError('the workload commands has its own seeds', 'leave out --seeds and --plans');
+      throw new UserError(`the workload ${workloads[0]} has its own seeds`, 'leave out --seeds and --plans');
   } else if (workloads.length > 0)
     throw new UserError('--against runs your own system', `leave out ${workloads.join(' ')}`);
   if (seeds.kind !== 'unset' && plans.length > 0)
@@ -39,6 +39,7 @@ export const BENCH: Row<{ readonly name: 'bench'; readonly options: BenchOptions
   ],
   examples: [
     ['$0 bench --json', 'measure every workload, and print JSON'],
+    ['$0 bench waits', 'time the commands on a small and a large log, which takes some CPU minutes'],
     ['$0 bench vsr-swarm', 'measure one workload'],
     ['$0 bench --against ../before', 'compare the faults in a CPU minute here with those in a copy of this project'],
     ['$0 bench commands --against ../before', 'compare whole commands with those of the firedrill in that folder'],
