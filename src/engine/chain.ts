@@ -96,6 +96,8 @@ export interface Chain {
   readonly deposed?: number | undefined;
   /** Of a broken rule of the log. */
   readonly logs?: LogsAround | undefined;
+  /** The requests to an outside host that have to do with the failure, a line each. */
+  readonly objects?: readonly string[] | undefined;
   readonly cause?: Cause | undefined;
   /** The acknowledged value that the failure lacks, because too few disks had it. */
   readonly lostValue?: string | undefined;

@@ -152,6 +152,12 @@ export interface SystemCode {
 /** What `explore`, `fuzz` and `gate` must know about a user's definition before they run it or trust a pass. */
 interface ConfiguredSystem {
   readonly firstRun?: FirstRun;
+  /** What the nodes did in that run, if it has passed. The sorts are those of their requests to outside hosts. */
+  readonly seen?: {
+    readonly hasFiles: boolean;
+    readonly havePeersTalked: boolean;
+    readonly requestSorts: readonly string[];
+  };
   /** Whether `atEnd` may change variables of the config. In a further job, such a change would be lost. */
   needsOneProcess?(): boolean;
   /** Whether a user's definition has one of the ready workloads. */
@@ -204,6 +210,8 @@ interface OwnScenarios {
     readonly hasActions: boolean;
     /** What its incidents cannot aim at or check, in sentences. Empty if it has `state`. */
     readonly caveats: readonly string[];
+    /** The standard incidents that cannot apply to it, each with the reason. */
+    readonly unfit: Readonly<Record<string, string>>;
     /** What a scenario file can use as `$NAME`. */
     readonly tolerates: Readonly<Record<string, number>>;
     /** The tag of the release that runs at first, and those that all nodes have. */

@@ -68,6 +68,8 @@ export type {
   OperatedService,
   OperationsDefinition,
   OutsideApi,
+  OutsideOptions,
+  OutsideServer,
   Program,
   Release,
   SystemDefinition,

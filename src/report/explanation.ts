@@ -41,6 +41,8 @@ export interface Brief {
   readonly faults?: readonly string[];
   /** Of a broken rule: the logs of the nodes around its entry. */
   readonly logs?: LogsAround;
+  /** The history of the objects concerned: requests to an outside host with their conditions, answers and faults, a line each. */
+  readonly objects?: readonly string[];
   /** In older files, the notes that are only about their other list of steps. */
   readonly unfitNotes?: readonly string[];
 }
@@ -201,6 +203,7 @@ export function explanationLines(explanation: Explanation, paint: Painter = pain
     '',
     ...compared,
     ...(brief?.logs ? [...logsAroundLines(brief.logs).map((line) => `  ${oneLine(line)}`), ''] : []),
+    ...(brief?.objects ? [...brief.objects.map((line) => `  ${oneLine(line)}`), ''] : []),
     ...lines,
     ...(notes.length === 0 ? [] : ['']),
     ...notes.map(oneLine),

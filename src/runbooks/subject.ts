@@ -18,7 +18,7 @@ import { markOf } from '../system/faults/of-servers.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { IN_RUNBOOK } from '../system/run/crashes.ts';
 import { DeployedSubject } from '../system/run/deployed-subject.ts';
-import { OutsideHosts } from '../system/run/outside.ts';
+import { isOutsideServer, OutsideHosts } from '../system/run/outside.ts';
 import type { Layout, Prepared } from './layout.ts';
 import { OnCall } from './oncall/on-call.ts';
 import { backOffUs } from './oncall/platforms/containers.ts';
@@ -58,7 +58,11 @@ function widened({ definition, programs }: Prepared, { hosts, clients, setup }: 
 function standInsOf({ definition: { outside = {}, substitutes = {} }, servers }: Prepared): string[] {
   return [
     ...servers.flatMap(({ server }) => server.caveat ?? []),
-    ...Object.keys(outside).map((host) => `The outside API ${host} is a stand-in.`),
+    ...Object.entries(outside).map(([host, part]) =>
+      isOutsideServer(part)
+        ? `The server ${host} is trusted, so faults hit only the way to it.`
+        : `The outside API ${host} is a stand-in.`,
+    ),
     ...Object.keys(substitutes).map((name) => `A substitute is loaded in the place of the package ${name}.`),
   ];
 }

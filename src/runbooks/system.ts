@@ -39,7 +39,7 @@ export interface Incidents {
   /** The names of general faults that only these scenarios may use. */
   readonly generalFaults: readonly string[];
   invariants(definition: SystemDefinition): Record<string, string>;
-  describe(prepared: Prepared): Pick<NonNullable<System['own']>, 'replicated'>;
+  describe(prepared: Prepared, seen: System['seen']): Pick<NonNullable<System['own']>, 'replicated'>;
   loadSubject(): typeof ScenarioSubject;
 }
 
@@ -124,7 +124,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
         binariesOf(imagesOf(prepared, tag, Object.keys(definition.services)).map(([, image]) => image)),
       releases: [...new Set([...prepared.releases.values()].flatMap((byTag) => [...byTag.keys()]))],
       startWallMs: startMsOf(definition),
-      ...incidents?.describe(prepared),
+      ...incidents?.describe(prepared, system.seen),
     },
     ...(incidents && { invariants: () => incidents.invariants(definition) }),
     settings: { ...system.settings, release: '' },

@@ -258,7 +258,32 @@ interface ValueLife {
   readonly copies: readonly DurableCopy[];
 }
 
+/** An outside host has answered a request, or a fault has turned the request away. */
+export interface RequestEvent {
+  readonly type: 'outside-request';
+  /** The name of the sender, and when its request arrived. */
+  readonly client: string;
+  readonly sentUs: number;
+  readonly operation: string;
+  readonly objects: readonly string[];
+  readonly isRead: boolean;
+  readonly isDelete: boolean;
+  /** The header that makes it conditional and its value, or else ''. */
+  readonly condition: string;
+  readonly expected: string;
+  /** Of the server's own answer. The status is 0 if the request has not reached the server. */
+  readonly status: number;
+  readonly etag: string;
+  /** The answer and what has become of it, in words. */
+  readonly outcome: string;
+  /** The kind of the fault that has hit it, or ''. */
+  readonly fault: string;
+  /** The values of a workload that are in its body. */
+  readonly values: readonly string[];
+}
+
 export type TraceEvent =
+  | RequestEvent
   | OperationEvent
   | OutcomeEvent
   | Interruption

@@ -28,6 +28,7 @@ export const STRATEGY_NAMES = [
   'members',
   'sleep',
   'messages',
+  'requests',
   'replacement',
   'crash-points',
   'uniform',

@@ -13,6 +13,9 @@ export const INCIDENTS: ReadonlyMap<string, string | undefined> = new Map([
   [IN_MAINTENANCE, undefined],
 ]);
 
+/** The further incidents of a user's log that has an outside host. The built-in log has none. */
+export const STORE_INCIDENTS: readonly string[] = ['store-outage', 'unknown-outcomes', 'stale-writer', 'slow-writer'];
+
 /** The scenario that a name stands for. A user's scenario that has the name of an incident keeps that name. */
 export function scenarioNamed(name: string, ids: readonly string[]): string {
   return ids.includes(name) ? name : (INCIDENTS.get(name) ?? name);

@@ -25,6 +25,8 @@ export interface FirstRun {
   readonly notes: readonly string[];
   /** The routes that changed data. */
   readonly writes: readonly string[];
+  /** Of a system with a workload that has passed: the standard incidents that cannot apply to it. */
+  readonly unfit?: readonly string[];
 }
 
 export async function firstRun(config: string): Promise<FirstRun> {
@@ -41,7 +43,8 @@ export async function firstRun(config: string): Promise<FirstRun> {
     const notes = uses.caveats;
     const lines = uses.warning().slice(notes.flatMap((note) => note.split('\n')).length);
     const warnings = lines.length === 0 ? [] : [lines.join('\n')];
-    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings, notes };
+    const unfit = Object.keys(system.own?.replicated?.unfit ?? {});
+    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings, notes, unfit };
     const [finding] = result.findings;
     const host = subject.world.machine(SERVICE);
     const printed = excerptOf(host === null ? [] : subject.evidence.logs(host.id)).map((line) => `  ${line}`);
@@ -56,7 +59,7 @@ export async function firstRun(config: string): Promise<FirstRun> {
   }
 }
 
-function writesIn(result: RunResult, hasStore: boolean): Omit<FirstRun, 'warnings' | 'notes'> {
+function writesIn(result: RunResult, hasStore: boolean): Pick<FirstRun, 'verdict' | 'problems' | 'writes'> {
   const { routes, servers, otherChanges } = new ExerciseSum().add(result).result();
   const succeeding = routes.filter(
     ({ route, statuses }) => !/^(GET|HEAD|OPTIONS) /.test(route) && (statuses['2xx'] ?? statuses['3xx']),

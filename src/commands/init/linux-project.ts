@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { STORE_INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
@@ -16,24 +17,34 @@ import { firstRun } from './first-run.ts';
 import { gateSize, measuredRunMs } from './gate-size.ts';
 import { ownTest } from './own-tests.ts';
 
-const INCIDENTS = `scenarios:
-  names: [quorum-loss, clock-skew, torn-writes, disk-full]
+const MAIN_INCIDENTS = ['quorum-loss', 'clock-skew', 'torn-writes', 'disk-full'];
+
+const incidentsText = (names: readonly string[]): string => `scenarios:
+  names: [${names.join(', ')}]
   seeds: 5
 # With the last release under operations.releases, this rolls the candidate out and back:
 # upgrade: {from: last, rollback: true}
 `;
 
-const DEMANDS = `# The gate must find these bugs, which firedrill plants in your programs, and read the data back from each member.
+const demandsText = (
+  canaries: readonly string[],
+): string => `# The gate must find these bugs, which firedrill plants in your programs, and read the data back from each member.
 # If your store promises no durability, add "durability: none".
-canaries: {built_in: [no-sync, old-disks]}
+canaries: {built_in: [${canaries.join(', ')}]}
 read_back: {members: all, except: [leader-only, learner, passive, damaged, damaged-quorum, maybe-removed, maybe-added, no-data]}
 `;
 
 /** Locks and the user's own clients have no data that firedrill could read back. Without any client, the gate should fail. */
-function policyOf({ workload, clients, journeys }: SystemDefinition): string {
+function policyOf({ workload, clients, journeys, outside }: SystemDefinition, unfit: readonly string[] = []): string {
   const hasOwnClients = journeys !== undefined || Object.keys(clients ?? {}).length > 0;
   const owesData = workload === undefined ? !hasOwnClients : workload.kind !== 'lock';
-  return example(POLICY) + (workload ? INCIDENTS : '') + (owesData ? DEMANDS : '');
+  // Nodes that keep no copies for each other have no quorum to lose, and their own syncs protect no acknowledged write.
+  const isOnStore = unfit.includes('lagging-follower');
+  const names = [...MAIN_INCIDENTS, ...(outside ? STORE_INCIDENTS : [])].filter(
+    (name) => !unfit.includes(name) && !(isOnStore && name === 'quorum-loss'),
+  );
+  const canaries = isOnStore || unfit.includes('torn-writes') ? ['old-disks'] : ['no-sync', 'old-disks'];
+  return example(POLICY) + (workload ? incidentsText(names) : '') + (owesData ? demandsText(canaries) : '');
 }
 
 const sized = (policy: string, runs: number): string =>
@@ -65,8 +76,8 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const executables = executablesOf(definition).join(', ');
   const files = new Files();
   const isDear = definition.workload !== undefined && executables !== '';
-  const policy = policyOf(definition);
   const run = await firstRun(config);
+  const policy = policyOf(definition, run.unfit);
   // A workload has had its writes acknowledged, although no route shows a change.
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
   const isTimed = isDear && verdict === 'passed' && mayWrite(POLICY);

@@ -4,6 +4,7 @@ import { pointsOf } from '../../plan/crash-points.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
 import { triedMessagesOf } from '../../plan/message-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { triedRequestsOf } from '../../plan/requests.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { combinationsOf, roundsIn } from '../../plan/rounds.ts';
 import { isInShard, type Shard, WHOLE } from '../../plan/shard.ts';
@@ -21,6 +22,7 @@ export const SORTS = [
   'pair of marks',
   'levels',
   'sleep',
+  'request',
   'message point',
 ] as const;
 export type Sort = (typeof SORTS)[number];
@@ -168,7 +170,7 @@ export function targetsOf(run: JudgedFacts & Pick<RunResult, 'reached'>): string
     ...[...tried.keys()].filter((key) => passed.has(key)),
     ...(countsAsTried(run) ? (run.facts?.overlaps ?? []).map((each) => nameOfFact('overlaps', each)) : []),
     ...(countsAsTried(run) ? roundsIn(run, 'rounds').flatMap((keys) => combinationsOf(keys, 2)) : []),
-    ...[...sleepsOf(run), ...triedMessagesOf(run)].map(([key]) => key),
+    ...[...sleepsOf(run), ...triedMessagesOf(run), ...triedRequestsOf(run)].map(([key]) => key),
     ...marks.filter((mark) => isCoveragePoint(mark) && mark !== FAULT_EPISODE),
   ];
 }

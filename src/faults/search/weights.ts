@@ -28,6 +28,9 @@ export const OF_CLUSTERS = {
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
   kinds: { weight: 16, from: 4, every: 1 },
+  requests: { weight: 96, from: 2, every: 1 },
+  // Nodes that never talk to each other agree only through an outside host, so most of their bugs are on the way to it.
+  requestsAlone: { weight: 640, from: 1, every: 1, leads: 4 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
 

@@ -78,6 +78,9 @@ export interface Fact {
   hitPoints: { readonly point: string };
   /** The message points that it has hit. */
   hitSends: { readonly point: string };
+  /** A class of requests to an outside host, with its `RequestSort` and the kinds of faults that fit it, and a hit of one. */
+  requestClasses: OfServer & { readonly sort: string; readonly kinds: string; readonly what: string };
+  hitRequests: OfServer & { readonly kind: string; readonly what: string };
   /** The sites of syncs, which only a run with the planted bug `ONE_SYNC` lists. */
   syncSites: { readonly site: string };
   /** A thread has slept at this role and place, as `sleepKey` writes them. */

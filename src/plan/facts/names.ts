@@ -50,6 +50,8 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   passedPoints: joined('work:point ', ['point']),
   hitPoints: joined('work:tried ', ['point']),
   hitSends: joined('work:message-point ', ['point']),
+  requestClasses: joined('work:class ', ['server', 'sort', 'kinds', 'what'], ': '),
+  hitRequests: joined('work:hit-class ', ['kind', 'server', 'what']),
   syncSites: joined('work:total sync at ', ['site']),
   sleeps: joined('work:slept ', ['place']),
   overlaps: joined('work:overlap ', ['activity', 'kind', 'role'], ' ', 'first'),

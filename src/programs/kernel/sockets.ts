@@ -39,6 +39,7 @@ export class Sockets implements Wire<Connection> {
   private readonly clock: TurnClock;
   private readonly listening = new Ports();
   private readonly bound = new Ports();
+  private readonly intercepted = new Map<number, Receiver>();
   /** Every connection that this host ever accepted, over restarts too: a late copy of its packets opens none. */
   private readonly accepted: Set<number>;
   /** Packets that wait until the host is no longer busy. */
@@ -111,7 +112,16 @@ export class Sockets implements Wire<Connection> {
   }
 
   listen(owner: Owner, at: Address, accept: (end: StreamEnd) => StreamEvents): Bound | string {
-    return this.take(this.listening, owner, at, (from, packet) => {
+    return this.take(this.listening, owner, at, this.acceptor(owner, at, accept));
+  }
+
+  /** Takes the connections of other hosts to this port, in the place of the program that listens there. */
+  intercept(owner: Owner, port: number, accept: (end: StreamEnd) => StreamEvents): void {
+    this.intercepted.set(port, this.acceptor(owner, { address: '', port }, accept));
+  }
+
+  private acceptor(owner: Owner, at: Address, accept: (end: StreamEnd) => StreamEvents): Receiver {
+    return (from, packet) => {
       const key = keyOf(from, packet.connection, packet.toPort);
       if (this.accepted.has(key)) {
         this.rebuff(from, packet);
@@ -130,7 +140,7 @@ export class Sockets implements Wire<Connection> {
         connection.events = accept(connection);
         connection.events.onOpen();
       });
-    });
+    };
   }
 
   bind(
@@ -196,10 +206,14 @@ export class Sockets implements Wire<Connection> {
       return;
     }
     const connection = this.connections.get(keyOf(from, packet.connection, toPort));
-    const listener = kind === 'syn' ? this.listening.find(address, toPort) : undefined;
+    const listener = kind === 'syn' ? this.listenerOf(from, packet) : undefined;
     if (connection !== undefined) connection.receive(packet);
     else if (listener !== undefined) listener(from, packet);
     else this.rebuff(from, packet);
+  }
+
+  private listenerOf(from: number, { address, toPort }: Packet): Receiver | undefined {
+    return (from === this.host.id ? undefined : this.intercepted.get(toPort)) ?? this.listening.find(address, toPort);
   }
 
   /** Hands programs what has arrived for them. */

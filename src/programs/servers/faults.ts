@@ -48,8 +48,10 @@ export interface ServerFaults {
   listener: PassageListener | undefined;
   readonly isBaseline: boolean;
   readonly isOver: boolean;
-  /** See `ServerHost.pass`. */
-  pass(host: number, point: string, what: string, peer: number): FaultPlan | undefined;
+  /** See `ServerHost.pass`. With `groups`, a fault may also name one of those wider classes, and counts as a fault of `peer`. */
+  pass(host: number, point: string, what: string, peer: number, groups?: readonly string[]): FaultPlan | undefined;
+  /** Whether the fault with this label waits for a further occasion. */
+  isArmed(label: string): boolean;
   /** See `ServerHost.expires`. */
   expires(inUs: Us): void;
   inForce(host: number, kind: string): FaultParams | undefined;

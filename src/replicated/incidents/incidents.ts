@@ -6,6 +6,7 @@ import { maintenanceOf, nodeHostsOf } from '../../system/definition/hosts.ts';
 import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
+import { unfitIncidents } from './fit.ts';
 import type { ClusterSubject } from './subject.ts';
 import {
   CRASH_IN_MAINTENANCE,
@@ -38,7 +39,10 @@ function setsOf(definition: SystemDefinition): Pick<NonNullable<NonNullable<Syst
   };
 }
 
-function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<System['own']>, 'replicated'> {
+function replicatedOf(
+  { definition, releases }: Prepared,
+  seen: System['seen'],
+): Pick<NonNullable<System['own']>, 'replicated'> {
   const { faults, workload } = resolved(definition);
   const services = Object.keys(definition.services);
   const nodes = definition.nodes ?? nodeHostsOf(definition).map((host) => services[host]!);
@@ -50,6 +54,7 @@ function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<Syst
       caveats: definition.state === undefined ? WITHOUT_STATE : [],
       faults,
       hasActions: maintenanceOf(definition).length > 0,
+      unfit: unfitIncidents(definition, nodes.length, seen),
       tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, workload!.burstMax) },
       release: firstReleaseOf(definition, nodes[0]!),
       releases: tags.filter((tag) => nodes.every((host) => releases.get(host)?.has(tag))),

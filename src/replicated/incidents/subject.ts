@@ -1,5 +1,6 @@
 import { heal } from '../../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
+import { HOLD_FOR_DELETE, OBJECT_DELETED } from '../../plan/requests.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { RELEASE_FAULT } from '../../runbooks/oncall/fault-kinds.ts';
 import { ScenarioSubject } from '../../runbooks/subject.ts';
@@ -24,6 +25,7 @@ import {
   QUORUM_SERVES,
   shortBurstText,
   tolerancesOf,
+  WITHOUT_COLLECTOR,
   WITHOUT_QUORUM,
 } from './terms.ts';
 import { WriteFaults } from './write-faults.ts';
@@ -173,11 +175,14 @@ export class ClusterSubject extends ScenarioSubject {
     const workload = this.definition.workload!;
     const isUsualBurst =
       this.engine.plan.scenario === 'lagging-follower' && this.definition.given.workload?.burstMax === undefined;
+    const lacksCollector =
+      this.engine.plan.faults.some(({ kind }) => kind === HOLD_FOR_DELETE) && !this.world.marks.has(OBJECT_DELETED);
     return [
       ...gapsOf(this.cluster.states),
       ...(isUsualBurst ? [shortBurstText(workload.burstMax)] : []),
       ...(this.startup?.isRestored ? [FROM_SAVED_DISKS] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
+      ...(lacksCollector ? [WITHOUT_COLLECTOR] : []),
       ...(loss ? [lossText(loss)] : []),
     ];
   }

@@ -3,6 +3,7 @@
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
+import { OBJECT_DELETED, RIVAL_WROTE } from '../../plan/requests.ts';
 import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
 import type { NodeStates } from '../states.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
@@ -26,6 +27,8 @@ export const CLUSTER_MARKS = [
   [BURST_DONE, 'all writes of a load.burst have been acknowledged'],
   [MARK.slowWrite, 'a node writes to a disk that disk.slow has slowed'],
   [MARK.wholeRound, 'a cluster.round has ended, and each of its levels has taken effect'],
+  [RIVAL_WROTE, 'another node has made a write like one that outside.hold-for-rival holds'],
+  [OBJECT_DELETED, 'an outside host has deleted something'],
 ] as const;
 
 /** A system may never make the call that such a fault waits for, so a run can be conclusive without it. */
@@ -35,6 +38,8 @@ export const NEEDS_QUORUM = 'INV-WRITE-NEEDS-QUORUM';
 export const QUORUM_SERVES = 'INV-QUORUM-SERVES';
 
 export const WITHOUT_QUORUM = `${NEEDS_QUORUM} was not checked, because \`writesNeedQuorum\` is false.`;
+
+export const WITHOUT_COLLECTOR = 'Nothing was deleted in this run, so no collector was tested.';
 
 export const WITHOUT_STATE = [
   'Without `state` the leader is not known. Faults were aimed as if the node that had last acknowledged a write led.',

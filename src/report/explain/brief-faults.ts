@@ -88,6 +88,9 @@ export function faultLinks(
     add(stops.find(({ traits }) => traits.stops === 'host') ?? stops[0], rank);
   }
   for (const each of faults.toReversed()) if (needed?.has(each.fault.label)) add(each, RANK.evidence);
+  // No step shows what a node has made of a failed request, so the last of those faults are shown in any case.
+  const ofRequests = faults.filter((each) => partOf(each.fault.kind) === 'outside' && timeOf(each) <= chain.end.atUs);
+  for (const each of ofRequests.slice(-NEARBY_MAX)) add(each, RANK.context);
   const isNear = (each: FaultMoment): boolean =>
     each.endUs >= chain.sinceUs && each.hosts.some((host) => chain.hosts.includes(host));
   // Slow or lossy links are in effect for much of a run, so that alone says little.

@@ -155,6 +155,7 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
       facts: [...hints, ...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
       steps,
       ...(chain.logs && { logs: chain.logs }),
+      ...(chain.objects && { objects: chain.objects }),
       otherFaults: otherFaults.length,
       unfitNotes: [],
     },

@@ -174,7 +174,7 @@ function alsoPart({ detail, count }: ReportSignature): string {
 }
 
 /** The steps of the terminal's block, with their details folded below them. Where there is only that form, it is open. */
-function failureParts({ steps, faults = [], logs, explanation }: FailureDocument): string[] {
+function failureParts({ steps, faults = [], logs, objects, explanation }: FailureDocument): string[] {
   const whole = explanation === undefined ? [] : explanationParts(explanation);
   if (explanation?.brief === undefined) return whole;
   const items = steps.map(stepItem);
@@ -185,6 +185,7 @@ function failureParts({ steps, faults = [], logs, explanation }: FailureDocument
     '</details>',
   ];
   const drawn = logs ? ['The logs of the nodes:', verbatim(logsAroundLines(logs))] : [];
+  if (objects) drawn.push('The history of the objects:', verbatim(objects));
   return [items.join('\n'), ...drawn, ...faults.map((fault) => `Fault: ${safe(fault)}`), folded.join('\n\n')];
 }
 

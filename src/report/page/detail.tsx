@@ -106,6 +106,11 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'fa
   return (
     <>
       {explanation?.brief?.logs && <LogsAround logs={explanation.brief.logs} />}
+      {explanation?.brief?.objects && (
+        <Section title="The history of the objects">
+          <pre class="scroll">{explanation.brief.objects.join('\n')}</pre>
+        </Section>
+      )}
       {history === undefined ? null : <History {...{ detail, history, cursor, onStep }} />}
       {explanation?.comparison === undefined ? null : (
         <Comparison

@@ -98,7 +98,7 @@ export function blockParts(
   { label, document, remarks = [], plainRemarks = remarks }: ShownFailure,
   paint: Painter,
 ): Part[] {
-  const { symptom, facts, steps, faults = [], logs, otherFaults, id, run } = document;
+  const { symptom, facts, steps, faults = [], logs, objects, otherFaults, id, run } = document;
   const tone = label === 'EXPECTED' ? paint.doubtful : paint.bad;
   const others = otherFaults > 0 && `${countText(otherFaults, 'fault')} not shown`;
   return [
@@ -106,6 +106,9 @@ export function blockParts(
     ...facts.flatMap((fact) => row('', [fact], { rank: 'fact', least: 0, most: 2 })),
     ...(steps.length === 0 ? [] : [GAP, ...stepParts(steps.map(withParentheses), paint), GAP]),
     ...(logs ? [table('Logs', (width) => logsAroundLines(logs, width))] : []),
+    ...(objects ?? []).flatMap((line, at) =>
+      row(at === 0 ? 'Objects' : '', [line], { rank: 'fact', least: 1, most: 2 }),
+    ),
     ...row('Faults', faults, { rank: 'fact', least: 0, most: 3 }),
     ...row('Run', [id === '' ? run : `${id} (${run})`, ...plainRemarks, others], { rank: 'limit' }),
   ];

@@ -43,7 +43,8 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
   };
 }
 
-function planOfShelved({ scenario, own }: Shelved, variant: Variant, seed: number): RunPlan {
+function planOfShelved({ scenario, own, refusal }: Shelved, variant: Variant, seed: number): RunPlan {
+  if (refusal !== undefined) throw refusal;
   const plan = toPlan(scenario, variant, seed);
   if (own === undefined || own.rules.length === 0 || plan.alerts === null) return plan;
   return { ...plan, alerts: { ...plan.alerts, files: own.rules } };

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
-import { IN_MAINTENANCE, INCIDENTS, scenarioNamed } from '../../cluster/registry/incidents.ts';
+import { IN_MAINTENANCE, INCIDENTS, STORE_INCIDENTS, scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { addedSystems, findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
@@ -27,6 +27,8 @@ export interface Shelved {
   readonly scenario: Scenario;
   /** Of one of the user's own: its path, and the rule files that it needs. */
   readonly own?: { readonly file: string; readonly rules: readonly RuleFileText[] };
+  /** Why it cannot apply to its system. A gate may leave it out by itself, so only making its plan throws this. */
+  readonly refusal?: UserError;
 }
 
 export interface Shelf {
@@ -74,18 +76,40 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
       'name a folder with scenario files (docs/reference/scenarios.md)',
     );
   }
-  const system = replicatedSystem(places.system);
-  // Without actions a system may do no maintenance, and a run of all its scenarios would end inconclusive.
-  const hasMaintenance = named.includes(IN_MAINTENANCE) || system?.own?.replicated?.hasActions;
-  for (const id of system === undefined ? [] : INCIDENTS.keys()) {
-    if (id === IN_MAINTENANCE && !hasMaintenance) continue;
-    const file = join(SCENARIO_ROOT, STANDARD, `${id}.yaml`);
-    if (!found.has(id)) found.set(id, { scenario: reader.read(file, system!.id).scenario });
-  }
+  addIncidents(places, reader, found);
   refuseStandIn(places, found);
   const load = shippedLoader();
   for (const file of shippedFiles(places, found)) take(file, () => ({ scenario: load(file) }));
   return { scenarios: [...found].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, each]) => each), broken };
+}
+
+/** Adds the standard incidents that fit the user's log. One that is named although it cannot apply is refused. */
+function addIncidents(
+  { named = [], system: name }: ScenarioPlaces,
+  reader: OwnReader,
+  found: Map<string, Shelved>,
+): void {
+  const system = replicatedSystem(name);
+  if (system === undefined) return;
+  const { hasActions, unfit } = system.own!.replicated!;
+  // Without actions a system may do no maintenance, and a run of all its scenarios would end inconclusive.
+  const ids = [...INCIDENTS.keys(), ...STORE_INCIDENTS].filter(
+    (id) => id !== IN_MAINTENANCE || hasActions || named.includes(id),
+  );
+  const fitting = ids.filter((id) => unfit[id] === undefined);
+  const read = (id: string): Shelved => ({
+    scenario: reader.read(join(SCENARIO_ROOT, STANDARD, `${id}.yaml`), system.id).scenario,
+  });
+  for (const id of ids.filter((each) => !found.has(each))) {
+    if (fitting.includes(id)) found.set(id, read(id));
+    else if (named.includes(id)) {
+      const problem = `${id} cannot apply to ${system.id}, because ${unfit[id]}`;
+      const refusal = new UserError(problem, `use those that fit it: ${fitting.join(', ')}`);
+      // The incidents of a store have faults that other systems do not know.
+      if (STORE_INCIDENTS.includes(id)) throw refusal;
+      found.set(id, { ...read(id), refusal });
+    }
+  }
 }
 
 /** A pass of an incident on the built-in log would look like a pass of the user's own. */

@@ -112,8 +112,26 @@ export type AnyProgram = Partial<
   LinuxProgram & ImageOptions & Pick<Program, 'entry' | 'sqlite'> & Pick<ImageProgram, 'pod'>
 >;
 
+/** The keys that every outside host has. */
+export interface OutsideOptions {
+  /**
+   * Decides which faults hit the way to it (docs/guides/object-stores.md). The default for a real server is `tcp`, which has
+   * only the faults of connections.
+   */
+  readonly protocol?: 's3' | 'http' | 'tcp';
+  /** The kinds of faults that the search leaves out, such as `outside.409`. */
+  readonly without?: readonly `outside.${string}`[];
+}
+
+/** An unchanged server that the system trusts, such as an object store. It is never crashed, and its disk never fails. */
+export type OutsideServer = (LinuxProgram | ImageProgram) &
+  OutsideOptions & {
+    /** The ports on which it serves the nodes. */
+    readonly ports: readonly number[];
+  };
+
 /** A stand-in for somebody else's HTTP API. */
-export interface OutsideApi {
+export interface OutsideApi extends OutsideOptions {
   /** A file whose default export is a function from Request to Response, an object with `fetch`, or a list of MSW handlers. */
   readonly entry: Entry;
   readonly env?: Readonly<Record<string, string>>;
@@ -166,8 +184,8 @@ export interface SystemDefinition
   readonly checks?: boolean | Checks;
   /** Alert rules, unit names, releases and scripts, for scenarios and runbooks. */
   readonly operations?: OperationsDefinition;
-  /** Stand-ins for outside APIs, by host name. They are never crashed, but faults hit their requests and answers. */
-  readonly outside?: Readonly<Record<string, Entry | OutsideApi>>;
+  /** Stand-ins for outside APIs, and real servers that the system trusts, by host name. They are never crashed, but faults hit their requests and answers. */
+  readonly outside?: Readonly<Record<string, Entry | OutsideApi | OutsideServer>>;
   /** Faults that hit clients too. The default is none. A client that is killed or terminated starts from the beginning. */
   readonly clientFaults?: readonly (typeof CLIENT_FAULTS)[number][];
   /**

@@ -1,6 +1,7 @@
 import { callMark } from '../../faults/call-marks.ts';
 import { partOf } from '../../faults/kind.ts';
 import { drawParams, type KindRecipe, RECIPES } from '../../faults/swarm-recipes.ts';
+import type { Facts } from '../../plan/facts/facts.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { IoEvent } from '../../sim/events.ts';
@@ -31,6 +32,10 @@ export interface Baseline {
   readonly hasLeader?: boolean;
   /** When a program of a service last changed a file. It is negative if none did. */
   readonly lastFileCallUs?: Us;
+  /** Whether a service has sent anything to another. */
+  readonly havePeersTalked?: boolean;
+  /** The classes of the requests to outside hosts that faults could have hit. */
+  readonly requests?: Facts['requestClasses'];
   /** The system calls of a cluster in its first start and its last restart together, and in its work under the workload. */
   readonly calls?: { readonly starts: number; readonly work: number } | undefined;
   /** The services with a Go program whose cores the definition leaves open. */

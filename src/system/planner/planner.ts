@@ -29,8 +29,8 @@ export interface ClusterPlanner {
 /** How the faults of one episode come about. */
 interface Stage extends Ground {
   readonly replication?: ClusterPlanner | undefined;
-  /** Adds the faults of real servers. */
-  readonly withServerFaults?: Step | undefined;
+  /** Adds the faults of real servers and outside hosts. A script gets only those that the definition schedules. */
+  readonly withServerFaults?: ((plan: RunPlan, isScript: boolean) => RunPlan) | undefined;
 }
 
 export interface Planning extends Stage {
@@ -159,10 +159,15 @@ function searchOf(stage: Stage): StageSearch {
     ...(ofCluster.strategies ?? (moves.any.length > 0 ? [moves.mix([])] : [])),
     ...podStrategies(stage, moves),
   ];
+  // Random faults of an outside host would take the place of a script's own, or call off the checks between them.
+  const isScript = ({ isLong }: Strategy): boolean => isLong === true && Boolean(stage.outside?.length);
   const completed = (strategy: Strategy): Strategy => ({
     ...strategy,
     plan: (blank, turn) =>
-      withServerFaults(withStrikes(complete(strategy.plan(blank, turn), strategy.name), definition)),
+      withServerFaults(
+        withStrikes(complete(strategy.plan(blank, turn), strategy.name), definition),
+        isScript(strategy),
+      ),
   });
   const repeated = (strategy: Strategy): Strategy => {
     const single = completed(strategy);

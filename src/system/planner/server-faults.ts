@@ -8,7 +8,7 @@ import { Focused, WAIT_LABEL } from './focused.ts';
 import { choicesOf, crashChoices, type Ground, on, wantedOf } from './server-choices.ts';
 
 /** Returns what adds the servers' faults to a plan of general faults. */
-export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
+export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?: boolean) => RunPlan {
   const { definition, hosts, baseline } = ground;
   if (hosts.length === 0) return (plan) => plan;
   const choices = hosts.map((each) => choicesOf(ground, each));
@@ -17,7 +17,9 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
   const diskless = hosts.filter(({ server }) => !server.usesDisk).map(({ host }) => host);
   const reaches = ({ kind, target }: FaultPlan): boolean =>
     !(partOf(kind) === 'disk' && target.kind === 'hosts' && target.hosts.every((host) => diskless.includes(host)));
-  return (plan) => {
+  return (plan, isScript) => {
+    const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
+    if (isScript) return { ...plan, faults: [...plan.faults, ...strikes] };
     const random = stream(plan.seed, 'servers');
     const laidDown = plan.faults.filter(({ label }) => /^s\d/.test(label));
     const general = plan.faults.filter((fault) => !laidDown.includes(fault) && reaches(fault));
@@ -32,7 +34,6 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const mixed = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
     const mayBeFocused = plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
     const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
-    const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     const phaseUs = count === 0 && outage === null ? 0 : baseline.untilUs + 2 * definition.faultMsMax * MS;
     // Clients that wait for an expiry do the rest of their work so much later.
     const waitUs = drawn.find(({ label }) => label === WAIT_LABEL)?.durationUs;

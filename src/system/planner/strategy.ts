@@ -12,6 +12,8 @@ export interface Ground {
   readonly definition: Resolved;
   readonly baseline: Baseline;
   readonly traffic: Traffic;
+  /** The outside hosts, each with the kinds of its faults that the definition allows. */
+  readonly outside?: readonly { readonly host: number; readonly name: string; readonly kinds: readonly string[] }[];
 }
 
 /** A pure function. It takes its random choices from a stream of its own, so that it changes no other step's. */

@@ -22,6 +22,7 @@ import { diskErrorsInCalls } from '../planner/call-steps.ts';
 import { HEAD_START_US, withFewerEpisodes, withOneEpisode } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { usualPodSettings, withPodSettings } from '../planner/pod-plans.ts';
+import { wantedOf } from '../planner/server-choices.ts';
 import { serverFaultGenerator } from '../planner/server-faults.ts';
 import { BOOT_SETTINGS, sharedBootFor, sharesBoots } from '../planner/shared-boots.ts';
 import { threadHolds } from '../planner/thread-holds.ts';
@@ -128,6 +129,14 @@ export function learnedOfPrograms({ definition, hosts }: Parts, run: BaselineRun
   };
 }
 
+function seenIn({
+  lastFileCallUs = -1,
+  havePeersTalked = false,
+  requests = [],
+}: Learned['baseline']): System['seen'] & {} {
+  return { hasFiles: lastFileCallUs >= 0, havePeersTalked, requestSorts: requests.map(({ sort }) => sort) };
+}
+
 /** The system with its faults. */
 export async function systemOf(parts: Parts, runnable: Runnable, learned: LearnedOfPrograms): Promise<System> {
   const { definition, outside, hosts, servers } = parts;
@@ -145,6 +154,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
     {
       ...withSources(system, hosts),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
+      ...(system.firstRun?.hasFailed === false && { seen: seenIn(learned.baseline) }),
       realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
@@ -185,7 +195,11 @@ async function planningOf(
   const definition = resolved(parts.definition);
   const { baseline, passages } = learned;
   const ground = { baseline, passages, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
-  const single = { ...common, withServerFaults: serverFaultGenerator(ground) };
+  const wanted = (outside?.hosts ?? []).map((each) => ({
+    ...each,
+    kinds: wantedOf(ground, each).map(({ kind }) => kind),
+  }));
+  const single = { ...common, outside: wanted, withServerFaults: serverFaultGenerator(ground) };
   const ofLinux = hosts.flatMap((programs, host) => (programs.some(({ image }) => image.commands) ? [host] : []));
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);

@@ -26,6 +26,7 @@ export class DeployedSubject extends ProgramsSubject {
   readonly names: ContainerNames;
   protected readonly pods: Pods;
   private readonly programsByHost: RunParts['hosts'];
+  private readonly outsideHosts: RunParts['outside'];
   private readonly withoutPower = new Set<number>();
   private oldDisks: OldDisks | undefined;
   /** By host: when it last called Kubernetes' API. */
@@ -33,9 +34,10 @@ export class DeployedSubject extends ProgramsSubject {
 
   constructor(...parts: ConstructorParameters<typeof ProgramsSubject>) {
     super(...parts);
-    const [engine, , { hosts }, baseline] = parts;
+    const [engine, , { hosts, outside }, baseline] = parts;
     const { world } = this;
     this.programsByHost = hosts;
+    this.outsideHosts = outside;
     equipHosts(world, hosts);
     accountForPrograms(this, this.realServers.faults.targets.values(), baseline?.exposed);
     this.pods = new Pods(engine, world, this.installations);
@@ -56,7 +58,10 @@ export class DeployedSubject extends ProgramsSubject {
     this.pods.start();
     if (plantedIn(this.engine.plan) !== 'old-disks') return;
     this.oldDisks = new OldDisks(this.engine, this.installations, (savedUs) => this.cluster?.onOldDisks(savedUs));
-    this.oldDisks.saveWhen(this.servers, () => !this.isBooting && (this.cluster?.clients?.writes.length ?? 0) > 0);
+    this.oldDisks.saveWhen(
+      [...this.servers, ...this.outside.keys()],
+      () => !this.isBooting && (this.cluster?.clients?.writes.length ?? 0) > 0,
+    );
   }
 
   isAdapter(host: number): boolean {
@@ -66,6 +71,12 @@ export class DeployedSubject extends ProgramsSubject {
   override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
     if (cause === 'power-loss' && this.lastRestart !== 'kill') this.withoutPower.add(machine.id);
+    // The data of a log may be on an outside host, so the canary takes that back too.
+    if (this.oldDisks === undefined || this.lastRestart === undefined || machine.id !== this.servers.at(-1)) return;
+    for (const { machine: outside } of this.outside.values()) {
+      outside.powerLoss('epilogue', 'mix');
+      outside.powerOn(0);
+    }
   }
 
   override guarded<Ending>(drive: () => Ending, looping?: Ending): Ending {
@@ -121,6 +132,9 @@ export class DeployedSubject extends ProgramsSubject {
     if (this.lastRestart !== undefined) this.oldDisks?.putBack(machine);
     if (this.withoutPower.delete(machine.id))
       emptySharedMemory(this.world, machine, this.programsByHost[machine.id] ?? []);
+    const run = this.outside.get(machine.id);
+    const front = run && this.outsideHosts!.front(this.world, run, this.installations[machine.id]!, this);
+    if (front !== undefined) return (this.kernels[machine.id] = front);
     if (!this.pods.kubelets.has(machine.id)) return super.boot(machine);
     return (this.kernels[machine.id] = this.pods.boot(machine, this.startup?.contextOf(machine, this) ?? this));
   }

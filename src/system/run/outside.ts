@@ -1,69 +1,152 @@
 import { extname } from 'node:path';
 import { z } from 'zod';
+import type { Engine } from '../../engine/engine.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerFaults } from '../../programs/servers/faults.ts';
-import { OUTSIDE_FAULTS } from '../../programs/servers/outside/faults.ts';
+import { faultsOf, type Protocol } from '../../programs/servers/outside/faults.ts';
+import { FrontKernel } from '../../programs/servers/outside/front.ts';
+import type { AroundOutside } from '../../programs/servers/outside/hits.ts';
 import { OutsideRun } from '../../programs/servers/outside/run.ts';
+import type { Installation, Kernel } from '../../programs/supervisor/kernel.ts';
+import type { RunContext } from '../../programs/supervisor/unit.ts';
 import type { World } from '../../sim/world.ts';
 import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
-import type { OutsideApi, SystemDefinition } from '../definition/programs.ts';
-import { ENTRY, isEntry } from '../definition/programs-form.ts';
+import type { OutsideApi, OutsideServer, SystemDefinition } from '../definition/programs.ts';
+import { ENTRY, isEntry, PROGRAM } from '../definition/programs-form.ts';
 import type { Suffering } from '../planner/server-choices.ts';
 import { hosted } from '../programs/hosted.ts';
 
 /** The program that serves a handler. */
 const SERVE = new URL(`../../programs/servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
 
-const apiOf = (part: unknown) => (isEntry(part) ? { entry: part } : part) as OutsideApi;
+export const isOutsideServer = (part: unknown): part is OutsideServer =>
+  Object(part).command !== undefined || Object(part).image !== undefined;
+
+const partOf = (part: unknown) => (isEntry(part) ? { entry: part } : part) as OutsideApi | OutsideServer;
+
+const PORT = z.int().min(1).max(65_535);
+const NO_PORTS = 'expected the ports on which it serves the nodes, such as [9000]';
+const without = z.array(z.string()).optional();
 
 const API = z.strictObject(
   {
     entry: ENTRY,
     env: z.record(z.string(), z.string()).optional(),
-    ports: z.array(z.int().min(1).max(65_535)).optional(),
+    ports: z.array(PORT).optional(),
+    protocol: z.enum(['s3', 'http']).optional(),
+    without,
   },
   // A handler runs inside the simulation, so it cannot be a function of the test's own file.
   {
     error: ({ code }) =>
       code === 'invalid_type'
-        ? "expected a file that exports the handler, such as new URL('./api.ts', import.meta.url)"
+        ? "expected a file that exports the handler, such as new URL('./api.ts', import.meta.url), or a server with a `command` or an `image`"
         : undefined,
   },
 );
-const FORM = z.object({ outside: z.record(z.string(), z.preprocess(apiOf, API)) });
 
-/** The outside APIs of a system. Their hosts are numbered after all others, where no general fault is aimed. */
+const UNFIT = z.never('a server under `outside` is never stopped, upgraded or copied').optional();
+const SERVER = PROGRAM.safeExtend({
+  ports: z.array(PORT, NO_PORTS).min(1, NO_PORTS),
+  protocol: z.enum(['s3', 'http', 'tcp']).optional(),
+  without,
+  ...{ restart: UNFIT, restartMs: UNFIT, upgradeTo: UNFIT, instances: UNFIT, pod: UNFIT },
+});
+
+function checkOutside(outside: unknown): void {
+  checkForm('defineSystem', z.object({ outside: z.record(z.string(), z.unknown()) }), { outside });
+  const forms = Object.entries(Object(outside)).map(([name, part]) => [
+    name,
+    isOutsideServer(part) ? SERVER : z.preprocess(partOf, API),
+  ]);
+  checkForm('defineSystem', z.object({ outside: z.object(Object.fromEntries(forms)) }), { outside });
+}
+
+interface OutsideHost extends Suffering {
+  readonly part: OutsideApi | OutsideServer;
+  readonly protocol: Protocol;
+}
+
+function hostOf(name: string, host: number, part: OutsideHost['part'], hasWorkload: boolean): OutsideHost {
+  const { protocol = isOutsideServer(part) ? 'tcp' : hasWorkload ? 'http' : 'api', without: off = [] } = part;
+  const all = faultsOf(protocol);
+  const kinds = all.map(({ kind }) => kind);
+  const unknown = off.find((kind) => !kinds.includes(kind));
+  if (unknown !== undefined)
+    throw new UserError(
+      `defineSystem: outside.${name}.without: ${name} has no fault ${unknown}`,
+      `use one of ${kinds.join(', ')}`,
+    );
+  const faults = all.map((fault) => (off.some((kind) => kind === fault.kind) ? { ...fault, isOptIn: true } : fault));
+  return { host, name, part, protocol, server: { faults, usesDisk: false } };
+}
+
+/** What the outside hosts need of the subject of a run. */
+interface Subject {
+  readonly engine: Engine;
+  readonly world: World;
+  readonly realServers: { readonly faults: ServerFaults };
+  readonly evidence: { abandon(error: UserError): void };
+  readonly bootUs: number;
+}
+
+/** The outside hosts of a system. They are numbered after all others, where no general fault is aimed. */
 export class OutsideHosts {
-  /** The definition with each API's file as the program of a further auditor. */
+  /** The definition with each server, and each stand-in's file, as the program of a further auditor. */
   readonly definition: SystemDefinition;
-  readonly hosts: readonly Suffering[];
-  private readonly apis: ReadonlyMap<string, OutsideApi>;
+  readonly hosts: readonly OutsideHost[];
 
   constructor({ outside = {}, ...rest }: SystemDefinition) {
-    checkForm('defineSystem', FORM, { outside });
+    checkOutside(outside);
     const others = partsOf(rest).map(([name]) => name);
     const twice = others.find((name) => Object.hasOwn(outside, name));
     if (twice !== undefined) throw new UserError(`defineSystem: two hosts are called ${twice}`, 'rename one of them');
-    this.apis = new Map(Object.entries(outside).map(([name, part]) => [name, apiOf(part)]));
-    const programs = [...this.apis].map(([name, { entry, env = {} }]) => [name, { entry, env }]);
-    this.definition = { ...rest, auditors: { ...rest.auditors, ...Object.fromEntries(programs) } };
-    const server = { faults: OUTSIDE_FAULTS, usesDisk: false };
-    this.hosts = [...this.apis.keys()].map((name, index) => ({ host: others.length + index, name, server }));
+    this.hosts = Object.entries(outside).map(([name, part], index) =>
+      hostOf(name, others.length + index, partOf(part), rest.workload !== undefined),
+    );
+    const programs = this.hosts.map(
+      ({ name, part: { ports: _ports, protocol: _protocol, without: _without, ...program } }) => [
+        name,
+        { env: {}, ...program },
+      ],
+    );
+    this.definition = {
+      ...rest,
+      auditors: { ...rest.auditors, ...Object.fromEntries(programs) },
+      // The saved disks of the services would lack what the setup has put into an outside host.
+      ...((rest.setup ?? rest.saveDisks) !== undefined && { saveDisks: false }),
+    };
   }
 
-  /** The programs of all hosts. An outside host runs firedrill's server, which imports the user's file. */
+  /** The programs of all hosts. The host of a stand-in runs firedrill's server, which imports the user's file. */
   served<Compiled extends Parameters<typeof hosted>[0]>(programs: readonly Compiled[][]): Compiled[][] {
     return programs.map((own, host) => {
-      const api = this.apis.get(this.hosts.find((each) => each.host === host)?.name ?? '');
-      if (api === undefined) return own;
-      const ports = [...new Set(api.ports)].filter((port) => port !== 80 && port !== 443);
+      const part = this.hosts.find((each) => each.host === host)?.part;
+      if (part === undefined || isOutsideServer(part)) return own;
+      const ports = [...new Set(part.ports)].filter((port) => port !== 80 && port !== 443);
       return [hosted(own[0]!, SERVE, ports.map(String))];
     });
   }
 
-  /** The APIs of one run, by host. */
-  beginRun(world: World, faults: ServerFaults, abandon: (error: UserError) => void): Map<number, OutsideRun> {
-    return new Map(this.hosts.map(({ host }) => [host, new OutsideRun(world, host, faults, abandon)]));
+  /** The outside hosts of one run, by their numbers. */
+  beginRun(subject: Subject): Map<number, OutsideRun> {
+    const { engine, world, realServers, evidence } = subject;
+    const around: AroundOutside = {
+      world,
+      faults: realServers.faults,
+      nemesis: () => engine.nemesis,
+      isBooting: () => world.nowUs < subject.bootUs,
+      reject: (name, problem, remedy) =>
+        evidence.abandon(new UserError(`outside ${name}: ${problem} (seed ${world.seed >>> 0})`, remedy)),
+    };
+    return new Map(this.hosts.map(({ host, protocol }) => [host, new OutsideRun(around, host, protocol)]));
+  }
+
+  /** The kernel of a host with a real server, and undefined for that of a stand-in. */
+  front(world: World, run: OutsideRun, installation: Installation, around: RunContext): Kernel | undefined {
+    const { part } = this.hosts.find(({ host }) => host === run.machine.id)!;
+    if (!isOutsideServer(part)) return undefined;
+    return new FrontKernel(world, run.machine, installation, around, { run, ports: [...new Set(part.ports)] });
   }
 }

@@ -55,6 +55,8 @@ export class Meter {
   readonly rejections = new Map<string, number>();
   /** Whether a service changed data or called an outside API. */
   hasEffects = false;
+  /** Whether a service sent data to another. */
+  havePeersTalked = false;
   /** By host: the ports on which it listened when the clients had ended. */
   ports: readonly (readonly number[])[] = [];
   private isCounting = true;
@@ -157,6 +159,7 @@ export class Meter {
     this.faults.sawTraffic(to);
     if (!hasData) return;
     this.senders.add(from);
+    this.havePeersTalked ||= Math.max(from, to) < this.services;
     if (!isOfClient || !this.requests.isHttp(client, connection)) this.count('messages');
   }
 

@@ -1,6 +1,7 @@
 // @module-tag rare
 
 import { describe, expect, it } from 'vitest';
+import { systemOf } from '../../../src/commands/explore/seeds.ts';
 import {
   defineSystem,
   explore,
@@ -8,6 +9,7 @@ import {
   replay,
   type SystemDefinition,
 } from '../../../src/library/node.ts';
+import { runOn } from '../../../src/system/prepare/system.ts';
 
 const fixture = (name: string) => new URL(`../../fixtures/outside/${name}.ts`, import.meta.url);
 const CHARGES = 'https://api.bank.com/v1/charges';
@@ -47,6 +49,16 @@ describe('an outside API', () => {
     expect(attempts[0]).toMatch(seen);
     expect(requests).toHaveLength(hasEffect ? attempts.length : 1);
     expect(requests.filter((each) => each.fault === fault)).toHaveLength(hasEffect ? attempts.length - 1 : 0);
+  });
+
+  it('hits as many requests as `times` says', async () => {
+    const strikes = [{ fault: 'outside.500', host: 'api.bank.com', atMs: 0 }] as const;
+    const defined = system([CHARGES], { strikes });
+    const prepared = await systemOf(defined);
+    const plan = prepared.draw(1);
+    const faults = plan.faults.map((fault) => ({ ...fault, params: { times: 2 } }));
+    const { subject } = await runOn(prepared, { ...plan, faults }, { recording: false });
+    expect(subject.view.logs('shop').map((line) => line.slice(0, 3))).toEqual(['500', '500', '201']);
   });
 
   it('shows atEnd and the trace what took effect', async () => {

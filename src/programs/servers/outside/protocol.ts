@@ -1,6 +1,8 @@
-/** What the program on an outside host (serve.ts) and the run around it (run.ts) say to each other, as JSON. */
+/** What serves an outside host (serve.ts for a stand-in, and a relay for a real server) and the run (run.ts) say to each other. */
+import type { Us } from '../../../sim/time.ts';
+import type { StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 
-/** A request to an outside API that has reached the API's handler. */
+/** A request to an outside API that has reached its handler or its server. */
 export interface OutsideRequest {
   readonly method: string;
   /** The whole URL, and its path without the query. */
@@ -8,7 +10,7 @@ export interface OutsideRequest {
   readonly path: string;
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string>>;
-  /** As UTF-8. */
+  /** As UTF-8. Of a real server's requests and responses, only the first 64 KiB are kept. */
   readonly body: string;
   /** The host that sent it. */
   readonly client: string;
@@ -22,9 +24,11 @@ export interface OutsideRequest {
 
 export type Question =
   | ({ readonly step: 'arrives'; readonly from: string } & Pick<OutsideRequest, 'method' | 'url' | 'headers' | 'body'>)
+  | { readonly step: 'waits'; readonly id: number }
   | { readonly step: 'begins'; readonly id: number }
-  | { readonly step: 'answers'; readonly id: number; readonly status: number }
+  | { readonly step: 'answers'; readonly id: number; readonly status: number; readonly etag: string }
   | { readonly step: 'ends'; readonly id: number; readonly body: string }
+  | { readonly step: 'done'; readonly id: number }
   | { readonly step: 'unhandled'; readonly id: number }
   | { readonly step: 'no-handler' };
 
@@ -33,8 +37,23 @@ export interface Instruction {
   /** The number of a request that arrives. */
   readonly id?: number;
   readonly delayMs?: number;
-  /** Answer with this status instead. */
+  /** Ask `waits` until this is absent. */
+  readonly isHeld?: true;
+  /** Answer with this status, content type and body instead. */
   readonly status?: number;
+  readonly type?: string;
+  readonly body?: string;
   readonly retryAfterS?: number;
-  readonly connection?: 'reset' | 'silent';
+  /** With `cut`, the reset comes after half of the answer. */
+  readonly connection?: 'reset' | 'silent' | 'cut';
+}
+
+export type Reader = Pick<StreamEvents, 'onEnd' | 'onError'> & { onData(bytes: Uint8Array): void };
+
+/** What a relay has of its host, for one connection of a client. */
+export interface Way {
+  readonly client: StreamEnd;
+  after(delayUs: Us, action: () => void): void;
+  /** Connects to the real server, at the port that the client has asked for. */
+  connect(events: Reader): StreamEnd;
 }

@@ -1,36 +1,46 @@
 import type { FaultPlan } from '../../../plan/plan.ts';
-import { UserError } from '../../../plan/user-error.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import type { World } from '../../../sim/world.ts';
+import type { Us } from '../../../sim/time.ts';
 import { hostAmong } from '../../kernel/packet.ts';
-import type { ServerFaults } from '../faults.ts';
-import { AFTER, BEFORE, OUTSIDE_FAULTS } from './faults.ts';
+import { classOf } from './classes.ts';
+import type { Protocol } from './faults.ts';
+import { type AroundOutside, Hits } from './hits.ts';
+import { type Holdable, Holds } from './holds.ts';
 import type { Instruction, OutsideRequest, Question } from './protocol.ts';
+import { consequenceOf, eventOf, lineOf } from './words.ts';
 
 type Entry = { -readonly [Key in keyof OutsideRequest]: OutsideRequest[Key] };
 
-const BODY_SHOWN_MAX = 60;
+/** A request from its arrival until its answer has left. */
+interface Exchange extends Holdable {
+  readonly entry: Entry;
+  readonly arrivedUs: Us;
+  /** The faults that have hit it, and the one behind whose held write it has waited. */
+  readonly faults: FaultPlan[];
+  behind?: FaultPlan | undefined;
+}
 
-/** An outside API in one run: it decides about faults, and keeps the requests that took effect. */
+/** An outside host in one run: it decides about faults, and keeps the requests that took effect. */
 export class OutsideRun {
-  /** In the order in which the handler was called. */
+  /** In the order in which the handler or the server got them. */
   readonly requests: Entry[] = [];
   readonly machine: Machine;
+  readonly protocol: Protocol;
+  readonly hits: Hits;
   /** Set in a trial of the search for races. It hears each request that has been done, and may have its connection reset. */
   losesAnswer: ((request: OutsideRequest) => boolean) | undefined;
-  private readonly world: World;
-  private readonly faults: ServerFaults;
-  private readonly abandon: (error: UserError) => void;
-  private readonly arrived: Entry[] = [];
-  /** Faults that hit further requests, by point and class. */
-  private readonly streaks = new Map<string, { fault: FaultPlan; left: number }>();
+  private readonly around: AroundOutside;
+  private readonly holds: Holds;
+  private readonly arrived: Exchange[] = [];
+  /** The changes that have arrived, and that nobody has answered yet. */
+  private readonly changing = new Set<Entry>();
 
-  constructor(world: World, host: number, faults: ServerFaults, abandon: (error: UserError) => void) {
-    this.world = world;
-    this.machine = world.machines[host]!;
-    this.faults = faults;
-    this.abandon = abandon;
-    faults.targets.set(host, { faults: OUTSIDE_FAULTS, inject: () => false, heal() {} });
+  constructor(around: AroundOutside, host: number, protocol: Protocol) {
+    this.around = around;
+    this.machine = around.world.machines[host]!;
+    this.protocol = protocol;
+    this.hits = new Hits(around, this.machine, protocol);
+    this.holds = new Holds(around);
   }
 
   answer(question: Question): Instruction {
@@ -40,72 +50,73 @@ export class OutsideRun {
         'its file exports no handler',
         'export default a function from Request to Response, an object with `fetch`, or a list of MSW handlers',
       );
-    const entry = this.arrived[question.id]!;
+    const exchange = this.arrived[question.id]!;
+    const { entry } = exchange;
     if (question.step === 'unhandled')
       return this.reject(`no handler answers ${entry.method} ${entry.url} from ${entry.client}`, 'add one to its file');
-    if (question.step === 'begins') this.requests.push(Object.assign(entry, { atUs: this.world.nowUs }));
+    if (question.step === 'waits') return this.holds.isHeld(exchange) ? { isHeld: true } : {};
+    if (question.step === 'answers') return this.leave(exchange, question.status, question.etag);
+    if (question.step === 'begins') this.requests.push(Object.assign(entry, { atUs: this.around.world.nowUs }));
     else if (question.step === 'ends') entry.response = { status: entry.response!.status, body: question.body };
-    else {
-      entry.response = { status: question.status, body: '' };
-      const instruction: Instruction = this.losesAnswer?.(entry) ? { connection: 'reset' } : this.pass(AFTER, entry);
-      this.note(entry, `${question.status}${consequenceOf(instruction)}`);
-      return instruction;
-    }
+    else for (const fault of exchange.faults.splice(0)) this.hits.finish(fault);
+    return {};
+  }
+
+  /** The number of the host that has this address, or -1. */
+  hostAt(address: string): number {
+    return hostAmong(this.around.world.machines, address.replace('::ffff:', ''), this.machine.id);
+  }
+
+  reject(problem: string, remedy: string): Instruction {
+    this.around.reject(this.machine.name, problem, remedy);
     return {};
   }
 
   private arrive({ from, method, url, headers, body }: Question & { step: 'arrives' }): Instruction {
-    const client =
-      this.world.machines[hostAmong(this.world.machines, from.replace('::ffff:', ''), this.machine.id)]?.name ?? '';
-    const path = new URL(url).pathname;
+    const { machines, nowUs } = this.around.world;
+    const sender = this.hostAt(from);
+    const [client, path] = [machines[sender]?.name ?? '', new URL(url).pathname];
     const entry: Entry = { method, url, path, headers, body, client, atUs: 0, response: null, fault: null };
-    const instruction = this.pass(BEFORE, entry);
-    if (instruction.status !== undefined) this.note(entry, `${instruction.status}, and nothing is done`);
-    else if (instruction.delayMs !== undefined) this.note(entry, `waits for ${instruction.delayMs} ms`);
-    return { ...instruction, id: this.arrived.push(entry) - 1 };
+    const kind = classOf(entry, this.protocol);
+    const exchange: Exchange = { entry, sender, kind, arrivedUs: nowUs, faults: [] };
+    const id = this.arrived.push(exchange) - 1;
+    exchange.behind = this.holds.join(exchange);
+    const isOverlapping = kind.sort === 'conditional write' && [...this.changing].some((each) => each.path === path);
+    const fault = exchange.behind ? undefined : this.hits.before(kind, sender, isOverlapping);
+    const instruction: Instruction = exchange.behind ? { isHeld: true } : this.suffer(exchange, fault);
+    if (fault !== undefined && instruction.isHeld) this.holds.begin(exchange, fault);
+    const refusal = instruction.status ?? (instruction.connection && 'the connection is reset');
+    if (refusal !== undefined) this.note(exchange, `${refusal}, and nothing is done`, { isOver: true });
+    else if (instruction.delayMs !== undefined) this.note(exchange, `waits for ${instruction.delayMs} ms`);
+    else if (instruction.isHeld) this.note(exchange, 'is held');
+    if (refusal === undefined && kind.sort !== 'read') this.changing.add(entry);
+    return { ...instruction, id };
   }
 
-  private pass(point: string, entry: Entry): Instruction {
-    const what = classOf(entry);
-    const key = `${point} ${what}`;
-    const begun = this.faults.pass(this.machine.id, point, what, this.world.machine(entry.client)?.id ?? -1);
-    if (begun !== undefined) this.streaks.set(key, { fault: begun, left: Number(begun.params['times'] ?? 1) });
-    const streak = this.streaks.get(key);
-    if (streak === undefined || streak.left-- <= 0) return {};
-    const { kind, params } = streak.fault;
-    entry.fault = kind;
-    return OUTSIDE_FAULTS.find((each) => each.kind === kind)!.instruction(params);
+  private leave(exchange: Exchange, status: number, etag = ''): Instruction {
+    const { entry, kind, sender } = exchange;
+    entry.response = { status, body: '' };
+    this.changing.delete(entry);
+    if (this.protocol !== 'api') this.holds.onAnswer(exchange, status);
+    const instruction: Instruction = this.losesAnswer?.(entry)
+      ? { connection: 'reset' }
+      : this.suffer(exchange, this.hits.after(kind, sender));
+    this.note(exchange, `${status}${consequenceOf(instruction)}`, { isOver: true, etag });
+    return instruction;
   }
 
-  private note({ client, method, url, headers, body }: Entry, outcome: string): void {
-    if (!this.world.trace.recording) return;
-    const { pathname, search } = new URL(url);
-    const key = headers['idempotency-key'];
-    const parts = [method, pathname + search, bodyText(body), key === undefined ? '' : `(idempotency key ${key})`];
-    this.machine.traceLine(this.machine.name, `${client}: ${parts.filter(Boolean).join(' ')} -> ${outcome}`);
+  private suffer(exchange: Exchange, fault: FaultPlan | undefined): Instruction {
+    if (fault === undefined) return {};
+    exchange.entry.fault = fault.kind;
+    exchange.faults.push(fault);
+    return this.hits.instructionOf(fault);
   }
 
-  private reject(problem: string, remedy: string): Instruction {
-    this.abandon(new UserError(`outside ${this.machine.name}: ${problem} (seed ${this.world.seed >>> 0})`, remedy));
-    return {};
+  private note(exchange: Exchange, outcome: string, { isOver = false, etag = '' } = {}): void {
+    const { entry, kind, arrivedUs, behind } = exchange;
+    if (!this.around.world.trace.recording) return;
+    const facts = { sentUs: arrivedUs, outcome, etag, fault: entry.fault ?? behind?.kind ?? '' };
+    const event = isOver && this.protocol !== 'api' ? eventOf(entry, kind, facts) : undefined;
+    this.machine.traceLine(this.machine.name, lineOf(entry, this.protocol, outcome), event);
   }
-}
-
-/** The method and the path without its ids, as in `POST /v1/charges/*`. */
-function classOf({ method, path }: Entry): string {
-  const segments = path.split('/').slice(0, 5);
-  return `${method} ${segments.map((each) => (/^(v\d+|[a-z._-]{0,30})$/i.test(each) ? each : '*')).join('/')}`;
-}
-
-function bodyText(body: string): string {
-  const line = body.replace(/\s+/g, ' ').trim();
-  if (/[\p{Cc}\uFFFD]/u.test(line)) return '(binary data)';
-  return line.length > BODY_SHOWN_MAX ? `${line.slice(0, BODY_SHOWN_MAX)}...` : line;
-}
-
-function consequenceOf({ delayMs, status, connection }: Instruction): string {
-  if (delayMs !== undefined) return `, ${delayMs} ms late`;
-  if (status !== undefined) return `, but the client gets ${status}`;
-  if (connection === undefined) return '';
-  return connection === 'reset' ? ', but the connection is reset' : ', but the answer is never sent';
 }

@@ -20,6 +20,7 @@ interface MswHandler {
 
 /** A load balancer keeps an idle connection for about a minute. */
 const KEEP_ALIVE_MS = 60_000;
+const HOLD_LOOK_MS = 10;
 
 const probes = createRequire(import.meta.url)('firedrill/probes');
 const ask = (question: Question): Instruction => JSON.parse(probes.ask(JSON.stringify(question)));
@@ -49,10 +50,12 @@ async function runMsw(handlers: readonly MswHandler[], request: Request): Promis
   return undefined;
 }
 
-function fail(outgoing: ServerResponse, { status = 500, retryAfterS }: Instruction): void {
-  const body = JSON.stringify({ error: { message: http.STATUS_CODES[status] } });
+function fail(
+  outgoing: ServerResponse,
+  { status = 500, type = 'text/plain', body = '', retryAfterS }: Instruction,
+): void {
   if (retryAfterS !== undefined) outgoing.setHeader('retry-after', retryAfterS);
-  outgoing.writeHead(status, { 'content-type': 'application/json', 'content-length': body.length }).end(body);
+  outgoing.writeHead(status, { 'content-type': type, 'content-length': body.length }).end(body);
 }
 
 /** Reads the handler's body to its end, and streams it to the client unless `outgoing` is null. Returns its text. */
@@ -84,13 +87,22 @@ async function serve(
   if (url === undefined) return fail(outgoing, { status: 400 });
   const headers = Object.fromEntries(Object.entries(incoming.headers).map(([name, value]) => [name, `${value}`]));
   const { id = 0, ...before } = ask({ step: 'arrives', from, method, url, headers, body: bytes.toString() });
-  if (before.status !== undefined) return fail(outgoing, before);
-  if (before.delayMs !== undefined) await sleep(before.delayMs);
-  ask({ step: 'begins', id });
-  const hasBody = bytes.length > 0 && method !== 'GET' && method !== 'HEAD';
-  const response = await handler(new Request(url, { method, headers, body: hasBody ? bytes : null }));
+  if (before.status !== undefined) fail(outgoing, before);
+  else if (before.connection !== undefined) reset(incoming);
+  else {
+    if (before.delayMs !== undefined) await sleep(before.delayMs);
+    while (before.isHeld && ask({ step: 'waits', id }).isHeld) await sleep(HOLD_LOOK_MS);
+    ask({ step: 'begins', id });
+    const hasBody = bytes.length > 0 && method !== 'GET' && method !== 'HEAD';
+    const response = await handler(new Request(url, { method, headers, body: hasBody ? bytes : null }));
+    await answer(id, response, outgoing);
+  }
+  ask({ step: 'done', id });
+}
+
+async function answer(id: number, response: Response | undefined, outgoing: ServerResponse): Promise<void> {
   if (typeof response?.status !== 'number') return void ask({ step: 'unhandled', id });
-  const after = ask({ step: 'answers', id, status: response.status });
+  const after = ask({ step: 'answers', id, status: response.status, etag: response.headers.get('etag') ?? '' });
   const isReset = after.connection === 'reset' || response.type === 'error';
   if (after.delayMs !== undefined) {
     // The run may end before the late answer is sent, and `atEnd` still needs its body.
@@ -101,10 +113,21 @@ async function serve(
       .then(record, () => {});
     await sleep(after.delayMs);
   }
-  if (isReset) reset(incoming);
+  if (isReset) reset(outgoing.req);
+  else if (after.connection === 'cut') await sendPart(response.clone(), outgoing);
   else if (after.status !== undefined) fail(outgoing, after);
   const isSent = !isReset && after.status === undefined && after.connection === undefined;
   ask({ step: 'ends', id, body: await relay(response, isSent ? outgoing : null) });
+}
+
+/** An answer without a body has no part that a client could use. */
+async function sendPart(response: Response, outgoing: ServerResponse): Promise<void> {
+  const bytes = Buffer.from(await response.arrayBuffer());
+  if (bytes.length > 1 && outgoing.req.method !== 'HEAD') {
+    outgoing.writeHead(response.status, { ...Object.fromEntries(response.headers), 'content-length': bytes.length });
+    await new Promise((resolve) => outgoing.write(bytes.subarray(0, bytes.length >> 1), resolve));
+  }
+  reset(outgoing.req);
 }
 
 /** A TLS socket cannot be reset, but the TCP socket under it can. */

@@ -44,6 +44,9 @@ export function stepsLines(
       .flatMap((fact) => wrapped(cellText(fact), width))
       .map((text) => line(text)),
     line(''),
+    ...(brief?.objects ?? [])
+      .flatMap((request) => wrapped(cellText(request), width))
+      .map((text) => line(text, 'quiet')),
     ...(brief?.logs ? logLines(brief.logs, width) : []),
   ];
   const foot = notes.flatMap((note) => wrapped(cellText(note), width)).map((text) => line(text, 'quiet'));

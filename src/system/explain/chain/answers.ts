@@ -75,7 +75,7 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
     else if (role !== undefined) facts.push(`${name} answered as ${as}, ${age} after ${led}.`);
   }
   const heard = scene.names(...scene.heardBy(host, wrong.callUs, answeredUs));
-  if (scene.nodes.length > 1 && !heard)
+  if (!heard && (scene.havePeersTalked || (scene.nodes.length > 1 && scene.all('outside-request').length === 0)))
     facts.push(`No packet of another node reached ${name} between the request and its answer.`);
   if (isBehind) facts.push(`${name} had last reported commit ${commit}, and the cluster had reached ${highest}.`);
   if (heard && role === 'follower') facts.push(`Between request and answer, ${name} got packets from ${heard}.`);

@@ -12,6 +12,7 @@ import { markedCalls, withLosses } from './files.ts';
 import { installs } from './first-wrong/acts.ts';
 import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
 import { withMembers } from './members.ts';
+import { objectHistory } from './objects.ts';
 import { messageIn, printLink, withOwnWords } from './printed.ts';
 import { refusalLinks } from './refusals.ts';
 import { Scene } from './scene.ts';
@@ -104,7 +105,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
     ];
     const told = withOwnWords(scene, withMembers(scene, { ...chain, links }));
     const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
-    return { ...whole, cause: causeOf(scene, whole) };
+    return { ...whole, objects: objectHistory(scene, whole), cause: causeOf(scene, whole) };
   }
   return undefined;
 }

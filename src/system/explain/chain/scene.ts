@@ -91,6 +91,11 @@ export class Scene {
     return this.nodes.filter((node) => node !== host && senders.has(node));
   }
 
+  /** Nodes that agree through an outside host never send each other a packet. */
+  get havePeersTalked(): boolean {
+    return this.nodes.some((node) => this.heardBy(node, 0, Infinity).length > 0);
+  }
+
   /** The files that a node has mapped for writing. What it stores there is in no recorded write, so nothing can be said to be unwritten. */
   mappedBy(host: number, untilUs = Infinity): string[] {
     return [...new Set(this.on(host, 0, untilUs, 'mapping').map(({ event }) => event.file))];

@@ -230,7 +230,11 @@ export function ofOtherCheck(scene: Scene): Chain {
   const sinceUs = suspectFromUs(run) ?? toUs - (readFacts(run.finding.args).waitedUs ?? RETRY_US);
   const { facts, links } = electionsUntil(scene, sinceUs, toUs);
   const first = refused && callLink(scene, refused, RANK.symptom);
+  const needsNoQuorum = run.finding.property === 'INV-WRITE-NEEDS-QUORUM' && !scene.havePeersTalked;
   return {
+    ...(needsNoQuorum && {
+      hint: 'no node has sent a packet to another; if they agree through a store, set writesNeedQuorum: false',
+    }),
     opening: refused && 'No write was ever acknowledged.',
     facts,
     links: [...links, ...markedCalls(scene, nodes, RANK.context), ...unusualLines(scene, nodes, sinceUs, toUs, 2)],

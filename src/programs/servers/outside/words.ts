@@ -1,0 +1,65 @@
+/** What a recorded trace has about the requests of an outside host. */
+import { withoutValuesInPath } from '../../../plan/secrets/quotes.ts';
+import type { RequestEvent } from '../../../sim/events.ts';
+import type { HttpClass } from './classes.ts';
+import type { Protocol } from './faults.ts';
+import type { Instruction, OutsideRequest } from './protocol.ts';
+
+const BODY_SHOWN_MAX = 60;
+/** The values that the clients of a workload write. */
+const VALUE = /v\d{3,7}/g;
+
+function bodyText(body: string): string {
+  const line = body.replace(/\s+/g, ' ').trim();
+  if (/[\p{Cc}\uFFFD]/u.test(line)) return '(binary data)';
+  return line.length > BODY_SHOWN_MAX ? `${line.slice(0, BODY_SHOWN_MAX)}...` : line;
+}
+
+/** The query of a request to S3 may hold its signature, and the body is the data of the user's system. */
+export function lineOf(request: OutsideRequest, protocol: Protocol, outcome: string): string {
+  const { client, method, url, path, headers, body } = request;
+  if (protocol === 's3') return `${client}: ${method} ${withoutValuesInPath(path)} -> ${outcome}`;
+  const key = headers['idempotency-key'];
+  const parts = [
+    method,
+    path + new URL(url).search,
+    bodyText(body),
+    key === undefined ? '' : `(idempotency key ${key})`,
+  ];
+  return `${client}: ${parts.filter(Boolean).join(' ')} -> ${outcome}`;
+}
+
+export function consequenceOf({ delayMs, status, connection }: Instruction): string {
+  if (delayMs !== undefined) return `, ${delayMs} ms late`;
+  if (status !== undefined) return `, but the client gets ${status}`;
+  if (connection === undefined) return '';
+  if (connection === 'cut') return ', but only a part of the answer is sent';
+  return connection === 'reset' ? ', but the connection is reset' : ', but the answer is never sent';
+}
+
+/** The objects that a request is about. `DeleteObjects` lists them in its body. */
+function objectsOf({ path, body }: OutsideRequest, operation: string): string[] {
+  if (operation !== 'DeleteObjects') return [path];
+  return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key]) => `${path.replace(/\/$/, '')}/${key}`);
+}
+
+export function eventOf(
+  request: OutsideRequest,
+  { operation, condition, sort }: HttpClass,
+  facts: Pick<RequestEvent, 'sentUs' | 'outcome' | 'etag' | 'fault'>,
+): RequestEvent {
+  const { client, headers, body, response } = request;
+  return {
+    type: 'outside-request',
+    client,
+    operation,
+    objects: objectsOf(request, operation).map(withoutValuesInPath),
+    isRead: sort === 'read',
+    isDelete: sort === 'delete',
+    condition,
+    expected: headers[condition] ?? '',
+    status: response?.status ?? 0,
+    values: [...new Set(body.match(VALUE))],
+    ...facts,
+  };
+}

@@ -1,0 +1,76 @@
+/** The history of the objects that a failure is about: the requests to an outside host with their conditions, answers and faults. */
+import type { Chain } from '../../../engine/chain.ts';
+import type { Placed } from '../../../engine/recorded-events.ts';
+import { durationText } from '../../../report/duration.ts';
+import { secondsText } from '../../../report/explanation.ts';
+import type { RequestEvent } from '../../../sim/events.ts';
+import { MS } from '../../../sim/time.ts';
+import type { Scene } from './scene.ts';
+
+type Request = Placed<RequestEvent>;
+
+const [LINES_MAX, CARRIERS_MAX, FAULTS_MAX] = [8, 3, 2];
+/** A request that took longer than this was late. */
+const PROMPT_US = 100 * MS;
+/** So many characters tell ETags apart. */
+const TAG_LENGTH = 4;
+
+const isChange = ({ event }: Request): boolean => !event.isRead;
+const sharesObject = (one: Request, other: Request): boolean =>
+  one.event.objects.some((object) => other.event.objects.includes(object));
+
+/** The object that nodes have most often missed after it was deleted: its last write, its deletion, and the first miss. */
+function ofMissedObject(all: readonly Request[]): Request[] {
+  const misses = all.filter(({ event }) => event.isRead && event.status === 404);
+  const byObject = [...Map.groupBy(misses, ({ event }) => event.objects[0]).values()];
+  for (const same of byObject.sort((one, other) => other.length - one.length)) {
+    const changes = all.filter((each) => isChange(each) && each.event.status < 300 && sharesObject(each, same[0]!));
+    const [write, deletion] = changes.filter(({ place }) => place < same.at(-1)!.place).slice(-2);
+    if (deletion?.event.isDelete) return [write!, deletion, same.find(({ place }) => place > deletion.place)!];
+  }
+  return [];
+}
+
+/** The write of the object before a request, and the two after it, one of which may be its retry. */
+function around(request: Request, all: readonly Request[]): Request[] {
+  const changes = all.filter((each) => isChange(each) && sharesObject(each, request));
+  const later = changes.filter(({ place }) => place > request.place);
+  return [
+    ...later.slice(0, 1),
+    ...changes.filter(({ place }) => place < request.place).slice(-1),
+    ...later.slice(1, 2),
+  ];
+}
+
+function lineOf({ atUs, event }: Request, named: readonly string[]): string {
+  const { client, operation, objects, condition, expected, outcome, etag, isRead, sentUs, values } = event;
+  const tagOf = (text: string): string => text.replace(/^W\/|"/g, '').slice(0, TAG_LENGTH);
+  const carried = values.filter((value) => named.includes(value));
+  const request = [
+    `${operation} ${objects[0] ?? ''}${objects.length > 1 ? ` and ${objects.length - 1} more` : ''}`,
+    ...(carried.length > 0 ? [`(${carried.slice(0, 2).join(' ')})`] : []),
+    ...(condition === '' ? [] : [`${condition} ${tagOf(expected)}`]),
+  ];
+  const answer = etag === '' || isRead ? outcome : outcome.replace(/^\d+/, (status) => `${status} ${tagOf(etag)}`);
+  const late = atUs - sentUs > PROMPT_US ? `, ${durationText(atUs - sentUs)} after it was sent` : '';
+  return `${secondsText(atUs)} ${client} ${request.join(' ')} -> ${answer}${late}`;
+}
+
+/** Undefined if no request has to do with the failure or has met a fault. */
+export function objectHistory(scene: Scene, { links, end }: Chain): string[] | undefined {
+  const all = scene.all('outside-request').filter(({ atUs }) => atUs <= scene.run.finding.atUs);
+  const named = [...(JSON.stringify(scene.run.finding.args).match(/\bv\d{3,7}\b/g) ?? [])].slice(0, CARRIERS_MAX);
+  const carriers = all.filter((each) => isChange(each) && each.event.values.some((value) => named.includes(value)));
+  const missed = ofMissedObject(all);
+  const concerned = [...missed, ...carriers.slice(0, CARRIERS_MAX)];
+  // What a fault has done to a read is gone with that read, unless nothing else was hit.
+  const hit = all.filter(({ event }) => event.fault !== '');
+  const suspects = hit.some(isChange) ? hit.filter(isChange) : hit;
+  const atUs = concerned[0]?.atUs ?? links.find(({ operation }) => operation)?.atUs ?? end.atUs;
+  const distanceOf = (each: Request): number => Math.max(0, each.event.sentUs - atUs, atUs - each.atUs);
+  const faults = suspects.toSorted((one, other) => distanceOf(one) - distanceOf(other)).slice(0, FAULTS_MAX);
+  const [first, ...others] = faults;
+  const wanted = [...concerned, ...(first ? [first, ...around(first, all)] : []), ...others];
+  const shown = [...new Set(wanted)].slice(0, LINES_MAX).sort((one, other) => one.place - other.place);
+  return shown.length === 0 ? undefined : shown.map((each) => lineOf(each, named));
+}

@@ -1,0 +1,116 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { STORE_INCIDENTS } from '../../src/cluster/registry/incidents.ts';
+import { register } from '../../src/cluster/registry/registry.ts';
+import { prepared } from '../../src/engine/systems/defined.ts';
+import { Targets } from '../../src/faults/search/targets.ts';
+import { defineSystem } from '../../src/library/node.ts';
+import { withPlanted } from '../../src/plan/planted.ts';
+import { triedRequestsOf } from '../../src/plan/requests.ts';
+import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
+import { readShelf } from '../../src/scenarios/selection/shelf.ts';
+import { stream } from '../../src/sim/random.ts';
+import { setOnStore } from '../fixtures/object-store/system.mjs';
+import { explained } from '../report/explain/kit.ts';
+import { inProcess } from '../support/in-process.ts';
+import { resultOf } from '../support/on-call.ts';
+import { sweep } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
+
+const known = new Map();
+
+async function logCalled(name: string, definition = setOnStore(name)) {
+  if (!known.has(name)) known.set(name, await prepared(defineSystem(definition)));
+  const system = known.get(name);
+  register(system);
+  const [runs, targets] = [system.derivers()[0], new Targets()];
+  return {
+    system,
+    incident: (id: string) =>
+      ownScenarios(readShelf({ named: [id], only: true, system: name }, () => {})).plan(id, 'safe', 1),
+    derived: (key: number) => runs.derive(`requests-${key}`, (label: string) => stream(key, label), targets),
+  };
+}
+
+describe('a log on an object store', { timeout: 600_000 }, () => {
+  it.each(sweep(['stale-writer', 'slow-writer'], STORE_INCIDENTS))('passes %s', async (id) => {
+    const { verdict, restsOn = [] } = await resultOf((await logCalled('sound')).incident(id));
+    expect(verdict).toBe('passed');
+    expect(restsOn.join().includes('no collector was tested')).toBe(id === 'slow-writer');
+  });
+
+  it('is told at once which incidents cannot apply, and a run of all leaves those out', async () => {
+    const { incident } = await logCalled('sound');
+    expect(() => incident('torn-writes')).toThrow(/no node wrote to a file.*those that fit it:.*stale-writer/s);
+    expect(() => incident('lagging-follower')).toThrow('sent nothing to each other');
+    const ids = readShelf({ system: 'sound' }, () => {}).scenarios.map(({ scenario }) => scenario.id);
+    expect(ids).toEqual(['clock-skew', 'leader-loss', 'quorum-loss', ...STORE_INCIDENTS].sort());
+  });
+
+  it('has each allowed fault planned at each class of requests, the conditional writes first', async () => {
+    const { derived } = await logCalled('planned', setOnStore('planned', '', { without: ['outside.503'] }));
+    const aimed = [1, 2, 3, 4].map((key) =>
+      derived(key).faults.flatMap(({ kind, params }) => (params.what ? `${kind} ${params.what}` : [])),
+    );
+    expect(aimed[0]).toContain('outside.hold-for-rival PutObject /set/index if-match');
+    expect(aimed[0].join()).not.toContain('GetObject');
+    expect(aimed.flat()).toEqual(
+      expect.arrayContaining(['outside.partial GetObject /set/index', 'outside.500-after PutObject /set/parts/*']),
+    );
+    expect(aimed.join()).not.toContain('outside.503');
+  });
+
+  it('passes the first run of the search, which tries its faults and those of the sender', async () => {
+    const result = await resultOf((await logCalled('sound')).derived(1));
+    const kinds = [
+      'outside.silence-after',
+      'outside.hold-for-delete',
+      'outside.cut-off',
+      'process.crash',
+      'process.pause',
+    ];
+    expect(result.verdict).toBe('passed');
+    expect(triedRequestsOf(result).map(([key]) => key)).toEqual(
+      expect.arrayContaining(kinds.map((kind) => `${kind} store PutObject /set/index if-match`)),
+    );
+  });
+
+  it('fails that run if it takes an unknown outcome for a failure', async () => {
+    const { derived } = await logCalled('denying', setOnStore('denying', 'denies'));
+    const { brief } = (await explained(derived(1)))!;
+    expect(brief!.symptom).toContain('reported as not done');
+    expect(brief!.objects!.join('\n')).toMatch(/PutObject \/set\/index \(v\d+\) if-match \d+ -> 200 \d+, \w/);
+  });
+
+  it('shows the history of an object that its collector has deleted too early', async () => {
+    const { incident } = await logCalled('collecting', setOnStore('collecting', 'collects'));
+    const { brief } = (await explained(incident('slow-writer')))!;
+    expect(brief!.objects!.join('\n')).toMatch(
+      /PutObject \/set\/parts\/.*DeleteObject.*PutObject \/set\/index.*after it was sent.*-> 404/s,
+    );
+    expect(brief!.steps.map(({ text }) => text).join()).toContain('held until something has been deleted');
+  });
+
+  it('hears of the key for a log without a quorum', async () => {
+    const { incident } = await logCalled('quorate', { ...setOnStore('quorate'), writesNeedQuorum: true });
+    expect((await explained(incident('quorum-loss')))!.brief!.facts[0]).toContain('writesNeedQuorum: false');
+  });
+
+  it('loses the data of its store to the canary old-disks', async () => {
+    const { system } = await logCalled('sound');
+    const { findings } = await resultOf(withPlanted({ ...system.draw(1), faults: [] }, 'old-disks'));
+    expect(findings).toMatchObject([{ property: 'INV-WORKLOAD' }]);
+  });
+
+  it('gets a policy from init that fits it', async () => {
+    const config = `import { defineSystem } from 'firedrill/node';
+      import { setOnStore } from '${new URL('../fixtures/object-store/system.mjs', import.meta.url)}';
+      export default defineSystem(setOnStore('initial'));`;
+    const folder = userProject({ 'firedrill.config.mjs': config });
+    await inProcess(folder, 'init', '--ci', 'none');
+    const policy = readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8');
+    expect(policy).toContain(`names: [clock-skew, ${STORE_INCIDENTS.join(', ')}]`);
+    expect(policy).toContain('built_in: [old-disks]');
+  });
+});
