@@ -113,6 +113,7 @@ test_inputs() {
   # Prisma is too large to be a dependency.
   script=scripts/check/install-prisma.mjs
   (cd examples/go-store && go mod download) &&
+    (cd examples/s3-log && go mod download) &&
     kept FIREDRILL_PRISMA "$(by_content prisma "$script")" node "$script" &&
     kept FIREDRILL_JACOCO jacoco-0.8.16 fetch_jacoco &&
     kept ETCD_CLIENT_BIN "$(by_content etcd-client $(git ls-files examples/etcd-client))" build_etcd &&

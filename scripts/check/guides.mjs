@@ -43,6 +43,7 @@ const REPETITIONS = [
   'fixing-a-failure',
   'gates',
   'members-and-upgrades',
+  'object-stores',
   'runbooks',
 ].map((name) => `docs/guides/${name}.md`);
 

@@ -41,6 +41,10 @@ const CHECKS = {
   },
   'etcd-client': { script: `cp -r "$ETCD_CLIENT_BIN" bin; ${INCIDENTS}`, needs: 'test "$ETCD_CLIENT_BIN"' },
   'go-store': { script: 'go build -o bin/ ./cmd/...; firedrill run quorum-loss --seed 1', needs: 'command -v go' },
+  's3-log': {
+    script: `go build -o bin/ ./cmd/... tool; firedrill run stale-writer --seed 1; export BUG=collector; ${failsAsDocumented('slow-writer')}`,
+    needs: 'command -v go',
+  },
   kafka: { script: `./build.sh; ${INCIDENTS}`, needs: 'test "$KAFKA_JARS" && javac --release 25 --version' },
   kimberlite: { script: failsAsDocumented('quorum-loss'), needs: 'test "$KIMBERLITE"' },
   // Its root is the folder above it, from which it imports the example raft.
