@@ -4,10 +4,12 @@
 //
 // A change of the protocol mostly moves timings only, so the old plan is tried with other seeds before new ones are
 // drawn. Exits 1 when a mutant is left without a plan that kills it.
+
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { DEFAULT_STRATEGY, strategyOf } from '../../src/campaign/strategy.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
+import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { failsAsNamed } from '../../src/commands/selfcheck/hunt.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { KILLS_FILE, killingPlans } from '../../test/support/pinned-plans.ts';
@@ -30,7 +32,7 @@ function* candidates(pinned) {
     yield pinned;
     for (let step = 1; step <= RESEEDS; step++) yield { ...pinned, seed: pinned.seed + step };
   }
-  const strategy = strategyOf(DEFAULT_STRATEGY);
+  const strategy = strategyOf(DEFAULT_STRATEGY, { system: systemOf('kimberlite') });
   for (let seed = 1; seed <= Number(values.seeds); seed++) yield strategy(seed);
 }
 

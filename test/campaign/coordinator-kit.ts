@@ -7,6 +7,7 @@ import { strategyOf } from '../../src/campaign/strategy.ts';
 import type { CampaignEngine, RangeJob } from '../../src/campaign/workers/engine.ts';
 import { plansOf } from '../../src/campaign/workers/expand.ts';
 import type { PoolRun } from '../../src/campaign/workers/pool.ts';
+import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { CampaignTotals, countedRuns } from '../../src/commands/totals/campaign-summary.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
@@ -94,7 +95,7 @@ export function campaignIn(path: string, spec: CampaignSpec = SPEC): Campaign {
       store,
       id,
       name: 'campaign-test',
-      search: new Search(order, strategyOf('swarm'), []),
+      search: new Search(order, strategyOf('swarm', { system: systemOf('kimberlite') }), []),
       engine,
       plans: { strategy: 'swarm', unrestricted: false },
       isOver: () => false,

@@ -3,14 +3,15 @@
 import { describe, expect, test } from 'vitest';
 import { STRATEGIES, strategyOf } from '../../src/campaign/strategy.ts';
 import { GENERATORS } from '../../src/cluster/kimberlite/drawn/generators.ts';
+import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 
 const seeds = (length: number): number[] => Array.from({ length }, (_none, index) => index + 1);
 
 test.each(STRATEGIES)('%s gives plans that a plan file holds, and the same when asked twice', (name) => {
-  const plans = seeds(128).map(strategyOf(name));
-  expect(seeds(128).map(strategyOf(name))).toEqual(plans);
+  const plans = seeds(128).map(strategyOf(name, { system: systemOf('kimberlite') }));
+  expect(seeds(128).map(strategyOf(name, { system: systemOf('kimberlite') }))).toEqual(plans);
   for (const plan of plans) {
     const reading = readPlan(JSON.parse(JSON.stringify(plan)));
     expect(reading.kind === 'plan' ? reading.plan : reading).toEqual(plan);
@@ -19,9 +20,11 @@ test.each(STRATEGIES)('%s gives plans that a plan file holds, and the same when 
 
 describe('strategies', () => {
   test.each(GENERATORS)('$name is its generator, and has its share of the portfolio', ({ name, draw, share }) => {
-    expect(strategyOf(name)(11)).toEqual(draw(11));
+    expect(strategyOf(name, { system: systemOf('kimberlite') })(11)).toEqual(draw(11));
     const own = seeds(256).filter(
-      (seed) => JSON.stringify(strategyOf('portfolio')(seed)) === JSON.stringify(draw(seed)),
+      (seed) =>
+        JSON.stringify(strategyOf('portfolio', { system: systemOf('kimberlite') })(seed)) ===
+        JSON.stringify(draw(seed)),
     );
     const all = GENERATORS.reduce((sum, each) => sum + each.share, 0);
     expect(Math.abs(own.length / 256 - share / all)).toBeLessThan(0.08);
@@ -29,16 +32,18 @@ describe('strategies', () => {
   });
 
   test('guided is a second name of the portfolio', () => {
-    expect(seeds(8).map(strategyOf('guided'))).toEqual(seeds(8).map(strategyOf('portfolio')));
+    expect(seeds(8).map(strategyOf('guided', { system: systemOf('kimberlite') }))).toEqual(
+      seeds(8).map(strategyOf('portfolio', { system: systemOf('kimberlite') })),
+    );
   });
 
   test('of an unknown name are refused with the names that exist', () => {
-    expect(() => strategyOf('greedy')).toThrow(/no strategy greedy.*portfolio/s);
+    expect(() => strategyOf('greedy', { system: systemOf('kimberlite') })).toThrow(/no strategy greedy.*portfolio/s);
   });
 });
 
 describe('outside the budget (--unrestricted)', () => {
-  const plans = seeds(12).map(strategyOf('swarm', { unrestricted: true }));
+  const plans = seeds(12).map(strategyOf('swarm', { system: systemOf('kimberlite'), unrestricted: true }));
 
   test('plans say so and hold faults at more replicas than may have them', () => {
     for (const plan of plans) {

@@ -45,16 +45,16 @@ it('an exploration takes the verdict of a retry for that of its vacuous seed', (
   const tally = new Tally([]);
   tally.add(vacuous, undefined, false);
   tally.add(vacuous, RETRY, false);
-  expect(() => tally.end(false)).toThrow('no fault took effect');
+  expect(() => tally.end()).toThrow('no fault took effect');
   tally.add(vacuous, undefined, false);
   tally.add(sampleResult(), RETRY, false);
   tally.add(sampleResult(), 'branch', false);
-  expect(tally.end(false)).toMatchObject({ passed: 1, vacuous: 1, derived: 3 });
+  expect(tally.end()).toMatchObject({ passed: 1, vacuous: 1, derived: 3 });
 });
 
 it('an exploration gives the reason of a vacuous run whose faults did take effect', () => {
   const pending = 'the run cannot tell whether n3 is a member';
   const tally = new Tally([]);
   tally.add({ ...sampleResult(), verdict: 'inconclusive', reason: 'vacuous', pending }, undefined, false);
-  expect(() => tally.end(false)).toThrow(pending);
+  expect(() => tally.end()).toThrow(pending);
 });

@@ -44,7 +44,8 @@ export interface FailureNews {
 }
 
 export interface CampaignTask {
-  readonly store: CampaignStore;
+  /** Without one, nothing is kept, and the campaign cannot be resumed. */
+  readonly store?: CampaignStore;
   /** Key of the campaign in the store, and its name on a queue. */
   readonly id: number;
   readonly name: string;
@@ -63,7 +64,9 @@ export interface CampaignTask {
   /** With this, each run lists the files that its worker has read in that release. */
   readonly filesOf?: string | undefined;
   /** Heard for each run when it goes to the store; `run` has what a bundle needs. */
-  readonly onRun: (row: RunRow, run: PoolRun) => void;
+  readonly onRun?: (row: RunRow, run: PoolRun) => void;
+  /** Gets all runs of each plan, and keeps its worker waiting. Whoever takes them must also repeat failures, as no run gets a second one here. */
+  readonly takeOver?: (slot: Slot, settled: Settled) => Promise<void>;
 }
 
 export interface CampaignEnd {
@@ -74,13 +77,13 @@ export interface CampaignEnd {
   /** The time ran out while runs were under way. The engine is closed then. */
   readonly isCutOff?: true;
   /** Plans that are not stored, because the run behind their accepted failure had not ended. */
-  readonly owed?: number;
+  readonly owed?: number | undefined;
   /** Runs that the time limit has cut off. */
   readonly unfinished?: number;
   /** One of them had taken far longer than any run that has ended. */
-  readonly mayHang?: true;
+  readonly mayHang?: boolean | undefined;
   /** Seeds that ran before their turn, and are not stored although they have failed or left something open. */
-  readonly unjudged?: number;
+  readonly unjudged?: number | undefined;
   /** The index after the last stored one. */
   readonly storedTo: number;
 }
@@ -122,8 +125,8 @@ export class Coordinator {
 
   constructor(task: CampaignTask) {
     this.task = task;
-    this.stored = task.store.storedIndexes(task.id);
-    this.unrepeated = new Map(task.store.unrepeated(task.id).map((row) => [row.index, row]));
+    this.stored = task.store?.storedIndexes(task.id) ?? new Set();
+    this.unrepeated = new Map(task.store?.unrepeated(task.id).map((row) => [row.index, row]));
   }
 
   /** Rethrows what ended it early: the engine's refusal, or the store's. What had a result by then is stored. */
@@ -208,7 +211,7 @@ export class Coordinator {
   private recall(slot: Slot): boolean {
     const { search, store, id } = this.task;
     const { index } = slot;
-    if (!this.stored.has(index) || this.unrepeated.has(index)) return false;
+    if (store === undefined || !this.stored.has(index) || this.unrepeated.has(index)) return false;
     if (search.derivers.length === 0) return true;
     if (!this.earlier.has(index))
       this.earlier = new Map(store.runs(id, index, index + GENERATION).map((row) => [row.index, row]));
@@ -299,11 +302,13 @@ export class Coordinator {
     const row = settledRow(slot, plans.strategy, settled);
     if (!isReported) search.report(slot, outcomeOf(row));
     this.keepSettled(row, settled);
+    await this.task.takeOver?.(slot, settled);
   }
 
   /** These runs are stored below index 0, because the search must learn from the rows of its own runs what it learned before. */
   private async settleOwed(): Promise<void> {
     const { store, id, accepted } = this.task;
+    if (store === undefined) return;
     const owed = owedRuns(store, id, accepted);
     for (const { index } of owed) this.owing.add(index);
     const free = (store.runs(id, FIRST_INDEX, -1).at(-1)?.index ?? FIRST_INDEX - 1) + 1;
@@ -337,11 +342,12 @@ export class Coordinator {
     this.failedOnce.delete(row.index);
     this.owing.delete(row.index);
     this.waiting.push(row);
-    this.task.onRun(row, run);
+    this.task.onRun?.(row, run);
   }
 
   /** The second run of R28 where this one needs it. */
   private async again({ index }: Slot, { run, result, isAccepted }: FirstRun): Promise<PoolRun | null> {
+    if (this.task.takeOver) return null;
     this.task.news?.heard(run);
     const earlier = this.unrepeated.get(index);
     if (earlier !== undefined && !isLost(result) && JSON.parse(earlier.planJson).derived === result.plan.derived) {
@@ -365,7 +371,7 @@ export class Coordinator {
     const rows = this.waiting;
     this.waiting = [];
     try {
-      this.task.store.putRuns(this.task.id, rows);
+      this.task.store?.putRuns(this.task.id, rows);
       for (const { index } of rows) if (index >= 0) this.stored.add(index);
     } catch (error) {
       this.storeBroken = true;

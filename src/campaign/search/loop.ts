@@ -1,6 +1,6 @@
 /**
  * The loop of a search, which `explore`, `fuzz` and `gate` share. search.ts chooses each plan from the earlier results,
- * and this loop keeps the workers busy with them. coordinator.ts runs it for a campaign that is stored and can be resumed.
+ * and this loop keeps the workers busy with them. coordinator.ts runs it for `fuzz` and `explore`.
  */
 import type { Slot } from '../order.ts';
 import type { Search } from './search.ts';

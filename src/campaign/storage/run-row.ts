@@ -3,11 +3,11 @@ import { isUnreliable, NONDETERMINISM, recordOf } from '../../plan/run-record.ts
 import { siteOf } from '../known-failures/signature.ts';
 import { narrowSignatureOf } from '../known-failures/waivers.ts';
 import { SEED, type Slot } from '../order.ts';
+import { planHash } from '../plan-hash.ts';
 import { differingCallLines } from '../settle/differing-call.ts';
 import { confirmedEnd } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
-import { GENERATION, LITERAL, STRATEGIES } from '../strategy.ts';
-import { planHash, REHEARSED } from '../workers/expand.ts';
+import { GENERATION, LITERAL, REHEARSED, STRATEGIES } from '../strategy.ts';
 import type { PoolRun } from '../workers/pool.ts';
 import { type RunRow, UNREPEATED_END } from './database/rows.ts';
 

@@ -1,6 +1,7 @@
 /** A campaign stores one row for a settled plan, so that it never has a run without those that were owed for it. */
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+
 import { strategyOfSeed } from '../../engine/systems/generators.ts';
+import { findSystem } from '../../engine/systems/known.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { withAcceptance } from '../known-failures/accepted-runs.ts';
 import { SEED, type Slot } from '../order.ts';
@@ -13,7 +14,9 @@ import { rowOf } from './run-row.ts';
 
 export function settledRow(slot: Slot, strategy: string, settled: Settled): RunRow {
   const { run, result, second, isAccepted, isIdentified } = decidingRun(settled);
-  const makers = result.plan.derived?.startsWith(SPARED) ? { source: SPARED, strategy: '' } : makersOf(slot, strategy);
+  const makers = result.plan.derived?.startsWith(SPARED)
+    ? { source: SPARED, strategy: '' }
+    : makersOf(slot, strategy, result.plan.system);
   const differing = second !== null && !sameOutcome(run.result, second.result) ? second : null;
   const origin = makers.source === SEED ? strategy : makers.source;
   const row = { ...rowOf(slot, origin, differing === null ? { ...run, result } : run, differing), ...makers };
@@ -24,8 +27,12 @@ export function settledRow(slot: Slot, strategy: string, settled: Settled): RunR
   return withAcceptance({ ...row, reached, facts }, isIdentified);
 }
 
-function makersOf({ derived, scenario, seed }: Slot, asked: string): Required<Pick<RunRow, 'source' | 'strategy'>> {
+function makersOf(
+  { derived, variant, seed }: Slot,
+  asked: string,
+  id: string,
+): Required<Pick<RunRow, 'source' | 'strategy'>> {
   if (derived !== undefined) return { source: derived.kind, strategy: derived.strategy };
-  const system = asked === LITERAL ? undefined : systemDrawnAs(scenario);
+  const system = asked === LITERAL || variant !== 'swarm' ? undefined : findSystem(id);
   return { source: SEED, strategy: system === undefined ? asked : strategyOfSeed(system, asked, seed) };
 }

@@ -1,12 +1,9 @@
-import { createHash } from 'node:crypto';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
+import { planHash } from '../plan-hash.ts';
 import { strategyOf } from '../strategy.ts';
 import type { RangeSource } from './engine.ts';
-
-/** The name of the strategy of campaigns over scenario files, which draw nothing. */
-export const REHEARSED = 'scenario';
 
 /**
  * The plans of a range, in its order: run i is that of seed `seedFrom` + i. A function of the source alone, so that
@@ -21,11 +18,6 @@ export async function plansOf(source: RangeSource, count: number): Promise<reado
   const system = systemDrawnAs(source.scenario);
   if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
   return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, profile: source.profile, system }));
-}
-
-/** The first 32 hexadecimal digits of the SHA-256 of a plan's JSON: equal plans of one version have equal hashes. */
-export function planHash(planJson: string): string {
-  return createHash('sha256').update(planJson).digest('hex').slice(0, 32);
 }
 
 /** Identity of a plan by its canonical text, whatever the order of its keys. */

@@ -3,11 +3,14 @@ import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { Variables } from '../../commands/explore/budget.ts';
 import { exploreSeeds } from '../../commands/explore/exploration.ts';
 import { untestedText } from '../../commands/runner/time-limit.ts';
+import type { Verdict } from '../../commands/verdict/rules.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import { outcomeWords } from '../../plan/outcome.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
+import type { ReportRow } from '../../report/model.ts';
+import { rowLines, rowsOf } from '../../report/rows.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
 import { interruptOfProcess } from '../interrupt.ts';
@@ -27,7 +30,7 @@ export interface ExploreCommandOptions {
 }
 
 type Ended = { readonly system: string; readonly message: string } & (
-  | ({ readonly verdict: 'passed' } & Explored)
+  | ({ readonly verdict: 'passed'; readonly rows: readonly ReportRow[] } & Explored)
   | {
       readonly verdict: 'failed';
       readonly seed: number;
@@ -35,7 +38,7 @@ type Ended = { readonly system: string; readonly message: string } & (
       readonly failures: readonly FoundFailure[];
       readonly races: RunFailure['races'];
     }
-  | { readonly verdict: 'inconclusive' | 'nondeterministic' }
+  | ({ readonly verdict: 'inconclusive' | 'nondeterministic' } & Partial<Verdict>)
 );
 
 const CODES = {
@@ -83,7 +86,7 @@ export async function explore(
     release();
   }
   if (options.json) out.stdout(`${JSON.stringify({ version: 1, systems: ends }, null, 2)}\n`);
-  return worstExit(ends.map(({ verdict }) => CODES[verdict]));
+  return worstExit(ends.map((end) => ('exitCode' in end && end.exitCode) || CODES[end.verdict]));
 }
 
 /** An option stands for its variable, and hides the others. */
@@ -110,12 +113,23 @@ function derivedLines({ derived: runs, outcomes: { derived } }: Explored): strin
   return runs === 0 ? [] : [`the search also made ${countText(runs, 'derived run')}${ends}`];
 }
 
+/** The lines of an exploration have these rows at greater length. */
+const SAID_ABOVE = ['Tested', 'Work', 'Data'];
+
+function rowsOfExplored({ outcomes: { seeds, derived }, exercised, firstRunErrors, races }: Explored): ReportRow[] {
+  const sum = (outcome: keyof typeof seeds): number => seeds[outcome] + derived[outcome];
+  const [passed, accepted, inconclusive] = [sum('passed'), sum('accepted'), sum('vacuous')];
+  const totals = { runs: passed + accepted + inconclusive, passed, failed: accepted, accepted, inconclusive };
+  return rowsOf({ totals, exercised, firstRunErrors }, { 'Left out': races?.leftOut ?? [] });
+}
+
 export async function ended(system: string, exploring: Promise<Explored>): Promise<Ended> {
   try {
     const explored = await exploring;
     const { seeds, unfinished } = explored.outcomes;
     const doubt =
       explored.passed === 0 && explored.accepted > 0 ? ['no seed passed, so an accepted failure may hide others'] : [];
+    const rows = rowsOfExplored(explored);
     const hasSeeds = explored.races === undefined || explored.events > 0;
     const lines = hasSeeds
       ? [
@@ -124,14 +138,17 @@ export async function ended(system: string, exploring: Promise<Explored>): Promi
           ...derivedLines(explored),
           ...(unfinished === 0 ? [] : [`${countText(unfinished, 'more run')} ${outcomeWords('unfinished')}`]),
           ...explored.exercised.lines,
+          ...rowLines(rows.filter(({ label }) => !SAID_ABOVE.includes(label))),
         ]
       : [`passed${explored.accepted === 0 ? '' : `, with ${explored.accepted} accepted`}; no seed was run`];
-    return { system, verdict: 'passed', message: lines.join('\n  '), ...explored };
+    return { system, verdict: 'passed', message: lines.join('\n  '), rows, ...explored };
   } catch (error) {
     if (!(error instanceof Error) || isUserError(error)) throw error;
-    const { message, name, seed, failure, failures, races } = error as Error & Omit<RunFailure, 'name'>;
+    const { message, name, seed, failure, failures, races, reasons, exitCode } = error as Error &
+      Omit<RunFailure, 'name'> &
+      Verdict;
     if (name === 'RunFailure') return { system, verdict: 'failed', message, seed, failure, failures, races };
-    if (name === 'NothingProved') return { system, verdict: 'inconclusive', message };
+    if (name === 'NothingProved') return { system, verdict: 'inconclusive', message, reasons, exitCode };
     if (error instanceof OutOfTime) return { system, verdict: 'inconclusive', message: untestedText(error) };
     if (name === 'NotRepeatable') return { system, verdict: 'nondeterministic', message };
     throw error;

@@ -1,25 +1,24 @@
-/** The steps of `explore`: the project's corpus, the search for races, and then the search of a campaign. */
+/** The steps of `explore`: the project's corpus, the search for races, and then the search of `fuzz`, without its database. */
 
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { NOT_ACCEPTED } from '../../campaign/known-failures/acceptance.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { keyText, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
+import { keyText } from '../../campaign/known-failures/waivers.ts';
 import { CampaignOrder, type Slot } from '../../campaign/order.ts';
+import { type CampaignEnd, Coordinator } from '../../campaign/search/coordinator.ts';
 import { deriversOf } from '../../campaign/search/derivers.ts';
-import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
-import { type ConfirmedRun, outcomeAlone, settle } from '../../campaign/settle/settle.ts';
+import { type Settled, settle } from '../../campaign/settle/settle.ts';
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
+import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { GRACE_MS } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
-import { isInQuestion } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { runName } from '../../plan/run-name.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { slowdown } from '../../plan/slowdown.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -39,12 +38,13 @@ import {
   RunFailure,
 } from '../../system/results.ts';
 import { isDebugged } from '../../system/run/evidence.ts';
+import { gapsOfEnd } from '../verdict/tested.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { type Corpus, corpusOf, type Kept, keptResult } from './corpus.ts';
+import { ExploringEngine, jobsThatPay } from './engine.ts';
 import type { Watcher } from './failure.ts';
 import { failureList } from './failure-list.ts';
 import { Findings } from './findings.ts';
-import { Jobs, jobsThatPay } from './jobs.ts';
 import { repeatedFirstRun, runHere, systemOf } from './seeds.ts';
 import { Tally } from './tally.ts';
 
@@ -53,8 +53,6 @@ const UNBROKEN_MS = 30_000;
 const PROGRESS_MS = 10_000;
 /** The first seeds are slow, because V8 has compiled little yet. */
 const PACE_SEEDS = 4;
-/** Results wait for their turn, so a worker may be this many runs ahead. */
-const RUNS_AHEAD = 8;
 
 const pathOf = (place: string | URL): string => (typeof place === 'string' ? place : fileURLToPath(place));
 
@@ -126,8 +124,10 @@ class Exploration {
   private readonly lastMs: number;
   private readonly givenRun: Caller['run'];
   private longestRunMs = 0;
-  private readonly jobs = new Jobs();
-  private hasComparedJobs = false;
+  /** Results are taken in the order of their runs, so that nothing that is reported depends on the jobs. */
+  private readonly arrived = new Map<number, readonly [Slot, Settled]>();
+  private taken = 0;
+  private searched: Partial<CampaignEnd> = {};
   private isOwnOrder = false;
   private shownMs = 0;
   private races: RaceSearch | undefined;
@@ -168,9 +168,13 @@ class Exploration {
     return this.watcher.signal?.aborted === true;
   }
 
-  /** Whether the user or a result has ended the search, whatever is left of its budget. */
+  /** Whether a result has ended the search, whatever is left of its budget. */
+  private get hasResult(): boolean {
+    return !this.all && (this.findings.list.length > 0 || this.tally.isHopeless);
+  }
+
   private get mustStop(): boolean {
-    return this.isInterrupted || (!this.all && (this.findings.list.length > 0 || this.tally.isHopeless));
+    return this.isInterrupted || this.hasResult;
   }
 
   /** Says what the run without faults has shown. Throws if that leaves nothing to search for. */
@@ -188,8 +192,20 @@ class Exploration {
 
   private async runKept(kept: Kept): Promise<void> {
     const { path } = kept;
-    const first = (): Promise<RunResult> => keptResult(this.system, kept, this.lastMs);
-    for (const { run, result, ...acceptance } of this.mustStop ? [] : await this.settle(kept.plan, SPARED, first)) {
+    if (this.mustStop) return;
+    const settled = await settle(kept.plan, {
+      waivers: this.accepted.inForce,
+      sparedName: SPARED,
+      run: async (plan, isOwed) => ({
+        result: await (isOwed || this.givenRun
+          ? this.runHere(plan, isOwed)
+          : keptResult(this.system, kept, this.lastMs)),
+        wallMs: 0,
+      }),
+      // A new failure is shrunk and recorded next, and those runs confirm it.
+      confirm: async () => null,
+    }).catch(ignoreOutOfTime);
+    for (const { run, result, ...acceptance } of settled ?? []) {
       if (run.result.verdict === 'failed') await this.findings.add(run.result, { kept: path }, this.all);
       if (this.tally.addBeside(result, acceptance, path) === 'vacuous')
         this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
@@ -228,93 +244,60 @@ class Exploration {
 
   /** Without a number of jobs, the pace of the first seeds and the time that preparing took decide it. */
   async runSeeds(config: string | undefined, count: number | { readonly prepareMs: number }): Promise<void> {
-    const { system, jobs, tally } = this;
+    const { system, tally } = this;
     const { firstSeed, seeds, timeMs, isReplay } = this.budget;
-    const order = new CampaignOrder(
-      [{ scenario: `${system.id}-swarm`, variant: 'swarm' }],
-      firstSeed,
-      firstSeed + seeds - 1,
-    );
-    const derivers = isReplay ? [] : deriversOf(system);
-    const search = new Search(order, (seed) => planOfSeed(system, seed), derivers);
+    const cases = [{ scenario: `${system.id}-swarm`, variant: 'swarm' } as const];
+    const planOf = (seed: number): RunPlan => planOfSeed(system, seed);
+    const order = new CampaignOrder(cases, firstSeed, firstSeed + seeds - 1);
+    const engine = new ExploringEngine({ planOf, run: (plan, isOwed) => this.runHere(plan, isOwed) });
     const fromMs = this.elapsedMs;
-    const isOver = (): boolean =>
-      this.mustStop ||
-      this.isLate ||
-      (tally.seeds > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs));
-    const interrupt = new Promise((done) => this.watcher.signal?.addEventListener('abort', done));
-    const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
-      if (this.jobs.count > 0 && this.hasComparedJobs && !isOver()) await Promise.race([ofWorker, interrupt]);
-      if (isOver()) return this.hearArrived(slot, ofWorker);
-      const settled = await this.settle(plan, `${SPARED}-${slot.index}`, () => this.resultOf(plan, ofWorker));
-      const [first] = settled;
-      if (first === undefined) return;
-      search.report(slot, {
-        ...first.result,
-        isAccepted: first.isAccepted,
-        signature: narrowSignatureOf(first.result),
-      });
-      for (const each of settled) {
-        tally.add(each.result, each === first ? slot.derived?.kind : SPARED, each);
-        await this.hear(slot, each.run.result);
-      }
-      if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
-      const bySeeds = ((seeds - tally.seeds) * (this.elapsedMs - fromMs)) / tally.seeds;
-      jobs.start(jobsThatPay(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs)), config);
-    };
-    // Results are taken in the order of the runs, so that nothing that is reported depends on the jobs.
+    const stop = new AbortController();
     let turn = Promise.resolve();
-    const run = ([slot]: readonly Slot[]): Promise<void> => {
-      const plan = search.planOf(slot!);
-      const ofWorker = jobs.run(plan, this.lastMs);
-      turn = turn.then(() => take(slot!, plan, ofWorker));
-      return turn;
+    const takeNext = async (): Promise<void> => {
+      while (this.arrived.has(this.taken)) await this.take(this.taken++);
+      if (this.mustStop) stop.abort();
+      else if (typeof count !== 'number' && this.taken === PACE_SEEDS) {
+        const bySeeds = ((seeds - tally.seeds) * (this.elapsedMs - fromMs)) / tally.seeds;
+        engine.start(jobsThatPay(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs)), config);
+      }
     };
-    if (typeof count === 'number') jobs.start(Math.min(count, seeds), config);
-    await runSearch(search, { width: () => jobs.count * RUNS_AHEAD || 1, run, isOver }).finally(() => jobs.stop());
+    if (this.mustStop) return;
+    // A run in this process cannot be ended, so its result is still taken.
+    this.watcher.signal?.addEventListener('abort', () => engine.rangesMax > 1 && stop.abort());
+    if (typeof count === 'number') engine.start(Math.min(count, seeds), config);
+    const coordinator = new Coordinator({
+      ...{ id: 0, name: system.id, engine, accepted: this.accepted, endsMs: this.endsMs },
+      search: new Search(order, planOf, isReplay ? [] : deriversOf(system)),
+      plans: { strategy: DEFAULT_STRATEGY, unrestricted: false },
+      signal: stop.signal,
+      isOver: () => this.isLate || (tally.seeds > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs)),
+      takeOver: (slot, settled) => {
+        this.arrived.set(slot.index, [slot, settled]);
+        turn = turn.then(takeNext);
+        return turn;
+      },
+    });
+    this.searched = await coordinator.run().finally(() => engine.close());
+    await turn;
+    // After an interrupt or the end of the time, the results behind a missing one count too.
+    for (const index of [...this.arrived.keys()].sort((one, other) => one - other)) await this.take(index);
   }
 
-  /** There are no runs if the time limit has cut the first one off. */
-  private async settle(
-    plan: RunPlan,
-    sparedName: string,
-    first: () => Promise<RunResult>,
-  ): Promise<readonly ConfirmedRun[]> {
-    const settled = await settle(plan, {
-      waivers: this.accepted.inForce,
-      sparedName,
-      run: async (each, isOwed) => ({
-        result: await (this.givenRun?.(each) ??
-          (isOwed ? runHere(this.system, each, false).then(({ result }) => result) : first())),
-        wallMs: 0,
-      }),
-      // A new failure is shrunk and recorded next, and those runs confirm it.
-      confirm: async () => null,
-    }).catch(ignoreOutOfTime);
-    if (settled === undefined) this.tally.unfinished++;
-    return settled ?? [];
-  }
-
-  /** After an interrupt or the end of the time, a failure or a doubt that a worker has returned counts, although its turn has not come. */
-  private async hearArrived(slot: Slot, ofWorker: Promise<RunResult | undefined>): Promise<void> {
-    const result = await Promise.race([ofWorker, undefined]);
-    if (!this.hasComparedJobs || this.jobs.count === 0 || (this.mustStop && !this.isInterrupted)) return;
-    if (result === undefined || !isInQuestion(outcomeAlone(result, this.accepted.inForce))) return;
-    this.tally.addBeside(result, NOT_ACCEPTED, runName(result.plan));
-    if (this.all || this.findings.list.length === 0) await this.hear(slot, result);
-  }
-
-  /** A config may give the workers another system, as when a variable has changed. So their first run is also made here. */
-  private async resultOf(plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<RunResult> {
-    const trusted = this.hasComparedJobs && this.jobs.count > 0 ? await ofWorker : undefined;
-    if (trusted !== undefined) return trusted;
+  private async runHere(plan: RunPlan, isOwed: boolean): Promise<RunResult> {
+    if (this.givenRun) return this.givenRun(plan);
     const beganMs = performance.now();
-    const { result } = await runHere(this.system, plan, false, this.lastMs);
+    const { result } = await runHere(this.system, plan, false, isOwed ? Infinity : this.lastMs);
     this.longestRunMs = Math.max(this.longestRunMs, performance.now() - beganMs);
-    if (this.hasComparedJobs || this.jobs.count === 0) return result;
-    this.hasComparedJobs = true;
-    if ((await ofWorker)?.traceHash !== result.traceHash) this.jobs.stop();
     return result;
+  }
+
+  private async take(index: number): Promise<void> {
+    const [slot, settled] = this.arrived.get(index)!;
+    this.arrived.delete(index);
+    for (const each of this.hasResult ? [] : settled) {
+      this.tally.add(each.result, each === settled[0] ? slot.derived?.kind : SPARED, each);
+      await this.hear(slot, each.run.result);
+    }
   }
 
   private async hear({ seed, derived }: Slot, result: RunResult): Promise<void> {
@@ -367,13 +350,20 @@ class Exploration {
       );
       throw Object.assign(failure, races && { races });
     }
-    if (this.isInterrupted)
-      throw new NothingProved(`interrupted after ${countText(tally.seeds, 'run')}, with no failure so far`);
-    if (tally.seeds === 0 && this.isLate && !(races && hasSearched(races))) throw new OutOfTime('the first runs');
     const { firstRun } = this.system;
-    if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
-    if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');
-    const sums = { ...tally.end(budget.isReplay || this.only === 'races'), ...(races && { races }) };
+    const hasRaces = races !== undefined && hasSearched(races);
+    if (tally.seeds === 0 && this.isLate && !hasRaces && !this.isInterrupted) throw new OutOfTime('the first runs');
+    const gaps = [
+      ...(this.isInterrupted ? [`interrupted after ${countText(tally.seeds, 'run')}, with no failure so far`] : []),
+      ...gapsOfEnd(this.searched),
+    ];
+    const noWork =
+      noWorkText(firstRun) || (this.only === 'races' && !hasRaces ? 'the search for races tried nothing' : '');
+    const isPart = budget.isReplay || this.only === 'races';
+    const sums = {
+      ...tally.end({ isPart, gaps, noWork, unfinished: this.searched.unfinished }),
+      ...(races && { races }),
+    };
     // The run without faults and the search for races are in no tally.
     if (findings.doubt !== undefined) throw new NothingProved(`a run is not judged: ${findings.doubt}`);
     for (const line of tally.totals.unsupportedUses().warning()) this.watcher.progress(line);

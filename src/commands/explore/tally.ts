@@ -11,6 +11,7 @@ import { NamedOutcomes } from '../totals/named-outcomes.ts';
 import { type CountedRun, RunTotals } from '../totals/totals.ts';
 import { EXPLORE } from '../verdict/presets.ts';
 import { verdictOf } from '../verdict/rules.ts';
+import type { Tested } from '../verdict/tested.ts';
 import { conditionsOf } from '../verdict/work.ts';
 
 function namedRun(result: RunResult, acceptance: Acceptance, name: string): CountedRun {
@@ -20,12 +21,16 @@ function namedRun(result: RunResult, acceptance: Acceptance, name: string): Coun
   return { ...recordOf(result), ...named, isAccepted, isIdentified, why };
 }
 
+interface Ending extends Partial<Pick<Tested, 'isPart' | 'gaps'>> {
+  readonly noWork?: string;
+  readonly unfinished?: number | undefined;
+}
+
 /** Adds up the runs of an exploration, for its verdict and its result. */
 export class Tally {
   readonly totals = new RunTotals();
   /** Beside the runs of the search, this has those of the corpus. */
   private readonly outcomes = new NamedOutcomes();
-  unfinished = 0;
   /** The verdict of a retry replaces that of its vacuous seed. */
   private readonly retries = new OutcomeTally();
   private readonly ofSeeds = new OutcomeTally();
@@ -72,15 +77,21 @@ export class Tally {
     };
   }
 
-  /** For runs without a failure but accepted ones. Throws if they prove nothing. A single seed need not reach everything. */
-  end(isReplay: boolean): Omit<Explored, 'accepted' | 'acceptedFailures' | 'firstRunErrors'> {
+  /** For runs without a failure but accepted ones. Throws if they prove nothing. */
+  end({
+    isPart = false,
+    gaps = [],
+    noWork = '',
+    unfinished = 0,
+  }: Ending = {}): Omit<Explored, 'accepted' | 'acceptedFailures' | 'firstRunErrors'> {
     const { totals, derived } = this;
     const seeds = this.seedOutcomes();
     const { passed, vacuous } = seeds;
     const uses = totals.unsupportedUses();
-    const system = { id: '', totals, noWork: '', mustReach: this.mustReach };
-    const { reasons } = verdictOf({ outcomes: this.outcomes, systems: [system], isPart: isReplay }, EXPLORE);
-    if (reasons.length > 0) throw new NothingProved(reasons.map(({ text }) => text).join('\n  '));
+    const system = { id: '', totals, noWork, mustReach: this.mustReach };
+    const { reasons, exitCode } = verdictOf({ outcomes: this.outcomes, systems: [system], gaps, isPart }, EXPLORE);
+    if (reasons.length > 0)
+      throw Object.assign(new NothingProved(reasons.map(({ text }) => text).join('\n  ')), { reasons, exitCode });
     return {
       passed,
       vacuous,
@@ -91,7 +102,7 @@ export class Tally {
           accepted: derived.count('accepted'),
           vacuous: derived.count('missed-aim'),
         },
-        unfinished: this.unfinished,
+        unfinished,
       },
       derived: totals.derived,
       episodes: totals.marks.get(FAULT_EPISODE)?.times ?? 0,

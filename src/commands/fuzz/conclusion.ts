@@ -13,6 +13,7 @@ import { withLoggedErrors } from '../report/logged-errors.ts';
 import type { Engine } from '../runner/engine.ts';
 import { CampaignTotals, countedRuns } from '../totals/campaign-summary.ts';
 import { judgeCampaign } from '../verdict/campaign.ts';
+import { gapsOfEnd } from '../verdict/tested.ts';
 import { type Again, oddRuns, reportedSignatures } from './failures.ts';
 import type { FuzzOptions } from './options.ts';
 import { type Ending, type FuzzReport, fuzzReport } from './report.ts';
@@ -32,16 +33,6 @@ export interface Concluded {
   readonly ending: Ending;
 }
 
-/** No stored run shows these, so they are stored with the campaign. A resumed one makes the missing runs. */
-function gapsOf({ owed, unjudged, mayHang }: Ending): string[] {
-  const endedBefore = 'the campaign ended before it had';
-  return [
-    owed && `${endedBefore} looked behind the accepted failure of ${countText(owed, 'run')}, which may hide another`,
-    unjudged && `${endedBefore} stored ${countText(unjudged, 'run')} that failed or left something open`,
-    mayHang && 'the time cut off a run that may hang, because it had taken far longer than all others',
-  ].flatMap((gap) => gap || []);
-}
-
 export async function conclude(
   record: CampaignRecord,
   context: FuzzContext,
@@ -53,7 +44,8 @@ export async function conclude(
   const { id, spec } = record;
   const { bundles } = again;
   const isFinished = ending.state === 'finished';
-  store.setState(id, ending.state, isFinished ? gapsOf(ending).join('; ') : '');
+  // No stored run shows these gaps, so they are stored with the campaign. A resumed one makes the missing runs.
+  store.setState(id, ending.state, isFinished ? gapsOfEnd(ending).join('; ') : '');
   for (const run of countedRuns(store, id, (row) => acceptanceOfRow(accepted, row))) totals.add(run);
   const noWork =
     noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun) ||
@@ -65,7 +57,7 @@ export async function conclude(
   const { unfinished, races } = ending;
   const cutOff = !!unfinished && `the time cut off ${countText(unfinished, 'run')} without a verdict`;
   const own = { 'Left out': races?.leftOut ?? [], Caveats: [cutOff] };
-  const gaps = isFinished ? [] : gapsOf(ending);
+  const gaps = isFinished ? [] : gapsOfEnd(ending);
   const judged = judgeCampaign(store, id, totals, { ...restsOn, noWork, gaps, accepted, own });
   const { summary } = judged;
   const isWhole = isFinished && summary.runs > 0 && (options.only ?? spec.shard) === undefined;

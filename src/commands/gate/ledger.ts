@@ -1,10 +1,10 @@
 import { waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
 import { Symptoms, symptomOf } from '../../campaign/known-failures/symptoms.ts';
 import { failuresOf, keyText, type Waiver } from '../../campaign/known-failures/waivers.ts';
+import { planHash } from '../../campaign/plan-hash.ts';
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { bundleOf, bundlePath, savePlan, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
-import { planHash } from '../../campaign/workers/expand.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';

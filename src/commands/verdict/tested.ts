@@ -1,3 +1,5 @@
+import type { CampaignEnd } from '../../campaign/search/coordinator.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { NamedOutcomes } from '../totals/named-outcomes.ts';
 import type { RunTotals } from '../totals/totals.ts';
 
@@ -27,4 +29,14 @@ export interface Tested {
 export interface Objection {
   readonly text: string;
   readonly replay?: string | undefined;
+}
+
+/** The doubts with which a search has ended, as its coordinator gives them. */
+export function gapsOfEnd({ owed, unjudged, mayHang }: Pick<CampaignEnd, 'owed' | 'unjudged' | 'mayHang'>): string[] {
+  const endedBefore = 'the search ended before it had';
+  return [
+    owed && `${endedBefore} looked behind the accepted failure of ${countText(owed, 'run')}, which may hide another`,
+    unjudged && `${endedBefore} counted ${countText(unjudged, 'run')} that failed or left something open`,
+    mayHang && 'the time cut off a run that may hang, because it had taken far longer than all others',
+  ].flatMap((gap) => gap || []);
 }

@@ -4,8 +4,6 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../../src/campaign/config.ts';
-import { Jobs } from '../../../src/commands/explore/jobs.ts';
-import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { explore } from '../../../src/library/node.ts';
 import { folder } from '../../programs/node/programs.ts';
 import { REPETITION } from '../../support/sweep.ts';
@@ -40,16 +38,11 @@ describe('jobs', () => {
   it('give the same seeds and branches as one process', async () => {
     process.env['CASE'] = 'plain';
     const defined = (await readConfig(CONFIG))[0]!;
-    const system = await systemOf(defined);
-    const jobs = new Jobs();
     try {
-      jobs.start(2, CONFIG);
-      expect(await jobs.run(system.draw(13))).toEqual((await runSeed(system, 13, false)).result);
       const alone = await explore(defined, { seeds: 76 });
       expect(alone.derived).toBeGreaterThan(0);
       expect(await explore(defined, { seeds: 76, jobs: 2 })).toEqual(alone);
     } finally {
-      jobs.stop();
       delete process.env['CASE'];
     }
   });

@@ -62,9 +62,9 @@ it('nor is one whose runs have all gone beyond the fault budget', async () => {
 it('nor is an exploration', () => {
   const tally = new Tally([]);
   tally.add(failedResult(['INV-NO-EXCEPTION']), undefined, { isAccepted: true, isIdentified: true });
-  expect(() => tally.end(false)).toThrow('no run reached its last checks');
+  expect(() => tally.end()).toThrow('no run reached its last checks');
   tally.add(sampleResult(), undefined, { isAccepted: false });
-  expect(tally.end(false).passed).toBe(1);
+  expect(tally.end().passed).toBe(1);
 });
 
 it('a failure stays new in the second attempt of its night, and is known in the next night', () => {

@@ -1,55 +1,45 @@
 /**
  * Crosses every command with every kind of run and every outcome. Each cell has one such run among passing ones, and goes
  * through the command's own search, settling and verdict. Only the runs, and the explanations of failures, are scripted.
+ * The rules about all runs together are crossed with the commands in the same way.
  */
 
 import childProcess from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../../src/campaign/known-failures/accepted.ts';
-import { CampaignOrder } from '../../../src/campaign/order.ts';
 import { commitAfter } from '../../../src/campaign/reduce/bisect/users-step.ts';
 import { retest, retestText } from '../../../src/campaign/reduce/retest/retest.ts';
-import { Search } from '../../../src/campaign/search/search.ts';
 import { certaintyLines, certaintyOf } from '../../../src/cli/bisect/users.ts';
 import { runEntries } from '../../../src/cli/corpus/run.ts';
-import { ended } from '../../../src/cli/explore/explore.ts';
-import { fuzzText } from '../../../src/cli/fuzz/text.ts';
+import { gateText } from '../../../src/cli/gate/text.ts';
 import { retestExit } from '../../../src/cli/replay/retest.ts';
-import { exploreSeeds } from '../../../src/commands/explore/exploration.ts';
-import { Findings } from '../../../src/commands/explore/findings.ts';
 import { testEntries } from '../../../src/commands/explore/test-corpus.ts';
-import { FuzzBundles } from '../../../src/commands/fuzz/bundles.ts';
-import { conclude } from '../../../src/commands/fuzz/conclusion.ts';
-import { buildsOf } from '../../../src/commands/gate/builds.ts';
-import { GateCampaign } from '../../../src/commands/gate/campaign.ts';
-import { readGateInputs } from '../../../src/commands/gate/inputs.ts';
-import { type Judging, judge, judgeShard } from '../../../src/commands/gate/judgement.ts';
-import { emptyRecords, type GateRecords } from '../../../src/commands/gate/records.ts';
-import { readShards, writeShard } from '../../../src/commands/gate/shard-file.ts';
-import { workOf } from '../../../src/commands/gate/work.ts';
-import { reportContext } from '../../../src/commands/report/context.ts';
-import { defined } from '../../../src/engine/systems/defined.ts';
-import { register, systemOf } from '../../../src/engine/systems/known.ts';
-import { worstExit } from '../../../src/plan/exit-codes.ts';
-import { OutOfTime } from '../../../src/plan/out-of-time.ts';
+import { pageModel } from '../../../src/commands/report/page-model.ts';
+import { register } from '../../../src/engine/systems/known.ts';
 import { OUTCOMES, outcomeOf } from '../../../src/plan/outcome.ts';
+import type { RunPlan } from '../../../src/plan/plan.ts';
+import type { RunResult } from '../../../src/plan/result.ts';
 import { INCONCLUSIVE_REASONS } from '../../../src/plan/result.ts';
-import { type Shard, WHOLE } from '../../../src/plan/shard.ts';
-import { campaignIn, SPEC } from '../../campaign/coordinator-kit.ts';
+import { junitReport } from '../../../src/report/export/junit.ts';
+import { markdownReport } from '../../../src/report/export/markdown.ts';
 import { fakeEngine, listen } from '../../cli/kit.ts';
 import { sampleResult } from '../../support/sample-plan.ts';
 import { scratch } from '../../support/scratch.ts';
-import { draw, ENDS, type End, type Kind, KNOWN, Script, STORED, SYMPTOM, useToy, WHY } from './scripted.ts';
+import {
+  accepted,
+  type Ended,
+  explored,
+  fuzzed,
+  gated,
+  merged,
+  reported,
+  resumed,
+  sharded,
+  writeCorpus,
+} from './commands.ts';
+import { ENDS, type End, type Kind, Script, STORED, useToy, WHY } from './scripted.ts';
 
-interface Ended {
-  readonly code: number;
-  readonly said: string;
-}
-
-const SEEDS = 5;
-const accepted = (): Accepted => new Accepted('', [KNOWN, SYMPTOM], '2026-01-01');
 const home = process.cwd();
 
 afterEach(() => {
@@ -58,106 +48,6 @@ afterEach(() => {
   process.chdir(home);
   register();
 });
-
-function writeCorpus(): void {
-  const { plan, measured, sought } = STORED;
-  const entry = {
-    version: 1,
-    expect: 'passes',
-    note: 'x',
-    ...sought,
-    site: '',
-    needs: [],
-    plan,
-    measured,
-    quick: [1, 2],
-  };
-  mkdirSync('corpus');
-  writeFileSync('corpus/entry.json', JSON.stringify(entry));
-}
-
-async function explored(script: Script): Promise<Ended> {
-  script.onUnfinished = () => Promise.reject(new OutOfTime('a run'));
-  writeCorpus();
-  // This would shrink and explain a failure. Without it, the tally alone must keep the failed run from passing.
-  vi.spyOn(Findings.prototype, 'add').mockResolvedValue();
-  const caller = { run: script.run, variables: {}, watcher: { tell() {}, progress() {} } };
-  const system = defined('toy', async () => systemOf('toy'));
-  const { verdict, message } = await ended('toy', exploreSeeds(system, { seeds: SEEDS }, caller));
-  return { code: verdict === 'passed' ? 0 : 2, said: message };
-}
-
-async function fuzzed(script: Script): Promise<Ended> {
-  const { store, id, run } = campaignIn(':memory:', { ...SPEC, system: 'toy', scenarios: ['toy-swarm'] });
-  const order = new CampaignOrder([{ scenario: 'toy-swarm', variant: 'swarm' }], 1, SEEDS);
-  const search = new Search(order, draw, systemOf('toy').derivers!());
-  const stop = new AbortController();
-  let isOver = false;
-  script.onUnfinished = () => {
-    // The time limit waits for a run that is owed, so only an interrupt ends that.
-    if (script.isBehind) stop.abort();
-    isOver = true;
-    return new Promise(() => {});
-  };
-  const task = { search, accepted: accepted(), endsMs: -Infinity, isOver: () => isOver, signal: stop.signal };
-  const end = await run(script.workers, task);
-  const engine = fakeEngine();
-  const context = {
-    options: { db: 'x', reports: 'out' },
-    out: listen(),
-    engine,
-    store,
-    kept: [],
-    accepted: accepted(),
-  };
-  const session = { runs: 0, events: 0, virtualUs: 0, wallMs: 1 };
-  const ending = { ...end, state: stop.signal.aborted ? 'interrupted' : 'finished', session };
-  const again = { bundles: new FuzzBundles('out', engine.versions, []), engine: null, campaign: '', own: engine };
-  const { report } = await conclude(store.campaign(id)!, context, ending, again);
-  expect(Object.values(report.summary.outcomes).reduce((sum, runs) => sum + runs, 0)).toBe(report.summary.runs);
-  store.close();
-  return { code: report.exitCode, said: fuzzText(report, { colour: false }) };
-}
-
-async function judgingOf(script: Script, keys: object): Promise<Judging> {
-  writeFileSync('gate.yaml', JSON.stringify({ version: 1, name: 'x', random: { seeds: SEEDS }, ...keys }));
-  const context = await reportContext(fakeEngine(), { ids: [], page: () => null }, 'out');
-  const inputs = await readGateInputs({ policy: 'gate.yaml', configFrom: null }, context);
-  const builds = await buildsOf(null, context.engine);
-  // A file cannot give less than a second.
-  if (script.isUnfinished) Object.assign(inputs.policy, { time_max: 30_000 });
-  const earlier = { accepted: null, last: null };
-  return { work: workOf(inputs, 'a'), context, builds, today: '2026-01-01', isCommitNamed: true, ...earlier };
-}
-
-async function recordsOf({ workers }: Script, { work, builds, context }: Judging, shard: Shard): Promise<GateRecords> {
-  const records = emptyRecords(shard, '', false);
-  const quiet = { out: listen(), onFailure() {}, onProgress() {} };
-  await new GateCampaign({ work, records, builds, workers, own: context.engine, ...quiet }).run();
-  return records;
-}
-
-const endOf = ({ exitCode, reasons }: ReturnType<typeof judgeShard>): Ended => ({
-  code: exitCode,
-  said: JSON.stringify(reasons),
-});
-
-async function gated(script: Script, keys: object = {}): Promise<Ended> {
-  const judging = await judgingOf(script, keys);
-  return endOf(judge(judging, [await recordsOf(script, judging, WHOLE)]).attestation);
-}
-
-async function sharded(script: Script, merges: boolean): Promise<Ended> {
-  const judging = await judgingOf(script, {});
-  const shards: GateRecords[] = [];
-  for (const index of [0, 1]) shards.push(await recordsOf(script, judging, { index, count: 2 }));
-  if (merges) {
-    const files = shards.map((records) => writeShard('.', {}, records));
-    return endOf(judge(judging, await readShards(files, {}, judging.builds)).attestation);
-  }
-  const ends = shards.map((records) => endOf(judgeShard(judging, records)));
-  return { code: worstExit(ends.map(({ code }) => code)), said: ends.map(({ said }) => said).join() };
-}
 
 /** The time of a retest ends in the unfinished run. */
 function runnerOf(script: Script) {
@@ -221,9 +111,9 @@ const JUDGES: Record<string, Judge> = {
   explore: {
     kinds: [...OF_SEARCH, 'stored plan'],
     run: explored,
-    allows: (end) => end === 'vacuous' || end === 'unfinished',
+    allows: (end) => end === 'vacuous',
   },
-  fuzz: { ...search, run: fuzzed },
+  fuzz: { ...search, run: (script) => fuzzed(script) },
   gate: { ...search, run: gated },
   'a gate with inconclusive_max': { ...allowing(), run: (script) => gated(script, { inconclusive_max: '50%' }) },
   'a gate that allows doubts': {
@@ -253,13 +143,17 @@ const JUDGES: Record<string, Judge> = {
 
 const DOUBTS: End[] = ['undecided', 'accepted with a doubt', 'excused', 'out-of-budget', 'out-of-model'];
 
+function useToyInScratch(more?: object): void {
+  process.chdir(scratch());
+  vi.spyOn(Accepted, 'read').mockImplementation(async () => accepted());
+  useToy(more);
+}
+
 describe.each(Object.entries(JUDGES))('%s', (name, { kinds, run, repeats, allows }) => {
   const ends = (Object.keys(ENDS) as End[]).filter((end) => repeats || end !== 'nondeterministic');
 
   it.each(kinds.flatMap((kind) => ends.map((end) => [kind, end] as const)))('one %s: %s', async (kind, end) => {
-    process.chdir(scratch());
-    vi.spyOn(Accepted, 'read').mockImplementation(async () => accepted());
-    useToy();
+    useToyInScratch();
     const script = new Script(kind, end, kinds[0]!);
     const { code, said } = await run(script);
     // The own plan of a corpus entry must not fail in any way.
@@ -271,7 +165,6 @@ describe.each(Object.entries(JUDGES))('%s', (name, { kinds, run, repeats, allows
     expect([0, 1, 2, 3, 70]).toContain(code);
     if (!mayPass && DOUBTS.includes(end)) expect(said.replace(/\s+/g, ' ')).toContain(WHY);
     if (end === 'accepted by its symptom') expect(said.replace(/\s+/g, ' ')).toContain('names only a symptom');
-    if (mayPass && end === 'unfinished') expect(said).toMatch(/when the time was over|cut off/);
   });
 });
 
@@ -290,4 +183,89 @@ it('the cells have every reason, and every outcome but a failure that a scenario
   ];
   const outcomes = runs.flatMap((run) => [outcomeOf(run), outcomeOf({ ...run, derived: 'crash-1' })]);
   expect(OUTCOMES.filter((each) => !outcomes.includes(each))).toEqual(['expected']);
+});
+
+const COMMANDS: Record<string, (script: Script) => Promise<Ended>> = {
+  explore: explored,
+  fuzz: (script) => fuzzed(script),
+  'a resumed fuzz': resumed,
+  'the merge of fuzz': merged,
+  'the report of fuzz': (script) => reported(script),
+  gate: (script) => gated(script),
+  'the merge of a gate': (script) => sharded(script, true),
+};
+
+const CHECK = { kind: 'rule', name: 'one leader', member: '', partition: '', operation: '', count: 1 } as const;
+const DUE = { dueChecks: [{ ...CHECK, why: 'no node reports its role' }] };
+const ASKED = ['asked:a second term', 1] as const;
+const inOneSeed = (there: Partial<RunResult>, elsewhere: Partial<RunResult> = {}) => ({
+  others: ({ seed, derived }: RunPlan) => (seed % 5 === 2 && derived === undefined ? there : elsewhere),
+});
+const everywhere = (changes: Partial<RunResult>) => ({ others: () => changes });
+
+/** By rule: what breaks it and the words of its reason. Those without words are the controls, which must pass. */
+const CASES: [rule: string, { others?: Script['others']; system?: object }, words?: string][] = [
+  ['lost-run', inOneSeed(ENDS.hung), 'hung'],
+  ['verdict-not-allowed', inOneSeed(ENDS.undecided), WHY],
+  ['no-work', { system: { firstRun: { noWork: 'nobody came', errors: [], failedPlans: [] } } }, 'nobody came'],
+  ['no-verdict', everywhere(ENDS.vacuous), ''],
+  ['not-checked', everywhere({ facts: DUE }), 'one leader'],
+  ['not-checked', inOneSeed({ facts: { ...DUE, comparisons: [CHECK] } }, { facts: DUE })],
+  ['never-held', everywhere({ reached: [ASKED] }), 'a second term'],
+  ['never-held', inOneSeed({ reached: [ASKED, ['sometimes:a second term', 1]] }, { reached: [ASKED] })],
+];
+
+/** No run is of its kind, so all are like the others. */
+const plainScript = (): Script => new Script('variation', 'passed', 'seed');
+
+describe.each(Object.entries(COMMANDS))('the rules of %s', (_name, run) => {
+  it.each(CASES)('%s %#', async (rule, { others = () => ({}), system }, words) => {
+    useToyInScratch(system);
+    const { code, said, rules = [rule] } = await run(Object.assign(plainScript(), { others }));
+    if (words === undefined) return expect(code, said).toBe(0);
+    expect(code, said).not.toBe(0);
+    expect(said.replace(/\s+/g, ' ')).toContain(words);
+    // Only the preset of explore allows so many vacuous runs that this rule is asked.
+    if (rule !== 'no-verdict' || run === explored) expect(rules).toContain(rule);
+  });
+});
+
+it('an interrupted fuzz is inconclusive, and so is every form of its report', async () => {
+  useToyInScratch();
+  const { code, model, ofFuzz } = await reported(plainScript(), 2);
+  expect([ofFuzz.code, ofFuzz.rules, code]).toEqual([2, ['incomplete'], 2]);
+  expect(ofFuzz.said).toContain('fuzz INCONCLUSIVE');
+  expect(junitReport(model)).toContain('errors="1"');
+});
+
+it('the report of a campaign knows that its time cut off a run that may hang', async () => {
+  useToyInScratch();
+  const { code, said } = await reported(new Script('derived run', 'unfinished', 'seed'));
+  expect([code, said]).toEqual([2, expect.stringContaining('may hang')]);
+});
+
+it.each(['fuzz', 'gate'])('the terminal and all reports of %s have the same rows', async (command) => {
+  useToyInScratch();
+  const idleChecks = [{ ...CHECK, name: 'terms rise', why: 'no node reports a term' }];
+  const script = Object.assign(plainScript(), everywhere({ facts: { comparisons: [CHECK], idleChecks } }));
+  const ofGate = async () => {
+    const { attestation, report } = (await gated(script)).judgement;
+    const model = await report();
+    return { model, rows: attestation.rows!, said: gateText({ attestation, model, written: [] }, { colour: false }) };
+  };
+  const { model, rows, said } = await (command === 'gate'
+    ? ofGate()
+    : reported(script).then((each) => ({ ...each.ofFuzz, model: each.model })));
+  expect(rows.map(({ label }) => label)).toEqual(expect.arrayContaining(['Tested', 'Checked', 'Left out', 'Caveats']));
+  expect(model.rows).toEqual(rows);
+  const forms = [
+    said,
+    markdownReport(model),
+    junitReport(model)
+      .replaceAll('&quot;', '"')
+      .replace(/&apos;|&#39;/g, "'"),
+    pageModel(model).tested.join(),
+  ];
+  for (const form of forms)
+    for (const item of rows.flatMap(({ items }) => items)) expect(form.replace(/\s+/g, ' ')).toContain(item);
 });

@@ -39,14 +39,24 @@ export const draw = (seed: number): RunPlan =>
     mustReach: [],
   });
 
-export function useToy(): void {
+export function useToy(more: object = {}): void {
   const { generators: _, branch: _branch, ...model } = systemOf('kimberlite');
   const derivers = () => {
     let seed = 1_000;
     return [{ kind: 'crash', share: { weight: 64, from: 1, every: 1 }, derive: () => draw(seed++) }];
   };
   const settings = { ...model.settings, [SPARES_INVARIANTS]: '' };
-  register({ ...model, id: 'toy', digest: 'one', hasWorkload: true, settings, faults: CALL_FAULTS, draw, derivers });
+  register({
+    ...model,
+    id: 'toy',
+    digest: 'one',
+    hasWorkload: true,
+    settings,
+    faults: CALL_FAULTS,
+    draw,
+    derivers,
+    ...more,
+  });
 }
 
 const sought = { property: 'INV-NO-EXCEPTION' };
@@ -107,6 +117,8 @@ export class Script {
   hits = 0;
   /** Is called in the place of an unfinished run. */
   onUnfinished: () => Promise<unknown> = () => new Promise(() => {});
+  /** Changes every run but the one. */
+  others: (plan: RunPlan) => Partial<RunResult> = () => ({});
   private readonly kind: Kind;
   private readonly end: End;
   private readonly before: Kind;
@@ -140,7 +152,9 @@ export class Script {
     if (kindOf(plan) === this.kind) this.chosen ??= traceHash;
     if (this.kind === 'run behind' && kindOf(plan) === this.before) this.accepted ??= traceHash;
     if (traceHash !== this.chosen)
-      return traceHash === this.accepted || isBehind(plan) ? { ...passed, ...ACCEPTED } : passed;
+      return traceHash === this.accepted || isBehind(plan)
+        ? { ...passed, ...ACCEPTED }
+        : { ...passed, ...this.others(plan) };
     this.hits++;
     if (this.end === 'unfinished') await this.onUnfinished();
     return this.end === 'nondeterministic' && this.hits > 1 ? passed : { ...passed, ...ENDS[this.end] };
