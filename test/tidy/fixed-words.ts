@@ -5,7 +5,7 @@
 // biome-ignore format: a row for each source of texts
 const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] = [
   // Names that stored files have: signatures, needs, sites, and the parts of a build or a recording.
-  [/campaign\/known-failures\/identity\/width/, ['a power loss that undoes nothing', 'not linearizable', 'replicas differ']],
+  [/campaign\/known-failures\/identity\/needs/, ['the assertion in ']],
   [/replicated\/circumstances/, ['watch skips', 'watch goes back']],
   [/plan\/circumstance/, ['without an identifying error']],
   [/causes\/needed-hits|plan\/site-words/, ['an error', ' at the ', ', after the ', 'send of']],

@@ -8,7 +8,7 @@ import type { Engine } from '../../commands/runner/engine.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { checkFolder, orCannotWrite, writeInReports, writeWhole } from '../../plan/input/write-file.ts';
-import { masked } from '../../plan/secrets/masking.ts';
+import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { compileForPrograms } from '../../programs/toolchain/compile.ts';
 import { isCheckable } from '../../replicated/confirm/expected.ts';
@@ -104,7 +104,7 @@ async function playAndTell(
   const logOf = ({ name }: Run): string => join(logs, `${name}.log`);
   const onRun = (run: Run): void => {
     writeInReports(logOf(run), () => writeWhole(logOf(run), `${run.outcome.log.join('\n')}\n`));
-    (json ? out.stderr : out.stdout)(`${cut(masked(runLine(run)), LINE_LENGTH_MAX)}\n`);
+    (json ? out.stderr : out.stdout)(`${cut(maskedOutput(runLine(run)), LINE_LENGTH_MAX)}\n`);
   };
   const { signal, release } = interruptOfProcess();
   const seconds = runMs && Math.ceil(runMs / 1_000);

@@ -1,5 +1,5 @@
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
-import { maskedDocument } from '../../plan/secrets/masking.ts';
+import { leavingText } from '../../plan/secrets/leaving.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { plainPainted, plainText, withoutOrders } from '../../report/plain-text.ts';
 import type { TextKind, TextOutput } from '../../report/text-output.ts';
@@ -25,7 +25,7 @@ export function columnsOf({ columns }: CommandOutput): number {
 
 /** A text as it may stand on a terminal and in a log. */
 export function printable(text: string, kind: TextKind = 'plain'): string {
-  const safe = maskedDocument(text);
+  const safe = leavingText(text);
   if (kind === 'document') return safe;
   return withoutOrders(kind === 'painted' ? plainPainted(safe) : plainText(safe));
 }

@@ -3,6 +3,7 @@ import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { FilesRead } from '../../engine/system.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { readText } from '../../plan/input/text.ts';
+import { withoutSettings } from '../../plan/secrets/leaving.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
@@ -128,7 +129,8 @@ export function sha256(text: string): string {
 
 /** The text of an attestation: one spelling, with the hash at its end. */
 export function attestationText(content: Attested): string {
-  const whole = { format: 'firedrill-attestation', version: ATTESTATION_VERSION, note: NOTE, ...maskedData(content) };
+  const head = { format: 'firedrill-attestation', version: ATTESTATION_VERSION, note: NOTE };
+  const whole = withoutSettings({ ...head, ...maskedData(content) });
   return `${JSON.stringify({ ...whole, sha256: sha256(JSON.stringify(whole)) }, null, 1)}\n`;
 }
 

@@ -1,6 +1,10 @@
-/** The last step of every text that is written to a file or a database, or printed. test/tidy/outputs.ts lists the exceptions. */
+/**
+ * The last step of every text that is written to a file or a database, or printed. It masks the known secrets, and the
+ * values of the settings that programs have read. test/tidy/outputs.ts lists the exceptions.
+ */
 import { attempt } from '../attempt.ts';
-import { hasSecrets, MASK, masked, maskedData, maskedDocument, maskedExcept } from './masking.ts';
+import { hasSecrets, MASK, masked, maskedData, maskedDocument, maskedExcept, withChangedTexts } from './masking.ts';
+import { hasSettings, maskedSettings, NAMING_FIELD } from './quotes.ts';
 
 const MARKUP = /^<(\?xml|!doctype)/i;
 /** A page's code is ours, and its data was masked before it was packed. */
@@ -8,14 +12,52 @@ const CODE = /(<script\b.*?<\/script>|<style\b.*?<\/style>)/s;
 
 const isPlan = (value: object): boolean => 'faults' in value && 'seed' in value && 'cluster' in value;
 
+/** A gate finds its required runs and its waivers by these fields, which only repeat a plan. */
+const NAMES_OF_PLAN: readonly string[] = ['scenario', 'variant', 'profile'];
+
+const isOfPlan = (part: unknown, key: string): boolean =>
+  typeof part === 'string' ? NAMES_OF_PLAN.includes(key) : isPlan(Object(part));
+
+/** A later command compares these with what it finds. They are no output of a program. */
+const COMPARED_FIELD = /^(builds|commit|config|digest|environment|id|measured|project|reached|sites|system)$/;
+
+/** For plain data. Whoever adds a checksum calls this first, so that nothing is left to change. */
+export function withoutSettings<Value>(value: Value): Value {
+  const stays = (part: unknown, key: string): boolean =>
+    isOfPlan(part, key) || NAMING_FIELD.test(key) || COMPARED_FIELD.test(key);
+  return hasSettings() ? withChangedTexts(value, maskedSettings, stays) : value;
+}
+
+const parsed = (text: string): object | null => (/^[{[]/.test(text) ? attempt(() => JSON.parse(text), null) : null);
+
+function textWithoutSettings(text: string): string {
+  if (!hasSettings()) return text;
+  const content = parsed(text);
+  if (content === null) {
+    const lines = text.split('\n');
+    if (lines.length > 1 && parsed(lines[0]!) !== null) return lines.map(textWithoutSettings).join('\n');
+    // A single word is a name that a database looks up.
+    return /\s/.test(text) ? maskedSettings(text) : text;
+  }
+  const safe = withoutSettings(content);
+  if (JSON.stringify(safe) === JSON.stringify(content)) return text;
+  return JSON.stringify(safe, null, /^.\n( +)/.exec(text)?.[1]) + (text.endsWith('\n') ? '\n' : '');
+}
+
+/** For a text that need not give a run again. JSON stays valid. */
+export const leavingText = (text: string): string => textWithoutSettings(maskedDocument(text));
+
 /** A plan must stay as it is, or it would give another run. */
 export function maskedBesidePlan<Content extends object>(content: Content): Content {
   if (isPlan(content)) return content;
-  return { ...maskedData(content), ...('plan' in content && { plan: content.plan }) };
+  return { ...withoutSettings(maskedData(content)), ...('plan' in content && { plan: content.plan }) };
 }
 
 function maskedMarkup(text: string): string {
-  const escaped = (part: string): string => masked(part).replace(MASK, (mask) => `&lt;${mask.slice(1, -1)}&gt;`);
+  // A setting is found by its letters alone, so its mask must not reach over a tag or out of an attribute.
+  const safe = (part: string): string =>
+    hasSettings() ? masked(part).replace(/<secret:[\w.-]*>|[^<>"]+/g, maskedSettings) : masked(part);
+  const escaped = (part: string): string => safe(part).replace(MASK, (mask) => `&lt;${mask.slice(1, -1)}&gt;`);
   return text
     .split(CODE)
     .map((part, at) => (at % 2 === 0 ? escaped(part) : part))
@@ -24,8 +66,11 @@ function maskedMarkup(text: string): string {
 
 /** The text without secrets. JSON, XML and HTML stay valid. */
 export function leaving(text: string): string {
-  if (!hasSecrets()) return text;
-  if (MARKUP.test(text)) return maskedMarkup(text);
+  if (!hasSecrets() && !hasSettings()) return text;
+  return MARKUP.test(text) ? maskedMarkup(text) : textWithoutSettings(withoutSecrets(text));
+}
+
+function withoutSecrets(text: string): string {
   const safe = maskedDocument(text);
   const content: object | null = safe !== text && text.startsWith('{') ? attempt(() => JSON.parse(text), null) : null;
   if (content === null) return safe;
@@ -34,19 +79,14 @@ export function leaving(text: string): string {
   return 'plan' in content ? `${JSON.stringify(kept, null, 1)}\n` : safe;
 }
 
-/** A gate finds its required runs and its waivers by these fields, which only repeat a plan. */
-const NAMES_OF_PLAN: readonly string[] = ['scenario', 'variant', 'profile'];
-
-const isOfPlan = (part: unknown, key: string): boolean =>
-  typeof part === 'string' ? NAMES_OF_PLAN.includes(key) : isPlan(Object(part));
-
 /** For data with plans at any depth. */
-export const maskedBesidePlans = <Content>(content: Content): Content => maskedExcept(content, isOfPlan);
+export const maskedBesidePlans = <Content>(content: Content): Content =>
+  withoutSettings(maskedExcept(content, isOfPlan));
 
 /** For results that are compressed with their plans. Their worker has masked them, but this process may know more secrets. */
 export function leavingJson(content: object): string {
   const json = JSON.stringify(content);
-  return masked(json) === json ? json : JSON.stringify(maskedBesidePlans(content));
+  return masked(json) === json && !hasSettings() ? json : JSON.stringify(maskedBesidePlans(content));
 }
 
 /** Searches the final text of a file for every known secret, in all its encodings. Returns the masks of those that it has. */

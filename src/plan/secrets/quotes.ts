@@ -4,7 +4,7 @@
  */
 import { withoutValues } from '../messages.ts';
 import { isHarmless, LEFT_OUT, VALUE_LENGTH_MIN } from './harmless.ts';
-import { labelOf, MASK, masked, maskedData, withChangedTexts } from './masking.ts';
+import { isPublic, labelOf, MASK, masked, maskedData, withChangedTexts } from './masking.ts';
 import { FALSY_EXPRESSION, sourceAtEndOf } from './printed-source.ts';
 import { isScript } from './settings.ts';
 import { digestOf } from './source-lines.ts';
@@ -188,15 +188,18 @@ export function withoutFileValues(data: string): string {
 export const withoutValuesInPath = (path: string): string =>
   isHarmless(path) ? path : path.replace(/[^/].*/s, withoutFileValues);
 
-function withoutSettings(text: string): string {
+function withoutSettings(text: string, stays = (_value: string): boolean => false): string {
   const values = allValues();
-  const [dense, places] = densely(text, NO_LETTER);
+  const dense = text.replace(NO_LETTER, '');
+  // Most texts have no setting, and some are megabytes long.
+  let places: number[] | undefined;
   let [result, from] = ['', 0];
   for (let at = 0; at + PRINTED_LENGTH_MIN <= dense.length; at++) {
     const found = values
       .get(dense.slice(at, at + PRINTED_LENGTH_MIN))
-      ?.filter(({ letters }) => dense.startsWith(letters, at));
+      ?.filter((value) => dense.startsWith(value.letters, at) && !stays(value.text));
     if (!found?.length) continue;
+    places ??= densely(text, NO_LETTER)[1];
     const { mask, letters } = found.reduce((one, other) => (other.letters.length > one.letters.length ? other : one));
     result += text.slice(from, places[at]) + mask;
     at += letters.length - 1;
@@ -226,8 +229,14 @@ export function maskedOutput(text: string): string {
   return allValues().size === 0 ? safe : besideMasks(safe, withoutSettings);
 }
 
+export const hasSettings = (): boolean => allValues().size > 0;
+
+/** For any text on its way out. Commands and paths need the name of a system, even if a file has it as a setting. */
+export const maskedSettings = (text: string): string =>
+  text.length < PRINTED_LENGTH_MIN ? text : besideMasks(text, (part) => withoutSettings(part, isPublic));
+
 /** Failures, faults and files are found again by these fields, also under their former names. A setting may be a part of such a name. */
-const NAMING_FIELD =
+export const NAMING_FIELD =
   /(^|:)((former|wrapper|crash|hook)?([sS]ite|[fF]unction|[sS]tack|[cC]ircumstance)|at|causes|conditions|crashLine|earlierEvents|faults|files?|needed|needs|on|path|plannedAs|property|signature)$/;
 
 /** For all that is said about a run. A program's words can reach any of it through an answer, an error or a state. */

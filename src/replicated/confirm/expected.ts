@@ -6,6 +6,7 @@ import { keysOf, type Origin, originOf } from '../../campaign/known-failures/ide
 import { type Circumstance, readCircumstance } from '../../plan/circumstance.ts';
 import { type FindingFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { failureAt } from '../../plan/same-failure.ts';
+import { MASK } from '../../plan/secrets/masking.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { STATE_RULES } from '../../system/definition/state-rules.ts';
@@ -49,7 +50,24 @@ function restartsOf({ args }: RealFinding): Circumstance['restart'][] {
   return restart === undefined ? [] : [restart];
 }
 
-export function expectedOf(finding: RealFinding, hostNames: readonly string[]): Expected {
+/** Stands for a mask. It is a word, because those outlast the reduction of a message. */
+const ANY_TEXT = 'MASKEDTEXT';
+
+function withMasksAsWords({ args, ...finding }: RealFinding): RealFinding {
+  return { ...finding, args: JSON.parse(JSON.stringify(args).replace(MASK, ` ${ANY_TEXT} `)) };
+}
+
+const lettersOf = (text: string): string => text.replace(/\P{L}/gu, '');
+
+/** A real run knows no secrets, so it has the value where the simulation has a mask. */
+function isSameText(expected: string, real: string): boolean {
+  const parts = expected.split(ANY_TEXT).map(lettersOf);
+  if (parts.length === 1) return expected === real;
+  return parts.join('') !== '' && new RegExp(`^${parts.join('.*')}$`).test(lettersOf(real));
+}
+
+export function expectedOf(given: RealFinding, hostNames: readonly string[]): Expected {
+  const finding = withMasksAsWords(given);
   const { property, site } = finding;
   const end = endOf(finding, hostNames);
   if (end !== undefined) {
@@ -76,9 +94,10 @@ export function isSame(expected: Expected, finding: RealFinding, hostNames: read
   if (finding.property !== property || (real === undefined) !== (end === undefined)) return false;
   if (real === undefined || end === undefined) {
     const isAlike = restarts === undefined || restartsOf(finding).some((each) => restarts.includes(each));
-    return finding.site === site && reasonOf(finding) === reason && isAlike;
+    return finding.site === site && isSameText(reason, reasonOf(finding)) && isAlike;
   }
   // The site of an end names a place in the code. A real run knows only the functions that the program prints itself.
   const isThere = end.inFunction === '' || real.stack.length === 0 || real.stack.includes(end.inFunction);
-  return real.message === end.message && end.lines.every((line) => real.lines.includes(line)) && isThere;
+  const hasLines = end.lines.every((line) => real.lines.some((each) => isSameText(line, each)));
+  return isSameText(end.message, real.message) && hasLines && isThere;
 }

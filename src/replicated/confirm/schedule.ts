@@ -107,7 +107,7 @@ export interface Schedule {
   readonly hosts: readonly ScheduledHost[];
   /** The folders in which programs have changed something, and the files of the project that they have changed. */
   readonly written: readonly string[];
-  /** The files of the project beside those that programs do not see. */
+  /** The files and folders of the project that programs do not see. */
   readonly hidden: readonly string[];
   /** With `steps`, the first fault comes before the first answer, and so the steps begin with the start of the nodes. */
   readonly boot: 'steps' | 'awaited' | 'from-saved-disks';

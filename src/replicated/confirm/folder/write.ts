@@ -49,6 +49,7 @@ With root and e2fsprogs, the nodes get a real ext4. Otherwise a power loss is a 
 Each node runs in namespaces of its own, which have no route out. It can write only to a disk that is made for the run.
 schedule.json lists the requests and the faults. A control run has the same requests without the faults and actions.
 The exit code is 1 if the failure came and no control had it, and otherwise 2. Runs without the failure prove nothing.
+The logs of run.mjs have what the programs print, and nothing in them is masked.
 `;
 }
 

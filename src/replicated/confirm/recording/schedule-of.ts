@@ -1,5 +1,5 @@
 /** Makes the schedule of a run that has been listened to. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { posix, relative } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
@@ -78,15 +78,26 @@ function withoutBoot(steps: readonly Step[], isRestored: boolean): Pick<Schedule
   };
 }
 
-/** The folders that programs write to are rebuilt on their real disks, which must then lack what the simulation hides. */
+/** Linux programs see a link to installed software, as that of a Python environment to its interpreter. */
+const leadsToProgram = (link: string): boolean =>
+  attempt(() => statSync(link).isFile() && (statSync(link).mode & 0o100) !== 0, false);
+
+/** What the simulation hides in a folder of the project, and below it. Packages have no secret of the user's. */
+function hiddenIn(project: Project, folder: string): string[] {
+  const entries = attempt(() => readdirSync(project.mounts.real(folder)!, { withFileTypes: true }), []);
+  return entries.flatMap((entry) => {
+    const path = posix.join(folder, entry.name);
+    if (project.at(path) === null)
+      return entry.isSymbolicLink() && leadsToProgram(project.mounts.real(path)!) ? [] : path;
+    return entry.isDirectory() && entry.name !== 'node_modules' ? hiddenIn(project, path) : [];
+  });
+}
+
+/** The folders that programs write to are rebuilt on their real disks. */
 function filesOf(written: ReadonlySet<string>, projects: readonly Project[]): Pick<Schedule, 'written' | 'hidden'> {
   const folders = new Set([HOME, ...[...written].map((path) => posix.dirname(path))]);
   const isInProject = (path: string): boolean => projects.some(({ mounts }) => existsSync(mounts.real(path) ?? ''));
-  const hiddenIn = (project: Project, folder: string): string[] =>
-    attempt(() => readdirSync(project.mounts.real(folder)!), [])
-      .map((name) => posix.join(folder, name))
-      .filter((path) => project.at(path) === null);
-  const hidden = new Set(projects.flatMap((project) => [...folders].flatMap((folder) => hiddenIn(project, folder))));
+  const hidden = new Set(projects.flatMap((project) => hiddenIn(project, HOME)));
   const files = [...written].filter((path) => !path.endsWith('/') && isInProject(path));
   return {
     written: [...new Set([...folders, ...files])].filter((path) => path.startsWith('/')).sort(),
