@@ -32,6 +32,7 @@ it.each([
   'process.exit(1)',
   `${HANDLER} undefined.compact()`,
   "console.error('connect ECONNREFUSED'); process.exit(1)",
+  "connect(9, 'n1').on('error', ({ message }) => (console.error(message), console.error('bad index'), process.exit(1)))",
 ])('a node in Node fails the run with `%s`, if no fault explains that', async (code) => {
   expect(await endings(ending(code), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
 });

@@ -1,6 +1,8 @@
 /** Reads from the last lines of a program whether it has crashed, as opposed to having exited with an error of its own. */
+import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
+import { messageOf, saysWhy } from '../../plan/messages.ts';
 import { crashedFunction, firstStackIn, ownFunctions, printedFunctions } from './crashed-function.ts';
-import { passedOnIn, STOPPED } from './passed-on-errors.ts';
+import { passedOnIn, quotesDiskError, STOPPED } from './passed-on-errors.ts';
 import {
   framesIn,
   JAVA_EXCEPTION,
@@ -26,6 +28,9 @@ const FATAL =
 const LACK =
   /function not implemented|(operation|protocol|family|type) not supported|protocol not available|no locks available|\b(ENOSYS|ENOTSUP|EOPNOTSUPP)\b/i;
 const FALLS_BACK = /fall(ing|s)? ?back|instead|\bwarn|continuing|ignor|disabl|\busing\b/i;
+/** A whole message, behind the prefix of a logger, that only announces the end. */
+const FAREWELL =
+  /(^|[-\]|] |\b[A-Z]{4,5}:? +|msg\W+)([Ee]xit(ing|ed)?(( \w+){0,2} (code|status):? \d+)?|[Ss]hutting down)\W*$/;
 export const FRAMES_SHOWN = 4;
 const LAST_LINES = 10;
 
@@ -45,6 +50,8 @@ export interface Exit {
   readonly printed: string;
   /** The same, unless that line is part of a usage text. Then it is the line with the error. */
   readonly error: string;
+  /** The line that says why, if later ones only announce the exit. */
+  readonly reason?: string;
   /** As the `code` of a {@link Crash}. */
   readonly excuse: string;
   readonly isFatal: boolean;
@@ -84,13 +91,34 @@ const reportIn = (lines: readonly string[], start = reportStart(lines)): readonl
 const causesIn = (report: readonly string[]): string[] =>
   report.filter((line) => /^(Caused by| +what\(\)): /.test(line));
 
+/** A line, with the causes and details that runtimes print below it. */
+function messageAt(lines: readonly string[], at: number): string[] {
+  const isFurther = (line: string): boolean => /^(\s|$|Caused by)/.test(line) || JAVA_EXCEPTION.test(line);
+  const end = lines.findIndex((line, place) => place > at && !isFurther(line));
+  return at < 0 ? [] : lines.slice(at, end < 0 ? undefined : end);
+}
+
+/** Whether a line can be the reason for a stop. Others only announce it, or are the notices of other threads. */
+const givesReason = (line: string): boolean =>
+  /^\S/.test(line) &&
+  saysWhy(messageOf(line)) &&
+  !FAREWELL.test(line) &&
+  !(hasLevel(line) && levelOf(line) === 'other');
+
+/** The last message that gives a reason. An error that the program has logged before may have been handled. */
+export function lastMessageIn(lines: readonly string[]): string[] {
+  return messageAt(lines, lines.findLastIndex(givesReason));
+}
+
 /**
- * The error of a fault that may explain a deliberate stop, or ''. Nodes log failed connections all the time, so those
- * count only in the `reasons` themselves.
+ * The error of a fault that the message of a deliberate stop passes on, or ''. Nodes log failed connections all the time,
+ * so those count only in the `reasons` themselves.
  */
-function excuseOf(lines: readonly string[], { diskError, followsDiskError }: LastMoment, reasons = lines): string {
+function excuseOf(message: readonly string[], moment: LastMoment, reasons: readonly string[]): string {
   // A program may keep an error until it needs the file, and then passes it on.
-  if (diskError !== '' && (followsDiskError || lines.some((line) => passedOnIn(line) === 'disk'))) return diskError;
+  const passesOn = (line: string): boolean =>
+    passedOnIn(line) === 'disk' || (moment.followsDiskError === true && quotesDiskError(line));
+  if (moment.diskError !== '' && [...reasons, ...message].some(passesOn)) return moment.diskError;
   return reasons.map(passedOnIn).find((cause) => cause !== undefined && cause !== 'disk') ?? '';
 }
 
@@ -122,9 +150,12 @@ export function crashIn(lines: readonly string[], ending: LastMoment): Crash | u
   const thrown = isPython ? report.toReversed() : report;
   const outer = placeOf(thrown, ending);
   const original = originalStack(report, chain);
+  // An abort without a report follows the line that gives its reason.
+  const own = report.length === 0 ? lastMessageIn(lines) : messageAt(report, report[0]!.endsWith(':') ? 1 : 0);
+  const message = isPython ? chain.filter((line) => /^\S/.test(line)) : own;
   return {
     error,
-    code: isAccident ? ACCIDENT : excuseOf(reasons, ending),
+    code: isAccident ? ACCIDENT : excuseOf(message, ending, reasons),
     stackLines: original.length === 0 ? thrown : original,
     ...(original.length === 0 ? outer : { ...placeOf(original, ending), wrapper: outer }),
   };
@@ -144,9 +175,12 @@ export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
   const fatal = last.findLast((line) => FATAL.test(line));
   const printed = fatal ?? last.at(-1) ?? '';
   const isAccident = hasCaughtAccident(last, printed);
-  const excuse = isAccident ? ACCIDENT : excuseOf(fatal === undefined ? last : [fatal], ending, [printed]);
+  const isTelling = fatal !== undefined && givesReason(fatal);
+  const message = isTelling ? messageAt(lines, lines.lastIndexOf(fatal)) : lastMessageIn(withoutUsage(lines));
+  const excuse = isAccident ? ACCIDENT : excuseOf(message, ending, [printed]);
   const error = fatal ?? withoutUsage(lines).findLast((line) => /^\S/.test(line)) ?? '';
-  return { code, printed, error, excuse, isFatal: fatal !== undefined };
+  const [reason = error] = message;
+  return { code, printed, error, ...(reason !== error && { reason }), excuse, isFatal: fatal !== undefined };
 }
 
 /** Whether an exit has a fatal error of its own, apart from a panic before it and from a request to stop. */

@@ -55,3 +55,8 @@ export function passedOnIn(line: string): PassedOn | undefined {
   const [cause] = PATTERNS.find(([, pattern]) => messages.some((each) => pattern.test(each))) ?? [];
   return cause ?? (JAVA_TIMEOUT.test(line) ? 'ETIMEDOUT' : undefined);
 }
+
+const DISK_ERROR = new RegExp(`\\b(?:${TEXTS[0]![1].source}|errno\\W{1,3}(5|28))\\b`, 'i');
+
+/** Right after a failed call, a message need not have its error in one of the usual forms. */
+export const quotesDiskError = (line: string): boolean => messagesOf(line).some((each) => DISK_ERROR.test(each));

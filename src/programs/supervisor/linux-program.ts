@@ -85,12 +85,17 @@ export class LinuxProgram implements Running {
       note: (text, event) => this.note(text, '', event),
       onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
       onIgnored: (sentence) => factsIn(this.host.world).note('caveats', { sentence: `Not simulated: ${sentence}` }),
-      onDiskError: (errno) => this.watch.onDiskError(errno),
+      onDiskError: (errno) => {
+        this.watch.onDiskError(errno);
+        this.host.around.crashes.diskFailed(this.host.machine.id);
+      },
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: (pid) => this.watch.keepStack(pid),
       onCrashScene: (read) => this.watch.keepScene(read),
       onErrorExit: (program, code, child) => this.exitsWithError(program, code, child),
-      onListen: (server) => void (this.unit.servers ??= new Set()).add(server),
+      onListen: (server) => {
+        (this.unit.servers ??= new Set()).add(server);
+      },
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });

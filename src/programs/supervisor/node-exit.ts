@@ -1,6 +1,6 @@
 /** Describes the exit of a Node service with an error code, which its last lines explain. */
 import { SECOND, type Us } from '../../sim/time.ts';
-import { ACCIDENT, exitIn } from '../linux/last-words.ts';
+import { ACCIDENT, exitIn, lastMessageIn } from '../linux/last-words.ts';
 import { type Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
 import type { Facilities } from './facilities.ts';
 import type { Unit } from './unit.ts';
@@ -48,7 +48,8 @@ export class NodeExit {
     if (this.isCrash || !unit.isService || unit.birth !== undefined || (this.wasSignalled && !isAbort)) return;
     const lines = this.printed.filter(({ atUs }) => world.nowUs - atUs <= RECENT.us).map(({ line }) => line);
     const exit = exitIn(lines, { code, signal: '', diskError: '' });
-    const errno = lines.flatMap((line) => line.split(/\W+/)).findLast((word) => FROM_FAULTS.test(word));
+    const words = lastMessageIn(lines).flatMap((line) => line.split(/\W+/));
+    const errno = words.findLast((word) => FROM_FAULTS.test(word));
     const isAccident = PROGRAMMING_ERROR.test(exit.error);
     const excuse = isAccident && !boot.lacksPeer ? ACCIDENT : this.causeOf(errno ?? '', exit.error, boot);
     const error = exit.error || (isAbort ? 'process.abort()' : '');

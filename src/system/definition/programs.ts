@@ -214,7 +214,7 @@ export interface SystemDefinition
   readonly failOnCrash?: 'any' | 'unexpected' | 'none';
   /**
    * A service's line that matches `fatal` fails the run. A line, crash or exit whose message matches `harmless` does not.
-   * An exit or panic of a Linux program whose message matches `givesUp` is excused within 30 s of a fault that disturbed its node.
+   * An exit or panic of a node or Linux service whose message matches `givesUp` is excused within 30 s of a fault that disturbed it.
    * Two seconds after a line that matches `restart`, its host's programs get SIGTERM and start again.
    */
   readonly logLines?: {

@@ -6,31 +6,27 @@ import { formerArgs } from '../../plan/former-finding.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
-import { FROM_FAULTS, LACKS_PEER } from '../../programs/supervisor/boot.ts';
+import { FROM_FAULTS } from '../../programs/supervisor/boot.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { CrashJudge, Unit } from '../../programs/supervisor/unit.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import { AFTER_SIGNAL, Disturbances, type Lookups, WITHOUT_PEER } from './disturbances.ts';
+import { AFTER_SIGNAL, Disturbances, type Lookups } from './disturbances.ts';
 import type { Evidence } from './evidence.ts';
 import type { Excuses } from './excuses.ts';
+import { excuseOfEnd, FROM_DISK, GAVE_UP, givesUpLine } from './exit-cases.ts';
 import { type Absence, type End, type Exits, ON_EXCUSED_NODE } from './exits.ts';
 import { LoggedErrors } from './logged-errors.ts';
 import type { Crash } from './put-off-crashes.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
 const COMES_BACK_US = 60 * SECOND;
-/** How SQLite words ENOSPC and EIO. Its drivers, and the libraries above them, give these errors many different codes. */
-const FROM_DISK = /database or disk is full|disk I\/O error/;
 /** A service that has failed counts as back when it has stayed up for so long. */
 const STEADY_US = 500 * MS;
 /** A life that is longer has not failed in its recovery. */
 const RECOVERY_US_MAX = 15 * SECOND;
 /** This bounds what a result keeps of the excused lines. */
 const EXCUSED_LINES_MAX = 50;
-
-/** Stands before a fact in the place of a `code`, for a message that is listed under `logLines.givesUp`. */
-const GAVE_UP = 'gave-up:';
 
 export const IN_RUNBOOK = 'in the incident of a runbook';
 
@@ -93,15 +89,31 @@ export class Crashes implements CrashJudge {
     const isOfNetwork = code === 'ECONNRESET' || code === 'ETIMEDOUT';
     if (isOfNetwork && this.disturbances.explainsNetworkError(host, startedUs, code === 'ETIMEDOUT')) return code;
     if (code === ACCIDENT || code === 'EIO' || code === 'ENOSPC') return code;
-    const isDeclared = firstMatch(this.logLines?.givesUp, error) !== undefined;
-    const fact = isDeclared ? this.disturbances.factOfGivingUp(host, startedUs) : '';
+    return this.codeOfGivingUp(host, error, startedUs);
+  }
+
+  private isDeclared(error: string): boolean {
+    return firstMatch(this.logLines?.givesUp, error) !== undefined;
+  }
+
+  private codeOfGivingUp(host: number, error: string, startedUs: Us): string {
+    const fact = this.isDeclared(error) ? this.factOfGivingUp(host, startedUs) : '';
     return fact && GAVE_UP + fact;
+  }
+
+  /** What has happened to a host that would excuse an end whose message the user has named, or ''. */
+  private factOfGivingUp(host: number, startedUs: Us): string {
+    const { disturbances, engine } = this;
+    const isInRunbook = engine.plan.operator !== null && disturbances.wasTouched(host);
+    return disturbances.factOfGivingUp(host, startedUs) || (isInRunbook ? IN_RUNBOOK : '');
   }
 
   /** A web service may pass on the error of a server on another host, so only a cluster needs the evidence. */
   credibleInNode(host: number, code: string, error: string, startedUs: Us): string {
     const { disturbances } = this;
     if (!this.hasWorkload) return code;
+    const declared = NODE_ACCIDENT.test(error) ? '' : this.codeOfGivingUp(host, error, startedUs);
+    if (declared !== '') return declared;
     if (code === 'EIO' || code === 'ENOSPC' || FROM_DISK.test(error))
       return (disturbances.diskErrorUs[host] ?? -1) >= startedUs ? 'EIO' : '';
     if (code === 'ECONNREFUSED') return disturbances.wasRefused(host, startedUs) ? code : '';
@@ -112,8 +124,12 @@ export class Crashes implements CrashJudge {
     this.disturbances.diskErrorUs[host] = this.engine.world.nowUs;
   }
 
-  /** Whether the incident or the operator may have broken this program, as a bad release or a wrong setting does. */
+  /**
+   * Whether the incident or the operator may have broken this program, as a bad release or a wrong setting does.
+   * A cluster must survive its incidents, so its nodes get no such benefit of the doubt.
+   */
   isPartOfIncident(host: number, unit: Unit): boolean {
+    if (this.hasWorkload && unit.isService) return false;
     // A Node service may throw an error of its own for any failed request, so only its recovery is judged.
     if (unit.image.commands?.argv === undefined || !unit.isService) return true;
     return this.failOnCrash !== 'any' && this.disturbances.wasTouched(host);
@@ -121,17 +137,17 @@ export class Crashes implements CrashJudge {
 
   /** Why an uncaught error is no failure, in the words of the summary. '' if it is one. */
   excuseOf(code: string, error: string, unit: Unit): string {
-    if (this.isHarmless(error)) return 'by logLines.harmless';
-    if (this.failOnCrash !== 'unexpected') return this.failOnCrash === 'none' ? 'by failOnCrash' : '';
-    if (code === ACCIDENT) return '';
-    if (code.startsWith(GAVE_UP)) return code.slice(GAVE_UP.length);
-    // The code of a Linux service or of a cluster's node already says whether a call has failed, so its words do not count.
-    const isWatched = this.hasWorkload || (unit.isService && unit.image.commands?.argv !== undefined);
-    if (code === 'EIO' || code === 'ENOSPC' || (!isWatched && FROM_DISK.test(error))) return 'after a disk error';
-    if (FROM_FAULTS.test(code)) return 'after a network error';
     const { disturbedUs, world } = this.engine;
     const calmFromUs = Math.max(disturbedUs, this.disturbances.lastFaultEndsUs);
-    return code === LACKS_PEER && world.nowUs < calmFromUs + COMES_BACK_US ? WITHOUT_PEER : '';
+    const needsName = this.hasWorkload && unit.isService === true && !this.isDeclared(error);
+    return excuseOfEnd({
+      code,
+      error,
+      failOnCrash: this.failOnCrash,
+      isHarmless: this.isHarmless(error),
+      isWatched: this.isWatched(unit),
+      mayLackPeer: !needsName && world.nowUs < calmFromUs + COMES_BACK_US,
+    });
   }
 
   /** Lets an end pass because of a fact about its own host, which covers nothing else. */
@@ -209,7 +225,7 @@ export class Crashes implements CrashJudge {
       code,
       error,
       exitedUs: world.nowUs,
-      ...this.hintAt(host, exit, startedUs),
+      ...this.hintAt(host, exit.excuse, exit.reason ?? error, startedUs),
       ...origin,
       ...formerArgs({ site, error }, { site: `fatal-exit: ${unit.image.name}`, error: printed }),
     };
@@ -218,11 +234,22 @@ export class Crashes implements CrashJudge {
     else if (!this.excuseByAbsence({ host, site, args, manner })) this.exits.addUnexplained(site, args);
   }
 
-  /** Tells the user where a declaration would have excused an exit. */
-  private hintAt(host: number, { excuse }: Exit, startedUs: Us): FindingFacts {
-    const fact =
-      excuse === ACCIDENT || this.failOnCrash === 'any' ? '' : this.disturbances.factOfGivingUp(host, startedUs);
-    return fact === '' ? {} : { hint: `it came ${fact}; if that is intended, list its message under logLines.givesUp` };
+  argsOfCrash(host: number, unit: Unit, code: string, error: string, place?: FindingFacts): FindingFacts {
+    const { name, startedUs } = this.engine.world.machines[host]!;
+    const remark = code === 'ENOENT' ? "; a host has only the project's folder, `files` and what programs wrote" : '';
+    const hint = this.isWatched(unit) ? this.hintAt(host, code, error, startedUs) : {};
+    return { on: name, error: error + remark, ...place, ...hint };
+  }
+
+  private isWatched(unit: Unit): boolean {
+    return this.hasWorkload || (unit.isService === true && unit.image.commands?.argv !== undefined);
+  }
+
+  /** Gives the user the line that would have excused a crash or an exit. */
+  private hintAt(host: number, code: string, error: string, startedUs: Us): FindingFacts {
+    if (mannerOfCrash(code, error) === 'accident' || this.failOnCrash === 'any') return {};
+    const fact = this.factOfGivingUp(host, startedUs);
+    return fact === '' ? {} : { hint: `it came ${fact}; if that is intended, set ${givesUpLine(error)}` };
   }
 
   exitedOnSignal(host: number, { code, error }: Exit): void {
@@ -241,16 +268,14 @@ export class Crashes implements CrashJudge {
   }
 
   private excuseOfExit(host: number, unit: Unit, exit: Exit, startedUs: Us): string {
-    const { isFatal, error, printed } = exit;
+    const { error, printed, reason = error } = exit;
     const excuseBy = (line: string): string =>
       this.excuseOf(this.credible(host, exit.excuse, line, startedUs), line, unit);
-    const excuse = excuseBy(error) || excuseBy(printed);
+    const excuse = excuseBy(error) || excuseBy(printed) || (this.isDeclared(reason) ? excuseBy(reason) : '');
     if (excuse !== '') return excuse;
     // The summary names a certain absence rather than a fault.
     if (this.absenceOf(host)?.isTrue()) return '';
     if (this.failOnCrash === 'any' || exit.excuse === ACCIDENT) return '';
-    if (this.engine.plan.operator !== null && this.isPartOfIncident(host, unit)) return IN_RUNBOOK;
-    // A fatal error may be a broken invariant, which shows most often right after a fault. Only the user can tell.
-    return isFatal ? '' : this.disturbances.factOf({ host, startedUs });
+    return this.engine.plan.operator !== null && this.isPartOfIncident(host, unit) ? IN_RUNBOOK : '';
   }
 }

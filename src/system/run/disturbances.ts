@@ -10,7 +10,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 const TIMEOUT_US = 30 * SECOND;
 /** A program that dies of a refused or broken connection does so within this time. */
 const BROKEN_US = 5 * SECOND;
-/** Any other exit must follow closely: within a second and four times the duration of the trouble, up to this limit. */
+/** Other trouble explains a failed connection only if that follows closely: within a second and four times the duration of the trouble, up to this limit. */
 const AFTERMATH_US_MAX = 10 * SECOND;
 /** A peer that is held up for less than this is only late. */
 const SILENCE_US_MIN = 100 * MS;
@@ -19,6 +19,7 @@ const STARTING_US = 10 * SECOND;
 
 const FULL_DISK = ['disk.full', 'disk.full-in-call'];
 const LOST_PEER = 'after the loss of a peer';
+export const AFTER_DISK_ERROR = 'after a disk error';
 export const AFTER_SIGNAL = 'after a signal';
 export const WITHOUT_PEER = 'at a start without a peer';
 
@@ -63,7 +64,7 @@ export class Disturbances {
   /** By host: when one of its programs last ended, or was asked to. */
   private readonly stoppedUs: Us[] = [];
   private readonly signalledUs: Us[] = [];
-  /** By host: when a file call of a Node program last failed. */
+  /** By host: when a file call of a program last failed. */
   readonly diskErrorUs: Us[] = [];
   /** Whether something other than a fault has stopped a program, such as an upgrade or the last restart. */
   wasInterrupted = false;
@@ -147,8 +148,8 @@ export class Disturbances {
     );
   }
 
-  /** The fact that explains the exit, in the words of the summary, or ''. */
-  factOf(life: Life): string {
+  /** What has disturbed the program, in the words of the summary, or ''. */
+  private factOf(life: Life): string {
     const { host } = life;
     const own = this.faults.filter((fault) => hits(fault, host));
     if (own.some((fault) => fault.disturbs === 'progress' && this.follows(life, this.periodOf(fault))))
@@ -162,6 +163,7 @@ export class Disturbances {
   /** The same for an end that the user has declared as a reaction to faults. Weaker and older facts explain it too. */
   factOfGivingUp(host: number, startedUs: Us): string {
     const life: Life = { host, startedUs, patienceUs: TIMEOUT_US };
+    if (this.follows(life, instant(this.diskErrorUs[host]))) return AFTER_DISK_ERROR;
     const fact = this.factOf(life);
     if (fact !== '') return fact;
     const recent = this.faults.filter((fault) => hits(fault, host) && this.follows(life, this.periodOf(fault)));
@@ -227,7 +229,7 @@ export class Disturbances {
     });
   }
 
-  /** A clock stays wrong for much of a run, so an undeclared exit must follow the jump itself, or its correction. */
+  /** A clock stays wrong for much of a run, so a failed connection must follow the jump itself, or its correction. */
   private followsClock(life: Life, fault: NotedFault): boolean {
     if (fault.disturbs !== 'clock') return false;
     if (life.patienceUs !== undefined) return this.follows(life, this.periodOf(fault));

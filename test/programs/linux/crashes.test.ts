@@ -91,7 +91,8 @@ describe('an exit with an error code, after which the service stays up', () => {
     ['n2: connection refused', {}, failedWith('refused')],
     ['disk I/O error', {}, failedWith('disk I/O error')],
     ['F20260206 10:00:01 log.cc:3] gap', paused, failedWith('gap')],
-    ['giving up', paused, PASSED],
+    ['giving up', paused, failedWith('givesUp: [/giving up/]')],
+    ['giving up', { ...paused, logLines: { givesUp: [/giving up/] } }, PASSED],
     ['FATAL gap; sleep 3', paused, failedWith('gap')],
     ['FATAL lost the lease', paused, failedWith('lease')],
     ['FATAL lost the lease', { ...paused, logLines: { givesUp: [/lease/] } }, PASSED],
@@ -143,11 +144,27 @@ it.each([
 
 describe('after a disk error', () => {
   const strikes = [{ fault: 'disk.full', host: 'db', atMs: 200, forMs: 300 }];
+  const logLines = { givesUp: [/cannot save/] };
   const afterError = (script: string) =>
-    system(`sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { ${script}; }`, { strikes });
+    system(`sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { ${script}; }`, { strikes, logLines });
 
   it.each([
-    ['kill -ABRT $$', PASSED],
+    ['kill -ABRT $$', failedWith('SIGABRT')],
+    ['echo write: No space left on device; kill -ABRT $$', PASSED],
+    ['echo got ENOSPC in a write; echo shutting down; exit 1', PASSED],
+    ['echo Error: cannot write; echo; echo Caused by:; echo "  No space left on device"; exit 1', PASSED],
+    ['echo write: No space left on device; echo commit 7 is out of range; exit 1', failedWith('out of range')],
+    [
+      'echo write: No space left on device; echo "db: db.c:8: cancel: Assertion ok failed."; kill -ABRT $$',
+      failedWith('Assertion ok'),
+    ],
+    [
+      'echo java.io.IOException: No space left on device; echo INFO audit is off; echo "ERROR [main] - Exiting JVM with code 1"; exit 1',
+      PASSED,
+    ],
+    ['echo ERROR cannot save; echo INFO closing the log; exit 1', PASSED],
+    ['echo write: No space left on device; echo commit 7 is out of range, exiting; exit 1', failedWith('out of range')],
+    ['echo panic: gap; exit 2', failedWith('givesUp: [/panic: gap/]')],
     ['echo FATAL cannot save; exit 1', PASSED],
     ['sleep 9; echo panic: no space left on device; exit 2', PASSED],
     ['sleep 9; echo panic: gap; exit 2', failedWith('gap')],
@@ -174,7 +191,7 @@ describe('after a disk error', () => {
     const file =
       '/home/ci/.cargo/registry/src/index.crates.io-1949cf8c6b5b557f/paxos-0.2.4/src/node/roles/voter/log.rs';
     const service = (thread: number, verb: string) => {
-      const line = `thread 'main' (${thread}) panicked at ${file}:9:5: cannot ${verb}:${' no room'.repeat(30)}`;
+      const line = `thread 'main' (${thread}) panicked at ${file}:9:5: cannot ${verb} (ENOSPC):${' no room'.repeat(30)}`;
       const script = `sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo "${line}"; exit 101; }; sleep 999`;
       return { command: ['sh', '-c', script] };
     };
@@ -195,12 +212,12 @@ describe('after a disk error', () => {
 
   it('a campaign saves one run that shows such a crash', REPETITION, () => {
     const script =
-      'sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo panic: cannot save ../wal; exit 2; }; sleep 999';
+      'sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo panic: cannot save ../wal: ENOSPC; exit 2; }; sleep 999';
     const definition = { services: { db: { command: ['sh', '-c', script] } }, faults: [], strikes, requireWork: false };
     const config = `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`;
     const folder = userProject({ 'firedrill.config.js': config });
     const found = firedrillIn(folder, 'fuzz', '--seeds', '2', '--jobs', '1', '--json');
-    const bundle = 'reports/excused/panic-cannot-save-wal.json';
+    const bundle = 'reports/excused/panic-cannot-save-wal-enospc.json';
     expect([found.code, JSON.parse(found.out).excusedBundles], found.err).toEqual([0, [bundle]]);
     expect(firedrillIn(folder, 'replay', bundle, '--logs').out).toMatch(/disk\.full.*panic: cannot save.*reproduced/s);
   });

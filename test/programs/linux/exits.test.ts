@@ -33,7 +33,7 @@ function system(line: string, strike: object, givesUp: RegExp[] = []) {
 
 const CORRUPT = 'Error: CorruptLog';
 const GONE = 'FATAL peer n2 went away: EOF';
-const DECLARED = [/went away/, /lock was lost/, /FATAL timed out/, /clock went back/];
+const DECLARED = [/went away/, /lock was lost/, /FATAL timed out/, /clock went back/, /giving up/];
 
 it.each([
   [CORRUPT, 'process.pause', 'stranger', 11_000, 900, 'failed'],
@@ -54,6 +54,9 @@ it.each([
   ['panic: connection reset left commit 7 above op 5', 'process.crash', 'peer', 11_500, 100, 'failed'],
   ['panic: connection reset', 'process.crash', 'peer', 2_000, 100, 'failed'],
   ['Error: CorruptLog in connection-worker-2', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  [CORRUPT, 'net.partition', 'peer', 11_000, 900, 'failed'],
+  [CORRUPT, 'process.crash', 'peer', 11_500, 100, 'failed'],
+  [CORRUPT, 'process.pause', 'db', 11_000, 900, 'failed'],
   ['FATAL read: i/o timeout', 'host.power-loss', 'peer', 2_000, 100, 'passed'],
   ['panic: lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
   ['FATAL lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
@@ -71,7 +74,8 @@ it.each([
 
 it('a fatal exit after the loss of a peer fails without a declaration, and names the remedy', async () => {
   const outcome = await replay(system(GONE, { fault: 'process.crash', host: 'peer', atMs: 11_500, forMs: 100 }), 1);
-  expect(outcome).toMatchObject({ verdict: 'failed', reason: expect.stringContaining('logLines.givesUp') });
+  const line = 'logLines: { givesUp: [/went away: EOF/] }';
+  expect(outcome).toMatchObject({ verdict: 'failed', reason: expect.stringContaining(line) });
 });
 
 it.each([
@@ -83,6 +87,7 @@ it.each([
     services: { db: once(`sleep 12; : <>/dev/udp/peer/7 || ${afterLookup}`), peer: once(ofPeer) },
     faults: [],
     strikes: [{ fault: 'dns.failure', host: 'peer', atMs: 11_000, forMs: 30_000 }],
+    logLines: { givesUp: [/Invalid argument/, /CorruptLog/] },
     durationMs: 45_000,
     requireWork: false,
     finalRestart: false,

@@ -54,9 +54,9 @@ describe.each(RUNTIMES)('%s', (source, build, start, errors) => {
     expect(crashOf(kind, true)).toMatchObject({ code: ACCIDENT });
   });
 
-  it('a stop on purpose is excused right after a disk error, or if it passes that error on', () => {
+  it('a stop on purpose is excused only if it passes the disk error on', () => {
     const codes = [crashOf('own', true), crashOf('own', false), crashOf('full', false)].map((each) => each?.code);
-    expect(codes).toEqual(['ENOSPC', '', 'ENOSPC']);
+    expect(codes).toEqual(['', '', 'ENOSPC']);
   });
 
   if (errors.includes('wrapped'))
@@ -67,7 +67,8 @@ describe.each(RUNTIMES)('%s', (source, build, start, errors) => {
     });
 
   it('the same holds in a simulated run', { skip: sweep(source !== 'errors.rs', false) }, async () => {
-    expect(await replay(afterDiskError(`${start} own`), 1)).toMatchObject({ verdict: 'passed' });
+    expect(await replay(afterDiskError(`${start} full`), 1)).toMatchObject({ verdict: 'passed' });
+    expect(await replay(afterDiskError(`${start} own`), 1)).toMatchObject({ verdict: 'failed' });
     expect(await replay(afterDiskError(`${start} index`), 1)).toMatchObject({ verdict: 'failed' });
   });
 
