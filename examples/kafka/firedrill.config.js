@@ -33,11 +33,16 @@ export default defineSystem({
     partitions: 2,
     commit: true,
     trim: true,
+    // The client chooses the broker, and a replaced leader or coordinator still answers for a while.
+    // A broker saves the start of its log only once a minute.
+    allow: ['read goes back', 'commit goes back', 'trimmed entry is back'],
     // A further client would cost a JVM, and a further operation in a batch costs little.
     clients: 1,
     inFlight: 48,
     everyMs: 20,
   },
+  // A broker stops when it has lost its disk, and when it starts without a quorum of controllers.
+  logLines: { givesUp: [/Shutdown broker because/, /unable to register with the controller quorum/] },
   ready: 'first-write',
   faults: [...USUAL_FAULTS, 'action.transfer', 'action.reassign', 'action.rejoin'],
   // The incidents take the first values. The others are Kafka's defaults, which both findings in the README need.

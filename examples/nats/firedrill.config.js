@@ -26,6 +26,8 @@ export default defineSystem({
     everyMs: 500,
     // Each change of size takes a snapshot, so with trims many runs would end in the bug of purges (see the README).
     trim: !rescales,
+    // Any replica may answer a direct read, whichever server has got it.
+    allow: ['read goes back', 'trimmed entry is back'],
     fill: true,
     burstMax: 200,
     valueBytesMax: 6_000,

@@ -16,6 +16,8 @@ export interface Client {
   steps?: Steps;
   node: Machine;
   open?: Attempt | undefined;
+  /** The `serverStarts` of the node at the call of that operation, if it was up. */
+  process?: number | undefined;
   isIdle: boolean;
   /** The plan has asked for it, and it does nothing but its tasks. */
   readonly isFurther?: true;

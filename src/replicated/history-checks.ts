@@ -1,14 +1,17 @@
 /** Reports what is wrong with the history of a run, also when another failure has ended that run. */
 
 import type { Engine } from '../engine/engine.ts';
+import { isAllowance } from '../engine/histories/workloads/allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
-import { checkData, checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
+import { checkData, checkWorkload, isLinearizable, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/workloads/further.ts';
+import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-finding.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Circumstances } from './circumstances.ts';
+import { allowHint } from './switches.ts';
 
 /** Checks of a history that grows by this factor between them cost together about as much as five checks of all of it. */
 const GROWTH = 1.25;
@@ -27,6 +30,10 @@ export class HistoryChecks {
     this.workload = workload;
     this.circumstances = circumstances;
     this.checkedAnswers = engine.plan.endsEarly ? 0 : Infinity;
+    const checks = checksIn(engine.world);
+    for (const name of workload.allow ?? []) checks.leftOut('member', name, 'the workload allows it');
+    if ((workload.kind === 'log' || workload.kind === 'set') && !isLinearizable(workload))
+      checks.leftOut('member', 'stale read', 'the workload does not have `linearizable: true`');
   }
 
   /**
@@ -69,7 +76,13 @@ export class HistoryChecks {
     if (isFurther && this.reported.has(kind)) return;
     this.reported.add(kind);
     noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
-    this.engine.report('INV-WORKLOAD', found.name, { problem: found.text, ...args, ...this.formerArgsOf(found) });
+    const hint = isAllowance(found.name) ? allowHint(found.name) : {};
+    this.engine.report('INV-WORKLOAD', found.name, {
+      problem: found.text,
+      ...args,
+      ...hint,
+      ...this.formerArgsOf(found),
+    });
   }
 
   private formerArgsOf(found: Anomaly): FindingFacts {

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../engine/histories/formats/history-json.ts';
 import { NEVER_RETURNED } from '../engine/histories/sequential-model.ts';
+import { ALLOWANCES } from '../engine/histories/workloads/allowances.ts';
 import type { Attempt, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
 import { expectedOutput, operationsOf, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { ISOLATION_LEVELS } from '../engine/histories/workloads/transactions.ts';
@@ -10,7 +11,7 @@ import { InputError } from '../plan/input/diagnostics.ts';
 const [name, count] = [z.string(), z.int().min(0)];
 const flag = z.boolean().exactOptional();
 const partition = count.exactOptional();
-const COMMON = z.object({ dump: flag, fill: flag });
+const COMMON = z.object({ dump: flag, fill: flag, allow: z.array(z.enum(ALLOWANCES)).exactOptional() });
 const HEADER = z.object({
   format: z.literal(HISTORY_FORMAT),
   version: z.literal(HISTORY_VERSION),
@@ -22,8 +23,8 @@ const HEADER = z.object({
       watch: flag,
       leaseMs: count.exactOptional(),
     }),
-    COMMON.extend({ kind: z.literal('log'), commit: flag, trim: flag, watch: flag }),
-    COMMON.extend({ kind: z.literal('set') }),
+    COMMON.extend({ kind: z.literal('log'), commit: flag, trim: flag, watch: flag, linearizable: flag }),
+    COMMON.extend({ kind: z.literal('set'), linearizable: flag }),
     COMMON.extend({ kind: z.literal('lock'), leaseMs: count.exactOptional(), renew: flag }),
     COMMON.extend({ kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
   ]),
@@ -52,6 +53,7 @@ const INPUT = z.discriminatedUnion('op', [
 const LINE = z.object({
   client: count,
   node: name.default('a node'),
+  process: count.exactOptional(),
   call: count,
   return: count.nullable(),
   callUs: count,

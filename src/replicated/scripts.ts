@@ -37,14 +37,16 @@ export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses): Scr
 
 function set(fresh: () => string): Script {
   let turns = 0;
+  function* write(): Steps<Attempt> {
+    return yield { op: 'add', value: fresh() };
+  }
   return {
     *turn(draw) {
       // Reads get rarer as the set grows, so that the history of a long run stays linear in size.
       yield draw.chance(10, 50 + turns++) ? { op: 'list' } : { op: 'add', value: fresh() };
     },
-    *write() {
-      return yield { op: 'add', value: fresh() };
-    },
+    write,
+    trials: () => [write],
     *readAll() {
       return [yield { op: 'list' }];
     },
@@ -81,6 +83,13 @@ function lock(leaseMs: number | undefined, renews: boolean): Script {
       });
     },
     write: () => withLock(),
+    trials: () => [
+      () =>
+        withLock(function* (owner) {
+          if (renews) yield { op: 'renew', owner };
+          return true;
+        }),
+    ],
     isProgress({ input, output }) {
       if (input.op !== 'acquire') return false;
       wasGranted ||= output !== false;
@@ -101,13 +110,19 @@ function transactions(shape: Stream, fresh: () => string): Script {
     if (++list.appends === APPENDS_MAX) lists[at] = newList();
     return { op: 'append', key: list.key, value: fresh() };
   };
+  function* write(draw: Stream): Steps<Attempt> {
+    return yield { op: 'transact', steps: [step(draw, false)] };
+  }
+  function* writeSeveral(draw: Stream): Steps {
+    const first = step(draw, false);
+    yield { op: 'transact', steps: [first, { op: 'read', key: first.key }, step(draw, false)] };
+  }
   return {
     *turn(draw) {
       yield { op: 'transact', steps: Array.from({ length: draw.int(1, stepsMax) }, () => step(draw)) };
     },
-    *write(draw) {
-      return yield { op: 'transact', steps: [step(draw, false)] };
-    },
+    write,
+    trials: (draw) => [() => write(draw), () => writeSeveral(draw)],
     *readAll() {
       const reads: Attempt[] = [];
       for (let at = 0; at < keys.length && reads.every(isOk); at += FINAL_STEPS_MAX)

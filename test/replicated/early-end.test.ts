@@ -81,9 +81,9 @@ it.each([
 ] as const)('the history of a correct store with %j is right at every moment', async (workload) => {
   const system = await systemOf(storeSystem(workload));
   const { result, subject } = await runOn(system, strategyOf('swarm', { system })(1), { recording: false });
-  const { history } = clusterOf(subject.world).clients!;
+  const { history, workload: given } = clusterOf(subject.world).clients!;
   const prefixes = history.slice(0, 120).map(({ callUs }) => historyBefore(history, callUs + 1));
   expect(result.verdict).toBe('passed');
   expect(prefixes.filter((each) => each.filter(({ outcome }) => outcome === 'unknown').length > 1)).not.toEqual([]);
-  expect(prefixes.flatMap((each) => checkData(workload, each) ?? [])).toEqual([]);
+  expect(prefixes.flatMap((each) => checkData(given, each) ?? [])).toEqual([]);
 });

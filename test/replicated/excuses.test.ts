@@ -63,7 +63,15 @@ const system = await systemOf(
       HOSTS.map((name) => [name, { entry: fixture('node.mjs'), args: [name], restartMs: 300 }]),
     ),
     nodes: ['n1', 'n2', 'n3'],
-    workload: { kind: 'set', adapter: fixture('adapter.mjs'), clients: 1, everyMs: 500, timeoutMs: 300 },
+    // The bug that loses data must get as far as the final reads.
+    workload: {
+      kind: 'set',
+      allow: ['read goes back'],
+      adapter: fixture('adapter.mjs'),
+      clients: 1,
+      everyMs: 500,
+      timeoutMs: 300,
+    },
     faults: [...ACTIONS, 'knownLate'].map(kindOf),
     damage: { nodes: 2, files: /own/ },
     logLines: { harmless: [/on purpose/] },

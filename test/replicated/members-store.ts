@@ -26,9 +26,12 @@ class Store {
     if (op === 'get') return Date.now() > (this.leases.get(key) ?? Infinity) ? null : (this.keys.get(key) ?? null);
     if (op === 'put' || op === 'lease') this.keys.set(key, value);
     if (op === 'lease') this.leases.set(key, Date.now() + 2 * LEASE_MS);
+    if (op === 'renew' && Date.now() <= this.leases.get(key)!)
+      return Boolean(this.leases.set(key, Date.now() + 2 * LEASE_MS));
+    if (op === 'delete') this.keys.delete(key);
     if (op === 'commit') this.commits.set(partition, offset);
     if (op === 'action') this.actions.push(`${name} ${node}`);
-    return false;
+    return op === 'delete' ? null : false;
   }
 }
 

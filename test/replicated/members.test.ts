@@ -89,8 +89,16 @@ describe('n3 serves an empty log', () => {
     ],
     [
       'it has left by itself',
-      '2 of 3, n3 says-removed',
+      'node has left',
       { state: ({ node, store }) => node === 'n3' && store.log.length > 3 && { role: 'removed' } },
+    ],
+    [
+      'which the workload allows',
+      '2 of 3, n3 says-removed',
+      {
+        workload: { kind: 'log', allow: ['node has left'] },
+        state: ({ node, store }) => node === 'n3' && store.log.length > 3 && { role: 'removed' },
+      },
     ],
   ])('%s: %s', async (_, expected, sketch) => {
     expect(await endOf({ answer: emptyN3, ...sketch })).toBe(expected);

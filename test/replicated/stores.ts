@@ -148,9 +148,10 @@ export function adapter(host: Host) {
 }
 
 export function storeSystem(kind: WorkloadKind, bug = '', more: object = {}) {
+  const lags = kind.kind === 'log' || kind.kind === 'set';
   return defineProtocol({
     services: { store: (host) => serverOf(host, STORES[kind.kind](bug)) },
-    workload: { ...kind, adapter, timeoutMs: 300 },
+    workload: { ...(lags && { allow: ['read goes back'] }), ...kind, adapter, timeoutMs: 300 },
     faults: ['net.partition', 'net.degrade', 'net.clog', 'process.pause'],
     faultMsMax: 1_000,
     durationMs: 4_000,

@@ -290,6 +290,7 @@ export class Kernel implements Process, Facilities {
     if (this.running.has(unit) || this.isHalted || unit.isHeld) return;
     this.starts.set(unit, { atUs: this.world.nowUs, quickFailures: this.starts.get(unit)?.quickFailures ?? 0 });
     unit.lives++;
+    if (unit.isService) this.machine.serverStarts++;
     unit.exitCode = null;
     const program = this.programOf(unit, this.units.indexOf(unit));
     this.running.set(unit, program);

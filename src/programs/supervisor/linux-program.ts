@@ -95,6 +95,7 @@ export class LinuxProgram implements Running {
       onErrorExit: (program, code, child) => this.exitsWithError(program, code, child),
       onListen: (server) => {
         (this.unit.servers ??= new Set()).add(server);
+        this.host.machine.serverStarts++;
       },
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),

@@ -1,5 +1,6 @@
 /** Clients that write soon leave a leader that is cut off, and so never see its stale reads. This one stays. */
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
+import { isLinearizable } from '../../engine/histories/workloads/check.ts';
 import { fired, type InjectionResult, type Strike } from '../../faults/strike.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -34,7 +35,8 @@ export function stayAndRead(
     client.node = node;
     const isAnswered = input !== undefined && isOk(yield input);
     // Readers of logs and sets may lag, so there is less to see.
-    yield isAnswered && input.op !== 'read' && input.op !== 'list' ? SHORT_MS : LONG_MS;
+    const mayLag = (input?.op === 'read' || input?.op === 'list') && !isLinearizable(clients.workload);
+    yield isAnswered && !mayLag ? SHORT_MS : LONG_MS;
   }
   function* write(client: Client): Steps {
     const successor = others.find(({ id }) => id === states?.leader);

@@ -10,6 +10,7 @@ import { MASK } from '../../plan/secrets/masking.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { STATE_RULES } from '../../system/definition/state-rules.ts';
+import { REJECTS_WRITES, STALLED_WRITE } from '../ending/check.ts';
 import type { Expected } from './schedule.ts';
 
 export interface RealFinding {
@@ -23,7 +24,8 @@ export const NO_PROGRESS = 'no-progress';
 /** A scenario has this one name for all stalls, which differ in their reasons. */
 export const ANY_STALL = 'not-healthy';
 
-const OF_CLIENTS: readonly string[] = [STAYS_DOWN, NO_PROGRESS, ANY_STALL, 'no-final-read', 'node-does-not-answer'];
+export const OF_WRITES: readonly string[] = [STALLED_WRITE, REJECTS_WRITES];
+const OF_CLIENTS = [STAYS_DOWN, NO_PROGRESS, ANY_STALL, 'no-final-read', 'node-does-not-answer', ...OF_WRITES];
 const OF_LAST_STATES: readonly string[] = [READY.converge, READY.voters];
 
 /** A real run cannot read states from memory, nor those of `exposeState`. */

@@ -1,8 +1,9 @@
 /** The types of the checks that each node must pass at the end of a run. */
-import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import type { Attempt, WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { allowHint } from '../switches.ts';
 
 /** A check that a node has not passed yet, with the finding that it becomes when its time is over. */
 export interface Open {
@@ -19,7 +20,7 @@ export const isOpen = (outcome: CheckResult | undefined): outcome is Open => typ
 
 /** The check of one item, such as the data or the dump. */
 export interface Check {
-  readonly item: 'state' | 'voters' | 'data' | 'dump' | 'watch' | 'leases' | 'process';
+  readonly item: 'state' | 'voters' | 'data' | 'dump' | 'watch' | 'leases' | 'process' | 'writes' | 'place';
   readonly nodes: readonly Machine[];
   /** How much longer than the system's `timeoutMs` it may take. */
   readonly extraMs?: number;
@@ -47,4 +48,18 @@ export const noWrite = (last: string): string => `no write is acknowledged: ${la
 
 export function unanswered({ name }: Machine, pending: string, last = ''): Open {
   return { site: 'node-does-not-answer', args: { on: name, pending, ...(last && { last }) } };
+}
+
+export const STALLED_WRITE = 'operation-makes-no-progress';
+
+export function stalledWrite(input: WorkloadInput, last: string): Open {
+  const where = 'partition' in input ? ` in partition ${input.partition}` : '';
+  return { site: STALLED_WRITE, args: { pending: `no node acknowledges the operation ${input.op}${where}`, last } };
+}
+
+export const REJECTS_WRITES = 'node rejects writes';
+
+export function rejectsWrites({ name }: Pick<Machine, 'name'>, { op }: WorkloadInput, last: string): Open {
+  const pending = `${name} fails the operation ${op}`;
+  return { site: REJECTS_WRITES, args: { on: name, pending, last, ...allowHint(REJECTS_WRITES) } };
 }

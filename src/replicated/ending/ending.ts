@@ -7,7 +7,7 @@
  * The cluster must first accept a write. `checkEverything` then lists the checks of each member: its data, dump, state,
  * leases, watch, process and list of voters, as far as the config has them. After the restart, keys are also read
  * before that write, because a put would hide a lost one. A member may lag, so a check is repeated until its time is
- * over. The checks between faults use some of the same checks (`catchUp`, `compareDumps`).
+ * over. Then each kind of write must work again (write-checks.ts). The checks between faults use some of the same checks (`catchUp`, `compareDumps`).
  *
  * These rules always hold:
  *   - Each check of a member ends as proved, as exempt because of a named fact, or as the failure of the run. The facts
@@ -41,11 +41,12 @@ import type { CheckContext, Nodes } from './context.ts';
 import { DataCheck } from './data-check.ts';
 import { FinalChecks } from './final-checks.ts';
 import { LastStates } from './last-states.ts';
-import { dumpCheck, leaseCheck, processCheck, stateCheck, watchCheck } from './member-checks.ts';
+import { dumpCheck, leaseCheck, placeChecks, processCheck, stateCheck, watchCheck } from './member-checks.ts';
 import { Reader } from './reader.ts';
 import { ServingPattern } from './serving-pattern.ts';
 import type { Slowdown } from './slowdown.ts';
 import { votersCheck } from './voters-check.ts';
+import { writeChecks } from './write-checks.ts';
 
 /** The time in which a change of members that was under way takes effect, and shows in the states. */
 const CHANGE_US = 2 * SECOND;
@@ -175,9 +176,11 @@ export class Ending {
       ...(watchers === undefined ? [] : [watchCheck(context, watchers, trustedFromUs)]),
       processCheck(context),
       ...this.voterChecks(),
+      ...placeChecks(context),
     ]);
     clients.check(isLast);
     this.checkLastStates();
+    this.checkWrites(context, isLast);
     if (!isLast || !engine.running) return;
     const readBack = results.readBack(data.nodes);
     const facts = factsIn(engine.world);
@@ -190,7 +193,18 @@ export class Ending {
     }
   }
 
-  /** This comes last, so that a node which also serves wrong data fails by that graver finding. */
+  /** A write may hide a loss, so these follow the other checks. Each member must then show that it has got them. */
+  private checkWrites(context: CheckContext, isLast: boolean): void {
+    const { clients } = context.reader;
+    const from = clients.history.length;
+    this.runChecks(writeChecks(context, isLast));
+    if (clients.history.length === from) return;
+    const reads = clients.script.readAll === undefined ? [] : [new DataCheck(context, { isBrief: () => true })];
+    this.runChecks([...reads, ...this.dumpChecks(context), ...this.stateChecks()]);
+    clients.check(isLast);
+  }
+
+  /** This comes late, so that a node which also serves wrong data fails by that graver finding. */
   private checkLastStates(): void {
     const last = this.lastStates();
     last?.awaitReadings();
@@ -273,10 +287,9 @@ export class Ending {
     const isPrepared = plan.operator?.steps.some(({ phase }) => phase === 'prepare') === true;
     const untilUs = isPrepared ? 0 : nemesis.firstFiredUs < 0 ? world.nowUs : nemesis.firstFiredUs;
     const voters = members.serving.filter((node) => !members.isLearner(node) && !members.isPassive(node));
-    const calm = history.filter(
-      ({ node, callUs, returnUs }) => (returnUs ?? callUs) < untilUs && voters.some(({ name }) => name === node),
-    );
-    const pattern = new ServingPattern(calm);
+    const onVoters = history.filter(({ node }) => voters.some(({ name }) => name === node));
+    const calm = onVoters.filter(({ callUs, returnUs }) => (returnUs ?? callUs) < untilUs);
+    const pattern = new ServingPattern(calm, onVoters);
     const served = new Set(
       only(history, 'get', 'read', 'list', 'transact')
         .filter(isOk)

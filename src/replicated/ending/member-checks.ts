@@ -1,12 +1,17 @@
 /** The checks of each member beside its data: its state, its dump, the end of its watch and of the leases, and a running process. */
+import { allows, OF_DUMPS } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import { DumpComparison } from '../../engine/histories/workloads/dumps.ts';
 import { difference } from '../../engine/histories/workloads/replicas.ts';
+import { checksIn } from '../../plan/facts/check-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
 import type { KnownStates } from '../disagreement.ts';
-import { propertyHint } from '../switches.ts';
+import { allowHint, propertyHint } from '../switches.ts';
 import type { Steps } from '../workloads/script.ts';
 import { type Ends, endsIn, type Watchers } from '../workloads/watchers.ts';
 import { isBlind } from './blind-dumps.ts';
@@ -45,15 +50,35 @@ export function stateCheck(cluster: Members, states: KnownStates): Check {
   };
 }
 
-/** The dumps that are taken together must all be equal. They then become final. */
-export function judgeDumps(answered: readonly Attempt[], dueCount: number, lastError: string): Open | undefined {
+const areEqual = (dumps: readonly Attempt[]): boolean => dumps.every((each) => difference(dumps[0]!, each) === null);
+
+interface Dumped {
+  readonly workload: WorkloadKind;
+  readonly history: readonly Attempt[];
+  readonly lastError: string;
+}
+
+/** The dumps that are taken together must all be equal, and agree with the history. They then become final. */
+export function judgeDumps(answered: readonly Attempt[], dueCount: number, dumped: Dumped): Open | undefined {
+  const { workload, history, lastError } = dumped;
   if (answered.length < dueCount) return unread(lastError);
-  if (answered.some((each) => difference(answered[0]!, each) !== null)) return unread(lastError, answered);
+  if (!areEqual(answered)) return unread(lastError, answered);
+  if (answered.length > 0 && new DumpComparison(workload, history, answered[0]!).anomaly)
+    return unread(lastError, answered);
   markFinal(answered);
   return undefined;
 }
 
-export function dumpCheck({ cluster, reader }: CheckContext): Check {
+function countComparisons({ engine, definition }: ClusterRun, dump: Attempt, history: readonly Attempt[]): void {
+  const [checks, workload] = [checksIn(engine.world), definition.workload!];
+  const { isComparable } = new DumpComparison(workload, history, dump);
+  for (const name of OF_DUMPS) {
+    if (!isComparable) checks.leftOut('member', name, 'the dumps show no values of the workload');
+    else if (!allows(workload, name)) checks.compared('member', name);
+  }
+}
+
+export function dumpCheck({ run, cluster, reader }: CheckContext): Check {
   const { clients } = reader;
   const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));
   /** The nodes whose latest dump has come from elsewhere. */
@@ -71,8 +96,13 @@ export function dumpCheck({ cluster, reader }: CheckContext): Check {
     attempt(open) {
       const due = nodes.filter((node) => cluster.excuseOf(node) === undefined);
       const dumps = due.flatMap((node) => reader.perform(dump(node)) ?? []).filter(isOk);
-      const unequal = judgeDumps(dumps, due.length, clients.lastError);
+      const { checked: history, lastError } = clients;
+      const unequal = judgeDumps(dumps, due.length, { workload: run.definition.workload!, history, lastError });
+      // Without a quorum, a node may never learn that what it has is committed.
+      if (unequal?.lacking !== undefined && cluster.mayBeUnavailable && areEqual(dumps))
+        return forEach(open, () => 'damaged-quorum');
       if (unequal !== undefined) return forEach(open, () => unequal);
+      if (dumps.length > 0) countComparisons(run, dumps[0]!, history);
       const outcome = dumps.length > 0 && isBlind(dumps[0]!, clients.checked) ? 'blind-dump' : 'proved';
       return forEach(open, (node) => (bypassed.has(node) ? 'not-asked' : outcome));
     },
@@ -143,4 +173,16 @@ export function processCheck({ run, cluster }: CheckContext): Check {
   };
   const nodes = cluster.nodes.filter((node) => !cluster.members.isPassive(node));
   return { item: 'process', nodes, attempt: (open) => forEach(open, look) };
+}
+
+/** Some clusters evict a node that was away. In any other, a node that is outside without an action has lost its place. */
+export function placeChecks({ run, cluster }: CheckContext): Check[] {
+  const site = 'node has left';
+  const look = (node: Machine): CheckResult => {
+    checksIn(run.engine.world).compared('member', site, node.name);
+    if (cluster.excuseOf(node) !== 'says-removed') return 'proved';
+    return { site, args: { on: node.name, ...allowHint(site) } };
+  };
+  if (allows(run.definition.workload!, site) || cluster.states === undefined || cluster.mayBeUnavailable) return [];
+  return [{ item: 'place', nodes: cluster.nodes, triesExcused: true, attempt: (open) => forEach(open, look) }];
 }

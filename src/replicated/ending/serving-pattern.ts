@@ -1,4 +1,4 @@
-import { type Attempt, isOk, itemsOf } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, itemsOf, partitionOf } from '../../engine/histories/workloads/attempt.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 
 /** So many successes in a row, with two changes of the node among them, do not come from changes of the leader. */
@@ -7,6 +7,38 @@ const SUCCESSES_MIN = 4;
 export function takeTurns(successes: readonly Attempt[]): boolean {
   const changes = successes.filter(({ node }, at) => at > 0 && node !== successes[at - 1]!.node);
   return successes.length >= SUCCESSES_MIN && changes.length >= 2;
+}
+
+/** Even under faults, the leader does not change so often between successes without a failure among them. */
+const CHANGES_MIN = 5;
+
+/** Each partition may have its own leader, and any node may serve a transaction that only reads. */
+export function kindOfWrite(attempt: Attempt): string {
+  const { input } = attempt;
+  const onlyReads = input.op === 'transact' && input.steps.every(({ op }) => op === 'read');
+  return `${onlyReads ? 'read' : input.op} ${partitionOf(attempt)}`;
+}
+
+/** A lock that is refused shows nothing, because that may be how a follower turns clients away. */
+const isTelling = ({ input, output }: Attempt): boolean => input.op !== 'acquire' || output !== false;
+
+/** Whether the last successes in a row have taken turns among the nodes. */
+function endInTurns(attempts: readonly Attempt[] = []): boolean {
+  const untilLastSuccess = attempts.slice(0, attempts.findLastIndex(isOk) + 1);
+  return takeTurns(untilLastSuccess.slice(untilLastSuccess.findLastIndex((each) => !isOk(each)) + 1));
+}
+
+/** Whether the nodes have served in turn at any time, each after the answer of the one before. */
+function everAlternate(attempts: readonly Attempt[] = []): boolean {
+  let last: Attempt | undefined;
+  let changes = 0;
+  for (const attempt of attempts) {
+    if (!isOk(attempt)) [last, changes] = [undefined, 0];
+    else if (last === undefined) last = attempt;
+    else if (attempt.node !== last.node && attempt.callSeq > last.returnSeq) [last, changes] = [attempt, changes + 1];
+    if (changes >= CHANGES_MIN) return true;
+  }
+  return false;
 }
 
 /** What a run has shown of who serves clients. It tells a follower that never serves from one that has stopped. */
@@ -19,18 +51,28 @@ export class ServingPattern {
   severalWatch: boolean;
   /** The learners and passive nodes that have served reads as such. */
   readonly servingNonVoters = new Set<Machine>();
-  private readonly calm: ReadonlyMap<string, readonly Attempt[]>;
+  /** The kinds of writes that several voters have taken at once in the last checks. */
+  readonly followersTake = new Set<string>();
+  private readonly calm: readonly Attempt[];
+  private readonly all: readonly Attempt[];
 
-  /** `calm` has the operations on voters that were over before the first fault. */
-  constructor(calm: readonly Attempt[]) {
-    this.calm = Map.groupBy(calm, ({ input }) => input.op);
-    this.severalWatch = takeTurns((this.calm.get('poll') ?? []).filter((poll) => itemsOf(poll).length > 0));
+  /** `all` has the operations on voters, and `calm` those of them that were over before the first fault. */
+  constructor(calm: readonly Attempt[], all: readonly Attempt[]) {
+    this.calm = calm.filter(isTelling);
+    this.all = all.filter(isTelling);
+    this.severalWatch = takeTurns(calm.filter((each) => each.input.op === 'poll' && itemsOf(each).length > 0));
   }
 
   followersServe(op: string): boolean {
-    const attempts = this.calm.get(op) ?? [];
-    const untilLastSuccess = attempts.slice(0, attempts.findLastIndex(isOk) + 1);
-    const successes = untilLastSuccess.slice(untilLastSuccess.findLastIndex((each) => !isOk(each)) + 1);
-    return this.allServe || takeTurns(successes);
+    return this.allServe || this.haveServed(({ input }) => input.op === op);
+  }
+
+  followersWrite(write: Attempt): boolean {
+    const kind = kindOfWrite(write);
+    return this.followersTake.has(kind) || this.haveServed((each) => kindOfWrite(each) === kind);
+  }
+
+  private haveServed(isMeant: (attempt: Attempt) => boolean): boolean {
+    return endInTurns(this.calm.filter(isMeant)) || everAlternate(this.all.filter(isMeant));
   }
 }

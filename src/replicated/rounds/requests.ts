@@ -1,4 +1,5 @@
 /** What the clients do in a round. They send nothing else, because further writes would hide much of the harm. */
+import { isLinearizable } from '../../engine/histories/workloads/check.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Client } from '../client.ts';
@@ -190,7 +191,8 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
       yield input;
     }
     // Readers of logs and sets may lag, so there is less to see.
-    yield input?.op === 'read' || input?.op === 'list' ? 4 * pauseMs : pauseMs;
+    const mayLag = (input?.op === 'read' || input?.op === 'list') && !isLinearizable(round.clients.workload);
+    yield mayLag ? 4 * pauseMs : pauseMs;
     client.tasks.push(read());
   }
   client.tasks.push(read());

@@ -1,7 +1,7 @@
 import { type Attempt, type InputOf, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { operationsOf, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import type { Stream } from '../../sim/random.ts';
-import type { Script, Steps, Uses } from './script.ts';
+import type { Script, Steps, Trial, Uses } from './script.ts';
 
 const ON_KEYS: readonly string[] = ['get', 'put', 'cas', 'delete'];
 /** Each key and each lease costs a read at the end of the run. */
@@ -96,6 +96,23 @@ export class KeyValueScript implements Script {
     return this.change({ op: 'put', key: this.only ?? draw.pick(this.keys), value: this.fresh() });
   }
 
+  /** They use the key that was written last, because it holds nothing old. */
+  trials(): Trial[] {
+    const key = this.recent.get(this.lastWritten)?.length ? this.lastWritten : this.keys[0]!;
+    const put = (): Steps<Attempt> => this.change({ op: 'put', key, value: this.fresh() });
+    const { leases } = this;
+    const others = ['delete', 'cas'].filter((op) => this.mix.includes(op));
+    return [put, ...others.map((op) => () => this.tryChange(op, key)), ...(leases ? [() => leases.tryOne()] : [])];
+  }
+
+  /** It leaves the key with a value. */
+  private *tryChange(op: string, key: string): Steps {
+    if (op === 'delete' && !isOk(yield* this.change({ op, key }))) return;
+    const value = this.fresh();
+    if (isOk(yield* this.change({ op: 'put', key, value })) && op === 'cas')
+      yield* this.change({ op, key, from: value, to: this.fresh() });
+  }
+
   *readAll(isBrief = false): Steps<Attempt[]> {
     // Keys with leases come first, because the last read becomes final, and they need not have ended yet.
     const all = [...(this.leases?.keys ?? []), ...this.keys, ...this.retired];
@@ -185,6 +202,12 @@ class Leases {
     const lease = draw.pick(live.length > 0 && draw.chance(7, 8) ? live : this.granted);
     if (draw.chance(1, 2) && (lease.isGone || lease.renewals-- > 0)) yield { op: 'renew', key: lease.key };
     else if (isAbsent(yield { op: 'get', key: lease.key })) lease.isGone = true;
+  }
+
+  /** No read waits for the end of this lease. */
+  *tryOne(): Steps {
+    const key = `lease${++this.asked}`;
+    if (isOk(yield { op: 'lease', key, value: this.fresh() })) yield { op: 'renew', key };
   }
 
   get keys(): string[] {

@@ -1,7 +1,7 @@
 import { type Attempt, isOk, itemsOf, type LogEntry } from '../../engine/histories/workloads/attempt.ts';
-import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import { isLinearizable, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import type { Stream } from '../../sim/random.ts';
-import { positionAfter, type Script, type Steps, type Uses } from './script.ts';
+import { positionAfter, type Script, type Steps, type Trial, type Uses } from './script.ts';
 
 /** What a request says about its partition. A workload without `partitions` says nothing. */
 export type Where = { readonly partition?: number };
@@ -16,6 +16,12 @@ interface Partition {
   committed?: number;
   /** It gets no further commit, which would hide the loss of that one. */
   keepsCommit: boolean;
+  /** By node: the highest offset that it has served. */
+  readonly served: Map<string | undefined, number>;
+  /** Where the latest reading of the whole partition has ended. */
+  readUntil: number;
+  /** The least that a trim has asked for. To repeat that takes no further entry. */
+  leastTrim?: number;
 }
 
 export function partitionsOf(workload: WorkloadKind): Where[] {
@@ -31,11 +37,20 @@ export class LogScript implements Script {
   /** Whether one partition keeps its committed offset from the first fault on. */
   private readonly retiresCommits: boolean;
   private readonly canTrim: boolean;
+  private readonly isLinearizable: boolean;
   private trims: boolean;
 
   constructor(workload: WorkloadKind & { kind: 'log' }, shape: Stream, fresh: () => string, uses: Uses) {
     this.fresh = fresh;
-    this.partitions = partitionsOf(workload).map((where) => ({ where, end: 0, consumed: -1, keepsCommit: false }));
+    this.partitions = partitionsOf(workload).map((where) => ({
+      where,
+      end: 0,
+      consumed: -1,
+      keepsCommit: false,
+      served: new Map(),
+      readUntil: 0,
+    }));
+    this.isLinearizable = isLinearizable(workload);
     this.readsInSix = shape.int(1, 3);
     this.commits = workload.commit === true;
     this.canTrim = workload.trim === true;
@@ -52,36 +67,68 @@ export class LogScript implements Script {
     }
     const partition = this.pick(draw);
     const { where } = partition;
-    const read = yield { op: 'read', from: Math.max(0, partition.end - draw.pick([0, 2, 10])), ...where };
-    const last = itemsOf<LogEntry>(read).at(-1)?.offset;
+    const last = yield* this.read(partition, Math.max(0, partition.end - draw.pick([0, 2, 10])));
     if (last === undefined) return;
     partition.end = Math.max(partition.end, last);
     partition.consumed = Math.max(partition.consumed, last);
-    if (this.commits && draw.chance(1, 2)) yield* commit(partition);
+    // The loss of offset 0 would not show, because many systems answer 0 before the first commit.
+    const isKept = partition.keepsCommit && (partition.committed ?? 0) > 0;
+    if (this.commits && draw.chance(1, 2) && !isKept) yield* commit(partition);
     if (this.commits && draw.chance(1, 4)) yield { op: 'committed', ...where };
     // Some trims leave nothing, after which the log must still know its next offset.
-    if (this.trims && draw.chance(1, 5))
-      yield { op: 'trim', before: draw.pick([last + 1, last, draw.int(0, last)]) || 1, ...where };
+    if (this.trims && draw.chance(1, 5)) yield* trim(partition, draw.pick([last + 1, last, draw.int(0, last)]) || 1);
   }
 
-  *write(draw: Stream): Steps<Attempt> {
-    const partition = this.pick(draw);
+  /** Returns the last offset. A read that ends too early may only be a short page, and the next one tells. */
+  private *read({ where, served, end }: Partition, from: number): Steps<number | undefined> {
+    const before = new Map(served);
+    const read = yield { op: 'read', from, ...where };
+    const last = itemsOf<LogEntry>(read).at(-1)?.offset;
+    if (last === undefined) return undefined;
+    served.set(read.node, Math.max(last, served.get(read.node) ?? 0));
+    if (last < (this.isLinearizable ? end : (before.get(read.node) ?? 0)))
+      yield { op: 'read', from: last + 1, ...where };
+    return last;
+  }
+
+  write(draw: Stream): Steps<Attempt> {
+    return this.append(this.pick(draw));
+  }
+
+  trials(_: Stream, areLast: boolean): Trial[] {
+    const { partitions } = this;
+    // A further commit would hide the loss of the one that the last partition keeps.
+    const free = this.retiresCommits && !areLast ? partitions.slice(0, -1) : partitions;
+    const committing = free.filter(({ consumed }) => this.commits && consumed >= 0);
+    const trimming = partitions.filter(({ leastTrim }) => leastTrim !== undefined);
+    return [
+      ...partitions.map((each) => () => this.append(each)),
+      ...committing.map((each) => () => commit(each)),
+      ...trimming.map((each) => () => trim(each, each.leastTrim!)),
+    ];
+  }
+
+  private *append(partition: Partition): Steps<Attempt> {
     const append = yield { op: 'append', value: this.fresh(), ...partition.where };
     if (typeof append.output === 'number') partition.end = append.output;
     return append;
   }
 
   *remove(draw: Stream, isInScenario: boolean): Steps {
-    const { where, end } = this.pick(draw);
+    const partition = this.pick(draw);
+    const { where, end } = partition;
     if (!(isInScenario ? this.canTrim : this.trims)) return;
     const last = itemsOf<LogEntry>(yield { op: 'read', from: end, ...where }).at(-1);
-    if (last !== undefined) yield { op: 'trim', before: last.offset + 1, ...where };
+    if (last !== undefined) yield* trim(partition, last.offset + 1);
   }
 
-  *readAll(): Steps<Attempt[]> {
+  *readAll(isBrief = false): Steps<Attempt[]> {
     const reads: Attempt[] = [];
-    for (const { where, committed } of this.partitions) {
-      reads.push(yield* readToEnd(where));
+    for (const partition of this.partitions) {
+      const { where, committed } = partition;
+      const end = yield* readToEnd(where, isBrief ? partition.readUntil : 0);
+      if (!isBrief && isOk(end) && end.input.op === 'read') partition.readUntil = end.input.from;
+      reads.push(end);
       if (committed !== undefined && reads.every(isOk)) reads.push(yield { op: 'committed', ...where });
       if (!reads.every(isOk)) break;
     }
@@ -105,14 +152,17 @@ export class LogScript implements Script {
 }
 
 function* commit(partition: Partition): Steps {
-  const { where, consumed, keepsCommit, committed = 0 } = partition;
-  // The loss of offset 0 would not show, because many systems answer 0 before the first commit.
-  if (keepsCommit && committed > 0) return;
+  const { where, consumed } = partition;
   if (isOk(yield { op: 'commit', offset: consumed, ...where })) partition.committed = consumed;
 }
 
-function* readToEnd(where: Where): Steps<Attempt> {
-  for (let from = 0; ; ) {
+function* trim(partition: Partition, before: number): Steps {
+  partition.leastTrim = Math.min(before, partition.leastTrim ?? before);
+  yield { op: 'trim', before, ...partition.where };
+}
+
+function* readToEnd(where: Where, first: number): Steps<Attempt> {
+  for (let from = first; ; ) {
     const read = yield { op: 'read', from, ...where };
     if (positionAfter(read, from) === from) return read;
     from = positionAfter(read, from);

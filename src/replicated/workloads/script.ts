@@ -4,6 +4,9 @@ import type { Stream } from '../../sim/random.ts';
 /** Yields an operation and gets its outcome, or yields a pause in milliseconds. */
 export type Steps<Result = void> = Generator<WorkloadInput | number, Result, Attempt>;
 
+/** A few writes that are sent to one node, and of which none may fail. */
+export type Trial = () => Steps<unknown>;
+
 /** What the clients of one workload do. */
 export interface Script {
   /** From now on the oldest lease is renewed in every turn. */
@@ -14,6 +17,11 @@ export interface Script {
   readBack?(): Steps | undefined;
   /** One write of a burst. */
   write(draw: Stream): Steps<Attempt>;
+  /**
+   * Each kind of write that this run uses, in each partition, and the plainest first. Unless these are the last writes of
+   * the run, they hide nothing that a restart could lose.
+   */
+  trials(draw: Stream, areLast: boolean): Trial[];
   /** Removes data for good, where the workload can. A scenario that asks for a trim gets it, although it has no others. */
   remove?(draw: Stream, isInScenario: boolean): Steps;
   /**

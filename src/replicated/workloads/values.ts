@@ -26,7 +26,8 @@ export class Values {
     if (this.bytesMax === 0) return structuredClone(output);
     return withStrings(output, (text) => {
       const name = NAME.exec(text)?.[0];
-      if (name === undefined) return text;
+      // A dump may have many values in one text.
+      if (name === undefined || /\Wv\d/.test(text)) return text;
       return text === this.padded(name)
         ? name
         : `${name} with other content (${text.length} bytes, checksum ${mixString(0, text) >>> 0})`;

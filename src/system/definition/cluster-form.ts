@@ -1,6 +1,7 @@
 /** The keys of a definition that are about a replicated system. */
 
 import { z } from 'zod';
+import { ALLOWANCES } from '../../engine/histories/workloads/allowances.ts';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { READY } from './cluster.ts';
 import { resolved } from './defaults.ts';
@@ -20,6 +21,7 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
     inFlightMax: z.int().min(1).max(256).optional(),
     everyMs: span,
     timeoutMs: span,
+    allow: z.array(z.enum(ALLOWANCES)).optional(),
     dump: flag,
     fill: flag,
     burstMax: z.int().min(0).max(1_000_000).optional(),
@@ -41,9 +43,10 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
       partitions: z.int().min(1).max(64).optional(),
       commit: flag,
       trim: flag,
+      linearizable: flag,
       watch: flag,
     }),
-    z.strictObject({ ...common, kind: z.literal('set') }),
+    z.strictObject({ ...common, kind: z.literal('set'), linearizable: flag }),
     z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span, renew: flag }),
     z.strictObject({ ...common, kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
   ]);

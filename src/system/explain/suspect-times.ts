@@ -11,7 +11,7 @@ import { contradictionOf, courseMoments } from './notes.ts';
 const OF_AVAILABILITY = /^INV-(RECOVERS|QUORUM-SERVES)$/;
 /** The clients stop writing for these checks, which is no outage. */
 const AFTER_THE_WRITES =
-  /^(node-does-not-answer|no-final-read|nodes converge|committed entries are applied|voters agree)/;
+  /^(node-does-not-answer|node rejects writes|node has left|no-final-read|nodes converge|committed entries are applied|voters agree)/;
 const WRITES = /^(put|cas|delete|append|add|acquire|transact)$/;
 
 /** The place of the last acknowledged write, if the run has failed while no write succeeded any more. */

@@ -38,9 +38,9 @@ function keyValueLines(attempts: readonly Attempt<unknown>[]): object[] {
 }
 
 function workloadLine(attempt: Attempt<unknown>): object {
-  const { input, output, outcome, isFinal } = attempt;
+  const { input, output, outcome, isFinal, process } = attempt;
   const ending = outcome === 'not-done' ? { notDone: true } : { result: output };
-  return { ...timesOf(attempt), ...Object(input), ...ending, ...(isFinal && { final: true }) };
+  return { ...timesOf(attempt), process, ...Object(input), ...ending, ...(isFinal && { final: true }) };
 }
 
 export function historyOf(workload: WorkloadKind | undefined): History {

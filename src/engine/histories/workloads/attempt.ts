@@ -56,6 +56,8 @@ export interface Attempt<Input = WorkloadInput> extends Operation<Input, unknown
   readonly client: number;
   /** The node that was asked, where that is known. */
   readonly node?: string;
+  /** Tells the processes of that node apart. It is set only if the same one ran from the call to the answer. */
+  process?: number;
   readonly callUs: number;
   outcome: 'ok' | 'not-done' | 'unknown';
   output: unknown;
@@ -114,6 +116,10 @@ export function isOfWatch({ op }: { readonly op: string }): boolean {
 export function writtenValue({ input }: Attempt): string | undefined {
   if (input.op === 'cas') return input.to;
   return 'value' in input ? input.value : undefined;
+}
+
+export function processOf({ node, process }: Attempt): string | undefined {
+  return process === undefined ? undefined : `${node} ${process}`;
 }
 
 export function partitionOf({ input }: Attempt): number | undefined {

@@ -1,3 +1,4 @@
+import { type Allowance, allows } from './allowances.ts';
 import {
   type Anomaly,
   type Attempt,
@@ -9,36 +10,20 @@ import {
   type WorkloadInput,
 } from './attempt.ts';
 import { checkCommits } from './commits.ts';
+import { checkDumps } from './dumps.ts';
+import { listsGoBack, logGoesBack, setGoesBack, trimGoesBack } from './going-back.ts';
+import type { WorkloadKind } from './kinds.ts';
 import { checkLeases } from './leases.ts';
 import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
 import { checkLog } from './log.ts';
+import { refusedLock, refusedRenewal } from './refusals.ts';
 import { checkReplicas } from './replicas.ts';
 import { checkChanges, checkRevisions } from './revisions.ts';
-import { checkSet } from './set.ts';
-import { checkTransactions, type Isolation } from './transactions.ts';
+import { checkSet, repeatedValue } from './set.ts';
+import { checkTransactions } from './transactions.ts';
 
-/** The kind of a workload, with the options that say what the system promises and which optional functions its adapter has. */
-export type WorkloadKind = { readonly dump?: boolean; readonly fill?: boolean } & (
-  | {
-      readonly kind: 'register' | 'key-value';
-      readonly cas?: boolean;
-      readonly delete?: boolean;
-      readonly revisions?: boolean;
-      readonly watch?: boolean;
-      readonly leaseMs?: number;
-    }
-  | {
-      readonly kind: 'log';
-      readonly partitions?: number;
-      readonly commit?: boolean;
-      readonly trim?: boolean;
-      readonly watch?: boolean;
-    }
-  | { readonly kind: 'set' }
-  | { readonly kind: 'lock'; readonly leaseMs?: number; readonly renew?: boolean }
-  | { readonly kind: 'transactions'; readonly isolation: Isolation }
-);
+export type { WorkloadKind };
 
 type Op = WorkloadInput['op'];
 
@@ -55,13 +40,55 @@ export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[
 /** Checks everything but the watches and the sequence of revisions, which watches help to establish. */
 export function checkData(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
   const unwatched = history.filter(({ input }) => !isOfWatch(input));
-  return checkKind(workload, unwatched) ?? checkReplicas(unwatched);
+  return (
+    checkKind(workload, unwatched) ??
+    checkReplicas(unwatched) ??
+    checkDumps(workload, unwatched) ??
+    checkPromises(workload, unwatched)
+  );
 }
 
-function inPartitions(
-  history: readonly Attempt[],
-  check: (history: readonly Attempt[]) => Anomaly | null,
-): Anomaly | null {
+type Check = (history: readonly Attempt[]) => Anomaly | null;
+
+/** These come last, because a loss is the graver finding, and often shows in them too. */
+function checkPromises(workload: WorkloadKind, history: readonly Attempt[]): Anomaly | null {
+  const checks = Object.entries(allowableChecksOf(workload)).flatMap(([name, check]) =>
+    allows(workload, name as Allowance) ? [] : check,
+  );
+  for (const check of [...linearizableChecksOf(workload), ...checks]) {
+    const found = workload.kind === 'log' ? inPartitions(history, check) : check(history);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+function linearizableChecksOf(workload: WorkloadKind): Check[] {
+  if (!isLinearizable(workload)) return [];
+  if (workload.kind === 'set') return [(history) => setGoesBack(history, 'cluster')];
+  return [(history) => logGoesBack(history, 'cluster'), (history) => checkCommits(history, 'cluster')];
+}
+
+function allowableChecksOf(workload: WorkloadKind): Partial<Record<Allowance, Check>> {
+  switch (workload.kind) {
+    case 'register':
+    case 'key-value':
+      return { 'renewal refused': (history) => refusedRenewal(history, workload.leaseMs) };
+    case 'log':
+      return {
+        'read goes back': (history) => logGoesBack(history, 'process'),
+        'commit goes back': (history) => checkCommits(history, 'process'),
+        'trimmed entry is back': trimGoesBack,
+      };
+    case 'set':
+      return { 'read goes back': (history) => setGoesBack(history, 'process'), 'repeated value': repeatedValue };
+    case 'lock':
+      return { 'renewal refused': (history) => refusedRenewal(history, workload.leaseMs), 'lock refused': refusedLock };
+    case 'transactions':
+      return { 'read goes back': listsGoBack };
+  }
+}
+
+function inPartitions(history: readonly Attempt[], check: Check): Anomaly | null {
   for (const [partition, attempts] of Map.groupBy(history, partitionOf)) {
     const found = check(attempts);
     if (found !== null)
@@ -89,6 +116,8 @@ function checkKind(workload: WorkloadKind, history: readonly Attempt[]): Judgeme
 const given = (option: unknown, ...ops: Op[]): Op[] => (option ? ops : []);
 
 export const hasWatches = (workload: WorkloadKind): boolean => 'watch' in workload && workload.watch === true;
+export const isLinearizable = (workload: WorkloadKind): boolean =>
+  'linearizable' in workload && workload.linearizable === true;
 const hasRevisions = (workload: WorkloadKind): boolean => 'revisions' in workload && workload.revisions === true;
 
 export function operationsOf(workload: WorkloadKind): readonly Op[] {

@@ -1,4 +1,5 @@
-import { type Anomaly, type Attempt, anomaly, answersOf, only } from './attempt.ts';
+import { type Anomaly, type Attempt, anomaly, answersOf, only, processOf } from './attempt.ts';
+import type { Scope } from './going-back.ts';
 
 /** The committed offset was at least `offset` at some moment between `sinceSeq` and the answer of `by`. */
 interface Commit {
@@ -7,8 +8,13 @@ interface Commit {
   by: Attempt;
 }
 
-/** Checks the committed offset of one partition. A system may keep the highest or the latest, and any read but a final one may be stale. */
-export function checkCommits(history: readonly Attempt[]): Anomaly | null {
+const NAMES = { final: 'lost commit', process: 'commit goes back', cluster: 'stale read' } as const;
+
+/**
+ * Checks the committed offset of one partition. A system may keep the highest or the latest. Without a scope, any read
+ * but a final one may be stale.
+ */
+export function checkCommits(history: readonly Attempt[], scope?: Scope): Anomaly | null {
   const commits = only(history, 'commit')
     .filter(({ outcome }) => outcome !== 'not-done')
     .map((by): Commit => ({ offset: by.input.offset, sinceSeq: by.callSeq, by }));
@@ -21,19 +27,29 @@ export function checkCommits(history: readonly Attempt[]): Anomaly | null {
     const answer = `${read.node} returned the committed offset ${read.output}`;
     if (offset > 0 && sent.length === 0)
       return anomaly('invented commit', `${answer}, which no client had committed`, read);
-    const higher = read.isFinal ? latestAbove(offset, read, shown) : undefined;
+    const higher = latestAbove(offset, read, dueFor(read, shown, scope));
     if (offset === 0 && higher === undefined) continue;
     const [source, another] = sent.filter(({ by }) => by.returnSeq >= (higher?.sinceSeq ?? 0));
     if (source === undefined) {
-      const how = higher!.by.input.op === 'commit' ? 'acknowledged' : 'read';
+      const how =
+        higher!.by.input.op === 'commit' ? 'acknowledged' : scope === 'process' ? 'served by the same process' : 'read';
       const text = `${answer}, although ${higher!.offset} had been ${how}`;
-      return anomaly('lost commit', text, sent.at(-1)?.by, higher!.by, read);
+      return anomaly(NAMES[scope ?? 'final'], text, sent.at(-1)?.by, higher!.by, read);
     }
     // A commit takes effect once, so one that this read has seen cannot explain a later return to its offset.
     if (another === undefined && read.returnSeq < source.by.returnSeq) source.by = read;
     shown.push({ offset, sinceSeq: source.sinceSeq, by: read });
   }
   return null;
+}
+
+/** The commits that this read must not fall behind. A node may pass a commit on, so its own answer to that does not count. */
+function dueFor(read: Attempt, shown: readonly Commit[], scope: Scope | undefined): readonly Commit[] {
+  if (scope !== 'process') return scope === 'cluster' || read.isFinal ? shown : [];
+  const process = processOf(read);
+  return process === undefined
+    ? []
+    : shown.filter(({ by }) => by.input.op === 'committed' && processOf(by) === process);
 }
 
 function latestAbove(offset: number, read: Attempt, shown: readonly Commit[]): Commit | undefined {

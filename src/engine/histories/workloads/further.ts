@@ -28,10 +28,13 @@ const partOf = (attempt: Attempt): string | number | undefined =>
  */
 export function furtherAnomalies(
   workload: WorkloadKind,
-  history: readonly Attempt[],
+  whole: readonly Attempt[],
   first: Anomaly,
   restartUs: number | undefined,
 ): Anomaly[] {
+  // Of dumps that differ, one also differs from the history.
+  const isDump = ({ input }: Attempt): boolean => input.op === 'dump';
+  const history = (first.attempts as Attempt[]).some(isDump) ? whole.filter((each) => !isDump(each)) : whole;
   // Wrong data may show in a watch before any read shows it.
   const isOfData = !(first.attempts as Attempt[]).some(({ input }) => isOfWatch(input));
   const check = isOfData && restartUs === undefined ? checkData : checkWorkload;

@@ -51,18 +51,25 @@ export function checkLog(history: readonly Attempt[]): Anomaly | null {
     }
   }
   const log = [...byOffset.values()].sort((one, other) => one.offset - other.offset);
-  const trims = only(history, 'trim').filter(({ outcome }) => outcome !== 'not-done');
+  const keptFromAt = keptFromOf(history);
   const spans: ReadSpan[] = [];
   for (const read of only(history, 'read', 'poll').filter(isOk)) {
-    const keptFrom = trims.reduce(
-      (most, { callSeq, input }) => (callSeq <= read.returnSeq ? Math.max(most, input.before) : most),
-      read.input.from,
-    );
+    const keptFrom = keptFromAt(read);
     const found = disorder(read) ?? hole(read, keptFrom, log, appends);
     if (found !== null) return found;
     spans.push({ read, first: keptFrom, last: entriesOf(read).at(-1)?.offset ?? (compactionOf(read) ?? 0) - 1 });
   }
   return reordered(log, appends) ?? lostUnseen(answers, byValue, spans, appends);
+}
+
+/** Gives the first offset that a read has asked for, and that no trim can have taken. */
+export function keptFromOf(history: readonly Attempt[]): (read: Read) => number {
+  const trims = only(history, 'trim').filter(({ outcome }) => outcome !== 'not-done');
+  return (read) =>
+    trims.reduce(
+      (most, { callSeq, input }) => (callSeq <= read.returnSeq ? Math.max(most, input.before) : most),
+      read.input.from,
+    );
 }
 
 /** An entry that was acknowledged or read before another was sent must come before it. */

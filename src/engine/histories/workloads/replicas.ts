@@ -4,7 +4,7 @@ import { attemptText } from './words.ts';
 const SHOWN_MAX = 60;
 const SHOWN_BEFORE = 20;
 
-const isFinalDump = (attempt: Attempt): boolean =>
+export const isFinalDump = (attempt: Attempt): boolean =>
   attempt.input.op === 'dump' && isOk(attempt) && attempt.isFinal === true;
 const dataOf = ({ output }: Attempt): Map<string, string> => new Map(output as [string, string][]);
 

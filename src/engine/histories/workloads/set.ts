@@ -31,3 +31,15 @@ export function checkSet(history: readonly Attempt[]): Anomaly | null {
   }
   return null;
 }
+
+/** A value that was added once is listed twice, as after a retry or a replay that was applied again. */
+export function repeatedValue(history: readonly Attempt[]): Anomaly | null {
+  for (const read of answersOf(only(history, 'list'))) {
+    const seen = new Set<string>();
+    const value = (read.output as string[]).find((each) => seen.size === seen.add(each).size);
+    if (value === undefined) continue;
+    const add = only(history, 'add').find(({ input }) => input.value === value);
+    return anomaly('repeated value', `${value} was added once, and ${read.node} lists it twice`, add, read);
+  }
+  return null;
+}

@@ -29,6 +29,8 @@ export class Clients {
   readonly history: Attempt[] = [];
   readonly workload: ResolvedWorkload;
   lastError = 'no operation has failed';
+  /** Tells the processes of a node apart. Undefined while it has none. */
+  processOf: (node: string) => number | undefined = () => undefined;
   private readonly notes: Notes;
   private readonly values: Values;
   private readonly adapters = new Map<string, Perform>();
@@ -72,6 +74,7 @@ export class Clients {
       returnUs: null,
     };
     if (input.op !== 'action') this.history.push(attempt);
+    const process = this.processOf(node);
     const timeoutMs = workload.timeoutMs * (input.op === 'action' || input.op === 'fill' ? LONG_TIMEOUTS : 1);
     const result = await this.perform(client, { node, input: values.sent(input), timeoutMs });
     const output = result.outcome === 'ok' && hasOutput(workload, input) ? recorded(input, result.output) : null;
@@ -83,6 +86,7 @@ export class Clients {
       attempt.output = values.received(ownPart(workload, input, output));
       attempt.returnSeq = this.sequence++;
       attempt.returnUs = nowUs();
+      if (process !== undefined && process === this.processOf(node)) attempt.process = process;
     }
     if ('error' in result) this.lastError = `${input.op} on ${node}: ${result.error}`;
     notes.log(client, attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));

@@ -13,13 +13,16 @@ import {
   noWrite,
   type Open,
   REFUSING,
+  rejectsWrites,
+  stalledWrite,
   UNHEARD,
   unanswered,
   unread,
 } from '../../ending/check.ts';
 import { judgeDumps, stateCheck } from '../../ending/member-checks.ts';
+import { kindOfWrite, ServingPattern } from '../../ending/serving-pattern.ts';
 import { votersCheck } from '../../ending/voters-check.ts';
-import { ANY_STALL, NO_PROGRESS } from '../expected.ts';
+import { ANY_STALL, NO_PROGRESS, OF_WRITES } from '../expected.ts';
 import type { Cluster } from './cluster.ts';
 import type { RealNode } from './node.ts';
 import { nowMs } from './notes.ts';
@@ -42,7 +45,7 @@ export class LastChecks {
 
   /** The first check that fails ends them. */
   async run(): Promise<void> {
-    const { clients, requests, states, definition } = this.cluster;
+    const { clients, requests, states, definition, notes } = this.cluster;
     const [ofStates, ofVoters] = [stateCheck(states, states), votersCheck(states, states)];
     const checks: (Attempting | false)[] = [
       // A write must not hide a value that is lost.
@@ -55,6 +58,7 @@ export class LastChecks {
       // A follower may hear only with the next write that a change of the members is committed.
       definition.properties?.[READY.voters] !== false &&
         (async (nth) => (ofVoters.isMet!() ? undefined : ((await this.write(nth)) ?? openOf(ofVoters)))),
+      OF_WRITES.includes(notes.expected.site) && (() => this.writeThroughEach()),
     ];
     for (const check of checks) if (check && !(await this.demand(check))) return;
   }
@@ -122,6 +126,23 @@ export class LastChecks {
     return { site: NO_PROGRESS, args: { last: clients.lastError } };
   }
 
+  /** Repeats the latest write of each kind through each voter. Followers may reject those that they have never served. */
+  private async writeThroughEach(): Promise<Open | undefined> {
+    const { clients, requests, states } = this.cluster;
+    const voters = states.asked.filter((node) => states.isMember(node) && states.isVoter(node));
+    const pattern = new ServingPattern([], clients.history);
+    const writes = clients.history.filter(({ input }) => requests.isWrite(input) && input.op !== 'fill');
+    for (const write of new Map(writes.map((each) => [kindOfWrite(each), each])).values()) {
+      const failing: RealNode[] = [];
+      for (const node of voters) if (!isOk(await this.send(node, requests.repeated(write.input)!))) failing.push(node);
+      const served = voters.length - failing.length;
+      if (served === 0) return stalledWrite(write.input, clients.lastError);
+      if (failing.length > 0 && (served > 1 || pattern.followersWrite(write)))
+        return rejectsWrites(failing[0]!, write.input, clients.lastError);
+    }
+    return undefined;
+  }
+
   /** Some node must return all data, and none may return less. If several voters serve, all must. */
   private async read(): Promise<Open | undefined> {
     const { clients, states } = this.cluster;
@@ -146,6 +167,6 @@ export class LastChecks {
     const { clients, states } = this.cluster;
     const due = states.asked.filter((node) => states.isMember(node) && !states.isPassive(node));
     const dumps = await Promise.all(due.map((node) => this.send(node, { op: 'dump' })));
-    return judgeDumps(dumps.filter(isOk), due.length, clients.lastError);
+    return judgeDumps(dumps.filter(isOk), due.length, clients);
   }
 }

@@ -24,7 +24,7 @@ const RULES = [ofBrokenRule, ofDigests, ofDifference, ofWrongAnswer, ofExit, ofO
 const [SLEEPS_SHOWN, NOTES_SHOWN, TROUBLES_SHOWN] = [2, 2, 3];
 const OF_WORKLOAD = /^INV-(WORKLOAD|QUORUM-SERVES|WRITE-NEEDS-QUORUM)$/;
 const OF_RECOVERY =
-  /no-(progress|final-read)$|^(catch-up-needs-a-write|writes-stay-slow|not-healthy|node-does-not-answer|needless-election)$/;
+  /no-(progress|final-read)$|^(catch-up-needs-a-write|writes-stay-slow|not-healthy|node-does-not-answer|node rejects writes|needless-election)$/;
 
 /** Threads that were put to sleep or held. Among many, only the last ones on the nodes concerned are shown. */
 function threadLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {

@@ -6,7 +6,8 @@ import type { Scene } from './scene.ts';
 
 const NODES_SHOWN = 5;
 /** These checks fail because a node does not serve, while the cluster may. */
-const OF_NODES = /^(no-final-read|node-does-not-answer|healthy-node-does-not-serve|connected-node-makes-no-progress)/;
+const OF_NODES =
+  /^(no-final-read|node-does-not-answer|node rejects writes|healthy-node-does-not-serve|connected-node-makes-no-progress)/;
 const OF_CLUSTER = /no-progress$|^not-healthy$/;
 const READS = /^(get|read|list|dump|committed|transact)$/;
 

@@ -1,0 +1,31 @@
+/** The behaviours that fail a run although some correct designs have them. A workload names those of its system under `allow`. */
+
+export const OF_DUMPS = [
+  'lost in a dump',
+  'stale in a dump',
+  'invented in a dump',
+  'duplicated in a dump',
+  'reordered in a dump',
+] as const;
+
+export const ALLOWANCES = [
+  'read goes back',
+  'commit goes back',
+  'trimmed entry is back',
+  'repeated value',
+  'renewal refused',
+  'lock refused',
+  ...OF_DUMPS,
+  'node rejects writes',
+  'node has left',
+] as const;
+
+export type Allowance = (typeof ALLOWANCES)[number];
+
+export interface Allowing {
+  readonly allow?: readonly Allowance[];
+}
+
+export const allows = ({ allow }: Allowing, name: Allowance): boolean => allow?.includes(name) === true;
+
+export const isAllowance = (name: string): name is Allowance => ALLOWANCES.includes(name as Allowance);

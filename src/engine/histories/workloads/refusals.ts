@@ -1,0 +1,49 @@
+/** The answer `false` says that a lease has ended, or that a lock is taken. These checks find it where that cannot be so. */
+import { type Anomaly, type Attempt, anomaly, isOk, only } from './attempt.ts';
+
+const isRefused = (attempt: Attempt): boolean => isOk(attempt) && attempt.output === false;
+
+/** The key with a lease, or the owner of a lock. */
+const holderOf = ({ input }: Attempt): unknown => Reflect.get(input, 'key') ?? Reflect.get(input, 'owner');
+
+/** A lease lasts for `leaseMs` from the request that has granted or renewed it, unless its owner releases it. */
+export function refusedRenewal(history: readonly Attempt[], leaseMs = 0): Anomaly | null {
+  for (const [holder, requests] of Map.groupBy(only(history, 'lease', 'acquire', 'renew', 'release'), holderOf)) {
+    const [release] = only(requests, 'release');
+    for (const renewal of only(requests, 'renew').filter(isRefused)) {
+      if (release !== undefined && release.callSeq < renewal.returnSeq) continue;
+      const grant = requests.findLast((each) => isOk(each) && !isRefused(each) && each.returnSeq < renewal.callSeq);
+      if (grant === undefined || renewal.returnUs! >= grant.callUs + leaseMs * 1_000) continue;
+      const ageMs = Math.floor((renewal.returnUs! - grant.callUs) / 1_000);
+      const text = `the renewal of ${holder} was refused ${ageMs} ms after its lease of ${leaseMs} ms had begun`;
+      return anomaly('renewal refused', text, grant, renewal);
+    }
+  }
+  return null;
+}
+
+/** A lease may end late, so only a release frees the lock for certain. A request that overlaps another may lose to it. */
+export function refusedLock(history: readonly Attempt[]): Anomaly | null {
+  const releases = Map.groupBy(only(history, 'release').filter(isOk), holderOf);
+  const acquires = only(history, 'acquire');
+  /** The answer after which no earlier owner can have or get the lock. */
+  let freedBy: Attempt | undefined;
+  for (const [at, acquire] of acquires.entries()) {
+    const isAlone =
+      (freedBy?.returnSeq ?? -1) < acquire.callSeq && (acquires[at + 1]?.callSeq ?? Infinity) > acquire.returnSeq;
+    if (isAlone && isRefused(acquire))
+      return anomaly(
+        'lock refused',
+        `${acquire.input.owner} was refused the lock while nobody held it`,
+        freedBy,
+        acquire,
+      );
+    const hasNothing = acquire.outcome === 'not-done' || isRefused(acquire);
+    const end = hasNothing
+      ? acquire
+      : releases.get(holderOf(acquire))?.find(({ callSeq }) => callSeq > acquire.returnSeq);
+    if (end === undefined) return null;
+    if (end.returnSeq > (freedBy?.returnSeq ?? -1)) freedBy = end;
+  }
+  return null;
+}

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { endOf, type Moment, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
+import { type Json, REFUSED } from './stores.ts';
+
+const KEYS = { kind: 'key-value', cas: false, delete: true } as const;
+
+/** From the last restart on, these nodes give this answer to one operation. */
+const afterRestart =
+  (nodes: string, op: string, answer: unknown = REFUSED) =>
+  (input: Json, { node, hasRestarted }: Moment) =>
+    hasRestarted && nodes.includes(node) && input.op === op ? answer : undefined;
+
+function check(cases: [name: string, expected: string, sketch: Sketch][]): void {
+  it.each(cases)('%s: %s', async (_, expected, sketch) => {
+    for (const seed of [1, 2]) expect(await endOf(sketch, seed)).toBe(expected);
+  });
+}
+
+describe('what has worked must work after the last restart', () => {
+  const committing = { kind: 'log', commit: true } as const;
+  check([
+    ['both followers reject appends', 'node rejects writes', { answer: afterRestart('n2 n3', 'append') }],
+    ['one ignores them', 'node rejects writes', { answer: afterRestart('n3', 'append', SILENCE) }],
+    ['one of two nodes', 'node rejects writes', { size: 2, answer: afterRestart('n2', 'append') }],
+    ['a learner', 'node rejects writes', { answer: afterRestart('n3', 'append'), more: { learners: ['n3'] } }],
+    [
+      'a follower rejects commits',
+      'node rejects writes',
+      { workload: committing, answer: afterRestart('n2', 'commit') },
+    ],
+    [
+      'no node takes a commit',
+      'operation-makes-no-progress',
+      { workload: committing, answer: afterRestart('n1 n2 n3', 'commit') },
+    ],
+    ['nor a delete', 'operation-makes-no-progress', { workload: KEYS, answer: afterRestart('n1 n2 n3', 'delete') }],
+    ['a follower drops what it acknowledges', 'lost', { answer: afterRestart('n3', 'append', null) }],
+    [
+      'followers have never taken writes',
+      '3 of 3',
+      { answer: ({ op }, { node }) => (op === 'append' && node !== 'n1' ? REFUSED : undefined) },
+    ],
+    [
+      'the workload allows it',
+      '3 of 3',
+      { workload: { kind: 'log', allow: ['node rejects writes'] }, answer: afterRestart('n2 n3', 'append') },
+    ],
+  ]);
+
+  it('in each partition', async () => {
+    const answer = ({ op, partition, from }: Json, { hasRestarted, store }: Moment) => {
+      if (op === 'read') return store.log.slice(from).filter(({ offset }) => owners.get(offset) === partition);
+      if (hasRestarted && partition === 2) return REFUSED;
+      return void owners.set(store.log.length, partition);
+    };
+    const owners = new Map<number, number>();
+    const { findings } = await resultOfSketch({ workload: { kind: 'log', partitions: 3 }, answer });
+    expect(findings[0]!.args['pending']).toBe('no node acknowledges the operation append in partition 2');
+  });
+
+  it('and the failure has the line that allows it', async () => {
+    const { findings } = await resultOfSketch({ answer: afterRestart('n3', 'append') });
+    expect(findings[0]!.args).toMatchObject({
+      on: 'n3',
+      hint: expect.stringContaining("allow: ['node rejects writes']"),
+    });
+  });
+});
+
+describe('dumps are compared with the history', () => {
+  const dumping = (entries: (moment: Moment) => Moment['store']['log']): Sketch => ({
+    workload: { kind: 'log', dump: true },
+    answer: ({ op }, moment) =>
+      op === 'dump' ? Object.fromEntries(entries(moment).map(({ offset, value }) => [offset, value])) : undefined,
+  });
+  check([
+    ['all are right', '3 of 3', dumping(({ store }) => store.log)],
+    ['all lack an entry', 'lost in a dump', dumping(({ store }) => store.log.slice(1))],
+    ['all lag for a while', '3 of 3', dumping(({ store, upMs }) => store.log.slice(0, upMs < 5_000 ? 3 : undefined))],
+    [
+      'all are empty after the restart',
+      'lost in a dump',
+      dumping(({ store, hasRestarted }) => (hasRestarted ? [] : store.log)),
+    ],
+  ]);
+});
+
+describe('a process serves no less than before', () => {
+  const catchingUp = ({ op, from }: Json, { hasRestarted, upMs, store }: Moment) =>
+    op === 'read' && hasRestarted && upMs < 4_000 ? store.log.slice(from, 1) : undefined;
+  const more = { strikes: [{ fault: 'process.crash', host: 'n3', atMs: 1_000, forMs: 10 }], durationMs: 6_000 };
+  check([
+    ['a new process may', '3 of 3', { answer: catchingUp, more }],
+    [
+      'unless reads are linearizable',
+      'stale read',
+      { workload: { kind: 'log', linearizable: true }, answer: catchingUp, more },
+    ],
+    ['which they can be', '3 of 3', { workload: { kind: 'log', linearizable: true, commit: true }, more }],
+  ]);
+});
