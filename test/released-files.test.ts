@@ -163,7 +163,7 @@ describe('with Linux programs', () => {
     await printed(projectOf('e9df38d', sound), 'corpus run --jobs 1', 0);
   });
 
-  it('an accepted failure with needs covers its bug', async () => {
+  it('an accepted failure with needs still matches its bug', async () => {
     const { out } = await inProcess(projectOf('0a392b5', unsynced), 'fuzz', '--seeds', '1', '--jobs', '1', '--json');
     const { summary } = JSON.parse(out);
     expect(summary.accepted).toBeGreaterThan(0);

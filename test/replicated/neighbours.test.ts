@@ -58,7 +58,8 @@ async function retested(
     const { site, nth } = each.faults.find(isAtSite)!.params;
     const isHit = `${site}` in sites;
     const property = isHit && failure(`${site}`, Number(nth), each);
-    const failed = property && { verdict: 'failed', property, findings: [{ property, site: 'x', atUs: 0, args: {} }] };
+    const findings = [{ property, site: 'x', atUs: 0, args: { hookStack: 'commit' } }];
+    const failed = property && { verdict: 'failed', property, findings };
     // The sites of the recovery come first, so their misses precede the first run at any other new site.
     const facts = factsOf({ ...(isHit && ofRecovery), ...sites });
     return { ...sample, plan: each, reached: [], facts, faultsFired: isHit ? ['hit'] : [], ...failed } as RunResult;
@@ -211,22 +212,24 @@ it.each([
 });
 
 describe('another failure', () => {
-  const lossAt =
+  const breachAt =
     (pass: number): Failure =>
     (_, nth) =>
-      nth === pass && 'INV-WORKLOAD';
-  const rareLoss: Failure = (_site, _nth, { derived }) => derived === 'variation-3' && 'INV-WORKLOAD';
+      nth === pass && 'INV-ALWAYS';
+  const rareBreach: Failure = (_site, _nth, { derived }) => derived === 'variation-3' && 'INV-ALWAYS';
 
   it('prevents a pass, whatever its property', async () => {
-    const tested = await retested(FORMER, rareLoss);
+    const tested = await retested(FORMER, rareBreach);
     expect([tested.answer, retestText(tested)]).toEqual(['unsure', expect.stringContaining('which is not accepted')]);
   });
 
   it('does not if it is accepted, unless it ends every run at some pass', async () => {
     const { id } = await systemOf(storeSystem({ kind: 'key-value' }, ''));
-    const waivers = [{ scenario: `${id}-swarm`, signature: 'INV-WORKLOAD @ x', reason: 'known' }];
-    expect((await retested(FORMER, rareLoss, { waivers })).answer).toBe('passes');
-    expect(await retested(FORMER, lossAt(3), { waivers })).toMatchObject({ answer: 'unsure', unchecked: PUT });
+    const waivers = [{ scenario: `${id}-swarm`, signature: 'INV-ALWAYS @ x', stack: 'commit', reason: 'known' }];
+    expect((await retested(FORMER, rareBreach, { waivers })).answer).toBe('passes');
+    const bySymptom = waivers.map(({ stack: _, ...rest }) => rest);
+    expect((await retested(FORMER, rareBreach, { waivers: bySymptom })).answer).toBe('unsure');
+    expect(await retested(FORMER, breachAt(3), { waivers })).toMatchObject({ answer: 'unsure', unchecked: PUT });
   });
 });
 

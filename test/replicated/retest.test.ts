@@ -300,7 +300,8 @@ it.each([
   const plan = planWith(restart(1_100_000));
   const [passed] = await execute([plan]);
   const property = 'INV-NO-EXCEPTION';
-  const waiver = { scenario: plan.scenario, signature: `${property} @ crash at accepted.go`, reason: 'known' };
+  const signature = `${property} @ crash at accepted.go`;
+  const waiver = { scenario: plan.scenario, signature, function: 'replayLog', reason: 'known' };
   vi.spyOn(Accepted, 'read').mockResolvedValue(new Accepted('', [waiver], '2026-01-01'));
   const findings = [{ property, site, atUs: 0, args: { function: 'replayLog' } }];
   const results = [passed!, { ...passed!, verdict: 'failed', findings } as RunResult, passed!];

@@ -103,7 +103,9 @@ async function playAndTell(
   const logs = join(options.reports, 'confirm', basename(path, '.json'));
   const logOf = ({ name }: Run): string => join(logs, `${name}.log`);
   const onRun = (run: Run): void => {
-    writeInReports(logOf(run), () => writeWhole(logOf(run), `${run.outcome.log.join('\n')}\n`));
+    // This also masks the lines of source that a runtime quotes.
+    const lines = run.outcome.log.map(maskedOutput);
+    writeInReports(logOf(run), () => writeWhole(logOf(run), `${lines.join('\n')}\n`));
     (json ? out.stderr : out.stdout)(`${cut(maskedOutput(runLine(run)), LINE_LENGTH_MAX)}\n`);
   };
   const { signal, release } = interruptOfProcess();

@@ -5,9 +5,6 @@ import { isInQuestion, type Objection, OutcomeTally, outcomeOf } from '../../../
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { countsAsTried } from '../../../plan/tried.ts';
 import { decidingRun, endedRun, type Settled } from '../../settle/settle.ts';
-import type { Sought } from './sought.ts';
-
-const ANOMALY = 'INV-WORKLOAD';
 
 /** What the runs without the stored failure have shown. */
 export interface Tallied {
@@ -24,11 +21,10 @@ export interface Tallied {
   readonly behind: number;
 }
 
-/** Whether accepted failures have kept all these runs from showing the stored one. A history shows only one anomaly. */
-export function isHidden(settled: Settled, { property }: Sought): boolean {
+/** Whether accepted failures have kept all these runs from showing the stored one. */
+export function isHidden(settled: Settled): boolean {
   const { result, isAccepted } = settled.at(-1)!;
-  if (!isAccepted) return false;
-  return !countsAsTried({ ...result, isAccepted }) || (property === ANOMALY && result.property === ANOMALY);
+  return isAccepted && !countsAsTried({ ...result, isAccepted });
 }
 
 export const standsAgainstPass = (settled: Settled): boolean => isInQuestion(outcomeOf(endedRun(decidingRun(settled))));

@@ -143,7 +143,7 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
     if (failure !== undefined && (hasFailure(result) || !isInQuestion(outcomeAlone(result, waivers)))) continue;
     const settled = await settleRun(result, hasFailure(result) ? [] : waivers, runner, endsAtMs);
     const failed = settled.map(({ run }) => run.result).find(hasFailure);
-    const mayHide = isHidden(settled, sought);
+    const mayHide = isHidden(settled);
     if (!isExtra) experiments.add(experiment, result, mayHide);
     else if (failed !== undefined || mayHide || standsAgainstPass(settled)) experiments.addExtra(experiment, mayHide);
     else continue;
