@@ -70,7 +70,7 @@ const OF_RAFT: readonly StateRule[] = [
   {
     name: READY.keepsCommitted,
     fields: ['term', 'commit_number', ...LOG],
-    meaning: 'A process keeps an entry that any node has committed in its term or before.',
+    meaning: 'A process keeps an entry that any node has committed in its term or before, once it has synced it.',
   },
   {
     name: READY.leaderComplete,
