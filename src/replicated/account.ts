@@ -1,7 +1,7 @@
 /** What the checks of a cluster hand in when its run is over. Those that count while it goes on only add their reasons here. */
-import { type Attempt, partitionOf } from '../engine/histories/workloads/attempt.ts';
+import { type Attempt, only, partitionOf } from '../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../engine/histories/workloads/check.ts';
-import { comparedIn, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
+import { comparedIn, promisesOf, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { WorkloadClients } from './clients.ts';
@@ -41,7 +41,10 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
   const checks = checksIn(engine.world);
   const workload = definition.workload!;
   const keyOf = (attempt: Attempt): string => `${attempt.input.op} ${partitionOf(attempt)}`;
-  for (const alike of Map.groupBy(comparedIn(history), (each) => `${keyOf(each)} ${each.node}`).values()) {
+  const compared = comparedIn(history);
+  for (const [promise, operation] of promisesOf(workload))
+    checks.compared('promise', promise, { operation }, only(compared, operation).length);
+  for (const alike of Map.groupBy(compared, (each) => `${keyOf(each)} ${each.node}`).values()) {
     const first = alike[0]!;
     checks.compared('answers', first.input.op, { member: first.node, partition: partitionOf(first) }, alike.length);
   }

@@ -1,10 +1,9 @@
 /** What runs have checked and what they have left out, from the evidence that their checks have handed in. */
 
-import { countText } from '../plan/count-text.ts';
+import { countText, listText } from '../plan/count-text.ts';
 import { FactLog } from '../plan/facts/fact-log.ts';
 import type { CheckKind, CheckPlace, Counted, Fact, WithFacts } from '../plan/facts/facts.ts';
 import { lackingIn } from '../plan/facts/lacking.ts';
-import { listText } from './explain/words.ts';
 
 /** The lists are in words for the user. All are empty for a built-in model, and for runs of earlier releases. */
 export interface CheckSummary {

@@ -1,8 +1,7 @@
 /** What the verdict of many runs rests on. It is built once, and the terminal, the page and every export show it. */
 
-import { countText } from '../plan/count-text.ts';
+import { countText, listText } from '../plan/count-text.ts';
 import type { CheckSummary } from './checked.ts';
-import { listText } from './explain/words.ts';
 import type { ReportModel, ReportRow } from './model.ts';
 import { noticedIn, noticedText } from './screen/noticed.ts';
 import { ignoredItems, limitItems, plainOutcomesText, readBackItems, workItems } from './screen/tested.ts';

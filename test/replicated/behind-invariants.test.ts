@@ -25,7 +25,7 @@ async function fallingStore(isHarmful: boolean) {
       state: (now) => ({ term: dip(now, 10_000), commit_number: dip(now, 11_000) }),
       answer: ({ op, from }, { upMs }) =>
         isHarmful && op === 'read' && upMs > 12_000 ? [{ offset: from + 1_000, value: 'junk' }] : undefined,
-      more: { faults: ['net.partition'], finalRestart: false },
+      more: { faults: ['net.partition'], finalRestart: false, properties: { 'positions move': false } },
     }),
   );
   register(system);

@@ -147,8 +147,13 @@ describe('a retest', () => {
     for (const gone of ['INV-RECOVERS @ needless-election', 'INV-NO-EXCEPTION @ fatal-line: mismatch'])
       expect(whyNot(whole, gone)).toContain('no run has compared anything');
 
+    const inMemory = await run({ workload, more: { finalRestart: false, durationMs: 3_000 } });
+    expect(whyNot(inMemory, USUAL[0]!, { circumstance: 'across a restart' })).toBe('finalRestart is false');
+    expect(whyNot(bare, 'INV-WORKLOAD @ revision falls')).toContain('"revisions"');
+
     const { checks } = withChecks({ property: 'INV-WORKLOAD' }, [whole]);
     expect(whyNot(whole, USUAL[0]!, { checks })).toBe('');
     expect(whyNot(bare, USUAL[0]!, { checks })).toContain('the config no longer has "answers: commit"');
+    expect(whyNot(inMemory, USUAL[0]!, { checks })).toContain('the last restart');
   });
 });

@@ -38,6 +38,8 @@ export const NO_CRASH = 'that nothing crashes by itself';
 export const WRITES_NEED_QUORUM = 'that writes need a quorum';
 export const AT_END = 'atEnd';
 export const LAST_RESTART = 'the last restart';
+/** This and `LAST_RESTART` are counted as checks of the kind `recovery`. */
+export const LAST_POWER_LOSS = 'the last power loss';
 
 interface OfCheck {
   readonly kind: CheckKind;

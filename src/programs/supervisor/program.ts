@@ -24,6 +24,7 @@ import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
 import { withoutQuotedValues } from './quoted-data.ts';
 import { addressNamed } from './resolver.ts';
+import { sharedDraw } from './shared-draws.ts';
 import { listenOnFile } from './socket-files.ts';
 import { SpinCount, TURN_US } from './spin-count.ts';
 import { buildOf, startSqlite } from './sqlite.ts';
@@ -31,9 +32,6 @@ import { ASKED, HELD, type Unit } from './unit.ts';
 
 /** What a name server on the same network needs for an answer. */
 const LOOKUP_US = 300;
-
-/** By world, how often its programs have called `sharedRandom`. */
-const sharedDraws = new WeakMap<object, number>();
 
 /** One life of a program: a realm, and the answers to its calls. */
 export class Program implements Syscalls, Owner {
@@ -147,10 +145,7 @@ export class Program implements Syscalls, Owner {
   }
 
   sharedRandom(): number | undefined {
-    const { world } = this.host;
-    if (world.salt === 0) return undefined;
-    sharedDraws.set(world, (sharedDraws.get(world) ?? 0) + 1);
-    return mix2(0, DOMAIN.program, 1, sharedDraws.get(world)!);
+    return sharedDraw(this.host.world);
   }
 
   after(delayUs: Us, action: () => void): Closable {

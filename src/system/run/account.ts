@@ -2,7 +2,7 @@
 
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
-import { AT_END, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../plan/facts/facts.ts';
+import { AT_END, LAST_POWER_LOSS, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../plan/facts/facts.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { Server } from '../../programs/servers/server.ts';
 import type { Resolved } from '../definition/defaults.ts';
@@ -28,6 +28,8 @@ export function accountForSystem(subject: PhasedSubject): void {
     if (subject.pending([host]) === '') checks.compared('other', "the clients' own assertions", nameOf(host));
   if (definition.failOnCrash === 'none') checks.leftOut('other', NO_CRASH, 'failOnCrash is "none"');
   if (definition.atEnd !== undefined) checks.leftOut('other', AT_END, 'no run got that far');
+  if (subject.lastRestart !== undefined) checks.compared('recovery', LAST_RESTART);
+  if (subject.lastRestart === 'power loss') checks.compared('recovery', LAST_POWER_LOSS);
   if (definition.finalRestart === false) checks.leftOut('other', LAST_RESTART, 'finalRestart is false');
   if (definition.requireWork === false) checks.leftOut('other', 'the check for work', 'requireWork is false');
   if (definition.writesNeedQuorum === false) checks.leftOut('other', WRITES_NEED_QUORUM, 'writesNeedQuorum is false');

@@ -1,8 +1,10 @@
 /** Whether the runs of a retest have made the check that had failed. Without a count for it they prove no fix. */
+import { readCircumstance } from '../../../plan/circumstance.ts';
 import { FactLog } from '../../../plan/facts/fact-log.ts';
-import { AT_END, type CheckKind, NO_CRASH, type WithFacts, WRITES_NEED_QUORUM } from '../../../plan/facts/facts.ts';
+import { AT_END, type CheckKind, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../../plan/facts/facts.ts';
 import { lackingIn } from '../../../plan/facts/lacking.ts';
-import type { Sought } from './sought.ts';
+import type { RunResult } from '../../../plan/result.ts';
+import { isWithoutRestart, type Sought } from './sought.ts';
 
 interface Needed {
   /** Any of them will do. */
@@ -26,6 +28,7 @@ const FATAL_LINE = 'fatal-line: ';
 function neededFor(property: string, site: string): Needed | undefined {
   switch (property) {
     case 'INV-WORKLOAD':
+      if (/revision/.test(site)) return { kinds: ['promise'], name: 'revisions' };
       return { kinds: ['answers'], name: OPERATIONS.find(([word]) => word.test(site))?.[1] };
     case 'INV-ALWAYS':
       return { kinds: ['rule', 'property', 'assertion'], name: site.replace(/ throws$/, '') || undefined };
@@ -49,13 +52,16 @@ const WITHOUT_COUNT = 'no run has compared anything for';
 
 export class CheckMade {
   private readonly sum = new FactLog();
+  private mayHaveRestarted = false;
 
-  add({ facts }: WithFacts): void {
-    this.sum.addAll(facts, ['comparisons', 'dueChecks', 'idleChecks']);
+  add(result: RunResult): void {
+    this.mayHaveRestarted ||=
+      result.faultsFired.length > 0 ? !isWithoutRestart(result) : result.facts?.hasLastRestart === true;
+    this.sum.addAll(result.facts, ['comparisons', 'dueChecks', 'idleChecks']);
   }
 
   /** Why these runs could not have had the failure, or ''. */
-  whyNot({ property, signature = '', checks = [] }: Sought): string {
+  whyNot({ property, signature = '', checks = [], circumstance }: Sought): string {
     const site = signature.slice(`${property} @ `.length);
     const [counts, idle] = [this.sum.list('comparisons'), this.sum.list('idleChecks')];
     const isCounted = ({ kinds, name }: Needed): boolean =>
@@ -68,6 +74,10 @@ export class CheckMade {
       const what = `"${needed.name ?? (site || property)}", which the config, the nodes' states or the program no longer have`;
       return `${WITHOUT_COUNT} ${what}${property === 'INV-ALWAYS' ? ' (an assertion must also report that it holds)' : ''}`;
     }
+    // Entries of earlier releases have no `checks`.
+    const lastRestart = idle.find(({ name }) => name === LAST_RESTART);
+    const needsRestart = (readCircumstance(circumstance)?.restart ?? 'none') !== 'none';
+    if (needsRestart && lastRestart !== undefined && !this.mayHaveRestarted) return lastRestart.why;
     const known = [...counts, ...idle].map(({ kind, name }) => `${kind}: ${name}`);
     const gone = checks.find((check) => !known.includes(check));
     if (gone !== undefined)

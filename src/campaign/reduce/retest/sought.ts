@@ -1,9 +1,11 @@
 /** How a stored failure is recognised in a run of another build. */
+
 import { z } from 'zod';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { faultKind } from '../../../faults/kinds.ts';
 import { FAULT_MARK } from '../../../faults/triggers.ts';
 import { readCircumstance, writeCircumstance } from '../../../plan/circumstance.ts';
+import { type Fact, LAST_POWER_LOSS, LAST_RESTART } from '../../../plan/facts/facts.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { allNamesOf } from '../../../plan/former-finding.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
@@ -17,7 +19,7 @@ export const SOUGHT = z.strictObject({
   signature: z.string().optional(),
   function: z.string().optional(),
   circumstance: z.string().optional(),
-  /** The operations and promises that every measured run with the failure had, as in "answers: trim". */
+  /** The operations, promises and last restart that every measured run with the failure had, as in "answers: trim". */
   checks: z.array(z.string()).optional(),
 });
 
@@ -33,7 +35,7 @@ export function soughtOf({ property, site, args }: Finding): Sought {
 }
 
 /** Whether faults have taken effect in this run of a workload, but none has ended a node, and no last restart has come. */
-function isWithoutRestart({ plan, reached, facts }: RunResult): boolean {
+export function isWithoutRestart({ plan, reached, facts }: RunResult): boolean {
   const { hasWorkload, faults } = systemOf(plan.system);
   const names = reached.flatMap(([mark]) => (mark.startsWith(FAULT_MARK) ? mark.slice(FAULT_MARK.length) : []));
   const kinds = names.map((name) => faultKind(name, faults));
@@ -47,11 +49,15 @@ export function withCircumstance(sought: Sought, failures: readonly RunResult[])
   return { ...sought, circumstance: writeCircumstance({ restart: 'none' }) };
 }
 
-/** A failure may need an optional operation without naming it, as a loss may need `trim`. */
+/** A failure may need an option without naming it, as a loss may need `trim`, or the power loss at the end of a run. */
 export function withChecks(sought: Sought, failures: readonly RunResult[]): Sought {
-  const kinds = ['answers', ...(sought.property === 'INV-RECOVERS' ? ['promise'] : [])];
+  // The promises of a workload are those about an operation.
+  const isNeeded = ({ kind, name, operation }: Fact['comparisons']): boolean =>
+    kind === 'promise'
+      ? sought.property === (operation === '' ? 'INV-RECOVERS' : 'INV-WORKLOAD')
+      : kind === 'answers' || (kind === 'recovery' && [LAST_RESTART, LAST_POWER_LOSS].includes(name));
   const [first = [], ...others] = failures.map(({ facts }) =>
-    (facts?.comparisons ?? []).flatMap(({ kind, name }) => (kinds.includes(kind) ? `${kind}: ${name}` : [])),
+    (facts?.comparisons ?? []).filter(isNeeded).map(({ kind, name }) => `${kind}: ${name}`),
   );
   const checks = [...new Set(first)].filter((check) => others.every((each) => each.includes(check))).sort();
   return checks.length === 0 ? sought : { ...sought, checks };

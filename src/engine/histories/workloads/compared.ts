@@ -1,5 +1,7 @@
 /** Which answers of a history its checkers could have objected to. */
+
 import { type Attempt, itemsOf, partitionOf, type WorkloadInput } from './attempt.ts';
+import type { WorkloadKind } from './check.ts';
 
 type Op = WorkloadInput['op'];
 
@@ -30,4 +32,10 @@ export function comparedIn(history: readonly Attempt[]): Attempt[] {
         return true;
     }
   });
+}
+
+/** The options that make a checker demand more of the same operations, each with the operation that shows it. */
+export function promisesOf(workload: WorkloadKind): [option: string, operation: Op][] {
+  if (workload.kind === 'transactions') return [[workload.isolation, 'transact']];
+  return 'revisions' in workload && workload.revisions ? [['revisions', 'put']] : [];
 }
