@@ -81,7 +81,7 @@ it('the reports of a night that an error has stopped have that error', async () 
   const report = async (format) => (await inProcess(cwd, 'report', 'reports/campaigns.db', '--format', format)).out;
   expect(await report('markdown')).toMatch(/^# Stopped by an error.*a promise/s);
   expect(await report('github')).toMatch(/^::error .*a promise/);
-  expect(await report('junit')).toMatch(/<error message="STOPPED BY AN ERROR.*a promise/);
+  expect(await report('junit')).toMatch(/<error message="an error has stopped the search.*a promise/);
 });
 
 it('a printed command has the variables of the config and its own files, but no secret and no other variable', () => {

@@ -88,5 +88,5 @@ it('a doubt in the run without faults is counted beside those of the seeds', asy
     '1',
   );
   expect(code, out + err).toBe(2);
-  expect((out + err).replace(/\s+/g, ' ')).toMatch(/the run without faults proves nothing|\(and 1 more run\)/);
+  expect((out + err).replace(/\s+/g, ' ')).toMatch(/first the run without faults|2 runs are undecided/);
 });

@@ -105,7 +105,7 @@ export interface World {
 export interface Property<Service> {
   /**
    * `always`: after every event of a service, or every reading of its state. `eventually`: at some time within `timeoutMs` after
-   * faults and clients have ended. `sometimes`: at some point of at least one run, or else `explore` fails.
+   * faults and clients have ended. `sometimes`: at some point of at least one run, or else no search passes.
    */
   readonly when: 'always' | 'eventually' | 'sometimes';
   holds(services: ReadonlyMap<string, Service>, world: World): boolean;
