@@ -46,7 +46,7 @@ export interface Beside extends Pick<RowSource, 'exercised' | 'firstRunErrors'> 
   readonly own?: Pick<RowItems, 'Left out' | 'Caveats'>;
 }
 
-export interface JudgedCampaign extends Verdict {
+interface JudgedCampaign extends Verdict {
   readonly summary: CampaignSummary;
   readonly rows: readonly ReportRow[];
 }

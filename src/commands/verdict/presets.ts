@@ -6,10 +6,16 @@ export interface Preset {
   /** The inconclusive outcomes that may occur, each group up to its share of the runs. No other may. */
   readonly limits: readonly { readonly outcomes: readonly Allowable[]; readonly share: number }[];
   readonly demandsFaults: boolean;
+  /** Whether some run must get to its last checks although failures are accepted. A policy has `waived_max` instead. */
+  readonly demandsLastChecks: boolean;
 }
 
 /** The clients of a test often end before the first fault of a seed. */
-export const EXPLORE: Preset = { limits: [{ outcomes: ['vacuous'], share: 1 }], demandsFaults: false };
+export const EXPLORE: Preset = {
+  limits: [{ outcomes: ['vacuous'], share: 1 }],
+  demandsFaults: false,
+  demandsLastChecks: true,
+};
 
 /** R19. */
 export const FUZZ: Preset = {
@@ -18,6 +24,7 @@ export const FUZZ: Preset = {
     { outcomes: ['excused'], share: 0.025 },
   ],
   demandsFaults: false,
+  demandsLastChecks: true,
 };
 
 /** Beyond the fault budget, runs that the system need not survive are what was asked for. */
@@ -27,6 +34,7 @@ export const UNRESTRICTED: Preset = {
     { outcomes: ['excused', 'out-of-model'], share: 1 },
   ],
   demandsFaults: false,
+  demandsLastChecks: true,
 };
 
 interface PolicyKeys {
@@ -37,5 +45,9 @@ interface PolicyKeys {
 
 /** While runs of a gate are missing, only a limit of 0 is sure to be exceeded. */
 export function presetOfPolicy({ allow, inconclusive_max: max, faults }: PolicyKeys, isPart: boolean): Preset {
-  return { limits: [{ outcomes: allow, share: isPart && max > 0 ? 1 : max }], demandsFaults: faults === 'some' };
+  return {
+    limits: [{ outcomes: allow, share: isPart && max > 0 ? 1 : max }],
+    demandsFaults: faults === 'some',
+    demandsLastChecks: false,
+  };
 }

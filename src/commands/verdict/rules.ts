@@ -47,7 +47,7 @@ const RULES = {
   'never-held': { exitCode: EXIT.inconclusive, needsAllRuns: true, isLast: true, check: unheldConditions },
 } satisfies Record<string, Rule>;
 
-export type RuleName = keyof typeof RULES;
+type RuleName = keyof typeof RULES;
 export const RULE_NAMES = Object.keys(RULES) as readonly RuleName[];
 
 /** What keeps runs from passing. */

@@ -39,8 +39,8 @@ function seedsLack({ totals: { counts, seeds, outcomes, hasJudgedSeed, faults } 
   return `no fault took effect in any of ${countText(seeds.runs, 'run')}: give the clients more to do, or set durationMs`;
 }
 
-export const withoutVerdict = (tested: Tested): Objection[] =>
-  bySystem(tested, (system) => [system.totals.lastChecks.lack() || seedsLack(system)]);
+export const withoutVerdict = (tested: Tested, { demandsLastChecks }: Preset): Objection[] =>
+  bySystem(tested, (system) => [(demandsLastChecks && system.totals.lastChecks.lack()) || seedsLack(system)]);
 
 export const lackingChecks = (tested: Tested): Objection[] =>
   bySystem(tested, ({ totals }) => totals.exercised.result().checks?.lacking ?? []);
