@@ -2,7 +2,7 @@
 import type { System } from '../../engine/system.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 
-const NO_FILES = 'no node wrote to a file on its disk in the run without faults';
+const NO_FILES = 'no node wrote to a file on its disk while it served the run without faults';
 const NO_MESSAGES = 'its nodes sent nothing to each other in the run without faults, and agree through an outside host';
 
 const because = (reason: string, ...names: readonly string[]): [string, string][] =>

@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
 import { classOf } from '../../../src/programs/servers/outside/classes.ts';
 import { needsPrograms } from '../../support/programs.ts';
+import { layerOf, writeLayout } from '../containers/kit.ts';
 
 const fixtures = join(import.meta.dirname, '../../fixtures/object-store');
 const root = mkdtempSync(join(tmpdir(), 'firedrill-outside-'));
@@ -25,6 +26,7 @@ async function sent(texts: string[], faults: string[] = [], store: object = {}) 
     faults: [],
     strikes: faults.map((fault) => ({ fault: `outside.${fault}` as const, host: 'store', atMs: 0, forMs: 2_000 })),
     requireWork: false,
+    durationMs: 11_000,
     faultMsMax: 64_000,
   });
   const { logs } = await replay(system, 1);
@@ -62,6 +64,14 @@ describe.runIf(needsPrograms('cc'))('a real server under outside', { timeout: 12
     expect(served).toHaveLength(count);
   });
 
+  it('may come from an image', async () => {
+    execFileSync('cc', ['-w', '-static', '-pthread', '-o', join(root, 'static'), join(fixtures, 'echo.c')]);
+    const layers = [layerOf({ server: readFileSync(join(root, 'static')) })];
+    const image = writeLayout(join(root, 'image'), { layers, config: { Entrypoint: ['/server'] } });
+    const { answers, served } = await sent([PUT], ['500-after'], { command: undefined, root: undefined, image });
+    expect([answers, served]).toEqual([[expect.stringContaining('InternalError')], [sumOf(PUT)]]);
+  });
+
   it('has an error inside a 200 only where S3 has one', async () => {
     const { answers } = await sent([PUT, request('POST /log/a?uploadId=1')], ['error-in-200']);
     expect(answers).toEqual([expect.stringContaining(sumOf(PUT)), expect.stringMatching(/200 OK.*<Error>/)]);
@@ -75,6 +85,7 @@ describe.runIf(needsPrograms('cc'))('a real server under outside', { timeout: 12
 
   it.each([
     [[PUT], { ports: undefined }, 'outside.store.ports: expected the ports'],
+    [[PUT], { ports: [9001] }, 'listens on 9000, but not on 9001'],
     [[PUT], { restart: 'always' }, 'is never stopped'],
     [[PUT], { without: ['outside.429'] }, 'store has no fault outside.429'],
     [[PUT], { command: ['./echo', '127.0.0.1'] }, 'refuses connections'],

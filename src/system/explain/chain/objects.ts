@@ -16,6 +16,7 @@ const PROMPT_US = 100 * MS;
 const TAG_LENGTH = 4;
 
 const isChange = ({ event }: Request): boolean => !event.isRead;
+const hasSucceeded = ({ event }: Request): boolean => event.status >= 200 && event.status < 300;
 const sharesObject = (one: Request, other: Request): boolean =>
   one.event.objects.some((object) => other.event.objects.includes(object));
 
@@ -24,7 +25,7 @@ function ofMissedObject(all: readonly Request[]): Request[] {
   const misses = all.filter(({ event }) => event.isRead && event.status === 404);
   const byObject = [...Map.groupBy(misses, ({ event }) => event.objects[0]).values()];
   for (const same of byObject.sort((one, other) => other.length - one.length)) {
-    const changes = all.filter((each) => isChange(each) && each.event.status < 300 && sharesObject(each, same[0]!));
+    const changes = all.filter((each) => isChange(each) && hasSucceeded(each) && sharesObject(each, same[0]!));
     const [write, deletion] = changes.filter(({ place }) => place < same.at(-1)!.place).slice(-2);
     if (deletion?.event.isDelete) return [write!, deletion, same.find(({ place }) => place > deletion.place)!];
   }
