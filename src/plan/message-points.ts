@@ -46,11 +46,14 @@ export const LATE_MESSAGES = 'net.late-messages';
 export const BROKEN_CONNECTION = 'net.broken-connection';
 export const FORGOTTEN_CONNECTIONS = 'net.forgotten-connections';
 
-/** Each does to some connections what these faults together do to a whole link. */
+/** Each does to some connections or to one call what these faults together do to a whole link or disk. */
 const MADE_OF: Readonly<Record<string, readonly string[]>> = {
   [LATE_MESSAGES]: ['net.clog', 'net.reset'],
   [BROKEN_CONNECTION]: ['net.clog', 'net.reset'],
   [FORGOTTEN_CONNECTIONS]: ['net.partition', 'net.reset'],
+  'disk.stall-in-call': ['disk.stall'],
+  // Whether the error is allowed depends on the call.
+  'disk.late-error-in-call': ['disk.stall'],
 };
 
 /** Whether a definition with these `faults` allows this kind. */

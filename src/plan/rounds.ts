@@ -4,6 +4,7 @@
  */
 import type { WithFacts } from './facts/facts.ts';
 import type { FaultPlan } from './plan.ts';
+import { stepStory } from './rare-steps.ts';
 
 export const ROUND = 'cluster.round';
 
@@ -121,7 +122,8 @@ export function storyOf(params: FaultPlan['params']): string {
     ['comes back', ...words('link', 'traffic')].join(' '),
     ...words('back', 'restart', 'proof'),
   ];
-  return [...words('messages'), `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`].join(', and then ');
+  const course = `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`;
+  return [...words('messages'), course].join(', and then ') + stepStory(params);
 }
 
 /** A round injects ordinary faults, which are not in the plan. Their labels begin with that of the round. */

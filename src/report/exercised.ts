@@ -6,6 +6,7 @@ import { excusedKeyOf } from '../plan/excused-line.ts';
 import { FactLog } from '../plan/facts/fact-log.ts';
 import type { FactKind } from '../plan/facts/facts.ts';
 import { readBackOf } from '../plan/facts/facts.ts';
+import { type RareStepCount, RareStepSum, rareStepLines } from '../plan/rare-step-sum.ts';
 import type { RunResult } from '../plan/result.ts';
 import { type RoundCount, RoundSum } from '../plan/round-sum.ts';
 import { countsAsTried, type JudgedFacts } from '../plan/tried.ts';
@@ -99,6 +100,8 @@ export interface Exercised {
   readonly overlaps?: { readonly pairs: number; readonly actions: number; readonly disturbedActions: number };
   /** Which levels of rounds have met. Absent if no run had a round. */
   readonly rounds?: RoundCount;
+  /** Which faults the rare steps of the program have met. Absent if no run has looked for those steps. */
+  readonly rareSteps?: RareStepCount;
   /** The acknowledged values that were followed, and how many of them were found in the synced bytes of a disk. */
   readonly values?: { readonly acknowledged: number; readonly onDisks: number };
   /** How often a cluster has served and converged in a quiet stretch between faults. */
@@ -123,6 +126,7 @@ export class ExerciseSum {
   private readonly points = new CrashPointSum();
   private readonly rounds = new RoundSum();
   private readonly checks = new CheckSum();
+  private readonly steps = new RareStepSum();
   private runs = 0;
   private cutShort = 0;
   private operations = 0;
@@ -131,6 +135,7 @@ export class ExerciseSum {
     const { reached, acknowledged, facts = {} } = run;
     this.points.add(run);
     this.rounds.add(run);
+    this.steps.add(run);
     this.checks.add(run);
     this.runs++;
     const isTried = countsAsTried(run);
@@ -158,6 +163,7 @@ export class ExerciseSum {
     const excused = sum.list('excusedCrashes').map(({ reason, count }) => [reason, count] as const);
     const crashPoints = this.points.result();
     const rounds = this.rounds.result();
+    const rareSteps = this.steps.result();
     const pairs = sum.list('overlaps').length;
     const overlaps = { pairs, actions: totals.actions, disturbedActions: totals.disturbedActions };
     const avoided = sum.list('avoided').map(({ failure, what, count }) => ({ failure, what, runs: count }));
@@ -172,6 +178,7 @@ export class ExerciseSum {
       ...this.clusterCounts(),
       ...(crashPoints && { crashPoints }),
       ...(rounds && { rounds }),
+      ...(rareSteps && { rareSteps }),
       ...(this.cutShort > 0 && { cutShort: this.cutShort }),
       runs: this.runs,
       isCounted: totals.meteredRuns > 0,
@@ -304,6 +311,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...readBackLines(exercised),
     ...valueLines(exercised),
     ...roundLines(exercised),
+    ...rareStepLines(exercised.rareSteps, exercised.runs),
     ...overlapLines(exercised),
     ...crashPointLines(exercised.crashPoints, most),
     ...cutShortLines(exercised),

@@ -26,7 +26,7 @@ export function beginSearch(
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
   const isDefault = DEFAULT_NAMES.includes(strategy);
   // Marks are places in the code, which the next build may not have.
-  const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point'];
+  const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point', 'rare step'];
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
   const runs = memory['crash point']?.runs.length ?? 0;

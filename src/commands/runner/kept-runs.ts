@@ -50,12 +50,12 @@ const hashOf = (plan: RunPlan): string => hash('sha256', planText(plan));
 
 function essenceOf(result: RunResult, asked: RunPlan): Partial<RunResult> {
   const { plan, verdict, reason, traceHash, events, virtualUs, faultsFired, reached } = result;
-  const { sites = [], passedPoints = [] } = result.facts ?? {};
+  const { sites = [], passedPoints = [], stepFaults } = result.facts ?? {};
   return {
     ...(!isDeepStrictEqual(plan, asked) && { plan }),
     ...{ verdict, reason, traceHash, events, virtualUs, faultsFired },
     reached: reached.filter(([mark]) => placeOfMark(mark)?.kind === 'line'),
-    facts: { sites, passedPoints },
+    facts: { sites, passedPoints, ...(stepFaults && { stepFaults }) },
   };
 }
 

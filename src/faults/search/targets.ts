@@ -4,6 +4,7 @@ import { pointsOf } from '../../plan/crash-points.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
 import { triedMessagesOf } from '../../plan/message-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { stepKey } from '../../plan/rare-steps.ts';
 import { triedRequestsOf } from '../../plan/requests.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { combinationsOf, roundsIn } from '../../plan/rounds.ts';
@@ -24,6 +25,7 @@ export const SORTS = [
   'sleep',
   'request',
   'message point',
+  'rare step',
 ] as const;
 export type Sort = (typeof SORTS)[number];
 
@@ -166,11 +168,13 @@ export function rarestFirst(targets: readonly Target[]): Target[] {
 export function targetsOf(run: JudgedFacts & Pick<RunResult, 'reached'>): string[] {
   const { passed, tried } = pointsOf(run);
   const marks = run.reached.map(([mark]) => mark);
+  const met = (run.facts?.stepFaults ?? []).filter(({ outcome }) => outcome === 'met');
   return [
     ...[...tried.keys()].filter((key) => passed.has(key)),
     ...(countsAsTried(run) ? (run.facts?.overlaps ?? []).map((each) => nameOfFact('overlaps', each)) : []),
     ...(countsAsTried(run) ? roundsIn(run, 'rounds').flatMap((keys) => combinationsOf(keys, 2)) : []),
     ...[...sleepsOf(run), ...triedMessagesOf(run), ...triedRequestsOf(run)].map(([key]) => key),
+    ...(countsAsTried(run) ? met.map(({ reaction, place }) => stepKey(reaction, place)) : []),
     ...marks.filter((mark) => isCoveragePoint(mark) && mark !== FAULT_EPISODE),
   ];
 }

@@ -87,6 +87,10 @@ export interface Fact {
   syncSites: { readonly site: string };
   /** A thread has slept at this role and place, as `sleepKey` writes them. */
   sleeps: { readonly place: string };
+  /** What a survey has seen, as `factOfSighting` writes it. */
+  rareSteps: { readonly reactions: string; readonly passes: string; readonly places: string };
+  /** A round has waited for this place. One that has `met` its fault is also `open` until it has passed its check. */
+  stepFaults: { readonly outcome: 'missed' | 'met' | 'open'; readonly reaction: string; readonly place: string };
   overlaps: { readonly activity: string; readonly kind: string; readonly role: string };
   /** What the run has left out, so as not to repeat a known failure. */
   avoided: { readonly failure: string; readonly what: string };

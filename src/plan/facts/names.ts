@@ -54,6 +54,8 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   hitRequests: joined('work:hit-class ', ['kind', 'server', 'what']),
   syncSites: joined('work:total sync at ', ['site']),
   sleeps: joined('work:slept ', ['place']),
+  rareSteps: joined('work:rare-step ', ['reactions', 'passes', 'places']),
+  stepFaults: joined('work:step-fault ', ['outcome', 'reaction', 'place']),
   overlaps: joined('work:overlap ', ['activity', 'kind', 'role'], ' ', 'first'),
   avoided: joined('work:avoided ', ['failure', 'what'], '\n', 'first'),
   risks: joined('work:risk ', ['moment', 'file']),

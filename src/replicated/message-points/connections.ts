@@ -104,17 +104,20 @@ function holdMessages(strike: Strike): InjectionResult {
   });
 }
 
-/** It hits the first connection that carries data. All others between the same hosts stay up. */
+/** It hits the first connection that carries data, and all others stay up. With `all` it hits each such one, and each datagram. */
 function breakConnection(strike: Strike): InjectionResult {
   const { network } = strike.world;
-  let broken: Way | undefined;
+  const hitsAll = strike.choice('connections') === 'all';
+  const broken = new Map<string, Way>();
   const rule = (from: number, to: number, flow: Message): Fate => {
-    if (!isSegment(flow) || (flow.kind !== 'data' && flow.kind !== 'fin')) return 'pass';
-    broken ??= { from, to, flow };
-    return keyOf(broken) === keyOf({ from, to, flow }) ? 'drop' : 'pass';
+    if (!isSegment(flow)) return hitsAll && hasData(flow) ? 'drop' : 'pass';
+    if (flow.kind !== 'data' && flow.kind !== 'fin') return 'pass';
+    const key = keyOf({ from, to, flow });
+    if (!broken.has(key) && (hitsAll || broken.size === 0)) broken.set(key, { from, to, flow });
+    return broken.has(key) ? 'drop' : 'pass';
   };
   return intercept(strike, rule, () => {
-    for (const way of broken ? [broken, opposite(broken)] : []) reset(network, way);
+    for (const way of broken.values()) for (const each of [way, opposite(way)]) reset(network, each);
   });
 }
 
@@ -155,9 +158,11 @@ export const CONNECTION_KINDS: readonly FaultKind[] = [
     ...OF_NETWORK,
     kind: BROKEN_CONNECTION,
     words: 'one connection delivers nothing in one direction, and is reset when the fault ends',
-    describe: ({ direction }) =>
-      `one connection loses its messages ${direction === 'out' ? 'to' : 'from'} a peer, and is then reset`,
-    params: [DIRECTION],
+    describe: ({ direction, connections }) =>
+      connections === 'all'
+        ? `its messages ${direction === 'out' ? 'to' : 'from'} its peers are lost, and their connections are then reset`
+        : `one connection loses its messages ${direction === 'out' ? 'to' : 'from'} a peer, and is then reset`,
+    params: [DIRECTION, choice('connections', ['one', 'all'], 'one')],
     strike: breakConnection,
   }),
   ownKind({

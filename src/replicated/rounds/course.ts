@@ -23,9 +23,11 @@
  *   - Each step has its own random numbers, so that shrinking one level leaves the choices of the other steps alone.
  *
  * Read round.ts next, which has the waits and faults that the steps use, and then the steps and kind.ts. sleeping.ts
- * replaces the four steps where only some threads are away. src/replicated/search/round-runs.ts chooses the levels.
+ * replaces the four steps where only some threads are away, and rare/trap.ts breaks them off at a rare step.
+ * src/replicated/search/round-runs.ts chooses the levels.
  */
 
+import { awaitedPlace } from '../../plan/rare-steps.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { PROMOTE } from '../../system/definition/hosts.ts';
 import { act, admit, outsiders } from './actions.ts';
@@ -33,6 +35,8 @@ import { deliverHeld, disturbMessages, holdUntilReturn } from './late-messages.t
 import { chooseNode, leave } from './leaving.ts';
 import { miss } from './missing.ts';
 import { prove } from './proofs.ts';
+import { joinSurvey } from './rare/survey.ts';
+import { withTrap } from './rare/trap.ts';
 import { keepReading, write } from './requests.ts';
 import { comeBack } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
@@ -45,12 +49,17 @@ const HEARTBEAT_BYTES_MIN = 64;
 
 /** `voters` is their number before the first round. */
 export function* play(round: Round, voters: number): Waiting {
-  const { members } = round.cluster;
-  const reading = { reads: 0, isOver: false };
   round.clients.isWorking = false;
   if (round.timings.heartbeatBytes === 0) yield* measure(round);
   yield* restoreVoters(round, voters);
+  if (awaitedPlace({ ...round.params }) !== '') return yield* withTrap(round, takeSteps(round));
+  if (round.params.survey === 'yes') yield* joinSurvey(round);
+  yield* takeSteps(round);
+}
 
+function* takeSteps(round: Round): Waiting {
+  const { members } = round.cluster;
+  const reading = { reads: 0, isOver: false };
   round.beginStep('messages');
   if (!(yield* disturbMessages(round))) return;
 

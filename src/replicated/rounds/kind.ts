@@ -1,10 +1,11 @@
 /** The fault `cluster.round`. The rounds of a run take turns, so that shrinking can drop any of them. */
 
-import { choice, type FaultKind, type ParamSpec } from '../../faults/kind.ts';
+import { choice, type FaultKind, number, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, later, refused } from '../../faults/strike.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { REACTIONS } from '../../plan/rare-steps.ts';
 import {
   type Choices,
   DIMENSIONS,
@@ -103,6 +104,7 @@ class Rounds {
     const { states } = this.cluster;
     round.isOver = true;
     round.onPacket = undefined;
+    for (const closer of round.closers) closer();
     round.outlasting.clear();
     round.end(...round.labels);
     endMessageFaults(round);
@@ -114,6 +116,7 @@ class Rounds {
 
   private release({ engine, params, clients }: Round): void {
     factsIn(engine.world).remove('openRounds', { levels: keysOf(params) });
+    factsIn(engine.world).remove('stepFaults', { outcome: 'open', reaction: params.reaction, place: params.step });
     clients.isWorking = true;
     clients.script.chooseKeys?.('usual');
     this.round = undefined;
@@ -148,8 +151,13 @@ export const ROUND_KIND: FaultKind = {
     lasts: 'lasting',
     params: [
       ...DIMENSIONS.map((name) => choice(name, levelsOf(name), PLAIN[name])),
-      ...['awayFault', 'actionName', 'transfer'].map((name): ParamSpec => ({ kind: 'text', name, default: '' })),
+      ...['awayFault', 'actionName', 'transfer', 'step'].map(
+        (name): ParamSpec => ({ kind: 'text', name, default: '' }),
+      ),
       choice('sleepsThrough', ['nothing', ...Object.keys(SLEPT_EVENTS)], 'nothing'),
+      number('nth', 1, 1e9, 1),
+      choice('reaction', ['none', ...Object.keys(REACTIONS)], 'none'),
+      choice('survey', ['no', 'yes'], 'no'),
     ],
     mistake: sleepMistake,
     strike({ world, fault }) {

@@ -5,6 +5,7 @@ import { avoids } from '../../plan/avoided.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import { isAllowed } from '../../plan/message-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import type { Reaction } from '../../plan/rare-steps.ts';
 import { type Dimension, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
 import type { Message } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -27,6 +28,12 @@ export interface RoundParams extends Levels {
   readonly transfer: string;
   /** With an event, the node stays, and only some of its threads miss that event. */
   readonly sleepsThrough: SleptEvent | 'nothing';
+  /** With a reaction, the round waits for the `nth` pass of this function or site. */
+  readonly step: string;
+  readonly nth: number;
+  readonly reaction: Reaction | 'none';
+  /** Whether the round notes the rare steps that it passes. */
+  readonly survey: 'no' | 'yes';
 }
 
 export type PacketListener = (event: 'sent' | 'delivered', from: number, to: number, message: Message) => void;
@@ -52,6 +59,8 @@ export class Round {
   readonly outlasting = new Set<string>();
   /** Those of the message points that it has chosen. A hold may outlast the step in which it began. */
   readonly messageLabels: string[] = [];
+  /** They are called when it is over, also if it has been ended early. */
+  readonly closers: (() => void)[] = [];
   /** Lets its code go on right after the present event. */
   readonly wake: () => void;
   onPacket: PacketListener | undefined;

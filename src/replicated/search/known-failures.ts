@@ -21,6 +21,9 @@ const WEIGHT_MAX = 8;
 
 const PLAIN_KEYS = keysOf(PLAIN);
 
+/** Such a key names a parameter of a round, as that of a level does. The name of a function may have spaces. */
+const STEP = 'step=';
+
 const FAMILY_WORDS: Readonly<Record<string, string>> = { kill: 'a kill', power: 'a power loss', torn: 'a torn write' };
 
 interface Failure {
@@ -55,6 +58,7 @@ export class KnownFailures {
     const points = [...hit.keys(), ...(facts.hitSends ?? []).map(({ point }) => point)];
     const marks = new Map(lesson.reached);
     const settings = this.choices.size > 0 ? lesson.plan().settings : undefined;
+    const steps = (facts.stepFaults ?? []).filter(({ outcome }) => outcome === (verdict === 'failed' ? 'open' : 'met'));
     // The narrow ones come first, and so win a tie.
     const keys = new Set([
       ...[0, 1, 2].flatMap((width) => points.map((point) => keysOfPoint(point)[width]!)),
@@ -63,6 +67,8 @@ export class KnownFailures {
       ...roundsIn(lesson, verdict === 'failed' ? 'openRounds' : 'rounds')
         .flat()
         .filter((key) => !PLAIN_KEYS.includes(key)),
+      ...steps.map(({ place }) => STEP + place),
+      ...steps.map(({ reaction }) => `reaction=${reaction}`),
       ...this.kinds.filter((kind) => marks.has(`fault:${kind}`)),
       ...(facts.hasLastRestart ? [LAST_RESTART_KEY] : []),
     ]);
@@ -125,6 +131,7 @@ export class KnownFailures {
     if (key === LAST_RESTART_KEY) return 'the last restart';
     const choice = this.choices.get(key);
     if (choice !== undefined) return masked(`the setting ${choice.setting.slice(CHOSEN.length)} = ${choice.value}`);
+    if (key.startsWith(STEP)) return `rounds with ${key}`;
     const [site = '', fault] = key.split(' ');
     if (fault === undefined) return key.includes('=') ? `rounds with ${key}` : key;
     const ofMessage = fault === 'reset' ? 'a reset' : MESSAGE_FAULTS[fault as MessageFault]?.words;

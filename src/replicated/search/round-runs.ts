@@ -58,7 +58,7 @@ const IN_REPAIRS: Partial<Choices> = {
   back: ['clean', 'cut', 'kill', 'crash-points', 'election', 'messages'],
   restart: ['yes'],
 };
-const ROUNDS = 2 * REPAIRS.length;
+export const ROUNDS = 2 * REPAIRS.length;
 /** A round with its check takes about so long. */
 const ROUND_US: Us = 8 * SECOND;
 
@@ -134,7 +134,7 @@ export class RoundPlans {
     if (!this.arePossible || !this.possible.back.includes('messages')) return undefined;
     const plan: Strategy['plan'] = (blank, turn) => {
       const draw = stream(blank.seed, OF_MESSAGES);
-      const rounds = this.fitting(draw.shuffle(MESSAGE_PATTERNS), new CoveringArray(), draw, new Targets());
+      const rounds = this.fitting(draw.shuffle(MESSAGE_PATTERNS), draw);
       return this.strategy(rounds).plan(blank, turn);
     };
     return { name: OF_MESSAGES, share: 0, isLong: true, plan };
@@ -142,7 +142,7 @@ export class RoundPlans {
 
   choose(array: CoveringArray, draw: Stream, targets: Targets, count = ROUNDS): Levels[] {
     const patterns = draw.shuffle(REPAIRS).flatMap((repair) => [{ ...IN_REPAIRS, ...repair }, {}]);
-    return this.fitting(patterns.slice(0, count), array, draw, targets);
+    return this.fitting(patterns.slice(0, count), draw, array, targets);
   }
 
   /** The first runs of a costly system have fewer rounds. `earlier` counts the runs before this one. */
@@ -152,16 +152,27 @@ export class RoundPlans {
   }
 
   /** One round for each pattern. The levels that it does not name are free. */
-  private fitting(
+  fitting(
     patterns: readonly Partial<Choices>[],
-    array: CoveringArray,
     draw: Stream,
-    targets: Targets,
+    array = new CoveringArray(),
+    targets = new Targets(),
   ): Levels[] {
     const rounds: Levels[] = [];
     for (const pattern of patterns)
       rounds.push(array.next(narrowed(this.choicesAfter(rounds), pattern), draw, targets));
     return rounds;
+  }
+
+  /** Whether a round with these parameters can still come after those. */
+  mayFollow(earlier: readonly Levels[], params: FaultPlan['params']): boolean {
+    const choices = this.choicesAfter(earlier);
+    const isLeft = (name: Dimension): boolean => choices[name].some((level) => level === (params[name] ?? PLAIN[name]));
+    return DIMENSIONS.every(isLeft) && (params['actionName'] !== REMOVE || this.mayRemove(earlier.length));
+  }
+
+  anyProof(draw: Stream): Pick<Levels, 'restart' | 'proof'> {
+    return { restart: draw.pick(this.possible.restart), proof: draw.pick(this.possible.proof) };
   }
 
   /** Some levels use something up: the newcomers, the voters that may leave for good, and the writes of a run. */

@@ -2,6 +2,7 @@
 
 import { countText } from '../../plan/count-text.ts';
 import { outcomeWords } from '../../plan/outcome.ts';
+import { rareStepItem } from '../../plan/rare-step-sum.ts';
 import type { Exercised } from '../exercised.ts';
 import type { ReportTotals } from '../model.ts';
 
@@ -40,13 +41,14 @@ export function outcomesText(totals: Outcomes): string {
 
 export function workItems(exercised: Exercised | undefined): string[] {
   if (!exercised?.runs) return [];
-  const { operations, routes, faults, rounds, crashPoints: points } = exercised;
+  const { operations, routes, faults, rounds, rareSteps, crashPoints: points } = exercised;
   const requests = sumOf(routes.map((each) => each.requests));
   return present([
     operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
     countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'injected fault'),
     points && `crashes forced at ${points.tried} of ${countText(points.reached, 'point')} in I/O code`,
     !!rounds?.rounds && `a node was taken away and brought back ${countText(rounds.rounds, 'time')}`,
+    rareSteps && rareStepItem(rareSteps, exercised.runs),
   ]);
 }
 

@@ -14,7 +14,10 @@ const CALLS_MAX = 1_000_000;
 const machineOf = ({ process }: Thread) => process.job.surroundings.machine;
 
 /** The addresses at which the chosen functions begin, in ascending order, and the names of those at each. */
-function entriesOf(own: OwnBinary, isChosen: (name: string) => boolean): { addresses: number[]; names: string[][] } {
+export function entriesOf(
+  own: OwnBinary,
+  isChosen: (name: string) => boolean,
+): { addresses: number[]; names: string[][] } {
   const { functions, entries } = own.code();
   const all = functions.flatMap(({ name }, index) =>
     isChosen(name) ? entries[index]!.map((at) => ({ at, name })) : [],

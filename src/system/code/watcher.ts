@@ -5,6 +5,7 @@ import type { LinuxHost } from '../../programs/linux/host.ts';
 import { jvmOf } from '../../programs/linux/jvm/jvm.ts';
 import type { CodeMapping, Process, Thread } from '../../programs/linux/tasks/tasks.ts';
 import { watchCoverage } from './coverage.ts';
+import { Entries } from './entries/entries.ts';
 import { Failpoints } from './failpoints.ts';
 import { Holds } from './holds.ts';
 import { watchJacoco } from './jacoco.ts';
@@ -13,11 +14,12 @@ import { type OwnBinary, ownBinaryIn } from './own-binary.ts';
 import { Sleeps } from './sleeps/sleeps.ts';
 import { Stacks } from './stacks.ts';
 
-/** Looks into the Linux programs of one run, for coverage, failpoints, held and sleeping threads, and stacks. */
+/** Looks into the Linux programs of one run, for coverage, failpoints, rare functions, held and sleeping threads, and stacks. */
 export class CodeWatcher {
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
   readonly sleeps: Sleeps;
+  readonly entries: Entries;
   /** By service, the main class of its latest JVM that can be read, or ''. A script often runs a tool before its server. */
   readonly mainClasses: Record<number, string> = {};
   onOwnCode: ((host: number, thread: Thread, code: CodeMapping, own: OwnBinary) => void) | undefined;
@@ -34,6 +36,8 @@ export class CodeWatcher {
     this.engine = engine;
     this.failpoints = new Failpoints(engine);
     this.sleeps = new Sleeps(engine, allowsSleeps, (host) => this.processesOn(host));
+    const services = (): number[] => [...this.hosts.keys()].filter((host) => host < engine.plan.cluster.replicaCount);
+    this.entries = new Entries(() => services().flatMap((host) => this.processesOn(host)));
   }
 
   /** To be called before a program starts on the host. */
@@ -93,6 +97,7 @@ export class CodeWatcher {
     if (jvm === undefined) return;
     this.mainClasses[host] = ownClassesOf(process).main ?? '';
     this.sleeps.onJvm(jvm);
+    this.entries.onJvm(jvm);
   }
 
   private onCode(host: number, thread: Thread, code: CodeMapping): void {
@@ -105,6 +110,7 @@ export class CodeWatcher {
     watchCoverage(thread, code, own);
     this.failpoints.watch(thread, code, own);
     this.sleeps.onCode(thread, code, own);
+    this.entries.onCode(thread, code, own);
     for (const holds of this.holds) holds.watch(thread, code, own);
   }
 }

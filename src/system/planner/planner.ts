@@ -20,7 +20,7 @@ import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
 import { podStrategies } from './pod-plans.ts';
-import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
+import type { ClusterSearch, Ground, PlanOf, Step, Strategy } from './strategy.ts';
 
 export interface ClusterPlanner {
   search(ground: Ground, moves: Moves): ClusterSearch;
@@ -87,11 +87,12 @@ export function plannerOf(planning: Planning): Planner {
     return planOf(name, seed, turn);
   };
   const strategyOf = (seed: number): string => turnOf(strategies, seed).name;
-  const named = strategies.flatMap(({ name, formerName }): Generator[] => {
-    const own = { name, share: 0, draw: (seed: number) => planOf(name, seed, seed) };
+  const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
+  const named = strategies.flatMap(({ name, formerName, deriver }): Generator[] => {
+    const derivers = deriver && { derivers: () => [deriver(derivedPlan)] };
+    const own = { name, share: 0, draw: (seed: number) => planOf(name, seed, seed), ...derivers };
     return formerName === undefined ? [own] : [own, { ...own, name: formerName, strategyOf: () => name }];
   });
-  const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
   const activities = series.map((each) => (seed: number) => derivedPlan(each, seed));
   const exhaustive: Generator = {
     name: CRASH_POINTS,
@@ -174,10 +175,18 @@ function searchOf(stage: Stage): StageSearch {
     if (strategy.isLong) return single;
     return { ...strategy, plan: (blank, turn) => inEpisodes((each) => single.plan(each, turn))(blank) };
   };
+  const whole =
+    (planOf: PlanOf): PlanOf =>
+    (strategy, seed) =>
+      planOf(repeated(strategy), seed);
+  const withDeriver = ({ deriver, ...strategy }: Strategy): Strategy => ({
+    ...repeated(strategy),
+    ...(deriver && { deriver: (planOf) => deriver(whole(planOf)) }),
+  });
   return {
-    strategies: strategies.map(repeated),
+    strategies: strategies.map(withDeriver),
     series: series.map(completed),
-    derivers: (planOf, draw) => derivers?.((strategy, seed) => planOf(repeated(strategy), seed), draw) ?? [],
+    derivers: (planOf, draw) => derivers?.(whole(planOf), draw) ?? [],
     branch: (plan, point, draw) => aimed.branch(plan, point, draw),
   };
 }

@@ -29,6 +29,8 @@ export interface Strategy {
   readonly isLong?: true;
   /** `turn` rises by one with each plan of this strategy in a search. */
   plan(blank: RunPlan, turn: number): RunPlan;
+  /** What a search with this strategy alone adds to its seeds. */
+  deriver?(planOf: PlanOf): Deriver;
 }
 
 /** Makes the plan of a derived run. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
+import { awaitedPlace } from '../../../plan/rare-steps.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { MISS_CHANCE_AT_CALL, MISS_CHANCE_WANTED, missChance, type Rate, rulesOutHidden } from './chance.ts';
 import { HiddenNearby, type NearbyPlan } from './hidden-nearby.ts';
@@ -77,6 +78,8 @@ interface Pass {
 /** A run in which no fault took effect is inconclusive anyway. */
 function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
   if (measured !== undefined) return measured.trigger;
+  const steps = plan.faults.filter(({ params }) => awaitedPlace(params) !== '');
+  if (steps.length > 0) return steps.slice(-1).map(triggerName);
   // A fix that adds a sync renames the sites of a Node program, and only a measurement can find them again.
   if (systemOf(plan.system).environment === undefined) return [];
   const hits = hitsInOrder(plan.faults);

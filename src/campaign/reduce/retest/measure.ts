@@ -5,6 +5,7 @@ import { systemOf } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import { awaitedPlace, hasMissedStep } from '../../../plan/rare-steps.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { shownBy } from '../../../plan/same-failure.ts';
 import { UserError } from '../../../plan/user-error.ts';
@@ -49,11 +50,14 @@ export type Measurement = z.output<typeof MEASUREMENT> & { readonly plan: RunPla
 export const hasWorkload = ({ system }: RunPlan): boolean => systemOf(system).hasWorkload === true;
 
 /** The copies of a repeated fault have the same name. */
-export const triggerName = (fault: FaultPlan): string =>
-  isAtSite(fault) ? `${fault.kind} at ${fault.params['site']}` : fault.kind;
+export function triggerName(fault: FaultPlan): string {
+  const place = isAtSite(fault) ? fault.params['site'] : awaitedPlace(fault.params);
+  return place ? `${fault.kind} at ${place}` : fault.kind;
+}
 
-export function firedIn({ plan, faultsFired }: RunResult): Set<string> {
-  return new Set(plan.faults.filter(({ label }) => faultsFired.includes(label)).map(triggerName));
+export function firedIn(result: RunResult): Set<string> {
+  const fired = result.plan.faults.filter(({ label }) => result.faultsFired.includes(label));
+  return new Set(fired.filter((fault) => !hasMissedStep(result, fault)).map(triggerName));
 }
 
 interface Sampling {

@@ -6,7 +6,7 @@
  *   - before a bytecode whose address has been added;
  *   - before each bytecode of a frame that lies at or above a chosen one.
  *
- * Sleeping threads and a debugger each have a stage of their own. Compiled code passes no filter.
+ * Sleeping threads, the entries of rare methods and a debugger each have a stage of their own. Compiled code passes no filter.
  *
  * The filter leaves no trace in a run. It lies in memory that programs do not see, it keeps all registers that are in use,
  * and a single step passes it as a whole (`step` in tracing/tracee.ts).
@@ -32,7 +32,7 @@ import type { Jvm } from './jvm.ts';
 import type { Vm } from './vm.ts';
 
 /** A debugger comes last, so that it sees a bytecode once, however many naps a thread takes before it. */
-const USERS = ['sleeps', 'debugger'] as const;
+const USERS = ['sleeps', 'entries', 'debugger'] as const;
 /** No stack is so high. */
 const NO_FRAME = 2 ** 62;
 /** It keeps the slot of a removed address, so that searches go on past it. */

@@ -5,8 +5,9 @@ import { SLOT } from './frames.ts';
 import { ROW_BYTES, TABLE_BYTES } from './interpreter.ts';
 
 /** A set of addresses is a hash table. An address begins its search at its lower 16 bits, and no search wraps around. */
-export const [HOME_SLOTS, SET_SLOTS] = [1 << 16, (1 << 16) + (1 << 14)];
-const STAGES = 2;
+export const [HOME_SLOTS, SET_SLOTS] = [1 << 16, (1 << 16) + (1 << 13)];
+/** The sets of a further stage would not fit below the kernel's own pages. */
+const STAGES = 3;
 
 /** The variables have a page of their own, because a write near running code is very slow. */
 const VARIABLES_AT = FILTER_AT + FILTER_CODE_BYTES;

@@ -1,0 +1,70 @@
+/** Tells a listener when the services enter functions of their own code. A thread that is not held leaves no trace in the run. */
+import type { Jvm } from '../../../programs/linux/jvm/jvm.ts';
+import { jvmOf } from '../../../programs/linux/jvm/jvm.ts';
+import type { CodeMapping, OnHit, Process, Thread } from '../../../programs/linux/tasks/tasks.ts';
+import { entriesOf } from '../failpoints.ts';
+import { type OwnBinary, ownBinaryIn } from '../own-binary.ts';
+import { JvmEntries } from './jvm-entries.ts';
+
+/** A fault comes between two events, so the thread stays at the entry until the next one. */
+const UNTIL_FAULT_NS = 1_000;
+
+export interface EntryListener {
+  /** A function that it has once turned down is not reported again. */
+  wants(name: string): boolean;
+  /** Returns whether the thread is to stay there until the next event. */
+  enters(host: number, name: string, thread: Thread): boolean;
+}
+
+export class Entries {
+  private readonly processes: () => Process[];
+  private readonly jvms = new WeakMap<Jvm, JvmEntries>();
+  private listener: EntryListener | undefined;
+
+  constructor(processes: () => Process[]) {
+    this.processes = processes;
+  }
+
+  /** It takes the place of the former listener. */
+  listen(listener: EntryListener | undefined): void {
+    this.listener = listener;
+    for (const process of this.processes().filter(({ job }) => job.isAlive)) {
+      const [thread] = process.threads;
+      for (const code of listener === undefined ? [] : process.code) {
+        const own = ownBinaryIn(thread!, code);
+        if (own !== undefined) this.onCode(thread!, code, own);
+      }
+      const jvm = jvmOf(process);
+      if (jvm === undefined) continue;
+      if (this.jvms.has(jvm)) this.jvms.get(jvm)!.watch(listener?.wants.bind(listener));
+      else this.onJvm(jvm);
+    }
+  }
+
+  onCode(thread: Thread, code: CodeMapping, own: OwnBinary): void {
+    const { listener } = this;
+    if (listener === undefined) return;
+    const { addresses, names } = entriesOf(own, (name) => listener.wants(name));
+    own.watch(thread, code, addresses, (caller, index) =>
+      listener === this.listener ? this.onEntry(caller, names[index]!) : 'remove',
+    );
+  }
+
+  /** To be called before the user's code runs in a JVM. Further calls do nothing. */
+  onJvm(jvm: Jvm): void {
+    const { listener } = this;
+    if (listener === undefined || this.jvms.has(jvm)) return;
+    const entries = new JvmEntries(jvm, (thread, name) => this.onEntry(thread, [name]));
+    this.jvms.set(jvm, entries);
+    entries.watch((name) => listener.wants(name));
+  }
+
+  /** Inlined functions may begin at one address. */
+  private onEntry(thread: Thread, names: readonly string[]): ReturnType<OnHit> {
+    const { listener } = this;
+    const host = thread.process.job.surroundings.machine.id;
+    const wanted = names.filter((name) => listener?.wants(name));
+    if (wanted.filter((name) => listener!.enters(host, name, thread)).length > 0) return UNTIL_FAULT_NS;
+    return wanted.length > 0 ? 'pass' : 'remove';
+  }
+}
