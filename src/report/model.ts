@@ -4,6 +4,7 @@ import type { ClientHistory } from './clients/history.ts';
 import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
 import type { MutantFate } from './mutant-table.ts';
+import type { ReportRow } from './report-row.ts';
 import type { ScenarioPage } from './scenario-page.ts';
 import type { OutputLine, TraceModel } from './trace-model.ts';
 import type { TrendRow } from './trend.ts';
@@ -69,11 +70,6 @@ export interface ReportModel {
   readonly problems: readonly string[];
   /** Those of a campaign's problems that keep it from passing. */
   readonly shortfalls?: readonly Shortfall[];
-}
-
-export interface ReportRow {
-  readonly label: string;
-  readonly items: readonly string[];
 }
 
 export interface Shortfall {

@@ -2,7 +2,8 @@
 
 import { countText, listText } from '../plan/count-text.ts';
 import type { CheckSummary } from './checked.ts';
-import type { ReportModel, ReportRow } from './model.ts';
+import type { ReportModel } from './model.ts';
+import type { ReportRow } from './report-row.ts';
 import { noticedIn, noticedText } from './screen/noticed.ts';
 import { ignoredItems, limitItems, plainOutcomesText, readBackItems, workItems } from './screen/tested.ts';
 

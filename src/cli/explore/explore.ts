@@ -9,7 +9,7 @@ import { OutOfTime } from '../../plan/out-of-time.ts';
 import { outcomeWords } from '../../plan/outcome.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import type { ReportRow } from '../../report/model.ts';
+import type { ReportRow } from '../../report/report-row.ts';
 import { rowLines, rowsOf } from '../../report/rows.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';

@@ -4,7 +4,7 @@ import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import type { CheckSummary } from '../../report/checked.ts';
 import { countText, listText } from '../../report/explain/words.ts';
-import type { ReportRow } from '../../report/model.ts';
+import type { ReportRow } from '../../report/report-row.ts';
 import { type RowItems, rowsOf } from '../../report/rows.ts';
 import { RANDOM_RUNS_MIN } from '../../report/screen/tested.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';

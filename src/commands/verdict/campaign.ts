@@ -7,7 +7,7 @@ import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { countText } from '../../plan/count-text.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { hadTriedRaces, NO_RUN } from '../../report/clients/older-files.ts';
-import type { ReportRow } from '../../report/model.ts';
+import type { ReportRow } from '../../report/report-row.ts';
 import { boundOf, type RowItems, type RowSource, rowsOf } from '../../report/rows.ts';
 import type { CampaignSummary, CampaignTotals } from '../totals/campaign-summary.ts';
 import { FUZZ, type Preset, UNRESTRICTED } from './presets.ts';

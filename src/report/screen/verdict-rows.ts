@@ -1,5 +1,5 @@
 /** The rows and the reasons of a verdict, as parts of a screen. */
-import type { ReportRow } from '../model.ts';
+import type { ReportRow } from '../report-row.ts';
 import { command, type Part, row } from './parts.ts';
 
 /** These say what was done. All others limit what that means, and get room first. */
