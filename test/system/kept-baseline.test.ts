@@ -1,5 +1,15 @@
-import { appendFileSync, copyFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { zstdDecompressSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { noteRepeated } from '../../src/campaign/settle/first-run.ts';
@@ -134,7 +144,14 @@ it('a failed baseline is kept once it has come twice', async () => {
 it.each<[string, () => Partial<SystemDefinition>]>([
   ['has an asynchronous atEnd', () => ({ async atEnd() {} })],
   ['has an atEnd that collects what it sees', (seen: unknown[] = []) => ({ atEnd: ({ nowUs }) => seen.push(nowUs) })],
-  ['shows a secret', () => reporting(() => 1, { API_TOKEN: 'x7Kq92mVb41Lp0sT' })],
+  [
+    'shows a secret of a file',
+    () => {
+      writeFileSync(join(root, 'api_token'), 'h3Tz70cWn58Rq1dY');
+      const perl = { command: ['perl', '-e', `open FILE, "api_token"; $ENV{API_TOKEN} = <FILE>; ${STATUS_SERVER}`] };
+      return { ...reporting(() => 1), services: { n1: perl } };
+    },
+  ],
   [
     'reads a file that changes meanwhile',
     () => {
@@ -144,6 +161,14 @@ it.each<[string, () => Partial<SystemDefinition>]>([
   ],
 ])('a baseline that %s is not kept', async (_, definition) => {
   expect([await runsWith(definition()), await runsWith(definition())]).toEqual([true, true]);
+});
+
+it('a baseline that shows a secret of the definition is kept, and its file does not show it', async () => {
+  const definition = reporting(() => 1, { API_TOKEN: 'x7Kq92mVb41Lp0sT' });
+  expect([await runsWith(definition), await runsWith(definition)]).toEqual([true, false]);
+  const file = readFileSync(join(cache, 'baselines', readdirSync(join(cache, 'baselines'))[0]!));
+  const content = zstdDecompressSync(file.subarray(20));
+  expect(['x7Kq92mVb41Lp0sT', 'leader'].filter((each) => content.includes(each))).toEqual([]);
 });
 
 const PROJECT = {

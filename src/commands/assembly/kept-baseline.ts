@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto';
 import { whenRepeated } from '../../campaign/settle/first-run.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
-import { masked } from '../../plan/secrets/masking.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
@@ -11,7 +10,8 @@ import { REPLICATION } from '../../replicated/replication.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { blamingCertificates } from '../../system/prepare/certificates.ts';
 import { isData } from '../../system/prepare/config-calls.ts';
-import { Build, type Inputs, settingsOf, textsOfInputs } from '../../system/prepare/inputs.ts';
+import { readEncrypted, writeEncrypted } from '../../system/prepare/encrypted-cache.ts';
+import { Build, type Inputs, settingsOf } from '../../system/prepare/inputs.ts';
 import { hasDisks, keepDisks, keyOfCommand, lastingKey } from '../../system/prepare/kept-disks.ts';
 import { type LearnedOfPrograms, learnedOfPrograms, type Parts, runnableOf } from '../../system/prepare/prepare.ts';
 import { canSaveDisks, type SavedDisks } from '../../system/prepare/saved-disks.ts';
@@ -69,7 +69,7 @@ export async function baselineOf(parts: Parts, use: 'fresh' | 'kept', disks: Sav
 
 async function keptOrNew(parts: Parts, use: 'fresh' | 'kept', disks: SavedDisks): Promise<Shown> {
   const build = new Build(parts);
-  const kept = use === 'kept' ? readCached<Kept>('baselines', build.key) : undefined;
+  const kept = use === 'kept' ? readEncrypted<Kept>('baselines', build.key) : undefined;
   if (kept && build.adopt(kept.inputs)) {
     if (kept.disksId === undefined) return kept.shown;
     const key = lastingKey(build, kept.inputs, kept.disksId);
@@ -81,8 +81,7 @@ async function keptOrNew(parts: Parts, use: 'fresh' | 'kept', disks: SavedDisks)
   const { result, inputs } = await build.record((recording) => runAnew(parts, recording, disks));
   const { shown, isRepeatable } = result;
   if (!isRepeatable || inputs === undefined) return shown;
-  const texts = use === 'kept' ? [JSON.stringify(shown), ...textsOfInputs(inputs)] : undefined;
-  const lasts = texts?.every((text) => masked(text) === text) === true;
+  const lasts = use === 'kept' && !build.hasOtherSecrets(shown, inputs);
   const disksId = disks.usual && randomUUID();
   if (disks.usual !== undefined) {
     disks.key = lasts ? lastingKey(build, inputs, disksId!) : keyOfCommand();
@@ -94,14 +93,14 @@ async function keptOrNew(parts: Parts, use: 'fresh' | 'kept', disks: SavedDisks)
 /** A failed run is kept when this command repeats it, or when the next one has the same. */
 function keep(key: string, kept: Kept): Shown {
   if ('adapterUses' in kept.shown) {
-    writeCached('baselines', key, kept);
+    writeEncrypted('baselines', key, kept);
     return kept.shown;
   }
   const learned = { ...kept.shown, shown: { ...kept.shown.shown, baselineId: randomUUID() } };
   const { firstRun } = learned.shown;
   const repeated = firstRun?.failure && { firstRun: { ...firstRun, isRepeated: true as const } };
   const write = (): void =>
-    writeCached('baselines', key, {
+    writeEncrypted('baselines', key, {
       ...kept,
       shown: { ...learned, shown: { ...learned.shown, ...repeated } },
     } satisfies Kept);

@@ -10,6 +10,7 @@ import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { usualSystemId } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
+import { firstBootNear } from '../../plan/first-boot.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { readShard, type Shard, shardText, shareOfShard, WHOLE } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -79,7 +80,8 @@ async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpe
   const { seeds, firstSeed, runs, window, shard } = options;
   const chosen = await casesOf(options, engine);
   const { firstRun } = systemDrawnAs(chosen.scenarios[0]!) ?? {};
-  const seedFrom = seeds.kind === 'range' ? seeds.from : (firstSeed ?? engine.entropy() % (SEED_MAX >>> 1));
+  const drawn = engine.entropy() % (SEED_MAX >>> 1);
+  const seedFrom = seeds.kind === 'range' ? seeds.from : (firstSeed ?? (firstRun ? firstBootNear(drawn) : drawn));
   const lastDefault = options.forMs === null && runs === undefined ? seedFrom + SEEDS_DEFAULT - 1 : -1;
   const usualWindow =
     runs === undefined ? WINDOW_DEFAULT : windowFor(shareOfShard(runs, { ...(shard ?? WHOLE), index: 0 }));

@@ -1,6 +1,7 @@
 /** All that the run without faults has taken from outside the simulation. Whatever is kept of that run holds while this is unchanged. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { knownSecrets, masked } from '../../plan/secrets/masking.ts';
 import type { RealTree } from '../../programs/linux/files/real-tree.ts';
 import type { Commands } from '../../programs/linux/surroundings.ts';
 import { classesOf } from '../code/jacoco.ts';
@@ -39,12 +40,6 @@ export const settingsOf = (definition: SystemDefinition): object => ({
   operations: null,
 });
 
-/** For the search for secrets. */
-export function textsOfInputs({ calls, readings, trees }: Inputs): string[] {
-  const asked = [...readings.flatMap(({ args }) => args), ...trees.flatMap(({ answers }) => answers.flat())];
-  return [...new Set(textsIn(calls)), ...asked];
-}
-
 interface Compilation {
   readonly name: string;
   readonly definition: SystemDefinition;
@@ -56,6 +51,7 @@ export class Build {
   /** A digest of all that is known before a run. It is never stored. */
   readonly key: string;
   private readonly definition: SystemDefinition;
+  private readonly programs: readonly Compiled[];
   private readonly commands: readonly Commands[];
   private readonly sources: readonly Source[];
 
@@ -64,6 +60,7 @@ export class Build {
     const programs = hosts.flat();
     this.key = keyOfRun(programs, [name, settingsOf(definition)]);
     this.definition = definition;
+    this.programs = programs;
     this.commands = programs.flatMap(({ image }) => image.commands ?? []);
     // Programs with the same root share their sources.
     this.sources = [...new Map(programs.flatMap(({ image }) => sourcesOf(image)))];
@@ -106,6 +103,18 @@ export class Build {
       for (const how of ['loaded', 'opened'] as const)
         for (const [path, real] of trees[at]![how]) tree[how].set(path, real);
     return true;
+  }
+
+  /** Whether these have a secret that is not in the definition. Encryption with `key` protects only those that are. */
+  hasOtherSecrets(shown: object, { calls, readings, trees }: Inputs): boolean {
+    const files = this.programs.flatMap(({ given }) => given.map(([, content]) => content));
+    const defined = textsIn([settingsOf(this.definition), files]);
+    const own = knownSecrets().filter((secret) => defined.some((text) => text.includes(secret)));
+    const asked = [...readings.flatMap(({ args }) => args), ...trees.flatMap(({ answers }) => answers.flat())];
+    return [JSON.stringify(shown), ...new Set(textsIn(calls)), ...asked].some((text) => {
+      const rest = own.reduce((left, secret) => left.replaceAll(secret, ' '), text);
+      return masked(rest) !== rest;
+    });
   }
 
   /** A key that only somebody with the whole definition and all these files can compute. Their digests are not enough. */

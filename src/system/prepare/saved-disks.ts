@@ -7,6 +7,7 @@ import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
+import { makesFirstBoot, makesFirstBootInIncident } from '../../plan/first-boot.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { MS } from '../../sim/time.ts';
@@ -21,8 +22,6 @@ import { keptDisks } from './kept-disks.ts';
 import { type BaselineRun, baselinePlanOf, blankSystem, type Runnable, runBaseline } from './system.ts';
 
 const SETTING = 'savedDisks';
-/** In a search the seeds 1, 9, 17 and so on make the first boot themselves, and in an incident 8, 16 and so on. */
-const FIRST_BOOT_EVERY = 8;
 /** Each combination of the definition's `settings` needs a setup of its own, which with many of them would not pay. */
 const COMBINATIONS_MAX = 4;
 /** So many events and system calls take several CPU seconds. */
@@ -47,14 +46,14 @@ const savesAnyway = ({ saveDisks, setup, finalRestart }: SystemDefinition): bool
 export function fromSavedDisks(plan: RunPlan, definition: SystemDefinition, disksPay = false): RunPlan {
   const combinations = Object.values(definition.settings ?? {}).reduce((count, values) => count * values.length, 1);
   const isWanted = definition.saveDisks ?? ((disksPay || savesAnyway(definition)) && combinations <= COMBINATIONS_MAX);
-  if (plan.seed % FIRST_BOOT_EVERY === 1 || !isWanted || !canSaveDisks(definition)) return plan;
+  if (makesFirstBoot(plan.seed) || !isWanted || !canSaveDisks(definition)) return plan;
   return { ...plan, settings: { ...plan.settings, [SETTING]: 1 } };
 }
 
-/** The settings of a standard incident. One seed is often all that it gets, and the run without faults has made the first boot. */
+/** The settings of a standard incident. */
 function incidentDisks(seed: number, definition: SystemDefinition, disksPay = false): RunPlan['settings'] {
   const isWanted = (definition.saveDisks ?? disksPay) && canSaveDisks(definition) && keepsItsHosts(definition);
-  return isWanted && seed % FIRST_BOOT_EVERY !== 0 ? { [SETTING]: 1 } : {};
+  return isWanted && !makesFirstBootInIncident(seed) ? { [SETTING]: 1 } : {};
 }
 
 /** A platform may give a scenario's nodes other names and further hosts than they had when the disks were saved. */
