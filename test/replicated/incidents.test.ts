@@ -73,10 +73,11 @@ describe('the standard incidents', { timeout }, () => {
     onTestFinished(() => register(usual));
     register((await prepared(defineSystem({ ...definition, name: 'terse', state })))!);
     const terse = ownScenarios(readShelf({ named: ['leader-loss'], only: true, system: 'terse' }, () => {}));
-    const { verdict, restsOn } = await resultOf(terse.plan('leader-loss', 'safe', 1));
+    const { verdict, restsOn, facts } = await resultOf(terse.plan('leader-loss', 'safe', 1));
     expect(verdict).toBe('passed');
-    expect(restsOn!.join()).toMatch(
-      /No node reports its role.*left out the checks "commit_number <= op_number".*"one leader in a term"/,
+    expect(restsOn!.join()).toContain('No node reports its role');
+    expect(facts!.idleChecks).toContainEqual(
+      expect.objectContaining({ name: 'one leader in a term', why: 'no node reports role' }),
     );
   });
 
