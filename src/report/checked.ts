@@ -101,8 +101,8 @@ export class CheckSum {
         ...grouped(idle, ({ why }) => why && `, because ${why}`),
         ...(tookEffect ? this.missedFaults(tookEffect) : []),
       ],
-      lacking: grouped(lacking, (check) => `${placeText(check)}: ${check.why}.`).map(
-        (words) => `No run could check ${words}`,
+      lacking: grouped(lacking, (check) => `${placeText(check)}: ${check.why}`).map(
+        (words) => `no run could check ${words}`,
       ),
       counts,
     };

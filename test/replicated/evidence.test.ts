@@ -51,7 +51,7 @@ describe('the evidence of a run', () => {
     });
     const partial = await run({ state });
     expect(summaryOf(partial).lacking).toEqual([
-      expect.stringMatching(/^No run could check the rule "commit_number <= op_number" on n3: /),
+      expect.stringMatching(/^no run could check the rule "commit_number <= op_number" on n3: /),
     ]);
     expect(summaryOf(partial, await run({ state: positions })).lacking).toEqual([]);
   });

@@ -19,6 +19,6 @@ export function checkLines(runs: Runs, isVerbose: boolean): string[] {
   return summariesOf(runs).flatMap(({ checked, leftOut, lacking }) => [
     ...(isVerbose && checked.length > 0 ? [`Checked: ${listText(checked)}`] : []),
     ...leftOut.map((item) => `Left out: ${item}`),
-    ...lacking.map((sentence) => `INCONCLUSIVE: ${sentence}`),
+    ...lacking.map((sentence) => `Problem: ${sentence}`),
   ]);
 }

@@ -12,6 +12,7 @@ import { type JudgedRun, totalsOf } from '../../report/run-report.ts';
 import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import { subjectOf } from '../../report/subject.ts';
+import { lackingOf } from './checks.ts';
 
 export const hasBlock = ({ result, expected }: JudgedRun): boolean => result.verdict === 'failed' && !expected;
 
@@ -62,6 +63,7 @@ function verdictOf(runs: readonly JudgedRun[], exitCode: number): Verdict {
     };
   }
   if (unexpected > 0) return { tone: 'doubtful', text: `run INCONCLUSIVE: ${unexpected} of ${all} proved nothing` };
+  if (lackingOf(runs).length > 0) return { tone: 'doubtful', text: 'run INCONCLUSIVE: a check has compared nothing' };
   if (exitCode !== EXIT.expected) return { tone: 'doubtful', text: 'run INCONCLUSIVE: see the error above' };
   const observed = runs.filter((run) => run.observed).length;
   if (observed > 0) return { tone: 'doubtful', text: `run DONE: ${observed} of ${all} had no expected result` };

@@ -7,6 +7,8 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { NodeStates } from '../states.ts';
 import { needsOf, whyOff } from './listing.ts';
 
+const UNTELLING =
+  'the states never show the acknowledged writes in the fields that it compares; report those as docs/reference/state-rules.md says, or set the rule to false under properties';
 /** Each member that has taken part in acknowledged writes has met these. */
 const OF_EACH_MEMBER: readonly string[] = [READY.bounded, READY.commit_number, READY.term, READY.committedAgree];
 /** Some leader has met these when it committed a write, and the second list if it had peers. */
@@ -29,11 +31,11 @@ export function accountForRules(
     const needs = needsOf(rule, definition, reported);
     checks.leftOut('rule', name, whyOff(definition, needs) || 'no run had an occasion');
     if (needs.length > 0 || members.length === 0) continue;
-    const why = `the states have ${rule.fields.join(', ')}, but never with values that show the acknowledged writes; report them as docs/reference/state-rules.md says, or set the rule to false under properties`;
-    if (OF_A_COMMIT.includes(name) || (AMONG_PEERS.includes(name) && members.length > 1)) checks.due('rule', name, why);
+    if (OF_A_COMMIT.includes(name) || (AMONG_PEERS.includes(name) && members.length > 1))
+      checks.due('rule', name, UNTELLING);
     for (const { name: member } of OF_EACH_MEMBER.includes(name) ? members : []) {
       const role = states!.current.get(member)?.role;
-      if (rule.fields.every((field) => states!.hasHad(field, role))) checks.due('rule', name, why, member);
+      if (rule.fields.every((field) => states!.hasHad(field, role))) checks.due('rule', name, UNTELLING, member);
     }
   }
 }
