@@ -16,7 +16,7 @@ export interface Client {
   steps?: Steps;
   node: Machine;
   open?: Attempt | undefined;
-  /** The `serverStarts` of the node at the call of that operation, if it was up. */
+  /** The number of the node's process at the call of that operation, if it was up. */
   process?: number | undefined;
   isIdle: boolean;
   /** The plan has asked for it, and it does nothing but its tasks. */

@@ -15,7 +15,7 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   // What users' programs and their runtimes print.
   [/linux\/(crash-place|crash-watch|last-words|runtimes)/, [
     'Fatal Python error: ', ': runtime error: ', 'runtime error: ', 'fatal error: ', ' not supported', 'index out of bounds',
-    'not valid', 'most recent', 'attempt to ',
+    'not valid', 'most recent', 'attempt to ', 'hutting down',
   ]],
   [/linux\/(passed-on-errors|usage-text)|plan\/user-error/, [
     'no space left on device', 'no space ', 'left on ', 'timed out', 'for more', 'not found', 'not found ', 'No such file',

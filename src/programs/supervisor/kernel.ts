@@ -14,6 +14,7 @@ import { Children, type Running } from './children.ts';
 import type { Conditions, Facilities, Naming } from './facilities.ts';
 import { LinuxProgram } from './linux-program.ts';
 import { Program } from './program.ts';
+import { noteServerStart } from './server-starts.ts';
 import type { RunContext, Unit } from './unit.ts';
 
 /** From SIGTERM to SIGKILL, as `docker stop` has it. */
@@ -290,7 +291,7 @@ export class Kernel implements Process, Facilities {
     if (this.running.has(unit) || this.isHalted || unit.isHeld) return;
     this.starts.set(unit, { atUs: this.world.nowUs, quickFailures: this.starts.get(unit)?.quickFailures ?? 0 });
     unit.lives++;
-    if (unit.isService) this.machine.serverStarts++;
+    if (unit.isService) noteServerStart(this.machine);
     unit.exitCode = null;
     const program = this.programOf(unit, this.units.indexOf(unit));
     this.running.set(unit, program);

@@ -19,6 +19,7 @@ import { End } from './channels.ts';
 import type { Running } from './children.ts';
 import { type Facilities, variablesOf } from './facilities.ts';
 import { withoutQuotedValues } from './quoted-data.ts';
+import { noteServerStart } from './server-starts.ts';
 import type { Unit } from './unit.ts';
 
 /** A script that has waited for a child ends within this time after it. A round figure of our own. */
@@ -95,7 +96,7 @@ export class LinuxProgram implements Running {
       onErrorExit: (program, code, child) => this.exitsWithError(program, code, child),
       onListen: (server) => {
         (this.unit.servers ??= new Set()).add(server);
-        this.host.machine.serverStarts++;
+        noteServerStart(this.host.machine);
       },
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),

@@ -1,10 +1,8 @@
 /** Makes the steps that all views show, from the chain of a failure and its faults. */
 
 import { type Chain, type Link, linkTo, RANK } from '../../engine/chain.ts';
-import { isAllowance } from '../../engine/histories/workloads/allowances.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
-import { readFacts } from '../../plan/finding-facts.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import { ROUND, storyOf } from '../../plan/rounds.ts';
 import { inFunction } from '../../plan/site-words.ts';
@@ -122,11 +120,6 @@ interface Told {
   readonly otherFaults: readonly FaultMoment[];
 }
 
-/** The line of the config that would allow this exit or answer. */
-function allowingHintOf({ finding: { property, site, args } }: FailedRun): string | undefined {
-  return property === 'INV-NO-EXCEPTION' || isAllowance(site) ? readFacts(args).hint : undefined;
-}
-
 /** `moments` lack the faults that further runs have ruled out. `sentence` is that of the finding. */
 export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment[], sentence: string): Told {
   const end = { ...chain.end, rank: RANK.symptom };
@@ -138,8 +131,7 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
   const [shown, left] = chosenLinks(run, links, end, most);
   const round = injected.findLast(({ fault }) => fault.kind === ROUND);
   const caveats = caveatsOf(run);
-  const hint = chain.hint ?? allowingHintOf(run);
-  const hints = hint ? [`Hint: ${hint}.`] : [];
+  const hints = chain.hint ? [`Hint: ${chain.hint}.`] : [];
   const proved = moments.flatMap(({ loss, cause }) =>
     loss && cause ? `The failure went away in a run whose power losses spared ${loss.kind}.` : [],
   );

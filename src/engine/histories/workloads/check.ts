@@ -1,4 +1,4 @@
-import { type Allowance, allows } from './allowances.ts';
+import { ALLOWANCES, type Allowance, allows } from './allowances.ts';
 import {
   type Anomaly,
   type Attempt,
@@ -52,9 +52,8 @@ type Check = (history: readonly Attempt[]) => Anomaly | null;
 
 /** These come last, because a loss is the graver finding, and often shows in them too. */
 function checkPromises(workload: WorkloadKind, history: readonly Attempt[]): Anomaly | null {
-  const checks = Object.entries(allowableChecksOf(workload)).flatMap(([name, check]) =>
-    allows(workload, name as Allowance) ? [] : check,
-  );
+  const allowable = allowableChecksOf(workload);
+  const checks = ALLOWANCES.flatMap((name) => (allows(workload, name) ? [] : (allowable[name] ?? [])));
   for (const check of [...linearizableChecksOf(workload), ...checks]) {
     const found = workload.kind === 'log' ? inPartitions(history, check) : check(history);
     if (found !== null) return found;
