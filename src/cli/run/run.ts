@@ -45,6 +45,7 @@ import { findDivergences } from './check-determinism.ts';
 import { checkLines, lackingOf } from './checks.ts';
 import { type Described, describeRuns } from './classes.ts';
 import { hasBlock, runEnding } from './ending.ts';
+import { failedFirstJobs } from './first-runs.ts';
 import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
 
 export interface RunCommandOptions extends Selection {
@@ -88,6 +89,10 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     runs = await runOpening(opening, options, engine, out, failures);
     progress = progressOn(out, options.json);
     runs = runs.concat(await runJobs(others, 'running', options, engine, progress, failures));
+    // A plan file asks about that plan alone.
+    const first = options.planFile === null ? await failedFirstJobs(jobs, runs) : [];
+    jobs.push(...first);
+    if (first.length > 0) runs.push(...(await runJobs(first, 'running', options, engine, progress, failures)));
     if (options.checkDeterminism) {
       // Backwards and in new processes: nothing may depend on what ran before, or where.
       const again = await runJobs([...jobs].reverse(), 'running again', options, engine, progress);
