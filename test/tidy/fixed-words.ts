@@ -6,6 +6,7 @@
 const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] = [
   // Names that stored files have: signatures, needs, sites, and the parts of a build or a recording.
   [/campaign\/known-failures\/identity\/needs/, ['the assertion in ']],
+  [/retest\/check-made/, ['the last restart']],
   [/replicated\/circumstances/, ['watch skips', 'watch goes back']],
   [/plan\/circumstance/, ['without an identifying error']],
   [/causes\/needed-hits|plan\/site-words/, ['an error', ' at the ', ', after the ', 'send of']],

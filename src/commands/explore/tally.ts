@@ -89,7 +89,11 @@ export class Tally {
     const { passed, vacuous } = seeds;
     const uses = totals.unsupportedUses();
     const system = { id: '', totals, noWork, mustReach: this.mustReach };
-    const { reasons, exitCode } = verdictOf({ outcomes: this.outcomes, systems: [system], gaps, isPart }, EXPLORE);
+    const exercised = totals.exercised.result();
+    // No later merge judges these runs, and a single one can show that a check has had its occasion.
+    const allGaps = [...gaps, ...((isPart && exercised.checks?.lacking) || [])];
+    const tested = { outcomes: this.outcomes, systems: [system], gaps: allGaps, isPart };
+    const { reasons, exitCode } = verdictOf(tested, EXPLORE);
     if (reasons.length > 0)
       throw Object.assign(new NothingProved(reasons.map(({ text }) => text).join('\n  ')), { reasons, exitCode });
     return {
@@ -109,7 +113,7 @@ export class Tally {
       unsupported: uses.list,
       caveats: [...uses.caveats],
       events: totals.counts.events,
-      exercised: totals.exercised.result(),
+      exercised,
       sometimes: Object.fromEntries(conditionsOf(system)),
       hash: this.hash.digest('hex').slice(0, 16),
     };
