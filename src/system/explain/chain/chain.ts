@@ -1,5 +1,7 @@
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { isAllowance } from '../../../engine/histories/workloads/allowances.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
 import { READY } from '../../definition/cluster.ts';
 import { exitsMeant } from '../exits-meant.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
@@ -83,6 +85,12 @@ export function isOfNodes(run: FailedRun, hasWorkload: boolean): boolean {
   return hasWorkload && (isOfLinux || OF_WORKLOAD.test(property) || OF_RECOVERY.test(site));
 }
 
+/** The line of the config that would allow this exit or answer. */
+function allowingHintOf({ finding: { property, site, args } }: FailedRun): Pick<Chain, 'hint'> {
+  const { hint } = readFacts(args);
+  return hint !== undefined && (property === 'INV-NO-EXCEPTION' || isAllowance(site)) ? { hint } : {};
+}
+
 /** Undefined for a failure that is none of a replicated log, such as an assertion of the user's. */
 export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload: boolean): Chain | undefined {
   const scene = new Scene(run, moments);
@@ -103,7 +111,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       ...noteLinks(scene, chain),
       ...asides(scene, chain),
     ];
-    const told = withOwnWords(scene, withMembers(scene, { ...chain, links }));
+    const told = withOwnWords(scene, withMembers(scene, { ...allowingHintOf(run), ...chain, links }));
     const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
     return { ...whole, objects: objectHistory(scene, whole), cause: causeOf(scene, whole) };
   }
