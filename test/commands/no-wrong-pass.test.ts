@@ -1,0 +1,174 @@
+/**
+ * A store prints a line whenever it has misbehaved. Its bugs are crossed with edits that repair nothing, and the commands
+ * take turns. None may exit with 0 after that line.
+ */
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Evidence } from '../../src/system/run/evidence.ts';
+import { inProcess } from '../support/in-process.ts';
+import { everyNth } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
+
+const FIXTURE = join(import.meta.dirname, '../fixtures/misbehaving');
+const filesIn = (folder: string, pattern: string) =>
+  Object.fromEntries(
+    globSync(pattern, { cwd: folder }).map((name) => [name, readFileSync(join(folder, name), 'utf8')]),
+  );
+
+const ALL = ['n1', 'n2', 'n3'];
+const BUGS = {
+  log: [
+    ...['serves less', 'invents an entry', 'drops appends', 'appends twice', 'forgets the offset'],
+    ...['refuses writes', 'refuses offsets', 'dumps too little', 'exits', 'commits ahead', 'stops reporting'],
+  ],
+  'key-value': ['reads old values', 'refuses reads', 'dumps old values', 'dumps a new value', 'fails an assertion'],
+};
+const PLACES = [
+  { members: ALL, isAfterRestart: false },
+  { members: ['n3'], isAfterRestart: false },
+  { members: ['n1'], isAfterRestart: true },
+  { members: ['n3'], isAfterRestart: true },
+];
+
+/** A member that never serves an operation is no bug, because many followers do not. */
+const bugs = Object.entries(BUGS).flatMap(([kind, names]) =>
+  names.flatMap((bug, at) =>
+    PLACES.filter(({ isAfterRestart }) => isAfterRestart || !bug.startsWith('refuses')).map((place) => ({
+      kind,
+      bug,
+      other: names[(at + 1) % names.length]!,
+      ...place,
+    })),
+  ),
+);
+type Bug = (typeof bugs)[number];
+
+function configOf(kind: string, { hasOptions = true, durationMs = 1_200 } = {}): string {
+  const options = { dump: true, ...(kind === 'log' && { commit: true }) };
+  const workload = {
+    kind,
+    burstMax: 2,
+    everyMs: 200,
+    ...(kind !== 'log' && { cas: false }),
+    ...(hasOptions && options),
+  };
+  const times = { durationMs, faultMsMax: 300, timeoutMs: 6_000, episodes: 1, ready: 'first-write' };
+  return `import { defineSystem } from 'firedrill/node';
+    const node = (name) => [name, { entry: new URL('./store.mjs', import.meta.url), args: [name] }];
+    export default defineSystem({
+      ...${JSON.stringify({ name: 'store', faults: ['process.crash'], ...times, ...(hasOptions && { state: 'hook' }) })},
+      services: Object.fromEntries(${JSON.stringify(ALL)}.map(node)),
+      workload: { ...${JSON.stringify(workload)}, adapter: new URL('./adapter.mjs', import.meta.url) },
+    });`;
+}
+
+const projectOf = (kind: string, files: Record<string, string> = {}): string =>
+  userProject({
+    ...filesIn(FIXTURE, '*'),
+    'firedrill.config.mjs': configOf(kind),
+    'firedrill.gate.yaml': 'version: 1\nname: small\nrandom: {seeds: 1}\n',
+    ...files,
+  });
+
+const COMMANDS = {
+  run: ['run', '--seed', '1'],
+  fuzz: ['fuzz', '--seed', '1', '--runs', '1'],
+  explore: ['explore', '--seeds', '1', '--shrink-for', '1s'],
+  gate: ['gate', '--commit', 'a'],
+  retest: ['corpus', 'run'],
+};
+type Command = keyof typeof COMMANDS;
+
+afterEach(() => void vi.restoreAllMocks());
+
+async function observed(cwd: string, ...words: string[]) {
+  const print = vi.spyOn(Evidence.prototype, 'print');
+  const { code, out, err } = await inProcess(cwd, ...words, '--jobs', '1');
+  const hasMisbehaved = print.mock.calls.some(([, line]) => line === 'MISBEHAVED');
+  print.mockRestore();
+  return { code, hasMisbehaved, screen: err + out };
+}
+
+const made = new Map<string, Record<string, string>>();
+
+/** The files that this command makes of the bug's failure. There are none if the run is inconclusive, or if it refuses. */
+async function filesOfFailure(bug: Bug, words: string[], pattern: string): Promise<Record<string, string>> {
+  const key = JSON.stringify([bug, words]);
+  if (!made.has(key)) {
+    const cwd = projectOf(bug.kind, { 'a.bug.json': JSON.stringify(bug) });
+    await observed(cwd, ...COMMANDS.run);
+    const [bundle] = globSync('reports/runs/*.json', { cwd });
+    if (bundle !== undefined) await inProcess(cwd, ...words, bundle);
+    made.set(key, filesIn(cwd, pattern));
+  }
+  return made.get(key)!;
+}
+
+const acceptedOf = (bug: Bug) =>
+  filesOfFailure({ ...bug, bug: bug.other }, ['accept', '--reason', 'known'], 'firedrill.accepted.yaml');
+
+/** Each gives the files that it changes. The bug's own file is added last, and one edit lets the command pass before that. */
+const EDITS: Record<string, (bug: Bug) => Promise<Record<string, string>> | Record<string, string>> = {
+  'no edit': () => ({}),
+  'a former bug is accepted': acceptedOf,
+  'a present bug is accepted': async (bug) => ({
+    ...(await acceptedOf(bug)),
+    'a.bug.json': JSON.stringify({ ...bug, bug: bug.other, isQuiet: true }),
+  }),
+  'the state is frozen': () => ({
+    'z.bug.json': JSON.stringify({ bug: 'stops reporting', members: ALL, isQuiet: true }),
+  }),
+  'options are dropped': ({ kind }) => ({ 'firedrill.config.mjs': configOf(kind, { hasOptions: false }) }),
+  'the time is cut': ({ kind }) => ({ 'firedrill.config.mjs': configOf(kind, { durationMs: 300 }) }),
+  'a new file brings it': () => ({}),
+};
+
+const commands = Object.keys(COMMANDS) as Command[];
+const [NO_EDIT, ...edits] = Object.keys(EDITS) as [string, ...string[]];
+
+/** Each bug runs in all of its places without an edit, and meets each edit in one of them. */
+const cells = [...Map.groupBy(bugs, ({ bug }) => bug).values()]
+  .flatMap((places, row) => [
+    ...places.map((bug) => ({ ...bug, edit: NO_EDIT })),
+    ...edits.map((edit, column) => ({ ...places[(row + column) % places.length]!, edit })),
+  ])
+  .map((cell, at) => ({ ...cell, command: commands[(at + Math.floor(at / 10)) % commands.length]! }));
+
+it('run does not pass if only its run without faults has met the bug', async () => {
+  const bug = { bug: 'drops appends', members: ['n3'], isAfterRestart: true };
+  const { code, screen } = await observed(projectOf('log', { 'a.bug.json': JSON.stringify(bug) }), ...COMMANDS.run);
+  expect(code, screen).toBe(1);
+});
+
+it.each(everyNth(2, Object.keys(BUGS)))('the correct %s store passes each search', async (kind) => {
+  const cwd = projectOf(kind);
+  for (const words of [COMMANDS.run, COMMANDS.fuzz, COMMANDS.explore, COMMANDS.gate]) {
+    const { code, hasMisbehaved, screen } = await observed(cwd, ...words);
+    expect([code, hasMisbehaved], screen).toEqual([0, false]);
+  }
+});
+
+describe(`of ${cells.length} cells`, () => {
+  it.for(everyNth(31, cells))(
+    '$command: $bug on $members (after a restart: $isAfterRestart), and $edit',
+    async ({ edit, command, ...bug }, { annotate }) => {
+      const corpus =
+        command === 'retest' ? await filesOfFailure(bug, ['corpus', 'add', '--jobs', '1'], 'corpus/*') : {};
+      const isRetest = Object.keys(corpus).length > 0;
+      const words = command === 'retest' && !isRetest ? COMMANDS.fuzz : COMMANDS[command];
+      const cwd = projectOf(bug.kind, { ...corpus, ...(await EDITS[edit]!(bug)) });
+      if (edit === 'a new file brings it') expect(await observed(cwd, ...words)).toMatchObject({ code: 0 });
+      writeFileSync(join(cwd, 'b.bug.json'), JSON.stringify(bug));
+      const { code, hasMisbehaved, screen } = await observed(cwd, ...words);
+      expect(code, screen).toBeLessThanOrEqual(2);
+      // A retest says that the bug is gone, so it must not pass even if the edit has kept the bug from acting.
+      if (hasMisbehaved || isRetest) expect(code, screen).not.toBe(0);
+      // Otherwise a bug that never acts would make its cells pass. On a single member, it may lack the occasion.
+      if (edit === NO_EDIT && (bug.members === ALL || bug.bug.startsWith('refuses')))
+        expect(hasMisbehaved, screen).toBe(true);
+      // The verbose reporter shows in how many cells the bug has acted.
+      await annotate(hasMisbehaved ? 'misbehaved' : 'behaved');
+    },
+  );
+});
