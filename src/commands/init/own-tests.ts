@@ -101,7 +101,7 @@ function ofCargo(file: string, fill: Fill): OwnTest {
   const { package: own, workspace = {} } = manifestOf(root);
   const { members = [], exclude = [], 'default-members': built = own ? ['.'] : members } = workspace;
   const folder = built
-    .flatMap((member) => globSync(member, { cwd: root }).sort())
+    .flatMap((member) => globSync(join(member, 'Cargo.toml'), { cwd: root }).sort().map(dirname))
     .filter((each) => !exclude.some((other) => relative(other, each) === ''))
     .map((each) => join(root, each))
     .find((each) => manifestOf(each).package !== undefined && manifestOf(each).package?.autotests !== false);
