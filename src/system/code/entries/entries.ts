@@ -9,7 +9,7 @@ import { JvmEntries } from './jvm-entries.ts';
 /** A fault comes between two events, so the thread stays at the entry until the next one. */
 const UNTIL_FAULT_NS = 1_000;
 
-export interface EntryListener {
+interface EntryListener {
   /** A function that it has once turned down is not reported again. */
   wants(name: string): boolean;
   /** Returns whether the thread is to stay there until the next event. */
