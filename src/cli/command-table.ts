@@ -1,5 +1,5 @@
-import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import type { FuzzOptions } from '../commands/fuzz/options.ts';
+import { INCIDENTS } from '../engine/systems/incidents.ts';
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';

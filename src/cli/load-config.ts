@@ -5,9 +5,9 @@ import { type ActiveConfig, activeConfig, setActiveConfig } from '../campaign/ac
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { configFilesOf } from '../campaign/config-files.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
-import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import { type BaselineUse, isOfOtherCopy } from '../engine/systems/defined.ts';
+import { INCIDENTS } from '../engine/systems/incidents.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { notKnown } from '../plan/unknown-name.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';

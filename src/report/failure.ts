@@ -1,5 +1,5 @@
 /** A failure as the terminal, Markdown and the page show it. It is made when it is shown, and is never stored. */
-import { INCIDENTS } from '../cluster/registry/incidents.ts';
+import { INCIDENTS } from '../engine/systems/incidents.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { canaryWords } from '../plan/planted.ts';
 import { runTitle } from '../plan/run-name.ts';

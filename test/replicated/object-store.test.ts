@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { STORE_INCIDENTS } from '../../src/cluster/registry/incidents.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
+import { STORE_INCIDENTS } from '../../src/engine/systems/incidents.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { withPlanted } from '../../src/plan/planted.ts';

@@ -59,6 +59,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'replicated/confirm/play/main.ts',
     'replicated/confirm/folder/',
   ],
+  'encrypted under a key that follows from their inputs': ['system/prepare/encrypted-cache.ts'],
+  'our own example, as the input of a benchmark': ['cli/bench/waits-project.ts'],
   'programs that run on simulated hosts': ['commands/assembly/bench/buyer.ts', 'replicated/adapters/'],
 };
 

@@ -1,5 +1,5 @@
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
-import { scenarioNamed } from '../../cluster/registry/incidents.ts';
+import { scenarioNamed } from '../../engine/systems/incidents.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';

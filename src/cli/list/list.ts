@@ -1,7 +1,7 @@
 import { drawnId } from '../../cluster/registry/drawn.ts';
-import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystem, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
+import { INCIDENTS } from '../../engine/systems/incidents.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';

@@ -4,11 +4,11 @@ import { bundleOf, saveBundle, writeBundle } from '../../campaign/storage/bundle
 import { commandFor } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool, type PoolRun } from '../../campaign/workers/pool.ts';
-import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
 import { LoggedErrorSum } from '../../commands/totals/logged-errors.ts';
+import { INCIDENTS } from '../../engine/systems/incidents.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
-import { STORE_INCIDENTS } from '../../cluster/registry/incidents.ts';
+import { STORE_INCIDENTS } from '../../engine/systems/incidents.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';

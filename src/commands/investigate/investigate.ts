@@ -4,7 +4,7 @@ import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { type Depth, TRIAL_WAIT_US } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { showFirstSteps } from '../../report/screen/first-steps.ts';
+import { showFirstSteps } from '../../report/explain/first-steps.ts';
 import { accountOf } from '../../system/explain/account.ts';
 import { checkCauses, uncheckedNote } from './causes/checks.ts';
 import { Inquiry } from './inquiry.ts';

@@ -2,13 +2,13 @@
 
 import { type Chain, type Link, linkTo, RANK } from '../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { eventsOf } from '../../engine/recorded-events.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import { ROUND, storyOf } from '../../plan/rounds.ts';
 import { inFunction } from '../../plan/site-words.ts';
 import { type Brief, type BriefStep, STEPS_MAX, type Step, secondsText } from '../explanation.ts';
 import { type FaultLink, faultLinks, isHarmful, withAllHosts } from './brief-faults.ts';
 import { detailsOf } from './details.ts';
+import { eventsOf } from './events-of.ts';
 import type { FaultMoment } from './fault-moments.ts';
 import { cut, frameText } from './words.ts';
 import { CAUSE_WEIGHT, isFault } from './workload-faults.ts';

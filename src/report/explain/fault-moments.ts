@@ -1,5 +1,4 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { eventsOf } from '../../engine/recorded-events.ts';
 import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
@@ -13,6 +12,7 @@ import { RECORD } from '../../sim/trace.ts';
 import { durationText } from '../duration.ts';
 import { secondsText } from '../explanation.ts';
 import { shownLines } from './commands.ts';
+import { eventsOf } from './events-of.ts';
 import { hitWords } from './hit-words.ts';
 import { paramWords } from './param-words.ts';
 import { countText, cut, listText } from './words.ts';

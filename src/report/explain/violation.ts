@@ -1,6 +1,5 @@
 import { MEANINGS } from '../../engine/meanings.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
-import { eventsOf } from '../../engine/recorded-events.ts';
 import type { DescribedSystem } from '../../engine/system.ts';
 import { argNamed, readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
@@ -8,6 +7,7 @@ import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { factsOf, factText } from '../findings.ts';
 import { type Detail, detailLines } from './detail-lines.ts';
+import { eventsOf } from './events-of.ts';
 import { cut } from './words.ts';
 
 /** Sentences for the checks that every system has, by property and site, or by property alone. */

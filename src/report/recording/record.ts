@@ -1,10 +1,10 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
-import { eventsOf } from '../../engine/recorded-events.ts';
 import type { System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { isContradicting } from '../clients/history.ts';
+import { eventsOf } from '../explain/events-of.ts';
 import { explainRun, type Recorded } from '../explain/explain.ts';
 import type { Explanation, Odds } from '../explanation.ts';
 import { explanation } from '../findings.ts';

@@ -1,5 +1,5 @@
-import { scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { profilesOf } from '../../cluster/registry/profiles.ts';
+import { scenarioNamed } from '../../engine/systems/incidents.ts';
 import type { Expectation } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';

@@ -2,7 +2,6 @@
 
 import { hash } from 'node:crypto';
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
-import { eventsOf } from '../../engine/recorded-events.ts';
 import type { Launch, System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
@@ -10,6 +9,7 @@ import { mainFinding } from '../../plan/same-failure.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { maskedOutputs } from '../../plan/secrets/quotes.ts';
 import type { Account } from '../../report/account.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { failedRun, type Recorded } from '../../report/explain/explain.ts';
 import { cut } from '../../report/explain/words.ts';
 import { type Explanation, secondsText, withOneList } from '../../report/explanation.ts';

@@ -1,8 +1,9 @@
 /** Which exits of a Linux program a finding is about. The steps end at the first of them, and not at the check. */
 import type { FailedRun } from '../../engine/narrator.ts';
-import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { messageOf } from '../../plan/messages.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { SECOND } from '../../sim/time.ts';
 import { isErrorLine } from './excerpt.ts';
 import { firstDisturbance } from './suspect-times.ts';

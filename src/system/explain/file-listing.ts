@@ -1,8 +1,9 @@
 /** For a bug report: the file calls of one node in the time of the steps. */
 import { posix } from 'node:path';
 import type { FailedRun } from '../../engine/narrator.ts';
-import { eventsOf, isOfType } from '../../engine/recorded-events.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { bareName } from '../../plan/site-words.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { cut } from '../../report/explain/words.ts';
 import { type Step, secondsText } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';

@@ -1,8 +1,9 @@
 /** Picks from the many writes, syncs and messages of Linux programs (src/programs/linux/steps.ts) those that a crash made matter. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { eventsOf, isOfType } from '../../engine/recorded-events.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { addressOf } from '../../programs/kernel/packet.ts';
 import { contentOf } from '../../programs/linux/steps.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';

@@ -2,10 +2,11 @@
 
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { eventsOf, isOfType, type Placed } from '../../engine/recorded-events.ts';
+import { isOfType, type Placed } from '../../engine/recorded-events.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { cut, listText } from '../../report/explain/words.ts';
 import type { Undone } from '../../sim/disk/undone.ts';
 import { MS } from '../../sim/time.ts';

@@ -3,9 +3,10 @@
 import { type Anomaly, type Attempt, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
 import { attemptLabel, attemptText, conflictOf } from '../../engine/histories/workloads/words.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { type Undone, undoneText } from '../../sim/disk/undone.ts';
 import type { OperationEvent, OutcomeEvent, TraceEvent } from '../../sim/events.ts';

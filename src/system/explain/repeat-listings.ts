@@ -2,12 +2,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isOfWatch } from '../../engine/histories/workloads/attempt.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
-import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import type { System } from '../../engine/system.ts';
 import { partOf } from '../../faults/kind.ts';
 import { countText } from '../../plan/count-text.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { allFaultMoments, type FaultMoment } from '../../report/explain/fault-moments.ts';
 import { cut, listText } from '../../report/explain/words.ts';
 import { type Explanation, secondsText, withOneList } from '../../report/explanation.ts';

@@ -2,8 +2,9 @@
 import { posix } from 'node:path';
 import type { Blame } from '../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { eventsOf, isOfType } from '../../engine/recorded-events.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { Loss } from './losses.ts';

@@ -1,9 +1,10 @@
 /** When a failure may have begun, and which nodes it is about. */
 
 import type { FailedRun } from '../../engine/narrator.ts';
-import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
+import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
+import { eventsOf } from '../../report/explain/events-of.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { contradictionOf, courseMoments } from './notes.ts';

@@ -3,9 +3,9 @@
  * crash. The disks are those of the run without faults, just before its clients start.
  */
 import type { DisksKey } from '../../campaign/workers/known-systems.ts';
-import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
+import { INCIDENTS } from '../../engine/systems/incidents.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { makesFirstBoot, makesFirstBootInIncident } from '../../plan/first-boot.ts';
 import type { RunPlan } from '../../plan/plan.ts';

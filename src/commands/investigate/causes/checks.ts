@@ -16,9 +16,9 @@ import {
   namedFaults,
   type Recorded,
 } from '../../../report/explain/explain.ts';
+import { showFirstSteps } from '../../../report/explain/first-steps.ts';
 import type { Explanation, Odds } from '../../../report/explanation.ts';
 import { isRecorded } from '../../../report/recording/trace-of-run.ts';
-import { showFirstSteps } from '../../../report/screen/first-steps.ts';
 import type { Run } from './changed-runs.ts';
 import { checkFaults } from './needed-faults.ts';
 import { withNeededFiles } from './needed-files.ts';

@@ -1,7 +1,8 @@
 import { type Chain, type Link, linkTo, RANK } from '../../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../../engine/narrator.ts';
-import { type EventOf, eventsOf, type Placed } from '../../../engine/recorded-events.ts';
+import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { addressOf, isRebuff } from '../../../programs/kernel/packet.ts';
+import { eventsOf } from '../../../report/explain/events-of.ts';
 import { listText } from '../../../report/explain/words.ts';
 import type { TraceEvent } from '../../../sim/events.ts';
 import { RECORD } from '../../../sim/trace.ts';

@@ -3,9 +3,9 @@ import { areStepsAwaited, showSteps } from '../../campaign/workers/first-steps.t
 import type { System } from '../../engine/system.ts';
 import type { Finding } from '../../plan/result.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
-import { explain, type Recorded } from '../explain/explain.ts';
 import { failureOf } from '../failure.ts';
-import { LINES_MAX, screenText } from './screen.ts';
+import { LINES_MAX, screenText } from '../screen/screen.ts';
+import { explain, type Recorded } from './explain.ts';
 
 function outlookText(leftMs: number): string {
   if (leftMs <= 0)
