@@ -3,7 +3,7 @@
  * every secret, so a value is left out unless it is known to be harmless.
  */
 import { isPublic } from './masking.ts';
-import { snake } from './names.ts';
+import { isPath, snake } from './names.ts';
 
 export const LEFT_OUT = '<left out>';
 /** A shorter value is in too many messages by chance. */
@@ -94,11 +94,25 @@ export function optionAndValue(word: string): [option: string, value: string] {
   return [option, word.slice(option.length)];
 }
 
+/** A bundle lists the paths of its files, and a temporary folder has a random name. */
+const withoutPaths = (value: string): string =>
+  value.replace(/(?<![^\s=,"'])(file:\/\/|\.{0,2})\/\S*/g, (word) => (isPath(word) ? '' : word));
+
+/** Words and numbers, as in hosts, options and the names of modes. A user needs these to read a failure. */
+export const isPlainText = (value: string): boolean =>
+  withoutPaths(value)
+    .split(/[^A-Za-z\d]/)
+    .every((part) => /^[a-z]{0,20}\d{0,5}[a-z]{0,2}$/.test(part));
+
+/** UUIDs, and long runs in which digits and letters take turns, as in hexadecimal. These may also be ids or digests. */
+export const tokensIn = (value: string): string[] =>
+  (withoutPaths(value).match(/[a-f\d]{8}(-[a-f\d]{4}){3}-[a-f\d]{12}|[a-z\d+/]{16,}/gi) ?? []).filter(
+    (word) => word.includes('-') || (/\d[a-z]+\d/i.test(word) && !isPlainText(word)),
+  );
+
 /** The words of a value that look randomly generated: they change between digits, capitals and small letters all the time. */
 export function generatedIn(value: string): string[] {
-  // A bundle lists the paths of its files, and a temporary folder has a random name.
-  const withoutPaths = value.replace(/(?<![^\s=,"'])(file:\/\/|\.{0,2})\/\S*/g, '');
-  return (withoutPaths.match(/[A-Za-z\d+_-]{12,}/g) ?? []).filter((word) => {
+  return (withoutPaths(value).match(/[A-Za-z\d+_-]{12,}/g) ?? []).filter((word) => {
     const pieces = word.match(/[A-Z]?[a-z]+|[A-Z]+|\d+/g) ?? [];
     return (
       /\d.*[A-Z]|[A-Z].*\d/.test(word) && !/^[A-Z\d]+([_-][A-Z\d]+)+$/.test(word) && pieces.length * 2.5 >= word.length

@@ -33,14 +33,17 @@ const USUAL =
 /** A private key fits in these limits. Of a longer value, such as an upload, traces show only the beginning. */
 const LENGTH_MAX = 8_192;
 const WORDS_MAX = 100;
+/** In a secret, what follows a user is a password, unless it is a path, a port or a short word. */
+const LOGIN = /^[\w.@-]+:(?!\/|\d{1,5}\b|[a-z]{1,7}$)([^"']{6,})$/;
 
 /** From now on, the value appears as `<secret:NAME>`. So do its parts that a program may use alone. */
 export function declareSecret(name: string, whole: string): void {
   const value = whole.slice(0, LENGTH_MAX);
   const long = value.split(/[\s,]+/).filter(({ length }) => length >= 16);
   // In a list of keys or in `user:password`, a shorter part counts if it is no ordinary word.
-  const short = value.split(/[\s,:;]+/).filter((part) => /^(?=.*\d)(?=.*[a-z])[^"/]{8,}$/.test(part));
-  const words = [...long, ...short].slice(0, WORDS_MAX);
+  const short = value.split(/[\s,:;]+/).filter((part) => /^(?=.*(\d|[a-z][A-Z]))(?=.*[a-z])[^"/]{8,}$/.test(part));
+  const passwords = value.split(/[\s,;]+/).flatMap((part) => LOGIN.exec(part)?.[1] ?? []);
+  const words = [...long, ...short, ...passwords].slice(0, WORDS_MAX);
   for (const text of [value.trim(), ...decodingsOf(value.trim()), ...words, ...secretsWithin(value, true)]) {
     if (text.length < LENGTH_MIN || USUAL.test(text) || isSettled(text)) continue;
     known.forms.set(text, formsOf(labelOf(name), text));
@@ -85,7 +88,7 @@ export const knownSecrets = (): string[] => [...known.forms].flatMap(([text, for
 /** Declares the value if the name is that of a secret, and otherwise only the passwords and keys inside it. */
 export function declareVariable(name: string, value: string): void {
   const isAddress = /^\w+:\/\/[\w.:-]+\/?$/.test(value) || /^(OLD)?PWD$/.test(name);
-  const text = /(user(name|info)?|login)$/i.test(name) ? `user=${value}` : value;
+  const text = /(user(name|info)?|login)s?$/i.test(name) ? `user=${value}` : value;
   for (const secret of isSecretSetting(name, value) && !isAddress ? [value] : secretsWithin(text, true))
     declareSecret(name, secret);
   declarePrivateKeys(name, value);

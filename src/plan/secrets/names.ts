@@ -106,11 +106,16 @@ export const mentionsSecret = (text: string): boolean =>
 const withoutClusterTerms = (name: string): string =>
   CLUSTER_TERMS.reduce((rest, term) => rest.replace(term, ''), name);
 
+/** One key in 64 begins with a slash in base64, but it has padding, or no word follows the slash. */
+const BASE64_KEY = /^\/(?![A-Z]?[a-z]{2,}\d{0,2}(\/[^=]*)?$)(?=.*[A-Z])(?=.*[a-z])[A-Za-z\d+/]{15,}=*$/;
+
+export const isPath = (word: string): boolean => /^(file:\/\/|\.{0,2})\//.test(word) && !BASE64_KEY.test(word);
+
 /** The path of a key is not the key. A setting such as `SEEDS` is no secret either if it holds addresses. */
 export function isSecretSetting(name: string, value: string): boolean {
   if (KEY_FILE.test(value)) return false;
   // A whole file such as `secrets.yaml` comes here under its name too.
-  if (!isSecretName(name)) return namesCredential(name.replace(/^.*\./, '')) && !/^\.{0,2}\//.test(value);
+  if (!isSecretName(name)) return namesCredential(name.replace(/^.*\./, '')) && !isPath(value);
   const items = value.split(/[\s,;"'[\]]+/).filter(Boolean);
   return isSecretName(name.replace(/seed|private/gi, '')) || !items.every((item) => ADDRESS.test(item));
 }

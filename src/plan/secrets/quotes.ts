@@ -106,17 +106,22 @@ function maskOf(path: string, text: string): string {
   return `<secret:${labelOf(path.replace(/.*\//, ''))}${tag && `--${tag}`}>`;
 }
 
+/** From now on the whole value is masked where it is printed, unless it is short or harmless. `path` names the mask. */
+export function declareLongValue(path: string, name: string, text: string): void {
+  const letters = text.replace(NO_LETTER, '');
+  if (letters.length < PRINTED_LENGTH_MIN || (NAMED_ANYWAY.test(text) && !TOKEN.test(text))) return;
+  if (hasHarmlessValue({ name, head: '', value: text })) return;
+  const start = letters.slice(0, PRINTED_LENGTH_MIN);
+  if (!known.values.has(start)) known.values.set(start, []);
+  const values = known.values.get(start)!;
+  const value = { mask: maskOf(path, text), text: text.replace(/^\W+|\W+$/g, ''), letters };
+  if (!values.some((each) => each.text === value.text)) values.push(value);
+}
+
 function allValues(): Known['values'] {
   for (const [path, whole] of known.unread.values.splice(0))
     for (const { name, value } of statementsIn(whole))
-      for (const text of valuesIn(value)) {
-        const letters = text.replace(NO_LETTER, '');
-        if (letters.length < PRINTED_LENGTH_MIN || (NAMED_ANYWAY.test(text) && !TOKEN.test(text))) continue;
-        if (hasHarmlessValue({ name, head: '', value: text })) continue;
-        const start = letters.slice(0, PRINTED_LENGTH_MIN);
-        if (!known.values.has(start)) known.values.set(start, []);
-        known.values.get(start)!.push({ mask: maskOf(path, text), text: text.replace(/^\W+|\W+$/g, ''), letters });
-      }
+      for (const text of valuesIn(value)) declareLongValue(path, name, text);
   return known.values;
 }
 

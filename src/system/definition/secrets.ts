@@ -1,13 +1,14 @@
 /** Tells the masking which secrets a definition holds. */
 
 import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { attempt } from '../../plan/attempt.ts';
 import { declareFile, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
-import { generatedIn, optionAndValue } from '../../plan/secrets/harmless.ts';
+import { generatedIn, isPlainText, optionAndValue, tokensIn } from '../../plan/secrets/harmless.ts';
 import { declarePublic, declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
 import { isSecretName, isSecretSetting } from '../../plan/secrets/names.ts';
-import { declareValue } from '../../plan/secrets/quotes.ts';
+import { declareLongValue, declareValue } from '../../plan/secrets/quotes.ts';
 import { asSettings, declareSettings } from '../../plan/secrets/settings.ts';
 import { parseDotenv } from './dotenv.ts';
 import type { SystemDefinition } from './programs.ts';
@@ -18,6 +19,7 @@ type Variable = readonly [name: string, value: string];
 const DEPTH_MAX = 8;
 const VALUE_LENGTH_MAX = 4_096;
 const MOUNT_DEPTH_MAX = 3;
+const SHARED_DOTENV = /\.(example|defaults|schema)$/;
 const COMMAND_KEY = /^(args|command|entrypoint|healthCheck|upgradeTo)$/;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
@@ -28,16 +30,32 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
   for (const [key, text] of variables)
     if (/[\n{]/.test(text) && text.length <= SETTINGS_LENGTH_MAX && !SETTINGS_FILE.test(key))
       declareSettings(key, text, COMMAND_KEY.test(key) || /^-\w*c=/.test(text));
-  // A config may pass a variable of the real environment on under another name, or inside a longer text.
-  for (const [key, value = ''] of Object.entries(process.env))
-    if (value.length >= 8 && variables.some(([, text]) => text.includes(value))) declareVariable(key, value);
+  // A config may pass such a variable on under another name, or inside a longer text.
+  for (const [key, value = ''] of [...Object.entries(process.env), ...privateVariables()]) {
+    if (value.length < 8 || !variables.some(([, text]) => text.includes(value))) continue;
+    declareVariable(key, value);
+    // Somebody has kept this value out of the config, so it need not look like a secret.
+    if (!isPlainText(value)) declareLongValue(key, key, value);
+  }
   for (const [key, value] of givenValuesIn(definition, '', 0)) {
     declareValue(key, value.replace(/\{\{\w+\}\}/g, ''));
     // Many servers log their options, so what looks like a key is masked in logs too.
     for (const word of generatedIn(value)) declareSecret(key, word);
+    for (const token of tokensIn(value)) {
+      // In base64, slashes cut a key into several words.
+      if (generatedIn(token).length > 0) declareSecret(key, token);
+      else declareLongValue(key, key, token);
+    }
   }
   for (const [path, content] of Object.entries(Object(definition?.operations?.files)))
     if (typeof content === 'string') declareFile(path, Buffer.from(content));
+}
+
+/** Those of the `.env` files beside the config, which may read them in any way. */
+function privateVariables(): Variable[] {
+  const folder = dirname(process.env['FIREDRILL_CONFIG'] ?? '.');
+  const names = globSync(['.env', '.env.*', '*.env'], { cwd: folder }).filter((name) => !SHARED_DOTENV.test(name));
+  return names.sort().flatMap((name) => attempt(() => settingsIn(name, pathToFileURL(join(folder, name))), []));
 }
 
 /** Every text that programs get from the definition, apart from files, by the name of its variable, option or key. */

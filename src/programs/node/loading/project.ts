@@ -68,6 +68,12 @@ export class Project {
     return this.declared(file);
   }
 
+  /** A module of JSON holds settings, like a file that the program reads itself. */
+  moduleText(file: string): string | undefined {
+    if (file.endsWith('.json') && !file.includes('/node_modules/')) this.declared(file);
+    return this.text(file);
+  }
+
   private readonly declared = memo((file): Uint8Array | null => {
     const bytes = this.contents(file);
     if (bytes !== null) declareFile(file, bytes);

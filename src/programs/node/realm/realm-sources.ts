@@ -23,7 +23,7 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     withImports,
     resolve: (request, parent, how) => code.resolve(request, parent, how),
     resolveLoosely: (request, parent, how) => code.resolveLoosely(request, parent, how),
-    text: project.text,
+    text: (path) => project.moduleText(path),
     compile(path, text) {
       const made = code.translated(path, withPrismaStandIn(text));
       if ('code' in made) return made;
