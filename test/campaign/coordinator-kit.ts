@@ -117,8 +117,10 @@ export function comparable(rows: readonly RunRow[]): Omit<RunRow, 'wallMs'>[] {
   return rows.map(({ wallMs: _, ...rest }) => rest);
 }
 
-export function summaryOf(store: CampaignStore, id: number) {
+export function totalsOf(store: CampaignStore, id: number) {
   const totals = new CampaignTotals();
   for (const run of countedRuns(store, id, () => ({ isAccepted: false }))) totals.add(run);
-  return totals.summary(store, id);
+  return totals;
 }
+
+export const summaryOf = (store: CampaignStore, id: number) => totalsOf(store, id).summary(store, id);

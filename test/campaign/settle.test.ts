@@ -3,13 +3,15 @@ import { describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import { Search } from '../../src/campaign/search/search.ts';
+import { overLimits } from '../../src/commands/verdict/outcomes.ts';
+import { FUZZ } from '../../src/commands/verdict/presets.ts';
 import type { Deriver } from '../../src/engine/deriver.ts';
 import { systemOf } from '../../src/engine/systems/known.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { failedResult } from '../support/sample-plan.ts';
 import { scratch } from '../support/scratch.ts';
-import { campaignIn, comparable, PretendedEngine, SPEC, summaryOf } from './coordinator-kit.ts';
+import { campaignIn, comparable, PretendedEngine, SPEC, totalsOf } from './coordinator-kit.ts';
 import { searchOf } from './searches.ts';
 
 const system = systemOf('kimberlite');
@@ -57,8 +59,9 @@ it.each([true, false])('a vacuous run is within the limit only if it is derived:
   const result = ({ derived }: RunPlan) =>
     Boolean(derived) === isDerived ? { verdict: 'inconclusive', reason: 'vacuous' } : {};
   await campaign.run(new PretendedEngine({ result }), { search: searchOf(system, 1, 8, [crashes()]) });
-  const { bars, inconclusive } = summaryOf(campaign.store, campaign.id);
-  expect([inconclusive > 0, bars.every(({ within }) => within)]).toEqual([true, isDerived]);
+  const { counts, outcomes } = totalsOf(campaign.store, campaign.id);
+  const isWithin = overLimits({ outcomes, systems: [] }, FUZZ).length === 0;
+  expect([counts.inconclusive > 0, isWithin]).toEqual([true, isDerived]);
 });
 
 it('seeds run while the search waits for a result, once each, and that changes no row', async () => {
