@@ -24,7 +24,7 @@
  * busy-time.ts and lateness.ts add the delays of a real machine.
  */
 
-import { factsIn } from '../../plan/facts/fact-log.ts';
+import { type FactLog, factsIn } from '../../plan/facts/fact-log.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { STATE_PATH } from '../kernel/state-file.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
@@ -64,6 +64,7 @@ export class Scheduler {
   private readonly surroundings: Surroundings;
   private readonly spinning: Spinning;
   private readonly strace: Strace;
+  private readonly facts: FactLog;
   private readonly queue: Thread[] = [];
   private isDue = false;
   private busyCalls = 0;
@@ -73,6 +74,7 @@ export class Scheduler {
 
   constructor(surroundings: Surroundings, addon: Addon) {
     this.surroundings = surroundings;
+    this.facts = factsIn(surroundings.world);
     this.strace = new Strace(surroundings);
     this.host = new LinuxHost(surroundings, addon, this.strace, (thread) => {
       this.queue.push(thread);
@@ -194,13 +196,13 @@ export class Scheduler {
   }
 
   private beginCall(thread: Thread): void {
-    const { conditions, machine, world } = this.surroundings;
+    const { conditions, machine } = this.surroundings;
     const number = thread.tracee.getInt(REGISTER.call);
     const call = systemCall(number);
     thread.repeats = number === thread.call ? thread.repeats + 1 : 0;
     thread.callBefore = thread.call;
     thread.call = number;
-    factsIn(world).totals.systemCalls++;
+    this.facts.totals.systemCalls++;
     if (this.strace.isOn) this.strace.begin(thread, describeCall(thread, call));
     const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
     if (file instanceof Socket) this.host.busy.socketCalls++;

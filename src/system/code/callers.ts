@@ -38,8 +38,7 @@ interface Seen {
 }
 
 function stepOf({ next }: Seen, key: object | number): Seen {
-  if (!next.has(key)) next.set(key, { next: new Map() });
-  return next.get(key)!;
+  return next.get(key) ?? next.set(key, { next: new Map() }).get(key)!;
 }
 
 export class CallerNames {

@@ -5,6 +5,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { ROUTINE_US, SEEN_MARK } from '../../faults/rare-points.ts';
 import { DATE_WORD } from '../../plan/line-kinds.ts';
+import { memo } from '../../sim/memo.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 
@@ -44,6 +45,7 @@ export class Sightings {
   private readonly engine: Engine;
   /** By mark, and then by host: when it was last seen. */
   private readonly seenUs = new Map<string, Us[]>();
+  private readonly kindOfPath = memo(kindOf);
 
   private constructor(engine: Engine) {
     this.engine = engine;
@@ -60,7 +62,7 @@ export class Sightings {
 
   file(host: number, call: string, path: string): void {
     if (!this.watches(host)) return;
-    const agoUs = this.see(host, `${FILE_MARK}${call} ${kindOf(path)}`);
+    const agoUs = this.see(host, `${FILE_MARK}${call} ${this.kindOfPath(path)}`);
     if (agoUs > ROUTINE_US) this.engine.nemesis.onMark(UNUSUAL.file, host);
     if (agoUs === Infinity) this.engine.nemesis.onMark(UNUSUAL.newFile, host);
   }

@@ -4,7 +4,7 @@ import { fail, TIMESPEC_NS, TIMEVAL_NS, timeBytes } from '../abi.ts';
 import { Epoll, EVENT_BYTES } from '../files/epoll.ts';
 import { type OpenFile, POLL } from '../files/open-file.ts';
 import { pollDeadline } from '../lateness.ts';
-import { array, type CType, int, roundUp, struct, u16 } from '../struct.ts';
+import { type CType, int, roundUp, struct, u16 } from '../struct.ts';
 import { blockDuringCall } from '../tasks/signals.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -40,19 +40,22 @@ function untilAny(
 function poll(caller: Caller, at: number, nfds: number, timeoutNs: number, maskAt = 0): SyscallResult {
   const { memory, descriptors } = caller;
   const bytes = nfds > descriptors.limit ? fail('EINVAL') : memory.read(at, POLLFD.size * nfds);
-  const fds = array(POLLFD, nfds).read(bytes, 0);
+  const fds: { fd: number; events: number; offset: number }[] = [];
+  for (let start = 0; start < bytes.length; start += POLLFD.size) {
+    const events = bytes.readUInt16LE(start + POLLFD.offsetOf.events);
+    fds.push({ fd: bytes.readInt32LE(start), events, offset: start + POLLFD.offsetOf.revents });
+  }
   return untilAny(
     caller,
-    fds.flatMap(({ fd }) => descriptors.find(fd) ?? []),
+    fds.map(({ fd }) => descriptors.find(fd)).filter((file) => file !== undefined),
     timeoutNs,
     maskAt,
     () => {
       let count = 0;
       let hasChanged = false;
-      for (const [index, { fd, events }] of fds.entries()) {
+      for (const { fd, events, offset } of fds) {
         const wanted = events | POLL.ERR | POLL.HUP | POLL.NVAL;
         const revents = fd < 0 ? 0 : (descriptors.findOpen(fd)?.poll() ?? POLL.NVAL) & wanted;
-        const offset = POLLFD.size * index + POLLFD.offsetOf.revents;
         hasChanged ||= bytes.readUInt16LE(offset) !== revents;
         bytes.writeUInt16LE(revents, offset);
         if (revents !== 0) count++;

@@ -83,7 +83,10 @@ export const SYSTEM_CALLS: ReadonlyMap<number, SystemCall> = new Map(
   [...CALL_NUMBERS].map(([name, number]) => [number, rowOf(name)]),
 );
 
-export const systemCall = (number: number): SystemCall => SYSTEM_CALLS.get(number) ?? rowOf(`${number}`);
+/** Each stop asks several times, and an array answers sooner than a map. */
+const BY_NUMBER = Array.from({ length: Math.max(...SYSTEM_CALLS.keys()) + 1 }, (_, number) => SYSTEM_CALLS.get(number));
+
+export const systemCall = (number: number): SystemCall => BY_NUMBER[number] ?? rowOf(`${number}`);
 
 export const ARGUMENTS = [REGISTER.rdi, REGISTER.rsi, REGISTER.rdx, REGISTER.r10, REGISTER.r8, REGISTER.r9];
 

@@ -45,17 +45,18 @@ function wordAt({ tracee }: Thread, address: number): number {
   return bytes.length === 8 ? readLong(bytes, 0) : 0;
 }
 
+/** Only one stack is read at a time. */
+const page = Buffer.alloc(PAGE_BYTES);
+
 /** Reads whole pages, because a read costs a real system call and the frames of a stack lie close together. */
 function wordReader(thread: Thread): (address: number) => number {
-  let [from, page]: [number, Buffer] = [0, Buffer.alloc(0)];
+  let [from, length] = [0, 0];
   return (address) => {
-    if (address < from || address >= from + page.length) {
+    if (address < from || address >= from + length) {
       from = address - (address % PAGE_BYTES);
-      page = thread.tracee.memory.peek(from, PAGE_BYTES);
+      length = Math.max(0, thread.tracee.control.read(from, page, PAGE_BYTES));
     }
-    return address >= from && address + 8 <= from + page.length
-      ? readLong(page, address - from)
-      : wordAt(thread, address);
+    return address >= from && address + 8 <= from + length ? readLong(page, address - from) : wordAt(thread, address);
   };
 }
 

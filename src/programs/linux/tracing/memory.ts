@@ -66,7 +66,7 @@ export class Memory {
 
   /** As many of the bytes as can be read. */
   peek(address: number, length: number): Buffer {
-    const bytes = Buffer.alloc(length);
+    const bytes = Buffer.allocUnsafe(length);
     return bytes.subarray(0, Math.max(0, this.control.read(address, bytes, length)));
   }
 

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { memo } from '../../../sim/memo.ts';
 import type { Failure, How } from '../sources.ts';
-import { memo } from './memo.ts';
 import { withPoints } from './points.ts';
 import type { Project } from './project.ts';
 import { type Resolver, TYPED } from './resolver.ts';

@@ -6,7 +6,7 @@ import type * as lexer from 'cjs-module-lexer';
 import type * as esbuild from 'esbuild';
 import type * as resolver from 'oxc-resolver';
 import type * as transform from 'oxc-transform';
-import { memo } from './memo.ts';
+import { memo } from '../../../sim/memo.ts';
 
 interface Libraries {
   '@noble/hashes/argon2.js': typeof argon2;

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
+import { memo } from '../../../sim/memo.ts';
 import { HOME } from '../../kernel/calls.ts';
-import { memo } from './memo.ts';
 
 /** Where packages and modules appear that are outside the project's folder. */
 export const LINKED = '/linked';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { memo } from '../../../sim/memo.ts';
 import { PRISMA_HOOK } from '../sources.ts';
-import { memo } from './memo.ts';
 
 /** Only the runtime of Prisma 5 and 6 that loads the native query engine has this name in it. */
 const SIGN = 'PrismaLibraryEngineCache';

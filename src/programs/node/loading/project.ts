@@ -2,9 +2,9 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, posix } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
 import { declareFile } from '../../../plan/secrets/files.ts';
+import { memo } from '../../../sim/memo.ts';
 import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
-import { memo } from './memo.ts';
 import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
 import { isOwnOutput, noteOwnOutput } from './own-output.ts';
 

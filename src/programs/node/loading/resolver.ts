@@ -1,10 +1,10 @@
 import { isBuiltin } from 'node:module';
 import { basename, dirname, posix } from 'node:path';
 import type { ResolverFactory, TsconfigCompilerOptions } from 'oxc-resolver';
+import { memo } from '../../../sim/memo.ts';
 import { type Failure, type How, STAND_IN } from '../sources.ts';
 import { SQLITE_REQUESTS } from '../sqlite/requests.ts';
 import { library } from './libraries.ts';
-import { memo } from './memo.ts';
 import { LINKED } from './mounts.ts';
 import type { Project } from './project.ts';
 

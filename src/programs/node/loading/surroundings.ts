@@ -1,8 +1,8 @@
 import type { AnyNode } from 'acorn';
 import { attempt } from '../../../plan/attempt.ts';
+import { memo } from '../../../sim/memo.ts';
 import type { Surroundings } from '../sources.ts';
 import { library } from './libraries.ts';
-import { memo } from './memo.ts';
 import { childrenOf } from './points.ts';
 
 const UNKNOWN: Surroundings = { mayCatch: true, isTopLevel: false, isAwaited: false };

@@ -1,8 +1,8 @@
 import { builtinModules, isBuiltin } from 'node:module';
 import { type Context, compileFunction } from 'node:vm';
+import { memo } from '../../../sim/memo.ts';
 import { isInPackage } from '../loading/code.ts';
 import { HASHERS } from '../loading/hashers.ts';
-import { memo } from '../loading/memo.ts';
 import { compileWasm, withPrismaStandIn } from '../loading/prisma.ts';
 import { withImports } from '../loading/rewrite.ts';
 import type { Compiled, Sources } from '../sources.ts';

@@ -6,6 +6,7 @@ import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
 import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
+import { memo } from '../../../sim/memo.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { type Callers, type StackReader, UNKNOWN_CALLERS } from '../../code/stack-reader.ts';
 import { type Naming, Stacks } from '../../code/stacks.ts';
@@ -77,7 +78,10 @@ export class Sites {
   private readonly stacks: StackReader;
   private readonly known = new Map<string, Site>();
   private readonly kinds = new Map<string, string>();
-  private readonly stackKeys = new WeakMap<Callers, string>();
+  /** Equal stacks have the same number, which makes a shorter key than their names do. */
+  private readonly stackNumbers = new WeakMap<Callers, number>();
+  private stackCount = 0;
+  private readonly numberOf = memo(() => this.stackCount++);
   private readonly senders = new WeakMap<Callers, Callers>();
   /** The latest call of each thread, or of each Node program. */
   private readonly latest = new WeakMap<object, string>();
@@ -106,8 +110,9 @@ export class Sites {
   }
 
   private named(call: string, before: string | undefined, callers: Callers): Site | undefined {
-    if (!this.stackKeys.has(callers)) this.stackKeys.set(callers, withInlined(callers.names, callers).join('\n'));
-    const key = `${call}\n${before ?? ''}\n${this.stackKeys.get(callers)}`;
+    if (!this.stackNumbers.has(callers))
+      this.stackNumbers.set(callers, this.numberOf(withInlined(callers.names, callers).join('\n')));
+    const key = `${call}\n${before ?? ''}\n${this.stackNumbers.get(callers)}`;
     if (!this.known.has(key) && this.known.size < SITES_MAX) this.known.set(key, siteOf(call, before, callers));
     return this.known.get(key);
   }
