@@ -115,7 +115,7 @@ export class OutsideHosts {
       ...rest,
       auditors: { ...rest.auditors, ...Object.fromEntries(programs) },
       // The saved disks of the services would lack what the setup has put into an outside host.
-      ...((rest.setup ?? rest.saveDisks) !== undefined && { saveDisks: false }),
+      ...((rest.setup ?? rest.ready ?? rest.saveDisks) !== undefined && { saveDisks: false }),
     };
   }
 
