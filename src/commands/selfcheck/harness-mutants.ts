@@ -7,7 +7,7 @@ import { NETWORK_MUTANTS } from './harness/network-mutants.ts';
 import { PROPERTY_MUTANTS } from './harness/property-mutants.ts';
 import type { HarnessMutant } from './harness/row.ts';
 import { SUPERBLOCK_MUTANTS } from './harness/superblock-mutants.ts';
-import { type MutantRow, spread } from './mutants.ts';
+import { type MutantOptions, type MutantRow, mutantRow, startingSeeds } from './mutants.ts';
 
 /** Bugs planted in firedrill itself: each must be seen by a check of its own (R27). */
 export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
@@ -21,16 +21,8 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   ...SUPERBLOCK_MUTANTS,
 ];
 
-export interface HarnessOptions {
-  /** Only these; empty: all. */
-  readonly ids: readonly string[];
-  /** Cases that are tried from each starting seed. */
-  readonly seedsMax: number;
-  /** Starting seeds: 1, 11, 21, ... */
-  readonly starts: number;
-}
-
-const START_DISTANCE = 10;
+/** A seed stands for a case here. */
+type HarnessOptions = Pick<MutantOptions, 'ids' | 'seedsMax' | 'starts'>;
 
 /**
  * Cases from `from` on up to the first that fails with the bug and passes without it; -1 when `seedsMax` were not
@@ -60,8 +52,7 @@ function hunted(mutant: HarnessMutant, { seedsMax, starts }: HarnessOptions): Mu
   const counts: number[] = [];
   let killingSeed = -1;
   let runs = 0;
-  for (let start = 0; start < starts; start++) {
-    const from = 1 + start * START_DISTANCE;
+  for (const from of startingSeeds(starts)) {
     const cases = casesToKill(mutant, from, seedsMax);
     runs += cases < 0 ? seedsMax : cases;
     if (cases < 0) break;
@@ -70,25 +61,5 @@ function hunted(mutant: HarnessMutant, { seedsMax, starts }: HarnessOptions): Mu
   }
   const fired = counts.length;
   const killed = counts.length === starts;
-  const [medianSeeds, p95Seeds, maxSeeds] = spread(counts, killed);
-  const { id, what, source, part, property } = mutant;
-  return {
-    id,
-    what,
-    source,
-    part,
-    property,
-    killed,
-    killedBy: killed ? property : '',
-    killingSeed,
-    medianSeeds,
-    p95Seeds,
-    maxSeeds,
-    medianVirtualUs: -1,
-    p95VirtualUs: -1,
-    maxVirtualUs: -1,
-    runs,
-    fired,
-    status: killed ? 'killed' : 'survived',
-  };
+  return mutantRow(mutant, { killed, killingSeed, runs, fired, status: killed ? 'killed' : 'survived' }, counts);
 }

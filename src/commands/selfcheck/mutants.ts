@@ -48,6 +48,8 @@ export interface MutantOptions {
 
 const START_DISTANCE = 10;
 
+export const startingSeeds = (length: number): number[] => Array.from({ length }, (_, at) => 1 + at * START_DISTANCE);
+
 /** The property by which the bug planted in a plan is killed: nothing that comes after its failure matters to a hunt. */
 export function killingProperty({ mutant }: RunPlan): string | undefined {
   return plantedBugs().find(({ id }) => id === mutant)?.property;
@@ -62,50 +64,47 @@ export function spread(sample: readonly number[], complete: boolean): readonly [
 
 async function row(mutant: PlantedBug, options: MutantOptions, ground: Ground): Promise<MutantRow> {
   const hunt = new Hunt(mutant, ground);
-  const starts = Array.from({ length: options.starts }, (_, index) => 1 + index * START_DISTANCE);
+  const starts = startingSeeds(options.starts);
   const kills = await hunt.killsFrom(starts, options.seedsMax, options.batch);
   const counts = starts.map((from, index) => (kills[index] as number) - from + 1);
   const timesUs = starts.map((from, index) => hunt.spentUntil(from, kills[index] as number));
   const killingSeed = kills[0] ?? -1;
   const killed = !kills.includes(-1);
+  const { runs, fired } = hunt;
+  const status = killed ? 'killed' : fired > 0 ? 'survived' : 'not exercised';
+  return mutantRow({ ...mutant, part: 'protocol' }, { killed, killingSeed, runs, fired, status }, counts, timesUs);
+}
+
+/** `counts` and `timesUs` have the runs and the virtual time up to the kill, for each starting seed. */
+export function mutantRow(
+  { id, what, source, part, property }: Pick<MutantRow, 'id' | 'what' | 'source' | 'part' | 'property'>,
+  { killed, killingSeed, ...end }: Pick<MutantRow, 'killed' | 'killingSeed' | 'runs' | 'fired' | 'status'>,
+  counts: readonly number[],
+  timesUs?: readonly number[],
+): MutantRow {
   const [medianSeeds, p95Seeds, maxSeeds] = spread(counts, killed);
-  const [medianVirtualUs, p95VirtualUs, maxVirtualUs] = spread(timesUs, killed);
+  const [medianVirtualUs, p95VirtualUs, maxVirtualUs] = spread(timesUs ?? [], killed && timesUs !== undefined);
+  const figures = { medianSeeds, p95Seeds, maxSeeds, medianVirtualUs, p95VirtualUs, maxVirtualUs };
   return {
-    id: mutant.id,
-    what: mutant.what,
-    source: mutant.source,
-    part: 'protocol',
-    property: mutant.property,
+    id,
+    what,
+    source,
+    part,
+    property,
     killed,
-    killedBy: killed ? mutant.property : '',
+    killedBy: killed ? property : '',
     killingSeed,
-    medianSeeds,
-    p95Seeds,
-    maxSeeds,
-    medianVirtualUs,
-    p95VirtualUs,
-    maxVirtualUs,
-    runs: hunt.runs,
-    fired: hunt.fired,
-    status: killed ? 'killed' : hunt.fired > 0 ? 'survived' : 'not exercised',
+    ...figures,
+    ...end,
   };
 }
 
-/** Hunts every mutant of the table; `progress` hears of each row as it is done. Throws on an unknown id. */
+/** Hunts every mutant of the table; `progress` hears of each row as it is done. */
 export async function runMutants(
   options: MutantOptions,
   execute: Execute,
   progress: (row: MutantRow) => void,
 ): Promise<MutantRow[]> {
-  for (const id of options.ids) {
-    if (!plantedBugs().some((mutant) => mutant.id === id)) {
-      throw new Error(
-        `no mutant ${id}; known: ${plantedBugs()
-          .map((mutant) => mutant.id)
-          .join(', ')}`,
-      );
-    }
-  }
   const rows: MutantRow[] = [];
   const grounds = new Map<string, Ground>();
   for (const mutant of plantedBugs()) {

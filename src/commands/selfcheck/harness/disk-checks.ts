@@ -8,7 +8,6 @@ import { QueueCore } from './queue-core.ts';
 import type { Check } from './row.ts';
 
 export type DiskMaker = (core: WorldCore, host: number, options: DiskOptions) => Disk;
-export type LedgerMaker = () => Ledger;
 
 const FILE = 'zone';
 const SECTOR = DISK_DEFAULT.sectorBytes;
@@ -156,7 +155,7 @@ export const TEARS: Check<DiskMaker> = {
 };
 
 /** The ledger knows a damaged sector, no other one, and only until it has been rewritten and synced (R11). */
-export const LEDGER: Check<{ readonly disk: DiskMaker; readonly ledger: LedgerMaker }> = {
+export const LEDGER: Check<{ readonly disk: DiskMaker; readonly ledger: () => Ledger }> = {
   name: 'ledger-follows-damage',
   judge({ disk, ledger }, draw) {
     const known = ledger();

@@ -2,16 +2,7 @@ import type { DiskOp } from '../../../sim/api.ts';
 import type { WorldCore } from '../../../sim/core.ts';
 import { Disk, type DiskOptions } from '../../../sim/disk/disk.ts';
 import { Ledger, type LedgerEntry } from '../../../sim/ledger.ts';
-import {
-  CRASH_CACHE,
-  type DiskMaker,
-  FSYNC_COVERS,
-  FSYNC_FAULT,
-  LEDGER,
-  type LedgerMaker,
-  POWER_LOSS,
-  TEARS,
-} from './disk-checks.ts';
+import { CRASH_CACHE, type DiskMaker, FSYNC_COVERS, FSYNC_FAULT, LEDGER, POWER_LOSS, TEARS } from './disk-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 
 class SyncAlwaysWorks extends Disk {
@@ -105,18 +96,15 @@ class LedgerClearsFile extends Ledger {
 }
 
 const honest: DiskMaker = (core, host, options) => new Disk(core, host, options);
-const honestLedger: LedgerMaker = () => new Ledger();
 
-type DiskClass = new (core: WorldCore, host: number, options: DiskOptions) => Disk;
-
-function row(id: string, what: string, source: string, check: Check<DiskMaker>, Planted: DiskClass): HarnessMutant {
+function row(id: string, what: string, source: string, check: Check<DiskMaker>, Planted: typeof Disk): HarnessMutant {
   const planted: DiskMaker = (core, host, options) => new Planted(core, host, options);
   return plant({ id, what, source, part: 'simulator' }, check, honest, planted);
 }
 
-function ledgerRow(id: string, what: string, source: string, planted: LedgerMaker): HarnessMutant {
-  const parts = (ledger: LedgerMaker) => ({ disk: honest, ledger });
-  return plant({ id, what, source, part: 'simulator' }, LEDGER, parts(honestLedger), parts(planted));
+function ledgerRow(id: string, what: string, source: string, Planted: typeof Ledger): HarnessMutant {
+  const parts = (Made: typeof Ledger) => ({ disk: honest, ledger: () => new Made() });
+  return plant({ id, what, source, part: 'simulator' }, LEDGER, parts(Ledger), parts(Planted));
 }
 
 /** Bugs planted in the disk and in the ledger of its damage. */
@@ -136,12 +124,7 @@ export const DISK_MUTANTS: readonly HarnessMutant[] = [
   row('crash-drops-cache', 'a process crash drops the page cache', 'R2', CRASH_CACHE, CrashDropsCache),
   row('crash-syncs', 'a process crash writes the page cache back at once', 'R2', CRASH_CACHE, CrashSyncs),
   row('tears-only-prefixes', 'a torn sector is new up to a point and old behind it', 'R27; R3', TEARS, PrefixTears),
-  ledgerRow(
-    'ledger-never-cleared',
-    'damage stays open when it is rewritten',
-    'R27; R11',
-    () => new LedgerNeverCleared(),
-  ),
-  ledgerRow('ledger-forgets', 'damage is not found in the ledger', 'R11', () => new LedgerForgets()),
-  ledgerRow('ledger-clears-file', 'one rewritten sector closes the damage of all', 'R11', () => new LedgerClearsFile()),
+  ledgerRow('ledger-never-cleared', 'damage stays open when it is rewritten', 'R27; R11', LedgerNeverCleared),
+  ledgerRow('ledger-forgets', 'damage is not found in the ledger', 'R11', LedgerForgets),
+  ledgerRow('ledger-clears-file', 'one rewritten sector closes the damage of all', 'R11', LedgerClearsFile),
 ];

@@ -7,8 +7,9 @@ import { PERFECT_CLOCK } from '../../../sim/clock.ts';
 import { DISK_DEFAULT } from '../../../sim/disk/options.ts';
 import type { Stream } from '../../../sim/random.ts';
 import type { Us } from '../../../sim/time.ts';
+import { MS } from '../../../sim/time.ts';
 import { World } from '../../../sim/world.ts';
-import { CALM } from './network-checks.ts';
+import { QUIET } from './network-checks.ts';
 import type { Check } from './row.ts';
 
 /** What carries faults out, and what decides whether they may strike. */
@@ -17,10 +18,9 @@ export interface FaultParts {
   nemesis(surface: FaultSurface, faults: readonly FaultPlan[], budget: Budget): Nemesis;
 }
 
-const MS = 1_000;
-const SLOTS = 8;
-const SLOT_BYTES = 4_096;
-const REPLICAS = [0, 1, 2];
+export const SLOTS = 8;
+export const SLOT_BYTES = 4_096;
+export const REPLICAS = [0, 1, 2];
 
 interface FaultBench {
   readonly world: World;
@@ -37,10 +37,7 @@ function faultBench(
 ): FaultBench {
   const world = new World({
     seed: draw.int(1, 1_000_000),
-    recording: false,
-    logging: false,
-    rarities: false,
-    link: CALM,
+    ...QUIET,
     machines: REPLICAS.map((id) => ({
       name: `r${id}`,
       disk: DISK_DEFAULT,

@@ -35,29 +35,27 @@ class AdmitsEverything extends Budget {
   }
 }
 
-/** Sets a mark of the protocol whenever a fault strikes. */
-class MarksForProcesses extends Nemesis {
-  private readonly around: World;
+/** A nemesis that looks at the world and the faults behind the back of its base class. */
+class KnowingNemesis extends Nemesis {
+  protected readonly around: World;
+  protected readonly labels: readonly string[];
 
   constructor(surface: FaultSurface, faults: readonly FaultPlan[], budget: Budget) {
     super(surface, faults, budget);
     this.around = surface.world;
+    this.labels = faults.map(({ label }) => label);
   }
+}
 
+/** Sets a mark of the protocol whenever a fault strikes. */
+class MarksForProcesses extends KnowingNemesis {
   override onControl(a: number, b: number, ref: unknown): void {
     super.onControl(a, b, ref);
     if (a === NEMESIS_CONTROL.strike) this.around.mark('view-change-started', 0);
   }
 }
 
-class ArmedIsFired extends Nemesis {
-  private readonly labels: readonly string[];
-
-  constructor(surface: FaultSurface, faults: readonly FaultPlan[], budget: Budget) {
-    super(surface, faults, budget);
-    this.labels = faults.map(({ label }) => label);
-  }
-
+class ArmedIsFired extends KnowingNemesis {
   override onControl(a: number, b: number, ref: unknown): void {
     super.onControl(a, b, ref);
     if (a === NEMESIS_CONTROL.strike) this.onFired(this.labels[b] as string);
@@ -74,33 +72,37 @@ class PhaseNeverEnds extends Nemesis {
   override stopAll(): void {}
 }
 
-const HONEST: FaultParts = {
-  budget: (mode, surface) => new Budget(mode, surface),
-  nemesis: (surface, faults, budget) => new Nemesis(surface, faults, budget),
-};
-
-function row(id: string, what: string, source: string, check: Check<FaultParts>, planted: Partial<FaultParts>) {
-  return plant({ id, what, source, part: 'harness' }, check, HONEST, { ...HONEST, ...planted });
+function partsWith(MadeBudget: typeof Budget, MadeNemesis: typeof Nemesis): FaultParts {
+  return { budget: (...args) => new MadeBudget(...args), nemesis: (...args) => new MadeNemesis(...args) };
 }
 
-const refuses: Partial<FaultParts> = { budget: (mode, surface) => new RefusesEverything(mode, surface) };
-const admits: Partial<FaultParts> = { budget: (mode, surface) => new AdmitsEverything(mode, surface) };
+function row(id: string, what: string, source: string, check: Check<FaultParts>, planted: FaultParts) {
+  return plant({ id, what, source, part: 'harness' }, check, partsWith(Budget, Nemesis), planted);
+}
+
+const by = (Planted: typeof Nemesis): FaultParts => partsWith(Budget, Planted);
+const refuses = partsWith(RefusesEverything, Nemesis);
+const admits = partsWith(AdmitsEverything, Nemesis);
 
 /** Bugs planted in what injects faults and in the budget that allows them. */
 export const FAULT_MUTANTS: readonly HarnessMutant[] = [
   row('budget-refuses-everything', 'no fault is ever in budget', 'R27; R1', BUDGET_ADMITS, refuses),
   row('budget-admits-everything', 'every fault is in budget', 'R1; R12', BUDGET_REFUSES, admits),
   row('out-of-model-unnamed', 'a broken assumption is not written down', 'R1', OUT_OF_MODEL, admits),
-  row('must-reach-by-injector', 'what injects faults sets a mark of the protocol', 'R27; R17', OWN_MARKS, {
-    nemesis: (surface, faults, budget) => new MarksForProcesses(surface, faults, budget),
-  }),
-  row('armed-is-fired', 'a fault counts as fired when it is armed', 'R17', FIRED_MEANS_HIT, {
-    nemesis: (surface, faults, budget) => new ArmedIsFired(surface, faults, budget),
-  }),
-  row('durations-ignored', 'a fault outlives its duration', 'fault model', FAULTS_END, {
-    nemesis: (surface, faults, budget) => new DurationsIgnored(surface, faults, budget),
-  }),
-  row('fault-phase-endless', 'faults stay in force after the fault phase', 'R8: liveness once faults end', FAULTS_END, {
-    nemesis: (surface, faults, budget) => new PhaseNeverEnds(surface, faults, budget),
-  }),
+  row(
+    'must-reach-by-injector',
+    'what injects faults sets a mark of the protocol',
+    'R27; R17',
+    OWN_MARKS,
+    by(MarksForProcesses),
+  ),
+  row('armed-is-fired', 'a fault counts as fired when it is armed', 'R17', FIRED_MEANS_HIT, by(ArmedIsFired)),
+  row('durations-ignored', 'a fault outlives its duration', 'fault model', FAULTS_END, by(DurationsIgnored)),
+  row(
+    'fault-phase-endless',
+    'faults stay in force after the fault phase',
+    'R8: liveness once faults end',
+    FAULTS_END,
+    by(PhaseNeverEnds),
+  ),
 ];

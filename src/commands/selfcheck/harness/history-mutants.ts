@@ -49,25 +49,21 @@ const hopeful: Judge = (operations, stepsMax) => {
   return verdict === 'unknown' ? 'linearizable' : verdict;
 };
 
-const timeless: Witness = (operations, order) =>
-  witness(
-    operations.map((each) => ({ ...each, callSeq: 0 })),
-    order,
-  );
+/** The honest witness of a history with changed operations. */
+function witnessing(change: (each: RegisterOperation, isInOrder: boolean) => RegisterOperation): Witness {
+  return (operations, order) => {
+    const changed = operations.map((each, index) => change(each, order.includes(index)));
+    return witness(changed, order);
+  };
+}
+
+const timeless = witnessing((each) => ({ ...each, callSeq: 0 }));
 
 /** Takes any answer to a read. */
-const credulous: Witness = (operations, order) =>
-  witness(
-    operations.map((each) => (each.input.kind === 'read' ? { ...each, output: undefined } : each)),
-    order,
-  );
+const credulous = witnessing((each) => (each.input.kind === 'read' ? { ...each, output: undefined } : each));
 
 /** Looks only at what the order names. */
-const partial: Witness = (operations, order) =>
-  witness(
-    operations.map((each, index) => (order.includes(index) ? each : { ...each, returnSeq: NEVER_RETURNED })),
-    order,
-  );
+const partial = witnessing((each, isInOrder) => (isInOrder ? each : { ...each, returnSeq: NEVER_RETURNED }));
 
 function judgeRow(id: string, what: string, source: string, check: Check<Judge>, planted: Judge): HarnessMutant {
   return plant({ id, what, source, part: 'checker' }, check, judge, planted);

@@ -6,12 +6,11 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import type { WorldParts } from '../../../sim/parts.ts';
 import type { Stream } from '../../../sim/random.ts';
 import type { Us } from '../../../sim/time.ts';
+import { MS } from '../../../sim/time.ts';
 import { World } from '../../../sim/world.ts';
-import { CALM } from './network-checks.ts';
+import { CALM, QUIET } from './network-checks.ts';
 import { QueueCore } from './queue-core.ts';
 import type { Check } from './row.ts';
-
-const MS = 1_000;
 
 /** One handler call. */
 interface Call {
@@ -41,9 +40,7 @@ function smallWorld(parts: WorldParts, seed: number, scripts: readonly [Script, 
   const calls: Call[] = [];
   const world: World = new World({
     seed,
-    recording: false,
-    logging: false,
-    rarities: false,
+    ...QUIET,
     parts,
     link: { ...CALM, latencyUsMin: MS, latencyUsMean: MS },
     machines: scripts.map((script, id) => ({

@@ -1,6 +1,5 @@
-import type { Message, ProcessFactory } from '../../../sim/api.ts';
+import type { Message } from '../../../sim/api.ts';
 import { Clock } from '../../../sim/clock.ts';
-import type { Disk } from '../../../sim/disk/disk.ts';
 import { EventQueue } from '../../../sim/event-queue.ts';
 import type { HostWorld } from '../../../sim/host/host-world.ts';
 import { Machine } from '../../../sim/host/machine.ts';
@@ -40,16 +39,9 @@ class PauseDropsMessages extends Machine {
 class KnowingMachine extends Machine {
   protected readonly around: HostWorld<Machine>;
 
-  constructor(
-    world: HostWorld<Machine>,
-    id: number,
-    name: string,
-    disk: Disk,
-    clock: Clock,
-    factory: ProcessFactory | null,
-  ) {
-    super(world, id, name, disk, clock, factory);
-    this.around = world;
+  constructor(...args: Parameters<WorldParts['machine']>) {
+    super(...args);
+    this.around = args[0];
   }
 }
 
@@ -122,14 +114,12 @@ class TiesByEvent extends EventQueue {
   }
 }
 
-type MachineClass = new (...args: Parameters<WorldParts['machine']>) => Machine;
-
 function simulatorRow<Part>(facts: readonly [string, string, string], check: Check<Part>, honest: Part, planted: Part) {
   const [id, what, source] = facts;
   return plant({ id, what, source, part: 'simulator' }, check, honest, planted);
 }
 
-function machineRow(id: string, what: string, source: string, check: Check<WorldParts>, Planted: MachineClass) {
+function machineRow(id: string, what: string, source: string, check: Check<WorldParts>, Planted: typeof Machine) {
   const parts: WorldParts = { ...HONEST_PARTS, machine: (...args) => new Planted(...args) };
   return simulatorRow([id, what, source], check, HONEST_PARTS, parts);
 }
@@ -138,7 +128,8 @@ function queueRow(id: string, what: string, check: Check<WorldParts>, queue: () 
   return simulatorRow([id, what, 'R20'], check, HONEST_PARTS, { ...HONEST_PARTS, queue });
 }
 
-function clockRow(id: string, what: string, source: string, planted: ClockMaker) {
+function clockRow(id: string, what: string, source: string, Planted: typeof Clock) {
+  const planted: ClockMaker = (...args) => new Planted(...args);
   return simulatorRow([id, what, source], MONOTONIC, HONEST_PARTS.clock, planted);
 }
 
@@ -174,17 +165,8 @@ export const HOST_MUTANTS: readonly HarnessMutant[] = [
     STALE_TIMER,
     StaleTimersFire,
   ),
-  clockRow(
-    'step-moves-monotonic',
-    'a step of the wall clock moves the monotonic one',
-    'R27; R6',
-    (core, host, options) => {
-      return new StepMovesMonotonic(core, host, options);
-    },
-  ),
-  clockRow('freeze-stops-monotonic', 'a frozen wall clock stops the monotonic one', 'R6', (core, host, options) => {
-    return new FreezeStopsMonotonic(core, host, options);
-  }),
+  clockRow('step-moves-monotonic', 'a step of the wall clock moves the monotonic one', 'R27; R6', StepMovesMonotonic),
+  clockRow('freeze-stops-monotonic', 'a frozen wall clock stops the monotonic one', 'R6', FreezeStopsMonotonic),
   queueRow('ties-by-host', 'events of one instant come in the order of hosts', TIES, () => new TiesByHost()),
   queueRow('ties-by-order', 'events of one instant come in the order of scheduling', TIES, () => new TiesByOrder()),
   queueRow('ties-by-event', 'events of one host at one instant are shuffled', FIFO, () => new TiesByEvent()),

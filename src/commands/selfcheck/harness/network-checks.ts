@@ -1,4 +1,5 @@
 import { draft, seal, type VsrKind } from '../../../cluster/vsr/message.ts';
+import { LINK_DEFAULT } from '../../../engine/blank-plan.ts';
 import type { Message } from '../../../sim/api.ts';
 import type { WorldCore } from '../../../sim/core.ts';
 import type { DirectedLink, LinkOptions } from '../../../sim/network/link.ts';
@@ -11,17 +12,10 @@ import type { Check } from './row.ts';
 export type NetworkMaker = (core: WorldCore, hostCount: number, defaults: LinkOptions) => Network;
 
 /** Links without any misfortune. */
-export const CALM: LinkOptions = {
-  latencyUsMin: 100,
-  latencyUsMean: 500,
-  lossPer65536: 0,
-  duplicatePer65536: 0,
-  reorderPer65536: 0,
-  reorderUsMax: 0,
-  corruptPer65536: 0,
-  bytesPerMs: 0,
-  queueMax: 0,
-};
+export const CALM: LinkOptions = { ...LINK_DEFAULT, latencyUsMin: 100, bytesPerMs: 0, queueMax: 0 };
+
+/** The options of a world in which nothing happens by itself. */
+export const QUIET = { recording: false, logging: false, rarities: false, link: CALM } as const;
 
 /** One in eight: the rate of every misfortune that these checks count. */
 const EIGHTH = 8_192;

@@ -1,7 +1,6 @@
 import type { Message } from '../../../sim/api.ts';
-import type { WorldCore } from '../../../sim/core.ts';
 import { mix2 } from '../../../sim/mix.ts';
-import type { DirectedLink, Link, LinkOptions } from '../../../sim/network/link.ts';
+import type { DirectedLink, Link } from '../../../sim/network/link.ts';
 import { Network } from '../../../sim/network/network.ts';
 import { ANSWERS, CLOG, KEYED_FATES, type NetworkMaker, OVERLAP, RATES, REACH } from './network-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
@@ -76,15 +75,16 @@ class ClogDrops extends Network {
   }
 }
 
-const honest: NetworkMaker = (core, hostCount, link) => new Network(core, hostCount, link);
+function maker(Made: typeof Network): NetworkMaker {
+  return (core, hostCount, link) => new Made(core, hostCount, link);
+}
 
 function without(option: 'lossPer65536' | 'duplicatePer65536' | 'corruptPer65536'): NetworkMaker {
-  return (core: WorldCore, hostCount: number, link: LinkOptions) =>
-    new Network(core, hostCount, { ...link, [option]: 0 });
+  return (core, hostCount, link) => new Network(core, hostCount, { ...link, [option]: 0 });
 }
 
 function row(id: string, what: string, source: string, check: Check<NetworkMaker>, planted: NetworkMaker) {
-  return plant({ id, what, source, part: 'simulator' }, check, honest, planted);
+  return plant({ id, what, source, part: 'simulator' }, check, maker(Network), planted);
 }
 
 const PARTITION = 'fault model, partitions: any set of directed links';
@@ -92,26 +92,16 @@ const RATE = 'fault model, class A: decided for each packet by key';
 
 /** Bugs planted in the network. */
 export const NETWORK_MUTANTS: readonly HarnessMutant[] = [
-  row('partition-leaks', 'a partition leaves the last of its links open', PARTITION, REACH, (core, count, link) => {
-    return new LeakyPartition(core, count, link);
-  }),
-  row('cut-reversed', 'a one-way cut stops the other direction', `R27; ${PARTITION}`, REACH, (core, count, link) => {
-    return new ReversedCut(core, count, link);
-  }),
-  row('answers-pass-cut', 'answers pass a one-way cut', PARTITION, ANSWERS, (core, count, link) => {
-    return new AnswersPass(core, count, link);
-  }),
-  row('cut-spares-flight', 'what is on its way passes a cut', PARTITION, REACH, (core, count, link) => {
-    return new CutSparesFlight(core, count, link);
-  }),
+  row('partition-leaks', 'a partition leaves the last of its links open', PARTITION, REACH, maker(LeakyPartition)),
+  row('cut-reversed', 'a one-way cut stops the other direction', `R27; ${PARTITION}`, REACH, maker(ReversedCut)),
+  row('answers-pass-cut', 'answers pass a one-way cut', PARTITION, ANSWERS, maker(AnswersPass)),
+  row('cut-spares-flight', 'what is on its way passes a cut', PARTITION, REACH, maker(CutSparesFlight)),
   row(
     'first-heal-opens',
     'the first of two overlapping cuts to heal opens the link',
     PARTITION,
     OVERLAP,
-    (core, count, link) => {
-      return new FirstHealOpens(core, count, link);
-    },
+    maker(FirstHealOpens),
   ),
   row('loss-disabled', 'no packet is ever lost', RATE, RATES, without('lossPer65536')),
   row('duplicates-never', 'no packet ever comes twice', RATE, RATES, without('duplicatePer65536')),
@@ -121,17 +111,7 @@ export const NETWORK_MUTANTS: readonly HarnessMutant[] = [
     'the fate of a packet is drawn by its number on the link',
     'R20',
     KEYED_FATES,
-    (core, count, link) => {
-      return new CountedFates(core, count, link);
-    },
+    maker(CountedFates),
   ),
-  row(
-    'clog-drops',
-    'a clogged link drops instead of holding',
-    'fault model, clogged link',
-    CLOG,
-    (core, count, link) => {
-      return new ClogDrops(core, count, link);
-    },
-  ),
+  row('clog-drops', 'a clogged link drops instead of holding', 'fault model, clogged link', CLOG, maker(ClogDrops)),
 ];

@@ -19,7 +19,8 @@ import type { WorldParts } from '../../../sim/parts.ts';
 import type { Stream } from '../../../sim/random.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { World } from '../../../sim/world.ts';
-import { CALM } from './network-checks.ts';
+import { REPLICAS, SLOT_BYTES, SLOTS } from './fault-checks.ts';
+import { QUIET } from './network-checks.ts';
 import type { Check } from './row.ts';
 
 export type SetMaker = (properties: readonly Property[]) => PropertySet;
@@ -72,15 +73,12 @@ export interface DurableParts {
   truth(world: World, sizes: Sizes): GroundTruth;
 }
 
-const SLOTS = 8;
-const SLOT_BYTES = 4_096;
 const CLIENT = 1_033;
-const REPLICAS = [0, 1, 2];
 
 /** Three hosts with nothing but disks under INV-DURABLE-ACK, and one op that a client is told of. */
 class AckBench {
   private readonly world: World;
-  private readonly sites: string[];
+  private readonly sites: string[] = [];
   private readonly agreement: Agreement;
   private readonly durable: DurableAck;
   private readonly entry: Prepare;
@@ -89,10 +87,7 @@ class AckBench {
     const spec = { disk: DISK_DEFAULT, clock: PERFECT_CLOCK, factory: null };
     this.world = new World({
       seed: draw.int(1, 1_000_000),
-      recording: false,
-      logging: false,
-      rarities: false,
-      link: CALM,
+      ...QUIET,
       parts: parts.world,
       machines: REPLICAS.map((id) => ({ ...spec, name: `r${id}` })),
     });
@@ -100,7 +95,6 @@ class AckBench {
       disk.createFile(PREPARES_FILE, SLOTS * SLOT_BYTES);
       disk.syncAll();
     }
-    this.sites = [];
     const cluster = { replicaCount: REPLICAS.length, journalSlots: SLOTS, slotBytes: SLOT_BYTES };
     const truth = parts.truth(this.world, { ...cluster, sectorBytes: DISK_DEFAULT.sectorBytes });
     const report: Report = (property, site) => this.sites.push(`${property} ${site}`);

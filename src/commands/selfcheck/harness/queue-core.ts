@@ -19,17 +19,14 @@ export interface Arrival {
 /** A world of nothing but a queue: enough to drive one network or one disk. */
 export class QueueCore implements WorldCore {
   readonly seed: number;
-  nowUs: Us;
-  readonly trace: Trace;
+  nowUs: Us = 0;
+  readonly trace: Trace = new Trace(false);
   readonly ledger: Ledger;
-  private readonly queue: EventQueue;
+  private readonly queue = new EventQueue();
 
   constructor(seed: number, ledger: Ledger = new Ledger()) {
     this.seed = seed;
-    this.nowUs = 0;
-    this.trace = new Trace(false);
     this.ledger = ledger;
-    this.queue = new EventQueue();
   }
 
   schedule(atUs: Us, kind: number, host: number, a: number, b: number, ref: unknown): void {

@@ -56,15 +56,12 @@ function stateOf(commit: number): SuperblockState {
 
 /** A file of four copies: what is synced, and the writes that are not. */
 class CopyFile {
-  readonly synced: (Uint8Array | null)[];
+  readonly synced: (Uint8Array | null)[] = [];
   readonly host: Host;
-  private readonly unsynced: Map<number, Uint8Array>;
-  private readonly queue: DiskOp[];
+  private readonly unsynced = new Map<number, Uint8Array>();
+  private readonly queue: DiskOp[] = [];
 
   constructor(bytes: Uint8Array) {
-    this.synced = [];
-    this.unsynced = new Map();
-    this.queue = [];
     for (let copy = 0; copy < SUPERBLOCK_COPIES; copy++) {
       this.synced.push(bytes.slice(copy * SUPERBLOCK_COPY_BYTES, (copy + 1) * SUPERBLOCK_COPY_BYTES));
     }
