@@ -58,7 +58,3 @@ type LostChange = keyof typeof LOST_CHANGES;
 
 /** Begins one of the `needs` of an entry. The file follows. */
 export const writeLostChange = (change: LostChange): string => LOST_CHANGES[change];
-
-/** Returns undefined for the other needs, such as a crash point. */
-export const readLostChange = (need: string): LostChange | undefined =>
-  (Object.keys(LOST_CHANGES) as LostChange[]).find((change) => need.startsWith(`${LOST_CHANGES[change]} `));

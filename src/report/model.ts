@@ -78,7 +78,7 @@ export interface Shortfall {
 }
 
 /** The verdict of a campaign, by its stored runs and the failures that are accepted now. */
-export interface Conclusion {
+interface Conclusion {
   readonly exitCode: number;
   /** What keeps it from passing, apart from its failures. */
   readonly reasons: readonly string[];

@@ -136,7 +136,7 @@ export const STATE_RULES: readonly StateRule[] = [
 ];
 
 /** The other sources of states are polled. State from memory counts among them, because only what has settled is sure. */
-export const reportsEachChange = (state: unknown): boolean =>
+const reportsEachChange = (state: unknown): boolean =>
   state === 'hook' || state === 'exposed' || typeof state === 'function';
 
 /** Only the rules of Raft need the last two, and the first is made for them. */
