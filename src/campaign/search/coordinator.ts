@@ -79,7 +79,7 @@ export interface CampaignEnd {
   /** Plans that are not stored, because the run behind their accepted failure had not ended. */
   readonly owed?: number | undefined;
   /** Runs that the time limit has cut off. */
-  readonly unfinished?: number;
+  readonly unfinished?: number | undefined;
   /** One of them had taken far longer than any run that has ended. */
   readonly mayHang?: boolean | undefined;
   /** Seeds that ran before their turn, and are not stored although they have failed or left something open. */

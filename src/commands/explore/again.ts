@@ -16,6 +16,7 @@ import { keepRecording } from '../../campaign/storage/bundles/recording-file.ts'
 import { fillPack, packFolderOf } from '../../campaign/storage/pack/pack.ts';
 import { buildWith } from '../../campaign/workers/bullmq/build.ts';
 import type { System } from '../../engine/system.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
@@ -102,22 +103,16 @@ export class SavedFailure {
 
 /** Whether an earlier exploration has saved another failure of the same run there. */
 function isOfAnother(path: string, key: FailureKey): boolean {
-  try {
+  return attempt(() => {
     const { failure } = JSON.parse(readFileSync(path, 'utf8')) as BundleContent;
     return failure !== undefined && keyText(withoutSourceLine(failure)) !== keyText(withoutSourceLine(key));
-  } catch {
-    return false;
-  }
+  }, false);
 }
 
 function optionFor(config: string): string {
   const path = relative('.', config);
-  try {
-    if (findConfig() === path) return '';
-  } catch {
-    // There are two configs, so the command has to name one.
-  }
-  return ` --config ${shellWord(path)}`;
+  // With two configs none is found, so the command has to name one.
+  return attempt(() => findConfig(), undefined) === path ? '' : ` --config ${shellWord(path)}`;
 }
 
 function testCommand(test = process.argv[1] ?? ''): string {

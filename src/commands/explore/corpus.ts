@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
+import { fewText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
@@ -37,9 +38,8 @@ export async function corpusOf(system: System, given: string | undefined, config
     if (other !== undefined) omitted.push({ path, why: `because the system is ${other}` });
   }
   const omissions = [...Map.groupBy(omitted, ({ why }) => why)].map(([why, files]) => {
-    const more = files.length > NAMES_MAX ? ` and ${files.length - NAMES_MAX} more` : '';
-    const names = files.slice(0, NAMES_MAX).map(({ path }) => basename(path));
-    return `not run, ${why}: corpus ${files.length === 1 ? 'file' : 'files'} ${names.join(', ')}${more}`;
+    const names = files.map(({ path }) => basename(path));
+    return `not run, ${why}: corpus ${files.length === 1 ? 'file' : 'files'} ${fewText(names, NAMES_MAX)}`;
   });
   return { entries, omissions };
 }

@@ -50,14 +50,13 @@ export class Tally {
 
   /** `kind` is given for a derived run. */
   add(result: RunResult, kind: string | undefined, acceptance: Acceptance): void {
-    const { isAccepted, isIdentified } = acceptance;
-    const record = recordOf(result);
-    this.totals.add({ ...namedRun(result, acceptance, runName(result.plan)), derived: kind });
-    this.hash.update(record.traceHash);
-    const run = { ...record, isAccepted, isIdentified, derived: kind };
+    const named = namedRun(result, acceptance, runName(result.plan));
+    const run = { ...named, derived: kind };
+    this.totals.add(run);
+    this.hash.update(run.traceHash);
     (kind === undefined ? this.ofSeeds : this.derived).add(run);
     if (kind === RETRY) this.retries.add(run);
-    const outcome = this.addBeside(result, acceptance, runName(result.plan));
+    const outcome = this.outcomes.add(named);
     if (kind !== undefined && kind !== RETRY) return;
     this.isHopeless ||= outcome === 'out-of-budget' || outcome === 'lost';
   }

@@ -29,13 +29,12 @@ export class FuzzBundles {
   /** The bundles of the first runs in which each kind of line was excused. */
   readonly excused: string[] = [];
   /** Why the folder took none; null while it does. */
-  problem: string | null;
+  problem: string | null = null;
 
   constructor(reports: string, versions: Versions, seen: readonly string[]) {
     this.reports = reports;
     this.versions = versions;
     this.seen = new Set(seen);
-    this.problem = null;
   }
 
   /** Hears of every stored run. */

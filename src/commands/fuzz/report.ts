@@ -1,5 +1,6 @@
 import type { AcceptedCount } from '../../campaign/known-failures/accepted.ts';
 import type { TriagedSignature } from '../../campaign/known-failures/triage.ts';
+import type { CampaignEnd } from '../../campaign/search/coordinator.ts';
 import { type RareMark, rareMarks } from '../../campaign/search/rare-marks.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
@@ -52,7 +53,7 @@ export interface ReportedOdd extends OddRun {
 }
 
 /** The one JSON document of `firedrill fuzz`, and what its text is made from. Wall times stand in `session` only. */
-export interface FuzzReport {
+export interface FuzzReport extends Pick<CampaignEnd, 'owed' | 'unjudged' | 'unfinished'> {
   readonly subject: string;
   readonly campaign: {
     readonly id: number;
@@ -72,12 +73,6 @@ export interface FuzzReport {
   readonly firstRunErrors: readonly string[];
   /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
   readonly nothingTested: string;
-  /** Runs with an accepted failure that do not count, because the campaign ended before it had looked behind that. */
-  readonly owed?: number | undefined;
-  /** Seeds that ran before their turn, and are not stored although they have failed or left something open. */
-  readonly unjudged?: number | undefined;
-  /** Runs that the time limit has cut off. They are not among those of the summary. */
-  readonly unfinished?: number | undefined;
   /** `--fail-fast` has ended it early. */
   readonly failedFast?: boolean | undefined;
   readonly bound: Bound | null;
@@ -99,12 +94,9 @@ export interface FuzzReport {
 /** What a report says beside the stored runs. */
 export interface Ending
   extends Pick<FuzzReport['campaign'], 'state' | 'engine' | 'jobs'>,
-    Partial<
-      Pick<FuzzReport, 'owed' | 'unjudged' | 'unfinished' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'>
-    > {
+    Pick<CampaignEnd, 'owed' | 'unjudged' | 'unfinished' | 'mayHang'>,
+    Partial<Pick<FuzzReport, 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'>> {
   readonly session: SessionFigures;
-  /** One of the unfinished runs had taken far longer than any that has ended. */
-  readonly mayHang?: boolean | undefined;
 }
 
 export interface ReportParts

@@ -157,18 +157,11 @@ const ACCEPTED = 'name the attestation.json of a gate that passed, or leave out 
 export function readAttestation(path: string): Attestation {
   const text = readText(path, 'attestation');
   const value: unknown = attempt(() => JSON.parse(text), undefined);
-  if (value === undefined)
-    throw new UserError(`${path} is not JSON`, 'name an attestation.json that firedrill gate wrote');
-  const { sha256: hash, ...rest } = (
-    typeof value === 'object' && value !== null ? value : {}
-  ) as Partial<Attestation> & {
-    readonly sha256?: string;
-  };
+  const remedy = 'name an attestation.json that firedrill gate wrote';
+  if (value === undefined) throw new UserError(`${path} is not JSON`, remedy);
+  const { sha256: hash, ...rest }: Partial<Attestation> & { readonly sha256?: string } = Object(value);
   if (rest.format !== 'firedrill-attestation' || rest.version !== ATTESTATION_VERSION) {
-    throw new UserError(
-      `${path} is not an attestation of version ${ATTESTATION_VERSION}`,
-      'name an attestation.json that firedrill gate wrote',
-    );
+    throw new UserError(`${path} is not an attestation of version ${ATTESTATION_VERSION}`, remedy);
   }
   if (hash !== sha256(JSON.stringify(rest))) {
     throw new UserError(

@@ -10,6 +10,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { isInShard, type Shard } from '../../plan/shard.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import type { Reason } from '../verdict/rules.ts';
+import { reason } from '../verdict/rules.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
 import type { RunStream } from './stream.ts';
 import { onRelease, UPGRADE_SCENARIOS } from './upgrade-plans.ts';
@@ -76,11 +77,7 @@ export async function retestCorpus(
     const place = FIRST_PLACE.retests + tested.others.length * entries.length + number;
     const again = tested.failure && (await stream.settle(tested.failure.result.plan, place));
     const hasAnswer = tested.answer === 'passes' || again?.result.verdict === 'failed';
-    records.retests.push({
-      name,
-      text,
-      ...(!hasAnswer && { reason: { rule: 'verdict-not-allowed', text, replay: null } }),
-    });
+    records.retests.push({ name, text, ...(!hasAnswer && { reason: reason('verdict-not-allowed', text) }) });
     for (const [at, { plan }] of tested.others.entries())
       failing.push({ plan, place: FIRST_PLACE.retests + at * entries.length + number });
   }
@@ -97,7 +94,7 @@ export function judgedCorpus(
     omission === '' ? [] : omissionLine(omission, entries),
   );
   return {
-    lines: [...retests.flatMap(({ text, reason }) => (reason === undefined ? text : [])), ...omitted],
-    reasons: retests.flatMap(({ reason }) => reason ?? []),
+    lines: [...retests.flatMap((each) => (each.reason === undefined ? each.text : [])), ...omitted],
+    reasons: retests.flatMap((each) => each.reason ?? []),
   };
 }

@@ -15,7 +15,7 @@ import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, recordOf } from '../../plan/run-record.ts';
 import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { unlessUserError } from '../../plan/user-error.ts';
 import { noWorkText } from '../../report/first-run.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { noticedIn, noticedText } from '../../report/screen/noticed.ts';
@@ -167,25 +167,19 @@ export class GateLedger {
       : `${run.scenario} ${run.variant} ${run.profile} ${run.verdict} ${run.reason}`;
     if ((named && !failed) || this.bundled.has(key) || this.bundled.size >= BUNDLES_MAX) return without;
     this.bundled.add(key);
-    try {
+    return unlessUserError(() => {
       if (isUnreliable(run))
         return { bundle: null, again: commandFor('run --plan', savePlan(this.context.reports, result.plan)) };
       const bundle = bundlePath(this.context.reports, replayed);
       const { account, recording } = this.explained[replayed.traceHash] ?? {};
-      const content = {
-        ...bundleOf(replayed, this.context.engine.versions),
-        ...(account !== undefined && { account }),
-      };
+      const content = { ...bundleOf(replayed, this.context.engine.versions), account };
       writeBundle(bundle, content, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
       // The gate's own verdict of a run is not in its plan: such a bundle replays, but there is no failure to shrink.
       return {
         bundle: replayed.verdict === result.verdict ? bundle : null,
         again: commandFor('replay', bundle),
       };
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      return without;
-    }
+    }, without);
   }
 
   evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks' | 'systems'> {

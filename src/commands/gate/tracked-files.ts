@@ -5,6 +5,7 @@ import { lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { attempt } from '../../plan/attempt.ts';
+import { fewText } from '../../plan/count-text.ts';
 
 /** A project may commit the attestation itself, as the baseline of its next gate. */
 const ATTESTATION = /^\{\s*"format": "firedrill-attestation"/;
@@ -46,7 +47,6 @@ export function trackedDifferences(was: string, commit: string): string[] {
   if (now === was) return [];
   if (now === undefined) return ['the tracked files cannot be compared; verify in a checkout, with git installed'];
   const names = namesFromGit('diff', '-z', '--name-only', '--no-relative', '--end-of-options', commit, '--') ?? [];
-  const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
-  const examples = names.length === 0 ? '' : `; since its commit: ${names.slice(0, NAMES_MAX).join(', ')}${more}`;
+  const examples = names.length === 0 ? '' : `; since its commit: ${fewText(names, NAMES_MAX)}`;
   return [`the files that git tracks have changed${examples}`];
 }

@@ -57,22 +57,16 @@ export function ciFiles(
   const plain = tooling.manager === 'npm' ? 'npm ci' : `corepack enable && ${tooling.manager} install ${frozen}`;
   const servers = [...(postgres ? ['postgresql'] : []), ...(redis ? ['redis-server'] : [])];
   const sudo = ci === 'github' ? 'sudo ' : '';
+  const fromConda = (folder: string, name: string, program: string): string =>
+    `conda create -y -p /tmp/${folder} -c conda-forge ${name} && ${sudo}ln -s /tmp/${folder}/bin/${program} /usr/local/bin`;
   const [here, isBelow] = [fromRoot('.'), fromRoot('.') !== ''];
   const steps = [
     ...(ci === 'gitlab' && isBelow ? [`cd ${shellWord(here)}`] : []),
     ...(cluster?.first ?? []),
     tooling.installIn === '.' ? plain : `(cd ${shellWord(tooling.installIn)} && ${plain})`,
     ...(servers.length === 0 ? [] : [aptStep(ci === 'github', ['gcc', ...servers])]),
-    ...(mongodb
-      ? [
-          `conda create -y -p /tmp/mongodb -c conda-forge mongodb && ${sudo}ln -s /tmp/mongodb/bin/mongod /usr/local/bin`,
-        ]
-      : []),
-    ...(mysql
-      ? [
-          `conda create -y -p /tmp/mysql -c conda-forge mysql-server && ${sudo}ln -s /tmp/mysql/bin/mysqld /usr/local/bin`,
-        ]
-      : []),
+    ...(mongodb ? [fromConda('mongodb', 'mongodb', 'mongod')] : []),
+    ...(mysql ? [fromConda('mysql', 'mysql-server', 'mysqld')] : []),
     ...(cluster?.steps ?? []),
   ];
   const adapted = (text: string): string => {

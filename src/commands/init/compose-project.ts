@@ -2,7 +2,7 @@
 
 import { isSecretSetting, secretSpans } from '../../plan/secrets/names.ts';
 import { shellWord } from '../../plan/shell-word.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { unlessUserError } from '../../plan/user-error.ts';
 import type { Service } from '../../programs/containers/compose/form.ts';
 import type { ComposeProject } from '../../programs/containers/compose/project.ts';
 import { FILE_NAMES } from '../../programs/containers/compose/texts.ts';
@@ -46,13 +46,8 @@ export function composeFileOf(options: InitOptions): string | undefined {
   const file = FILE_NAMES.find(isFile);
   if (file === undefined || (options.entry ?? options.package) !== undefined || hasNodeService()) return undefined;
   if (languageOf({ ...options, language: undefined }) === undefined) return file;
-  try {
-    const project = projectOf(file, { env: options.env ?? {} });
-    return nodesOf(project, [...project.services.keys()]).length >= 3 ? file : undefined;
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    return undefined;
-  }
+  const project = unlessUserError(() => projectOf(file, { env: options.env ?? {} }), undefined);
+  return project && nodesOf(project, [...project.services.keys()]).length >= 3 ? file : undefined;
 }
 
 /** The lines that build the project's own images. A CI job keeps those, because a replay needs them. */

@@ -6,7 +6,15 @@ import { Files } from '../../web/init/files.ts';
 import { isFile, toolingOf } from '../../web/init/project.ts';
 import { commandOf, quoted } from '../../web/init/templates.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
-import { adapterTemplate, CLUSTER_CONFIG, kindText, languageOf, readTemplate, SET_UP_NOTE } from './languages.ts';
+import {
+  adapterTemplate,
+  CLUSTER_CONFIG,
+  kindText,
+  languageOf,
+  readTemplate,
+  SET_UP_NOTE,
+  untriedReport,
+} from './languages.ts';
 import { buildScript } from './linux-project.ts';
 
 interface DescribedCluster {
@@ -53,18 +61,5 @@ export function initialiseDescribed(cluster: DescribedCluster, options: InitOpti
     `Complete the places marked FILL IN in ${adapter.texts[0]![0]}.`,
     ...(adapter.build.length > 0 ? [`Build the adapter with sh ${BUILD_SCRIPT}.`] : []),
   ];
-  const { written, kept } = files;
-  const { found, notes } = cluster;
-  return {
-    found,
-    written,
-    kept,
-    changes: [],
-    routes: [],
-    writes: [],
-    notes: [...notes, SET_UP_NOTE],
-    firstRun: 'not run' as const,
-    missing,
-    next: `${firedrill} init`,
-  };
+  return untriedReport(files, firedrill, { found: cluster.found, notes: [...cluster.notes, SET_UP_NOTE], missing });
 }

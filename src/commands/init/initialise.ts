@@ -3,7 +3,7 @@
 import { basename, dirname } from 'node:path';
 import { findConfig, readConfig } from '../../campaign/config.ts';
 import { shellWord } from '../../plan/shell-word.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { type Answers, type Ask, answersOf, type InitOptions } from '../../web/init/answers.ts';
@@ -145,12 +145,8 @@ async function initialiseNode(config: string, given: InitOptions, ask: Ask, tell
 
 /** Undefined for a broken config, which the last run reports. */
 async function definitionIn(config: string): Promise<SystemDefinition | undefined> {
-  try {
-    return definitionOf((await readConfig(config))[0]!);
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    return undefined;
-  }
+  const systems = await readConfig(config).catch(ignoreUserError);
+  return systems && definitionOf(systems[0]!);
 }
 
 /** `theirs` is a config that somebody has edited. It is booted as it is, and changes to it are only advice. */
@@ -223,21 +219,14 @@ function openReads(entries: readonly Entry[]): string[] {
 
 function foundOf({ runner, tooling }: Answers, { setup, seen }: BootOutcome): InitReport['found'] {
   const { service, port, servers, migrations } = setup;
+  const schema = migrations.map(nameOfMigration).join(' and ');
   return {
     service: `${service.entry}, port ${port}`,
-    postgres: servers.postgres
-      ? `yes, schema from ${migrations.map(nameOfMigration).join(' and ') || 'nowhere'}`
-      : 'no',
-    ...(setup.sqlite && {
-      sqlite: `${setup.sqlite.file ?? 'yes'}, schema from ${migrations.map(nameOfMigration).join(' and ') || 'the service itself'}`,
-    }),
+    postgres: servers.postgres ? `yes, schema from ${schema || 'nowhere'}` : 'no',
+    ...(setup.sqlite && { sqlite: `${setup.sqlite.file ?? 'yes'}, schema from ${schema || 'the service itself'}` }),
     redis: servers.redis ? 'yes' : 'no',
     ...(servers.mongodb && { mongodb: 'yes' }),
-    ...(servers.mysql && {
-      mysql: servers.postgres
-        ? 'yes'
-        : `yes, schema from ${migrations.map(nameOfMigration).join(' and ') || 'nowhere'}`,
-    }),
+    ...(servers.mysql && { mysql: servers.postgres ? 'yes' : `yes, schema from ${schema || 'nowhere'}` }),
     requests: seen?.source ?? 'the service was not asked for its routes',
     tests: `${runner === 'node' ? 'node:test' : runner}, ${tooling.manager}`,
   };

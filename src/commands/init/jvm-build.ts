@@ -13,7 +13,7 @@ export interface JvmBuild {
   readonly files: readonly string[];
 }
 
-const GRADLE_FILES = ['build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'];
+export const GRADLE_FILES = ['build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'];
 const GRADLE_SCRIPT = 'class-path.gradle';
 
 /** A project's wrapper pins the version of its tool. */

@@ -226,7 +226,6 @@ export function writeTemplates(language: Language, present: string | undefined, 
   if (build.length > 0) texts.set(BUILD_SCRIPT, buildScript(build));
   const files = new Files();
   for (const [path, text] of texts) files.write(path, text);
-  const { written, kept } = files;
   const marked = [...texts.keys()].filter((path) => isFile(path) && readFileSync(path, 'utf8').includes('FILL IN'));
   const firedrill = commandOf({ tooling: toolingOf(options.manager) });
   const hasAdapter = present === undefined || readFileSync(present, 'utf8').includes(adapter.expression);
@@ -239,20 +238,21 @@ export function writeTemplates(language: Language, present: string | undefined, 
     ...(build.length > 0 ? [`Build with sh ${BUILD_SCRIPT}.`] : []),
     `Watch the cluster start with ${firedrill} boot.`,
   ];
-  const nothing = { changes: [], routes: [], writes: [] };
   const choice = `--language chooses the language of the adapter: ${Object.keys(TEMPLATES).join(', ')}.`;
-  return {
-    found: { language },
-    written,
-    kept,
-    ...nothing,
-    notes: [
-      options.language === undefined ? choice : 'Leave --language out when you run init again.',
-      ...(options.workload === undefined && present === undefined ? [FOR_A_LOG] : []),
-      SET_UP_NOTE,
-    ],
-    firstRun: 'not run' as const,
-    missing,
-    next: `${firedrill} init`,
-  };
+  const notes = [
+    options.language === undefined ? choice : 'Leave --language out when you run init again.',
+    ...(options.workload === undefined && present === undefined ? [FOR_A_LOG] : []),
+    SET_UP_NOTE,
+  ];
+  return untriedReport(files, firedrill, { found: { language }, notes, missing });
+}
+
+/** The report for a cluster that the user must complete before anything can run. */
+export function untriedReport(
+  { written, kept }: Files,
+  firedrill: string,
+  { found, notes, missing }: { found: Readonly<Record<string, string>>; notes: string[]; missing: string[] },
+) {
+  const nothing = { changes: [], routes: [], writes: [] };
+  return { found, written, kept, ...nothing, notes, firstRun: 'not run' as const, missing, next: `${firedrill} init` };
 }

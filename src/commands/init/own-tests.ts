@@ -2,10 +2,12 @@
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { parse } from 'smol-toml';
+import { attempt } from '../../plan/attempt.ts';
 import type { Answers } from '../../web/init/answers.ts';
 import { isFile } from '../../web/init/project.ts';
 import { commandOf } from '../../web/init/templates.ts';
 import { buildFile } from './build-files.ts';
+import { GRADLE_FILES } from './jvm-build.ts';
 import { textOf } from './toolchains.ts';
 
 export interface OwnTest {
@@ -20,7 +22,7 @@ type Fill = (template: string, folder: string) => string;
 const NONE: OwnTest = { texts: [], notes: [] };
 const NOT_OWN = ['**/{node_modules,firedrill-adapter,target,build,examples,buildSrc}'];
 const JUNIT_5 = /junit[.-]jupiter|useJUnitJupiter/i;
-const GRADLE_FILES = ['build.gradle', 'build.gradle.kts'];
+const BUILD_SCRIPTS = ['build.gradle', 'build.gradle.kts'];
 /** Gradle cannot see what the nodes depend on, and would show an old pass again. */
 const NEVER_UP_TO_DATE = 'tasks.test { doNotTrackState("firedrill tests the whole build") }';
 
@@ -64,7 +66,7 @@ function ofMaven(file: string, fill: Fill): OwnTest {
 function ofGradle(file: string, fill: Fill): OwnTest {
   const modules = junitModules(dirname(file), textOf(file));
   const folder = modules.find((each) =>
-    GRADLE_FILES.some((name) => /^[^/\n]*doNotTrackState/m.test(textOf(join(each, name)))),
+    BUILD_SCRIPTS.some((name) => /^[^/\n]*doNotTrackState/m.test(textOf(join(each, name)))),
   );
   if (folder !== undefined || modules.length === 0) return inJunitModule(folder, 'gradle test', fill);
   return without(
@@ -88,11 +90,7 @@ interface Manifest {
 
 /** Cargo reports a broken manifest better, and builds nothing with it. */
 function manifestOf(folder: string): Manifest {
-  try {
-    return parse(textOf(join(folder, 'Cargo.toml')));
-  } catch {
-    return {};
-  }
+  return attempt(() => parse(textOf(join(folder, 'Cargo.toml'))), {});
 }
 
 /** The file goes into the first package that a plain `cargo test` builds, and in which it looks for tests. */
@@ -116,10 +114,7 @@ const RUNNERS = [
   ['go.mod', ofGo],
   ['Cargo.toml', ofCargo],
   ['pom.xml', ofMaven],
-  ['build.gradle', ofGradle],
-  ['build.gradle.kts', ofGradle],
-  ['settings.gradle', ofGradle],
-  ['settings.gradle.kts', ofGradle],
+  ...GRADLE_FILES.map((name) => [name, ofGradle] as const),
 ] as const;
 
 export function ownTest(config: string, tooling: Answers['tooling']): OwnTest {

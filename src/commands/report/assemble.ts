@@ -18,20 +18,16 @@ export class ReportAssembly {
   private readonly context: AssemblyContext;
   private readonly givenSubject: string | undefined;
   private readonly sums: ReportSums;
-  private readonly scenarios: ScenarioSums;
-  private readonly signatures: SignatureSums;
-  private readonly ran: Map<string, Simulated>;
-  private readonly declared: Map<string, string>;
+  private readonly scenarios = new ScenarioSums();
+  private readonly signatures = new SignatureSums();
+  private readonly ran = new Map<string, Simulated>();
+  private readonly declared = new Map<string, string>();
 
   /** `subject` is for a system that is not loaded, and so cannot describe itself. */
   constructor(context: AssemblyContext, subject?: string) {
     this.givenSubject = subject;
     this.context = context;
     this.sums = new ReportSums(new Map([...context.entries].map(([id, { title }]) => [id, title])));
-    this.scenarios = new ScenarioSums();
-    this.signatures = new SignatureSums();
-    this.ran = new Map();
-    this.declared = new Map();
   }
 
   /** `symptom` is the number that tells the failures of one signature apart. */

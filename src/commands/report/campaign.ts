@@ -24,7 +24,7 @@ import type { Acceptance } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
-import { ignoreUserError, UserError, unlessUserError } from '../../plan/user-error.ts';
+import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
@@ -76,7 +76,7 @@ async function modelOf(
   const context = contextOf(record, options.db, present);
   const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
   if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
-  const { totals, work, indexOf, notes, races } = addRuns(assembly, store, record, context, accepted);
+  const { totals, work, indexOf, notes } = addRuns(assembly, store, record, context, accepted);
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
   const gaps = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
   const noWork = firstRun?.noWork ? `nothing was tested: ${firstRun.noWork}` : '';
@@ -85,10 +85,7 @@ async function modelOf(
   const { reasons, exitCode, rows } = maskedData(judged);
   const shortfalls = shortfallsOf(reasons, record.state === 'finished' ? '' : store.errorOf(record.id));
   const problems: string[] = [];
-  const conclusion = {
-    exitCode,
-    reasons: reasons.flatMap(({ rule, text }) => (rule === 'unexpected-failure' ? [] : text)),
-  };
+  const texts = reasons.flatMap(({ rule, text }) => (rule === 'unexpected-failure' ? [] : text));
   const parts = {
     kind: 'campaign',
     title: `campaign ${record.id} of ${options.db}`,
@@ -103,6 +100,7 @@ async function modelOf(
   );
   const signatures = triaged(model.signatures, store, record, accepted, notes);
   const binaries = store.binariesOf(record.id);
+  const races = store.racesOf(record.id);
   return {
     ...model,
     made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
@@ -110,7 +108,7 @@ async function modelOf(
     rows,
     shortfalls,
     ...restsOn,
-    conclusion: { ...conclusion, caveat: withoutClientText([findSystem(record.spec.system)]) },
+    conclusion: { exitCode, reasons: texts, caveat: withoutClientText([findSystem(record.spec.system)]) },
     trend: trendOf(store, record.spec.system, record.id),
     ...(races.length > 0 && { races }),
     ...(binaries.length > 0 && { binaries }),
@@ -123,7 +121,6 @@ interface StoredRuns {
   /** The indexes of the failed runs by their ids, and the notes of accepted failures by their signatures. */
   readonly indexOf: ReadonlyMap<string, number>;
   readonly notes: ReadonlyMap<string, string>;
-  readonly races: readonly string[];
 }
 
 function addRuns(
@@ -137,7 +134,6 @@ function addRuns(
   const notes = new Map<string, string>();
   const totals = new CampaignTotals();
   const symptoms = new Symptoms();
-  const races = store.racesOf(record.id);
   // Only its system can match a failure with the present entries.
   const accepts = (row: RunRow): Acceptance => {
     const { waiver, ...acceptance } = accepted
@@ -155,7 +151,7 @@ function addRuns(
   }
   const loggedErrors = totals.logged.report(dirname(store.path), () => {}).list;
   const work = { ...totals.exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
-  return { totals, work, indexOf, notes, races };
+  return { totals, work, indexOf, notes };
 }
 
 /** The artifact of a CI job is often read where its config or its programs are missing. */
@@ -328,12 +324,10 @@ function unexplainedText(
 
 /** Later commands do not change the database, so what they have explained or checked is only in the recording. */
 function recordedBeside(bundle: string): Explained | undefined {
-  try {
+  return unlessUserError(() => {
     const saved = recordingBeside(bundle);
     return saved && { detail: saved.report().detail, bundle: saved.bundle };
-  } catch (error) {
-    return ignoreUserError(error);
-  }
+  }, undefined);
 }
 
 function storedFinding({ detail, property }: RunRow): string {

@@ -69,13 +69,8 @@ export function declaredProperty(
 export class ScenarioSums {
   /** The classes that came with the runs. Other scenarios have those that are stored with them. */
   readonly classes = new Map<string, LiteralFinding>();
-  private readonly recoveriesUs: Map<string, number[]>;
-  private readonly literal: Map<string, { runs: number; failed: number }>;
-
-  constructor() {
-    this.recoveriesUs = new Map();
-    this.literal = new Map();
-  }
+  private readonly recoveriesUs = new Map<string, number[]>();
+  private readonly literal = new Map<string, { runs: number; failed: number }>();
 
   /** `asDeclared`: the run failed by the property that its variant declares. */
   add({ scenario, variant, alertToRecoveryUs }: ReportRun, asDeclared: boolean): void {

@@ -9,6 +9,7 @@ import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { seenTreesOf } from '../../campaign/storage/pack/seen-form.ts';
 import { attempt } from '../../plan/attempt.ts';
+import { fewText } from '../../plan/count-text.ts';
 import type { SeenTree } from '../../plan/real-files.ts';
 import { digestOf } from '../../system/programs/digests.ts';
 
@@ -35,9 +36,8 @@ function changesOfProject({ files = [], project }: BundleContent, config: string
     return now === 'missing' || now.startsWith(digest) ? [] : [path];
   });
   const changed = [...new Set([...trees.flatMap((tree) => changedIn(tree, dirname(config))), ...ofConfig])];
-  const more = changed.length > NAMED_MAX ? ` and ${changed.length - NAMED_MAX} more` : '';
   if (changed.length > 0)
-    return [`${changed.slice(0, NAMED_MAX).join(', ')}${more} ${changed.length > 1 ? 'have' : 'has'} changed since`];
+    return [`${fewText(changed, NAMED_MAX)} ${changed.length > 1 ? 'have' : 'has'} changed since`];
   const [was, is] = [project?.commit ?? UNKNOWN_COMMIT, projectOf().commit];
   const isOther = was !== is && ![was, is].includes(UNKNOWN_COMMIT);
   return isOther ? [`it ran at commit ${was.slice(0, 12)}, and the project is at ${is.slice(0, 12)}`] : [];

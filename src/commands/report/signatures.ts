@@ -15,11 +15,7 @@ interface Sum {
 
 /** Failures by signature and symptom, from single runs. */
 export class SignatureSums {
-  private readonly sums: Map<string, Sum>;
-
-  constructor() {
-    this.sums = new Map();
-  }
+  private readonly sums = new Map<string, Sum>();
 
   add(run: ReportRun, symptom = 0): void {
     if (run.signature === '') return;

@@ -1,5 +1,4 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
-import { explainRun } from '../../report/explain/explain.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { showsOutputFirst } from '../../report/program-line.ts';
@@ -14,18 +13,7 @@ import type { Engine } from './engine.ts';
 export async function checkedDetail(traced: TracedRun, run: ReportRun, engine: Engine): Promise<ReportDetail> {
   const { plan, traceHash } = traced.result;
   const odds = savedOdds(run.bundle, traceHash);
-  return detailOfTrace(
-    traced,
-    run,
-    await explainChecked(systemOf(plan.system), traced.recorded, await engine.runPlan(), odds),
-  );
-}
-
-export function detailOfTrace(
-  traced: TracedRun,
-  run: ReportRun,
-  explanation = explainRun(systemOf(traced.result.plan.system), traced.recorded),
-): ReportDetail {
+  const explanation = await explainChecked(systemOf(plan.system), traced.recorded, await engine.runPlan(), odds);
   return { run, ...detailOf(traced, explanation) };
 }
 

@@ -142,8 +142,7 @@ export function keepingRuns(run: RunReading, resumes: boolean): Keeping {
     if (!knowsConfig || system.own === undefined || system.own.releases.length > 1) return undefined;
     const key = keyOf(system, stem, waivers);
     const found = resumes ? readCached<Kept>(KIND, key) : undefined;
-    if (found === undefined || !areUnchanged(system, found.files))
-      return new RunsOfBuild(key, { files: {}, runs: new Map() }, run);
-    return new RunsOfBuild(key, found, run);
+    const isValid = found !== undefined && areUnchanged(system, found.files);
+    return new RunsOfBuild(key, isValid ? found : { files: {}, runs: new Map() }, run);
   };
 }

@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import { Pack } from '../../campaign/storage/pack/pack.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
+import { fewText } from '../../plan/count-text.ts';
 import { definitionOf, folderOfDefinition } from '../../system/definition/defined.ts';
 import type { FileChange, PackedFiles } from '../../system/programs/from-pack.ts';
 
@@ -81,8 +82,7 @@ export class MachineFiles {
   notice(hasOption = true): string[] {
     const paths = this.fromPack;
     if (paths.length === 0) return [];
-    const more = paths.length > NAMED_MAX ? ` and ${paths.length - NAMED_MAX} more` : '';
-    const what = `${paths.slice(0, NAMED_MAX).join(', ')}${more}`;
+    const what = fewText(paths, NAMED_MAX);
     const text = this.isOnPack
       ? `${what} ${paths.length === 1 ? 'comes' : 'come'} from ${this.packed!.pack.folder}, because this machine has other files or none in their place (/app is your project). Replaying a pack runs its programs${hasOption ? '; --no-pack leaves it out' : ''}.`
       : `This run uses the files of this machine. With --pack it runs the programs in ${this.packed!.pack.folder}.`;

@@ -18,17 +18,11 @@ interface SizeMedian {
   readonly within: boolean;
 }
 
-/** A run that has to be looked at by itself. */
-export interface OddRun {
-  readonly index: number;
-  readonly seed: number;
-  readonly derived?: string | undefined;
-  readonly scenario: string;
-  readonly variant: string;
-  readonly reason: string;
-  /** JSON, as stored. */
-  readonly detail: string;
-}
+/** A run that has to be looked at by itself. Its `detail` is JSON, as stored. */
+export type OddRun = Pick<
+  RunRow & CountedRun,
+  'index' | 'seed' | 'derived' | 'scenario' | 'variant' | 'reason' | 'detail'
+>;
 
 /** What the stored runs of a campaign say together. Equal for equal campaigns: no wall time. */
 export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {

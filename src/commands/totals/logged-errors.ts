@@ -3,13 +3,14 @@
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { countText } from '../../plan/count-text.ts';
 import type { LoggedKind } from '../../plan/facts/facts.ts';
 import { loggedOf } from '../../plan/facts/facts.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRecord } from '../../plan/run-record.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { unlessUserError } from '../../plan/user-error.ts';
 
 /** An ordinary error line is listed if at most this share of the passed runs has it, or only one. */
 const RARE_SHARE = 0.1;
@@ -87,17 +88,14 @@ export class LoggedErrorSum {
     const words = kindOfLine(line).toLowerCase().replaceAll(' ', '-').slice(0, 40);
     const path = join(reports, 'logged', `${words}-${hash('sha256', key).slice(0, 8)}.json`);
     const first = this.firsts.get(key);
-    try {
+    return unlessUserError(() => {
       if (first !== undefined) write(path, first);
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      return null;
-    }
-    return existsSync(path) ? path : null;
+      return existsSync(path) ? path : null;
+    }, null);
   }
 }
 
 function linesOf({ kind, line, count, runs, bundle }: LoggedError): string[] {
-  const often = `${count} in ${runs} ${runs === 1 ? 'run' : 'runs'}`;
+  const often = `${count} in ${countText(runs, 'run')}`;
   return [`  ${kind}, ${often}: ${line}`, ...(bundle === null ? [] : [`    ${bundle}`])];
 }

@@ -1,4 +1,6 @@
-import { detailOfTrace } from '../../../src/commands/runner/detail.ts';
+import { systemOf } from '../../../src/cluster/registry/registry.ts';
+import { detailOf } from '../../../src/commands/runner/detail.ts';
+import { explainRun } from '../../../src/report/explain/explain.ts';
 import type { ReportModel, ReportScenario } from '../../../src/report/model.ts';
 import { traceRun } from '../../../src/report/recording/trace-of-run.ts';
 import type { TraceEntry } from '../../../src/report/trace-model.ts';
@@ -20,7 +22,8 @@ async function makeFullModel(): Promise<ReportModel> {
   const run = model.runs.find(({ property }) => property === 'INV-DURABLE-ACK')!;
   // Fails within a second: acknowledgements leave before anything is synced.
   const traced = await traceRun({ ...goldenPlan(3), guardsOff: ['fsync'] }, runPlan);
-  const detail = detailOfTrace(traced, { ...run, explanation: HOSTILE });
+  const explanation = explainRun(systemOf(traced.result.plan.system), traced.recorded);
+  const detail = { run: { ...run, explanation: HOSTILE }, ...detailOf(traced, explanation) };
   // Every test lays this page out anew; a list of full length is in campaign.test.ts.
   const { records: all } = detail.trace;
   const records = all.filter(({ index }, place) => place >= all.length - 600 || detail.chain.includes(index));

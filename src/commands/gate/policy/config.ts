@@ -104,23 +104,10 @@ export function withConfig(plan: RunPlan, config: ClusterConfig): RunPlan {
   const heartbeatUs = us(config['heartbeat-interval-ms'], plan.cluster.heartbeatUs);
   const oneWayUs = network['rtt-ms'] === undefined ? null : Math.max(1, Math.round((network['rtt-ms'] * US) / 2));
   const tolerance = config['clock-tolerance-ms'];
-  const latency = (ms: number | undefined, min: number, mean: number): readonly [number, number] =>
-    ms === undefined ? [min, mean] : [Math.max(1, Math.round(ms * US * 0.5)), us(ms, mean)];
-  const [writeLatencyUsMin, writeLatencyUsMean] = latency(
-    disks['write-latency-ms'],
-    plan.disk.writeLatencyUsMin,
-    plan.disk.writeLatencyUsMean,
-  );
-  const [readLatencyUsMin, readLatencyUsMean] = latency(
-    disks['read-latency-ms'],
-    plan.disk.readLatencyUsMin,
-    plan.disk.readLatencyUsMean,
-  );
-  const [fsyncLatencyUsMin, fsyncLatencyUsMean] = latency(
-    disks['fsync-latency-ms'],
-    plan.disk.fsyncLatencyUsMin,
-    plan.disk.fsyncLatencyUsMean,
-  );
+  const latency = (kind: 'write' | 'read' | 'fsync'): Partial<RunPlan['disk']> => {
+    const ms = disks[`${kind}-latency-ms`];
+    return ms === undefined ? {} : { [`${kind}LatencyUsMin`]: us(ms / 2, 0), [`${kind}LatencyUsMean`]: us(ms, 0) };
+  };
   return {
     ...plan,
     cluster: {
@@ -136,12 +123,9 @@ export function withConfig(plan: RunPlan, config: ClusterConfig): RunPlan {
     },
     disk: {
       ...plan.disk,
-      writeLatencyUsMin,
-      writeLatencyUsMean,
-      readLatencyUsMin,
-      readLatencyUsMean,
-      fsyncLatencyUsMin,
-      fsyncLatencyUsMean,
+      ...latency('write'),
+      ...latency('read'),
+      ...latency('fsync'),
       queueDepth: disks['queue-depth'] ?? plan.disk.queueDepth,
     },
     guardsOff: config.fsync === false ? [...plan.guardsOff, 'fsync'] : plan.guardsOff,

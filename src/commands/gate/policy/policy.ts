@@ -42,6 +42,7 @@ const rehearsals = z
 
 /** In less not even one plan may run, and a gate that ran nothing must not open. */
 const TIME_US_MIN = 1_000_000;
+const realTime = duration.refine((us) => us >= TIME_US_MIN, 'is shorter than a second').optional();
 
 const drawn = z
   .strictObject({
@@ -53,10 +54,7 @@ const drawn = z
       .max(WINDOW_MAX)
       .optional()
       .describe('how many runs of a search may be under way at once, in each shard'),
-    time: duration
-      .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
-      .optional()
-      .describe('wall time instead of a number of seeds, a second at least'),
+    time: realTime.describe('wall time instead of a number of seeds, a second at least'),
     system: WORDS.toLowerCase()
       .optional()
       .describe(
@@ -127,10 +125,7 @@ export const policySchema = z.strictObject({
   scenarios: rehearsals.optional(),
   random: drawn.optional(),
   upgrade: upgrade.optional(),
-  time_max: duration
-    .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
-    .optional()
-    .describe('a limit of real time for all runs, at which the gate ends as inconclusive'),
+  time_max: realTime.describe('a limit of real time for all runs, at which the gate ends as inconclusive'),
   faults: z
     .enum(['some', 'none'])
     .default('some')
@@ -187,10 +182,7 @@ export const policySchema = z.strictObject({
     .union([WORDS, z.literal(false)], { error: 'is neither a folder nor false' })
     .optional()
     .describe('the folder of the stored failures to retest, or false; default: corpus, if it exists'),
-  corpus_time: duration
-    .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
-    .optional()
-    .describe('the limit of real time for the retest of each stored failure; default: 15m'),
+  corpus_time: realTime.describe('the limit of real time for the retest of each stored failure; default: 15m'),
   waivers: z.array(waiver).default([]),
   waived_max: fraction.default(0.75).describe('the share of runs that may end in a waived or accepted failure'),
   baseline: baseline.optional().describe('comparison with the attestation of an earlier gate (--baseline FILE)'),

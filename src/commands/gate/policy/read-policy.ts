@@ -69,31 +69,22 @@ function mistake(path: Path, problem: string, remedy: string): Mistake {
 
 function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   const mistakes: Mistake[] = [];
-  const among = (
-    path: readonly PropertyKey[],
-    what: string,
-    list: readonly string[] | undefined,
-    known: readonly string[],
-  ) => {
-    for (const [index, name] of (list ?? []).entries()) {
-      if (known.includes(name)) continue;
-      mistakes.push(mistake([...path, index], `there is no ${what} ${name}`, suggestion(name, known)));
-    }
+  const check = (path: Path, what: string, name: string, known: readonly string[]): void => {
+    if (!known.includes(name)) mistakes.push(mistake(path, `there is no ${what} ${name}`, suggestion(name, known)));
   };
-  among(['rehearsals', 'systems'], 'system', policy.rehearsals?.systems, names.systems);
-  const drawn = policy.drawn?.system;
-  if (drawn !== undefined && !names.systems.includes(drawn)) {
-    mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
-  }
+  for (const [index, system] of (policy.rehearsals?.systems ?? []).entries())
+    check(['rehearsals', 'systems', index], 'system', system, names.systems);
+  if (policy.drawn?.system !== undefined) check(['drawn', 'system'], 'system', policy.drawn.system, names.systems);
   mistakes.push(
     ...emptyRehearsals(policy, names),
     ...missingProfiles(policy, names),
     ...upgradeMistakes(policy),
     ...unknownFunctions(policy),
   );
-  if (policy.coverage?.marks !== undefined) among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
-  if (policy.canaries?.mutants !== undefined)
-    among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
+  for (const [index, mark] of (policy.coverage?.marks ?? []).entries())
+    check(['coverage', 'marks', index], 'mark', mark, names.marks);
+  for (const [index, mutant] of (policy.canaries?.mutants ?? []).entries())
+    check(['canaries', 'mutants', index], 'mutant', mutant, names.mutants);
   mistakes.push(...canaryMistakes(policy));
   for (const [index, { scenario }] of policy.waivers.entries()) {
     if (names.scenarios.includes(scenario) || (policy.upgrade && UPGRADE_SCENARIOS.includes(scenario))) continue;
@@ -105,16 +96,8 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
       ),
     );
   }
-  for (const [index, { severity }] of (policy.bounds ?? []).entries()) {
-    if (names.severities.includes(severity)) continue;
-    mistakes.push(
-      mistake(
-        ['bounds', index, 'severity'],
-        `there is no severity ${severity}`,
-        suggestion(severity, names.severities),
-      ),
-    );
-  }
+  for (const [index, { severity }] of (policy.bounds ?? []).entries())
+    check(['bounds', index, 'severity'], 'severity', severity, names.severities);
   return [...mistakes, ...missingRuns(policy)];
 }
 

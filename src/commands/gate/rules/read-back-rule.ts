@@ -5,6 +5,8 @@ import { type Reason, reason } from '../../verdict/rules.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateEvidence } from './evidence.ts';
 
+const NO_RUN =
+  'the policy has read_back, but no run of a system with a workload has passed; a system without one needs `workload` and an adapter (docs/guides/your-log.md)';
 const ASK_EACH_NODE =
   'send each request to the `node` that it names; if your client cannot, add a `dump` that does, or not-asked to read_back.except';
 
@@ -13,14 +15,7 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
   const rule = 'not-read-back';
   // A run may come to its end and have an accepted failure.
   const ended = runs.filter(({ verdict, readBack }) => verdict !== 'inconclusive' && readBack !== undefined);
-  if (ended.length === 0)
-    return [
-      {
-        rule,
-        text: 'the policy has read_back, but no run of a system with a workload has passed; a system without one needs `workload` and an adapter (docs/guides/your-log.md)',
-        replay: null,
-      },
-    ];
+  if (ended.length === 0) return [reason(rule, NO_RUN)];
   // Policies from before `maybe-added` existed name only the other action with an unknown outcome.
   const except = wanted.except.includes('maybe-removed') ? [...wanted.except, 'maybe-added'] : wanted.except;
   const short = ended.flatMap((run) => {
