@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { factsIn } from '../../src/plan/facts/fact-log.ts';
+import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
 import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
@@ -35,7 +37,19 @@ it('a costly failure shows its steps before the runs that refine them, and --jso
   const ran = firedrillIn(folder, 'run', 'db-swarm', '--seeds', '1..3', '--jobs', '1', '--json');
   expect(ran.err).toMatch(/^FAILED .*^These steps are from one run.*the failures are saved/ms);
   expect(ran.err.match(/^FAILED/gm)).toHaveLength(1);
-  const { bundle } = JSON.parse(ran.out).runs.at(-1);
+  expect(JSON.parse(ran.out).runs).toHaveLength(3);
+});
+
+it('shrink shows the steps first, and states its time', async () => {
+  // The cost is counted without being spent.
+  const start = ProgramsSubject.prototype.start;
+  const starts = vi.spyOn(ProgramsSubject.prototype, 'start').mockImplementation(function (this: ProgramsSubject) {
+    factsIn(this.world).totals.systemCalls += 10_000;
+    start.call(this);
+  });
+  onTestFinished(() => starts.mockRestore());
+  const folder = project(0);
+  const { bundle } = JSON.parse((await inProcess(folder, 'run', 'db-swarm', '--seed', '1', '--json')).out).runs[0];
   const { out, err } = await inProcess(folder, 'shrink', bundle, '--runs', '1', '--jobs', '1', '--json');
   expect([err, JSON.parse(out).bundle]).toEqual([expect.stringMatching(STEPS), bundle]);
 });
