@@ -23,6 +23,7 @@ export function accountForCluster(run: ClusterRun, cluster: Accounted, hasEnded:
   const { clients, states, members } = cluster;
   const checks = checksIn(engine.world);
   if (clients !== undefined) accountForAnswers(run, clients.checked, hasEnded);
+  if (clients !== undefined) accountForLargeValues(run, clients);
   const hasWrites = hasEnded && !cluster.mayBeUnavailable && Boolean(clients?.writes.length) && !definition.groups;
   const isDue = (node: (typeof members.quorumGroup)[number]): boolean =>
     hasWrites && cluster.excuseOf(node) === undefined && !members.isPassive(node);
@@ -57,6 +58,11 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
     const why = 'each request failed, was refused or returned nothing; correct the adapter, or turn the operation off';
     if (isDue) checks.due('answers', op, why, { partition: partitionOf(alike[0]!) });
   }
-  if (workload.valueBytesMax === 0 && workload.kind !== 'lock')
-    checks.leftOut('other', 'large values', 'the workload has no valueBytesMax');
+}
+
+function accountForLargeValues({ engine }: ClusterRun, { workload, values }: WorkloadClients): void {
+  const checks = checksIn(engine.world);
+  const why = workload.valueBytesMax === 0 ? 'the workload has no valueBytesMax' : 'no run had one acknowledged';
+  if (values.largestTaken > 0) checks.compared('other', 'large values');
+  else if (workload.kind !== 'lock') checks.leftOut('other', 'large values', why);
 }

@@ -6,7 +6,7 @@ import { fromStoredMarks, toStoredMarks } from '../../src/plan/facts/stored.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { CheckSum } from '../../src/report/checked.ts';
 import { READY } from '../../src/system/definition/cluster.ts';
-import { type Moment, resultOfSketch, type Sketch } from './members-store.ts';
+import { type Moment, resultOfSketch, resultWith, type Sketch } from './members-store.ts';
 
 const SHORT = { durationMs: 1_000, timeoutMs: 2_000 };
 const run = (sketch: Sketch) => resultOfSketch({ ...sketch, more: { ...SHORT, ...sketch.more } });
@@ -62,9 +62,11 @@ describe('the evidence of a run', () => {
     expect(lacking).toEqual([expect.stringContaining(READY.majority)]);
   });
 
-  it('names large values only if the workload has none', async () => {
-    const { leftOut } = summaryOf(await run({ workload: { kind: 'log', valueBytesMax: 100 } as Sketch['workload'] }));
-    expect(leftOut.join()).not.toContain('large values');
+  it('names large values until a run has had one acknowledged', async () => {
+    const sketch = { workload: { kind: 'log', valueBytesMax: 100 } as Sketch['workload'], more: SHORT };
+    const [small, large] = [await resultWith(sketch, { valueBytes: 0 }), await resultWith(sketch, { valueBytes: 100 })];
+    expect(summaryOf(small).leftOut).toContain('large values, because no run had one acknowledged');
+    expect(summaryOf(small, large).leftOut.join()).not.toContain('large values');
   });
 
   it('names the allowed faults that never took effect', async () => {

@@ -3,6 +3,7 @@
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host, message, type NodeState, type WorkloadKind } from '../../src/library/firedrill.ts';
 import { readBackOf } from '../../src/plan/facts/facts.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, type Json, LEASE_MS } from './stores.ts';
 
 export const SILENCE = Symbol('no answer');
@@ -104,6 +105,12 @@ export function sketched({ workload = { kind: 'log' }, size = 3, answer, state, 
 
 export async function resultOfSketch(sketch: Sketch, seed = 1) {
   return (await runSeed(await systemOf(sketched(sketch)), seed, false)).result;
+}
+
+/** A run without faults that has these settings. */
+export async function resultWith(sketch: Sketch, settings: Record<string, number>, seed = 1) {
+  const system = await systemOf(sketched(sketch));
+  return (await runOn(system, { ...system.draw(seed), faults: [], settings }, { recording: false })).result;
 }
 
 /** The check that has failed, or who was read back and who was excused. */

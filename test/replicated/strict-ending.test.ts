@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { endOf, type Moment, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
-import { type Json, REFUSED } from './stores.ts';
+import { systemOf } from '../../src/commands/explore/seeds.ts';
+import { KEEPS_LEASE } from '../../src/system/planner/strategy.ts';
+import { endOf, type Moment, resultOfSketch, resultWith, SILENCE, type Sketch, sketched } from './members-store.ts';
+import { type Json, LEASE_MS, REFUSED } from './stores.ts';
 
+const STALLED = 'operation-makes-no-progress';
 const KEYS = { kind: 'key-value', cas: false, delete: true } as const;
 
 /** From the last restart on, these nodes give this answer to one operation. */
@@ -36,6 +39,14 @@ describe('what has worked must work after the last restart', () => {
     ['nor a delete', 'operation-makes-no-progress', { workload: KEYS, answer: afterRestart('n1 n2 n3', 'delete') }],
     ['a follower drops what it acknowledges', 'lost', { answer: afterRestart('n3', 'append', null) }],
     [
+      'no consumer can resume in the middle',
+      'no-final-read',
+      {
+        answer: ({ op, from }, { hasRestarted, store }) =>
+          op === 'read' && hasRestarted && from > 0 && from < store.log.length - 9 ? REFUSED : undefined,
+      },
+    ],
+    [
       'followers have never taken writes',
       '3 of 3',
       { answer: ({ op }, { node }) => (op === 'append' && node !== 'n1' ? REFUSED : undefined) },
@@ -58,12 +69,72 @@ describe('what has worked must work after the last restart', () => {
     expect(findings[0]!.args['pending']).toBe('no node acknowledges the operation append in partition 2');
   });
 
+  it.each([
+    ['put', 'not linearizable'],
+    ['delete', 'deleted key is back'],
+  ])('a %s that is only acknowledged is read before the next write', async (op, expected) => {
+    const { findings } = await resultWith({ workload: KEYS, answer: afterRestart('n2', op, null) }, { clients: 1 }, 2);
+    expect(findings.map(({ site }) => site)).toEqual([expected]);
+  });
+
+  it('and a trim must take no more than it is asked to', async () => {
+    const lost = new WeakMap<object, number>();
+    const answer = ({ op, from }: Json, { hasRestarted, store }: Moment) => {
+      if (op === 'trim' && hasRestarted) lost.set(store, store.log.length - 4);
+      return op === 'read' ? store.log.slice(from).filter(({ offset }) => offset !== lost.get(store)) : undefined;
+    };
+    const system = await systemOf(sketched({ workload: { kind: 'log', trim: true }, answer }));
+    expect(system.firstRun!.hasFailed).toBe(true);
+  });
+
+  it('for a key whose write has failed', async () => {
+    const answer = ({ op, key }: Json, { upMs, hasRestarted }: Moment) =>
+      op === 'put' && key === 'k2' && (upMs > 1_000 || hasRestarted) ? REFUSED : undefined;
+    const { findings } = await resultOfSketch({ workload: { kind: 'key-value', cas: false }, answer });
+    expect(findings[0]).toMatchObject({ site: STALLED, args: { last: expect.stringContaining('k2') } });
+  });
+
+  it.each([
+    ['large values', (hasRestarted: boolean) => hasRestarted, [STALLED]],
+    ['but not for larger ones than were ever taken', () => true, []],
+  ])('for %s', async (_, hasLimit, sites) => {
+    const answer = ({ value = '' }: Json, { hasRestarted }: Moment) =>
+      value.length > 50 && hasLimit(hasRestarted) ? REFUSED : undefined;
+    const { findings } = await resultWith({ answer }, { valueBytes: 200 });
+    expect(findings.map(({ site }) => site)).toEqual(sites);
+  });
+
+  it('through followers that have served only in the run without faults', async () => {
+    const stores = new Set<Moment['store']>();
+    const answer = ({ op }: Json, { node, store }: Moment) =>
+      stores.add(store).size > 1 && op === 'append' && node !== 'n1' ? REFUSED : undefined;
+    expect(await endOf({ answer })).toBe('node rejects writes');
+  });
+
   it('and the failure has the line that allows it', async () => {
     const { findings } = await resultOfSketch({ answer: afterRestart('n3', 'append') });
     expect(findings[0]!.args).toMatchObject({
       on: 'n3',
       hint: expect.stringContaining("allow: ['node rejects writes']"),
     });
+  });
+});
+
+describe('each lease must end', () => {
+  const workload = { kind: 'key-value', cas: false, leaseMs: LEASE_MS } as const;
+  const forEver = ({ key, value }: Json, { store }: Moment) =>
+    Boolean(store.keys.set(key, value) && store.leases.set(key, Infinity));
+
+  it.each([
+    ['one that got no answer', (input: Json, now: Moment) => input.key === 'lease2' && forEver(input, now) && SILENCE],
+    ['one of the last checks', (input: Json, now: Moment) => now.hasRestarted && forEver(input, now)],
+  ])('also %s', async (_, grant) => {
+    const answer = (input: Json, now: Moment) => {
+      if (input.op === 'renew' && now.store.leases.get(input.key) === Infinity) return true;
+      return (input.op === 'lease' && grant(input, now)) || undefined;
+    };
+    const { findings } = await resultWith({ workload, answer }, { [KEEPS_LEASE]: 1 });
+    expect(findings[0]!.site).toBe('lease never ends');
   });
 });
 

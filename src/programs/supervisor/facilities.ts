@@ -10,6 +10,7 @@ import type { Names } from '../kernel/names.ts';
 import type { SendWatcher } from '../kernel/send-watcher.ts';
 import type { Sockets } from '../kernel/sockets.ts';
 import { STATE_PATH, STATE_VARIABLE, type StateListener } from '../kernel/state-file.ts';
+import { ASSERTION_VARIABLES } from '../linux/debugging/assertion-file.ts';
 import type { Children } from './children.ts';
 import type { RunContext, Unit } from './unit.ts';
 
@@ -63,3 +64,9 @@ export function variablesOf({ around, conditions }: Facilities, { env, isService
   const own = around.withSettings(env);
   return isService && conditions.onStateLine !== undefined ? { ...own, [STATE_VARIABLE]: STATE_PATH } : own;
 }
+
+/** A child has only what its parent passes on. */
+export const nodeVariablesOf = (host: Facilities, unit: Unit): Unit['env'] => ({
+  ...(!unit.birth && ASSERTION_VARIABLES),
+  ...variablesOf(host, unit),
+});

@@ -6,6 +6,9 @@ import { JsonLines } from '../kernel/json-lines.ts';
 import { type Overlay, PASSED } from '../kernel/overlay.ts';
 import type { Owner } from '../kernel/owner.ts';
 import { STATE_PATH } from '../kernel/state-file.ts';
+import { ASSERTION_PATH } from '../linux/debugging/assertion-file.ts';
+import { parseSdkJson } from '../linux/debugging/sdk-json.ts';
+import { takeAssertion } from './assertions.ts';
 import type { Facilities } from './facilities.ts';
 
 /** Node holds the descriptors below this one when a program starts. */
@@ -28,30 +31,28 @@ export class ProcessFiles {
   /** From {@link FIRST_FD} on: the host's number of an open file, or the path of a device. */
   private readonly descriptors: (number | string | undefined)[] = [];
   private readonly devices: readonly unknown[];
-  private readonly writeState: (bytes: Uint8Array) => void;
+  /** The devices through which a program reports to firedrill. */
+  private readonly reports = new Map<unknown, JsonLines>();
+  private readonly onExcess: (excess: string) => void;
   private readonly onDiskError: () => void;
 
-  constructor(
-    owner: Owner & { random(): number },
-    { files, machine, conditions, around }: Facilities,
-    overlay: Overlay,
-  ) {
-    const lines = new JsonLines((line) => conditions.onStateLine!(machine.id, owner, line, () => []));
+  constructor(owner: Owner & { random(): number }, host: Facilities, overlay: Overlay, program = 'a tool') {
+    const { files, machine, conditions, around } = host;
     this.owner = owner;
     this.requests = files;
     this.overlay = overlay;
     this.onDiskError = () => around.crashes.diskFailed(machine.id);
-    this.devices = conditions.onStateLine === undefined ? DEVICES : [...DEVICES, STATE_PATH];
-    this.writeState = (bytes) => {
-      const excess = lines.write(bytes, STATE_PATH);
-      if (excess !== '') conditions.giveUp(`a program on ${machine.name} ${excess}`);
-    };
+    this.onExcess = (excess) => conditions.giveUp(`a program on ${machine.name} ${excess}`);
+    this.reports.set(ASSERTION_PATH, new JsonLines((line) => takeAssertion(host, program, line), parseSdkJson));
+    if (conditions.onStateLine !== undefined)
+      this.reports.set(STATE_PATH, new JsonLines((line) => conditions.onStateLine!(machine.id, owner, line, () => [])));
+    this.devices = [...DEVICES, ...this.reports.keys()];
   }
 
   /** Whether a stall of the disk holds this call up. */
   awaitsDisk(call: FileCall): boolean {
     const [name, file] = call;
-    if ((typeof file === 'number' ? this.descriptors[file - FIRST_FD] : file) === STATE_PATH) return false;
+    if (this.reports.has(typeof file === 'number' ? this.descriptors[file - FIRST_FD] : file)) return false;
     return name === 'write' || name === 'fsync' || changesNames(call);
   }
 
@@ -145,15 +146,15 @@ export class ProcessFiles {
     const [name, path] = call;
     if (name === 'stat') return { ...statusOf(newInode(0, 'device', 0), 0), mode: 0o666 };
     if (name === 'open' || name === 'close') return undefined;
-    if (path === STATE_PATH && name === 'fsync') return undefined;
-    if (path === STATE_PATH && call[0] === 'write') this.writeState(call[2]);
+    const lines = this.reports.get(path);
+    if (lines !== undefined && name === 'fsync') return undefined;
+    const excess = call[0] === 'write' ? lines?.write(call[2], String(path)) : undefined;
+    if (excess) this.onExcess(excess);
     if (call[0] === 'write') return call[2].length;
     if (name === 'mkdir' || name === 'symlink') return 'EEXIST';
     if (name === 'scandir' || name === 'rmdir') return 'ENOTDIR';
     if (call[0] !== 'read') return ['fsync', 'ftruncate', 'readlink'].includes(name) ? 'EINVAL' : 'EACCES';
-    const bytes = new Uint8Array(
-      path === '/dev/null' || path === STATE_PATH ? 0 : Math.min(call[2], DEVICE_READ_BYTES),
-    );
+    const bytes = new Uint8Array(path === '/dev/null' || lines ? 0 : Math.min(call[2], DEVICE_READ_BYTES));
     return path === '/dev/zero' ? bytes : bytes.map(() => this.owner.random());
   }
 }

@@ -18,7 +18,7 @@ import type { Guest } from '../node/sqlite/process.ts';
 import type { Syscalls } from '../node/syscalls.ts';
 import { Boot } from './boot.ts';
 import { type Denial, Denials, problemOf } from './denials.ts';
-import { type Facilities, variablesOf } from './facilities.ts';
+import { type Facilities, nodeVariablesOf } from './facilities.ts';
 import { NodeExit } from './node-exit.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
@@ -75,7 +75,7 @@ export class Program implements Syscalls, Owner {
     this.hostname = host.around.hostnameOf?.(machine.id) ?? machine.name;
     this.address = addressOn(machine);
     this.pid = unit.birth ? index : 100 * unit.lives + index;
-    this.env = variablesOf(host, unit);
+    this.env = nodeVariablesOf(host, unit);
     this.folder = unit.birth?.folder ?? unit.image.folder;
     this.argv = unit.birth?.argv ?? [unit.image.path, ...host.around.withSettings(unit.args)];
     this.processes = host.children.callsOf(this, unit);
@@ -83,7 +83,7 @@ export class Program implements Syscalls, Owner {
     this.followsPromises = this.isRecording && host.around.isAdapter?.(machine.id) !== true;
     this.locate = unit.image.locate;
     this.key = mix3(world.seed, DOMAIN.program, machine.id, index, unit.lives);
-    this.files = new ProcessFiles(this, host, new Overlay(unit.image.project, host.files.files));
+    this.files = new ProcessFiles(this, host, new Overlay(unit.image.project, host.files.files), this.name);
     this.pool = new Pool(machine, host.agenda, () => this.key ^ world.salt);
     this.boot = new Boot(world, (fromUs, untilUs) => host.around.hadFault(machine.id, fromUs, untilUs));
     this.realm = Realm.take(unit.image);

@@ -32,6 +32,7 @@ import { EXCUSES } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
+import { firstSettings } from '../../system/definition/settings.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Claims } from '../claims.ts';
 import type { WorkloadClients } from '../clients.ts';
@@ -78,6 +79,10 @@ export class Ending {
   constructor(run: ClusterRun, cluster: Ended) {
     this.run = run;
     this.cluster = cluster;
+  }
+
+  get followersTake(): string[] | undefined {
+    return this.lasting && [...this.lasting.pattern.followersTake];
   }
 
   get votersAgree(): boolean {
@@ -200,7 +205,9 @@ export class Ending {
     this.runChecks(writeChecks(context, isLast));
     if (clients.history.length === from) return;
     const reads = clients.script.readAll === undefined ? [] : [new DataCheck(context, { isBrief: () => true })];
-    this.runChecks([...reads, ...this.dumpChecks(context), ...this.stateChecks()]);
+    const { leaseMs } = clients.script;
+    const leases = isLast && leaseMs !== undefined ? [leaseCheck(context, leaseMs)] : [];
+    this.runChecks([...reads, ...leases, ...this.dumpChecks(context), ...this.stateChecks()]);
     clients.check(isLast);
   }
 
@@ -290,6 +297,11 @@ export class Ending {
     const onVoters = history.filter(({ node }) => voters.some(({ name }) => name === node));
     const calm = onVoters.filter(({ callUs, returnUs }) => (returnUs ?? callUs) < untilUs);
     const pattern = new ServingPattern(calm, onVoters);
+    // Another setting may turn off that followers pass writes on.
+    const isAlike = Object.entries(firstSettings(this.run.definition)).every(
+      ([name, first]) => (plan.settings?.[name] ?? first) === first,
+    );
+    if (isAlike) for (const kind of this.run.learned?.followersTake ?? []) pattern.followersTake.add(kind);
     const served = new Set(
       only(history, 'get', 'read', 'list', 'transact')
         .filter(isOk)

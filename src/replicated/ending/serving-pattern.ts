@@ -51,7 +51,7 @@ export class ServingPattern {
   severalWatch: boolean;
   /** The learners and passive nodes that have served reads as such. */
   readonly servingNonVoters = new Set<Machine>();
-  /** The kinds of writes that several voters have taken at once in the last checks. */
+  /** The kinds of writes that several voters have taken at once in the last checks, also in those of the run without faults. */
   readonly followersTake = new Set<string>();
   private readonly calm: readonly Attempt[];
   private readonly all: readonly Attempt[];

@@ -1,12 +1,13 @@
 /**
  * One acknowledged write shows that some node leads. These checks demand more: each kind of write must work again, in
- * each partition, and through each member unless only a leader takes it.
+ * each partition and size, and through each member unless only a leader takes it.
  */
 import { allows } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, isOk, partitionOf } from '../../engine/histories/workloads/attempt.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Steps, Trial } from '../workloads/script.ts';
+import type { Values } from '../workloads/values.ts';
 import {
   type Check,
   type CheckResult,
@@ -27,11 +28,19 @@ interface Tried {
 }
 
 export function writeChecks(context: CheckContext, isLast: boolean): Check[] {
-  const { script, first } = context.reader.clients;
+  const { script, first, values } = context.reader.clients;
   const checks: WriteCheck[] = [];
   if (context.cluster.mayBeUnavailable) return checks;
-  for (const trial of script.trials(first.draw, isLast)) checks.push(new WriteCheck(context, trial, checks[0]));
+  const trials = script.trials(first.draw, isLast);
+  const large = values.largestTaken > 0 ? [() => withLargeValues(trials[0]!(), values)] : [];
+  for (const trial of [...trials, ...large]) checks.push(new WriteCheck(context, trial, checks[0]));
   return checks;
+}
+
+/** Most values are small, so a write that is merely repeated would get through with one of those. */
+function* withLargeValues(steps: Steps<unknown>, values: Values): Steps {
+  for (let next = steps.next(); !next.done; next = steps.next(yield next.value))
+    if (typeof next.value !== 'number') values.enlarge(next.value);
 }
 
 class WriteCheck implements Check {
@@ -116,7 +125,8 @@ class WriteCheck implements Check {
     for (let next = steps.next(); !next.done; ) {
       if (failed === undefined) first.node = node;
       const answer = yield next.value;
-      if (failed === undefined && typeof next.value !== 'number') {
+      // A node that takes writes need not serve reads.
+      if (failed === undefined && typeof next.value !== 'number' && next.value.op !== 'get') {
         attempts.push(answer);
         if (!isOk(answer) || (answer.input.op === 'acquire' && !script.isProgress(answer))) failed = answer;
       }

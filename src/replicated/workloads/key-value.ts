@@ -11,6 +11,10 @@ const KEYS_MAX = 8;
 const FRESH_READ = 4;
 const LEASES_MAX = 4;
 const LIVE_LEASES_MAX = 2;
+/** Of the leases without an answer. */
+const DOUBTED_LEASES_MAX = 24;
+/** A key whose writes fail so often in a row is tried before the last restart too, which may free it. */
+const STUCK_FAILURES = 3;
 
 /** The workload names no other keys than those from k1 to this number, and a store may rely on that. */
 export const keysMaxOf = (workload: WorkloadKind & { kind: 'key-value' | 'register' }): number =>
@@ -32,6 +36,8 @@ export class KeyValueScript implements Script {
   private readonly recent = new Map<string, readonly string[]>();
   /** The keys of failed writes, and the last key that was written before each failure. */
   private readonly doubted = new Set<string>();
+  /** How many writes to each key have failed since its last change. */
+  private readonly failures = new Map<string, number>();
   private lastWritten = 'k1';
   private isInDoubt = false;
 
@@ -96,21 +102,34 @@ export class KeyValueScript implements Script {
     return this.change({ op: 'put', key: this.only ?? draw.pick(this.keys), value: this.fresh() });
   }
 
-  /** They use the key that was written last, because it holds nothing old. */
-  trials(): Trial[] {
+  /** They use the key that was written last, because it holds nothing old, and then those that may be stuck. */
+  trials(_: Stream, areLast: boolean): Trial[] {
     const key = this.recent.get(this.lastWritten)?.length ? this.lastWritten : this.keys[0]!;
-    const put = (): Steps<Attempt> => this.change({ op: 'put', key, value: this.fresh() });
+    const put = (to: string) => (): Steps<Attempt> => this.changeAndRead({ op: 'put', key: to, value: this.fresh() });
+    const stuck = [...this.failures].filter(([each, count]) => each !== key && (areLast || count >= STUCK_FAILURES));
     const { leases } = this;
     const others = ['delete', 'cas'].filter((op) => this.mix.includes(op));
-    return [put, ...others.map((op) => () => this.tryChange(op, key)), ...(leases ? [() => leases.tryOne()] : [])];
+    return [
+      put(key),
+      ...others.map((op) => () => this.tryChange(op, key)),
+      ...stuck.map(([each]) => put(each)),
+      ...(leases ? [() => leases.tryOne()] : []),
+    ];
   }
 
   /** It leaves the key with a value. */
   private *tryChange(op: string, key: string): Steps {
-    if (op === 'delete' && !isOk(yield* this.change({ op, key }))) return;
+    if (op === 'delete' && !isOk(yield* this.changeAndRead({ op, key }))) return;
     const value = this.fresh();
     if (isOk(yield* this.change({ op: 'put', key, value })) && op === 'cas')
-      yield* this.change({ op, key, from: value, to: this.fresh() });
+      yield* this.changeAndRead({ op, key, from: value, to: this.fresh() });
+  }
+
+  /** The next write would hide that this one has had no effect. */
+  private *changeAndRead(input: InputOf<'put' | 'cas' | 'delete'>): Steps<Attempt> {
+    const write = yield* this.change(input);
+    if (isOk(write)) yield { op: 'get', key: input.key };
+    return write;
   }
 
   *readAll(isBrief = false): Steps<Attempt[]> {
@@ -163,12 +182,14 @@ export class KeyValueScript implements Script {
     if (!isOk(write)) {
       this.isInDoubt = true;
       this.doubted.add(this.lastWritten).add(input.key);
+      this.failures.set(input.key, (this.failures.get(input.key) ?? 0) + 1);
     } else if (input.op === 'delete' || write.output !== false) {
       this.recent.set(
         input.key,
         input.op === 'delete' ? [] : [...known.slice(-1), input.op === 'put' ? input.value : input.to],
       );
       this.lastWritten = input.key;
+      this.failures.delete(input.key);
     }
     return write;
   }
@@ -178,7 +199,10 @@ export class KeyValueScript implements Script {
 class Leases {
   private readonly fresh: () => string;
   private readonly granted: { readonly key: string; renewals: number; isGone: boolean }[] = [];
+  /** These are read only at the end: the leases of the last checks, and those that may have been granted. */
+  private readonly others: string[] = [];
   private readonly keepsOne: boolean;
+  private wasAnswered = true;
   private asked = 0;
 
   constructor(fresh: () => string, keepsOne = false) {
@@ -195,8 +219,12 @@ class Leases {
     const live = this.granted.filter(({ isGone }) => !isGone);
     if (live.length < LIVE_LEASES_MAX && this.granted.length < LEASES_MAX) {
       const key = `lease${++this.asked}`;
-      if (isOk(yield { op: 'lease', key, value: this.fresh() }))
-        this.granted.push({ key, renewals: draw.pick([0, 2, 10]), isGone: false });
+      // The request that an outage cuts off is likelier to be half done than those that follow it.
+      const room = this.wasAnswered ? DOUBTED_LEASES_MAX : DOUBTED_LEASES_MAX / 2;
+      const grant = yield { op: 'lease', key, value: this.fresh() };
+      this.wasAnswered = isOk(grant);
+      if (isOk(grant)) this.granted.push({ key, renewals: draw.pick([0, 2, 10]), isGone: false });
+      else if (grant.outcome !== 'not-done' && this.others.length < room) this.others.push(key);
       return;
     }
     const lease = draw.pick(live.length > 0 && draw.chance(7, 8) ? live : this.granted);
@@ -204,10 +232,11 @@ class Leases {
     else if (isAbsent(yield { op: 'get', key: lease.key })) lease.isGone = true;
   }
 
-  /** No read waits for the end of this lease. */
   *tryOne(): Steps {
     const key = `lease${++this.asked}`;
-    if (isOk(yield { op: 'lease', key, value: this.fresh() })) yield { op: 'renew', key };
+    if (!isOk(yield { op: 'lease', key, value: this.fresh() })) return;
+    this.others.push(key);
+    yield { op: 'renew', key };
   }
 
   get keys(): string[] {
@@ -216,7 +245,7 @@ class Leases {
 
   *readAll(): Steps<Attempt[]> {
     const reads: Attempt[] = [];
-    for (const { key } of this.granted) if (reads.every(isAbsent)) reads.push(yield { op: 'get', key });
+    for (const key of [...this.keys, ...this.others]) if (reads.every(isAbsent)) reads.push(yield { op: 'get', key });
     return reads;
   }
 }

@@ -18,10 +18,12 @@ interface Partition {
   keepsCommit: boolean;
   /** By node: the highest offset that it has served. */
   readonly served: Map<string | undefined, number>;
-  /** Where the latest reading of the whole partition has ended. */
+  /** Where the latest reading of the whole partition has ended. After a trim, all must be read again. */
   readUntil: number;
   /** The least that a trim has asked for. To repeat that takes no further entry. */
   leastTrim?: number;
+  /** The most that a trim has asked for. */
+  keptFrom: number;
 }
 
 export function partitionsOf(workload: WorkloadKind): Where[] {
@@ -49,6 +51,7 @@ export class LogScript implements Script {
       keepsCommit: false,
       served: new Map(),
       readUntil: 0,
+      keptFrom: 0,
     }));
     this.isLinearizable = isLinearizable(workload);
     this.readsInSix = shape.int(1, 3);
@@ -126,6 +129,10 @@ export class LogScript implements Script {
     const reads: Attempt[] = [];
     for (const partition of this.partitions) {
       const { where, committed } = partition;
+      // A consumer resumes in the middle, which needs another part of a store than to read from either end.
+      const from = Math.floor((partition.keptFrom + partition.end) / 2);
+      const middle = isBrief && from > 0 ? yield { op: 'read', from, ...where } : undefined;
+      if (middle !== undefined && !isOk(middle)) return [...reads, middle];
       const end = yield* readToEnd(where, isBrief ? partition.readUntil : 0);
       if (!isBrief && isOk(end) && end.input.op === 'read') partition.readUntil = end.input.from;
       reads.push(end);
@@ -158,6 +165,8 @@ function* commit(partition: Partition): Steps {
 
 function* trim(partition: Partition, before: number): Steps {
   partition.leastTrim = Math.min(before, partition.leastTrim ?? before);
+  partition.keptFrom = Math.max(before, partition.keptFrom);
+  partition.readUntil = 0;
   yield { op: 'trim', before, ...partition.where };
 }
 

@@ -4,7 +4,7 @@ import type { Stream } from '../../sim/random.ts';
 /** Yields an operation and gets its outcome, or yields a pause in milliseconds. */
 export type Steps<Result = void> = Generator<WorkloadInput | number, Result, Attempt>;
 
-/** A few writes that are sent to one node, and of which none may fail. */
+/** A few writes that are sent to one node, and of which none may fail. Reads between them are for the history's checker. */
 export type Trial = () => Steps<unknown>;
 
 /** What the clients of one workload do. */

@@ -8,6 +8,9 @@ const LARGE_ODDS = 4;
 
 /** Pads values on their way to the adapter, and removes the padding on the way back. So the history holds only short names. */
 export class Values {
+  /** The size of the largest padded value that the system has acknowledged. */
+  largestTaken = 0;
+  private readonly enlarged = new Map<string, number>();
   private readonly seed: number;
   private readonly bytesMax: number;
 
@@ -19,6 +22,17 @@ export class Values {
   sent(input: WorkloadInput): WorkloadInput {
     if (this.bytesMax === 0 || input.op === 'action') return input;
     return withStrings(input, (text) => (NAME.test(text) ? this.padded(text) : text)) as WorkloadInput;
+  }
+
+  onAcknowledged(input: WorkloadInput): void {
+    if (this.bytesMax === 0) return;
+    for (const name of namesIn(input))
+      if (this.sizeOf(name) > name.length) this.largestTaken = Math.max(this.largestTaken, this.sizeOf(name));
+  }
+
+  /** Makes the values of a write as large as the largest so far. None of them may have been sent before. */
+  enlarge(input: WorkloadInput): void {
+    for (const name of namesIn(input)) this.enlarged.set(name, this.largestTaken);
   }
 
   /** A value whose padding has changed gets a name that no client has written. */
@@ -34,18 +48,24 @@ export class Values {
     });
   }
 
-  /** The padding differs from value to value, so that a system cannot mix two of them up unnoticed. */
-  private padded(name: string): string {
+  private sizeOf(name: string): number {
     const choice = mixString(this.seed, name) >>> 0;
     // Values shrink as a run goes on, or a burst of large ones would fill the memory.
     const limit = Math.ceil(this.bytesMax * Math.min(1, (250 / Number(name.slice(1))) ** 2));
-    const bytes = choice % LARGE_ODDS === 0 ? 1 + (Math.floor(choice / LARGE_ODDS) % limit) : 0;
+    return this.enlarged.get(name) ?? (choice % LARGE_ODDS === 0 ? 1 + (Math.floor(choice / LARGE_ODDS) % limit) : 0);
+  }
+
+  /** The padding differs from value to value, so that a system cannot mix two of them up unnoticed. */
+  private padded(name: string): string {
+    const bytes = this.sizeOf(name);
     if (bytes <= name.length) return name;
     return `${name}x${createHash('shake128', { outputLength: bytes >> 1 })
       .update(name)
       .digest('hex')}`.slice(0, bytes);
   }
 }
+
+const namesIn = (input: WorkloadInput): string[] => JSON.stringify(input).match(/(?<=")v\d+(?=")/g) ?? [];
 
 function withStrings(value: unknown, change: (text: string) => string): unknown {
   if (typeof value === 'string') return change(value);

@@ -111,7 +111,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
       if (baseline !== null) collectGarbageIfDue();
       const subject = build(engine, options, baseline);
       collectGarbageWithin(subject.world);
-      return subject.replicatedBy(replication);
+      return subject.replicatedBy(replication, baseline);
     },
   };
 }

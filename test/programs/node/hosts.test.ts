@@ -103,9 +103,19 @@ describe('files', () => {
 describe('programs', () => {
   it('have their own arguments, environment and files, and share their host', async () => {
     const entry = program(`import fs from 'node:fs'; import net from 'node:net';
-      net.connect(7).end(fs.readFileSync('etc/word')).on('data', (word) => console.log(String(word), process.argv[2], process.env))`);
+      net.connect(7).end(fs.readFileSync('etc/word')).on('data', (word) => console.log(String(word), process.argv[2], process.env.A, Object.keys(process.env).join()))`);
     const s = [program(ECHO), { entry, args: ['one'], env: { A: 'b' }, files: { 'etc/word': 'hello' } }];
-    expect((await runAlone(program(''), { services: { s } })).logs('s')[0]).toBe("hello one { A: 'b' }");
+    expect((await runAlone(program(''), { services: { s } })).logs('s')[0]).toBe(
+      'hello one b ANTITHESIS_SDK_LOCAL_OUTPUT,ANTITHESIS_OUTPUT_DIR,A',
+    );
+  });
+
+  it.each([true, false])('state an assertion that is %s', async (condition) => {
+    const line = JSON.stringify({ antithesis_assert: { assert_type: 'always', message: 'it fits', condition } });
+    const s = program(`import fs from 'node:fs'; setInterval(() => {}, 1_000);
+      fs.appendFileSync(process.env.ANTITHESIS_OUTPUT_DIR + '/sdk.jsonl', '${line}\\n')`);
+    const { verdict, story } = await runAlone(program(''), { services: { s } });
+    expect([verdict, story.includes('it fits')]).toEqual([condition ? 'passed' : 'failed', true]);
   });
 
   it('are upgraded one after the other, and killed if they do not stop', async () => {
