@@ -13,6 +13,7 @@ export class Claims {
   private readonly evaluate: (property: Property<unknown>) => boolean;
   /** Those that must always hold, and the others until they have held. */
   private readonly open: Set<Claim>;
+  private readonly eventual: readonly Claim[];
 
   constructor(
     engine: Engine,
@@ -24,6 +25,7 @@ export class Claims {
     this.evidence = evidence;
     this.evaluate = evaluate;
     this.open = new Set(Object.entries(properties).flatMap(([name, each]): Claim[] => (each ? [[name, each]] : [])));
+    this.eventual = [...this.open].filter(([, { when }]) => when === 'eventually');
     for (const [name, { when }] of this.open) if (when === 'sometimes') engine.world.mark(ASKED + name, -1);
   }
 
@@ -38,6 +40,11 @@ export class Claims {
       this.open.delete(claim);
       world.mark(HELD + name, host);
     }
+  }
+
+  /** From now on, what must hold eventually must do so once more. */
+  reopen(): void {
+    for (const claim of this.eventual) this.open.add(claim);
   }
 
   /** The name of a property that must hold eventually, and has not held at any call of this method. */

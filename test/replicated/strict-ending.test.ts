@@ -87,6 +87,18 @@ describe('what has worked must work after the last restart', () => {
     expect(system.firstRun!.hasFailed).toBe(true);
   });
 
+  it.each([
+    ['it catches up', Infinity],
+    ['', 9_000],
+  ])('and so must a property that holds eventually: %j', async (site, needsMs) => {
+    const isReady = ({ hasRestarted, upMs }: Moment) => !hasRestarted || upMs >= needsMs;
+    const holds = (nodes: Map<string, Json>) => nodes.has('n2') && isReady(nodes.get('n2').moment());
+    const { findings } = await resultOfSketch({
+      more: { properties: { 'it catches up': { when: 'eventually', holds } } },
+    });
+    expect(findings[0]?.site ?? '').toBe(site);
+  });
+
   it('for a key whose write has failed', async () => {
     const answer = ({ op, key }: Json, { upMs, hasRestarted }: Moment) =>
       op === 'put' && key === 'k2' && (upMs > 1_000 || hasRestarted) ? REFUSED : undefined;

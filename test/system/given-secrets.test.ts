@@ -1,6 +1,7 @@
 /** Secrets that reach a program under names that do not give them away. */
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { importConfig } from '../../src/campaign/config.ts';
 import { forgetSecrets } from '../../src/plan/secrets/masking.ts';
 import { forgetFileValues, maskedOutput } from '../../src/plan/secrets/quotes.ts';
 import { Project } from '../../src/programs/node/loading/project.ts';
@@ -24,6 +25,9 @@ it.each([
   ['RING', '/7hT2mQ9x/Lw4Zb8Kd1Vn6Rc3Yp5Gs0Ju+Fa7Ee2Wi='],
   ['PEER_AUTH', 'ann:opensesame,bob:Tiger!', 'opensesame'],
   ['PEER_AUTH', 'ann RedCabinDoor', 'RedCabinDoor'],
+  ['API_KEYS', '["opensesame","b07e51c4a9d3f268"]', 'opensesame'],
+  ['STORE', 'ring-writer:made7up3@tcp(db:3306)/meta', 'made7up3'],
+  ['BUS', 'nats://made6up@bus:4222', 'made6up'],
   ['RING_USERS', 'ann:made8up1,bob:made9up2', 'made9up2'],
 ])('masks the secret in %s=%s', (name, value, printed = value) => {
   give({ [name]: value });
@@ -56,4 +60,19 @@ it('masks the settings of a JSON file that is loaded as a module', () => {
   const project = new Project(userProject({ 'options.json': '{ "ringPassword": "madeUp4r" }' }), []);
   expect(project.moduleText('/app/options.json')).toContain('madeUp4r');
   expect(maskedOutput('got madeUp4r')).toBe('got <secret:options.json>');
+});
+
+it('masks a key that begins with a dash, and no option', () => {
+  const command = ['kv', '--ring-token', '-m4d3up9x', '--use-password', '-verbose'];
+  declareSecretsOf('kv', { services: { n1: { command } } });
+  expect(maskedOutput(command.join(' '))).toBe('kv --ring-token <secret:ring-token> --use-password -verbose');
+});
+
+it.each([
+  ['JSON.parse(`{ "a": 1, "password": madeUp5k, "b": 2 }`)', 'SyntaxError: the text is not valid JSON'],
+  ['throw new Error("login " + process.env.RING_TOKEN + " failed")', 'Error: login <secret:RING_TOKEN> failed'],
+])('has no secret in the error of the config %s', async (code, expected) => {
+  vi.stubEnv('RING_TOKEN', 'madeUp5k');
+  const error = await importConfig(join(userProject({ 'a.mjs': code }), 'a.mjs')).catch((each) => each);
+  expect(maskedOutput(error.message)).toContain(expected);
 });

@@ -21,7 +21,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
-      /^src\/plan\/input\/(text|write-file|packed-json)/,
+      /^src\/plan\/input\/(text|write-file|packed-json|outer-values)/,
     ],
   },
   // Checksums and gzip are pure functions of their bytes.

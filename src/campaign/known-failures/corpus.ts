@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
+import { attempt } from '../../plan/attempt.ts';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
@@ -19,6 +20,7 @@ export const CORPUS_VERSION = 1;
 
 /** What a `fails` entry needs when nothing is planted: a runbook followed to the letter. */
 const LITERAL = 'literal variant';
+const ENTRY_FIELD = /"expect":\s*"(passes|fails)"/;
 
 /**
  * A plan that is kept and replayed for ever. `passes`: it once failed by a bug of ours and must not again. `fails`: it
@@ -117,7 +119,7 @@ export function keptAs(folder: string, { property, site, plan }: CorpusEntry): K
   const kept = names.map((name) => ({ name, entry: readEntry(join(folder, name)) }));
   const ofProperty = kept.filter(({ entry }) => entry.property === property);
   return (
-    kept.find(({ name }) => name === entryName({ property, site, plan })) ??
+    kept.find(({ name }) => basename(name) === entryName({ property, site, plan })) ??
     ofProperty.find(({ entry }) => site === '' || entry.site === '')
   );
 }
@@ -167,7 +169,7 @@ export function usualCorpus(): string {
   return existsSync('corpus') ? 'corpus' : join(dirname(activeConfig()?.file ?? '.'), 'corpus');
 }
 
-/** All entries of a folder, by file name. A folder that is not there is an empty corpus only where `mayMiss` says so. */
+/** All entries in and below a folder, by their paths in it. A folder that is not there is an empty corpus only where `mayMiss` says so. */
 export function readCorpus(folder: string, mayMiss = false): KeptEntry[] {
   if (mayMiss && !existsSync(folder)) return [];
   return entryNames(folder).map((name) => ({ name, entry: readEntry(join(folder, name)) }));
@@ -176,21 +178,24 @@ export function readCorpus(folder: string, mayMiss = false): KeptEntry[] {
 function entryNames(folder: string): string[] {
   let names: string[];
   try {
-    names = readdirSync(folder);
+    names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   } catch (error) {
     throw new UserError(
       `cannot read the corpus ${folder}: ${systemReason(error)}`,
       'run this at the top of the repository, or name the folder with --corpus FOLDER',
     );
   }
-  return names.filter((name) => name.endsWith('.json')).sort((one, other) => (one < other ? -1 : 1));
+  // A team may sort its entries into subfolders, and another fuzzer may keep its own inputs there.
+  const isEntry = (name: string): boolean =>
+    dirname(name) === '.' || ENTRY_FIELD.test(attempt(() => readFileSync(join(folder, name), 'utf8'), ''));
+  return names.filter((name) => name.endsWith('.json') && isEntry(name)).sort((one, other) => (one < other ? -1 : 1));
 }
 
 /** Keeps an entry, and returns its file name. A file with the same plan is replaced only by an entry with a measurement. */
 export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: string; readonly isNew: boolean } {
-  const name = entryName(entry);
-  const path = join(folder, name);
   const former = keptAs(folder, entry);
+  const name = join(dirname(former?.name ?? ''), entryName(entry));
+  const path = join(folder, name);
   if (former !== undefined && entry.measured === undefined) return { name: former.name, isNew: false };
   const remedy = 'free or unlock the folder, or name another one with --corpus FOLDER';
   orCannotWrite(`the corpus file ${path}`, remedy, () => {

@@ -33,6 +33,8 @@ const USUAL =
 /** A private key fits in these limits. Of a longer value, such as an upload, traces show only the beginning. */
 const LENGTH_MAX = 8_192;
 const WORDS_MAX = 100;
+/** Each item of a secret list is a secret. */
+const LIST = /^\s*\[(?=[^{}]*["',])[^{}]*\]\s*$/;
 /** In a secret, what follows a user is a password, unless it is a path, a port or a short word. */
 const LOGIN = /^[\w.@-]+:(?!\/|\d{1,5}\b|[a-z]{1,7}$)([^"']{6,})$/;
 
@@ -43,7 +45,8 @@ export function declareSecret(name: string, whole: string): void {
   // In a list of keys or in `user:password`, a shorter part counts if it is no ordinary word.
   const short = value.split(/[\s,:;]+/).filter((part) => /^(?=.*(\d|[a-z][A-Z]))(?=.*[a-z])[^"/]{8,}$/.test(part));
   const passwords = value.split(/[\s,;]+/).flatMap((part) => LOGIN.exec(part)?.[1] ?? []);
-  const words = [...long, ...short, ...passwords].slice(0, WORDS_MAX);
+  const items = LIST.test(value) ? value.split(/[\s,"'[\]]+/) : [];
+  const words = [...items, ...long, ...short, ...passwords].slice(0, WORDS_MAX);
   for (const text of [value.trim(), ...decodingsOf(value.trim()), ...words, ...secretsWithin(value, true)]) {
     if (text.length < LENGTH_MIN || USUAL.test(text) || isSettled(text)) continue;
     known.forms.set(text, formsOf(labelOf(name), text));

@@ -115,13 +115,13 @@ export class Ending {
 
   afterFaults(): void {
     const { engine, definition } = this.run;
-    const { clients, states, claims, demands, members } = this.cluster;
+    const { clients, states, demands, members } = this.cluster;
     const context = this.newContext();
     clients?.onFaultsOver();
     this.write();
     if (engine.plan.faults.length === 0 && !demands.wait(() => states?.unseen === undefined)) states?.requireSeen();
     this.converge();
-    if (!demands.wait(() => claims.awaited() === undefined)) demands.stall(claims.awaited()!, { holds: 'never' });
+    this.awaitClaims();
     // A follower may hear only with the next write that a change of the members is committed.
     if (!this.votersAgree) this.write();
     if (context === undefined) {
@@ -152,11 +152,18 @@ export class Ending {
     this.write();
     const isBrief = (node: Machine): boolean => early.outcomeOf('data', node) === 'proved';
     this.checkEverything(context, new DataCheck(context, { isBrief }), context.sinceUs, true);
+    this.awaitClaims();
   }
 
   /** Demands that the states of all members agree. */
   converge(): void {
     this.runChecks(this.stateChecks());
+  }
+
+  private awaitClaims(): void {
+    const { claims, demands } = this.cluster;
+    claims.reopen();
+    if (!demands.wait(() => claims.awaited() === undefined)) demands.stall(claims.awaited()!, { holds: 'never' });
   }
 
   /** On old disks the answer to a write can fail the run before any read has shown where the adapter gets its data. */

@@ -1,13 +1,13 @@
 /** Tells the masking which secrets a definition holds. */
 
 import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { attempt } from '../../plan/attempt.ts';
+import { declareOuterValues } from '../../plan/input/outer-values.ts';
 import { declareFile, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
 import { generatedIn, isPlainText, optionAndValue, tokensIn } from '../../plan/secrets/harmless.ts';
 import { declarePublic, declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
-import { isSecretName, isSecretSetting } from '../../plan/secrets/names.ts';
+import { isSecretName, isSecretSetting, namesCredential } from '../../plan/secrets/names.ts';
 import { declareLongValue, declareValue } from '../../plan/secrets/quotes.ts';
 import { asSettings, declareSettings } from '../../plan/secrets/settings.ts';
 import { parseDotenv } from './dotenv.ts';
@@ -19,7 +19,6 @@ type Variable = readonly [name: string, value: string];
 const DEPTH_MAX = 8;
 const VALUE_LENGTH_MAX = 4_096;
 const MOUNT_DEPTH_MAX = 3;
-const SHARED_DOTENV = /\.(example|defaults|schema)$/;
 const COMMAND_KEY = /^(args|command|entrypoint|healthCheck|upgradeTo)$/;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
@@ -30,13 +29,7 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
   for (const [key, text] of variables)
     if (/[\n{]/.test(text) && text.length <= SETTINGS_LENGTH_MAX && !SETTINGS_FILE.test(key))
       declareSettings(key, text, COMMAND_KEY.test(key) || /^-\w*c=/.test(text));
-  // A config may pass such a variable on under another name, or inside a longer text.
-  for (const [key, value = ''] of [...Object.entries(process.env), ...privateVariables()]) {
-    if (value.length < 8 || !variables.some(([, text]) => text.includes(value))) continue;
-    declareVariable(key, value);
-    // Somebody has kept this value out of the config, so it need not look like a secret.
-    if (!isPlainText(value)) declareLongValue(key, key, value);
-  }
+  declareOuterValues(variables.map(([, text]) => text));
   for (const [key, value] of givenValuesIn(definition, '', 0)) {
     declareValue(key, value.replace(/\{\{\w+\}\}/g, ''));
     // Many servers log their options, so what looks like a key is masked in logs too.
@@ -49,13 +42,6 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
   }
   for (const [path, content] of Object.entries(Object(definition?.operations?.files)))
     if (typeof content === 'string') declareFile(path, Buffer.from(content));
-}
-
-/** Those of the `.env` files beside the config, which may read them in any way. */
-function privateVariables(): Variable[] {
-  const folder = dirname(process.env['FIREDRILL_CONFIG'] ?? '.');
-  const names = globSync(['.env', '.env.*', '*.env'], { cwd: folder }).filter((name) => !SHARED_DOTENV.test(name));
-  return names.sort().flatMap((name) => attempt(() => settingsIn(name, pathToFileURL(join(folder, name))), []));
 }
 
 /** Every text that programs get from the definition, apart from files, by the name of its variable, option or key. */
@@ -108,10 +94,15 @@ function variablesIn(part: unknown, key: string, depth: number): Variable[] {
   });
 }
 
+const isOption = (word: string): boolean => optionAndValue(word)[0] !== '' || isPlainText(word.split('=')[0]!);
+
 /** Each value goes by the name of its option, as in `--token VALUE`, `-token VALUE` and `--token=VALUE`. */
 function optionsIn(words: readonly string[], key: string): Variable[] {
   return words.map((word, at): Variable => {
-    const text = /^-[\w.-]+$/.test(words[at - 1] ?? '') && !word.startsWith('-') ? `${words[at - 1]}=${word}` : word;
+    const before = words[at - 1] ?? '';
+    // A key may begin with a dash.
+    const isValue = !word.startsWith('-') || (namesCredential(before) && !isOption(word));
+    const text = /^-[\w.-]+$/.test(before) && isValue ? `${before}=${word}` : word;
     const [, name = key, value = word] = /^--?([\w.-]+)=(.*)/s.exec(text) ?? [];
     return [name, isSecretName(name) || isSecretSetting(name, value) ? value : text];
   });

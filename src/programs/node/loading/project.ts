@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
 import { declareFile } from '../../../plan/secrets/files.ts';
@@ -22,7 +22,9 @@ const FOLDER_BYTES = 4_096;
  */
 function isWrittenByCommands(root: string, name: string): boolean {
   if (name !== 'corpus') return WRITTEN_BY_COMMANDS.test(name) || isOwnOutput(join(root, name));
-  return attempt(() => readdirSync(join(root, name)), []).some((entry) => CORPUS_ENTRY.test(entry));
+  return attempt(() => globSync('**/*.json', { cwd: join(root, name) }), []).some((entry) =>
+    CORPUS_ENTRY.test(basename(entry)),
+  );
 }
 
 /**
