@@ -51,7 +51,7 @@ describe('an adapter that is a Linux program', () => {
     [`say '"error":"lost","notDone":false'`, 'passed'],
     [`say '"error":"refused","notDone":true'`, 'rejected write'],
     [`say '"error":"the reply is for another key","wrong":true'`, 'wrong answer'],
-    [`all=; say '"result":null,"error":null'`, 'lost'],
+    [`all=; say '"result":null,"error":null'`, 'read goes back'],
     // The answer comes after its timeout and after later answers, so it does not count.
     [`(sleep 0.6; say '"error":"late","notDone":true') & true`, 'passed'],
   ])('with %s ends with %s', async (third, ending) => {
