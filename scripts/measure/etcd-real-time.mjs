@@ -73,7 +73,7 @@ async function simulatedRuns(root) {
     defineSystem({
       root,
       services: Object.fromEntries(NAMES.map((name, at) => [name, { command: commands[at] }])),
-      clients: { load: { entry: 'client.mjs', env: { URLS: clients.join() } } },
+      clients: { load: { entry: join(root, 'client.mjs'), env: { URLS: clients.join() } } },
       faults: [],
       http: 'portable',
     }),
