@@ -61,11 +61,14 @@ export function judgeCampaign(
   const { spec } = record;
   const races = store.racesOf(id);
   const hasTested = totals.counts.runs > 0 || (store.hasTriedRaces(id) ?? hadTriedRaces(races));
-  const noWork = beside.noWork || spec.untested || (hasTested || spec.prunedFrom !== undefined ? '' : NO_RUN);
+  const error = store.errorOf(id);
+  // Each of these is a gap, which gives the cause of the missing runs.
+  const isExplained = spec.prunedFrom !== undefined || (error !== '' && record.state !== 'finished');
+  const noWork = beside.noWork || spec.untested || (hasTested || isExplained ? '' : NO_RUN);
   const tested = {
     outcomes: totals.outcomes,
     systems: [{ id: spec.system, totals, noWork }],
-    gaps: [...gapsOf(record, store.errorOf(id), totals), ...beside.gaps],
+    gaps: [...gapsOf(record, error, totals), ...beside.gaps],
     isPart: spec.shard !== undefined,
   };
   const summary = totals.summary(store, id);
