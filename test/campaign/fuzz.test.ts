@@ -245,7 +245,7 @@ describe('firedrill fuzz', () => {
     await untilStored(path, 0);
     interrupt.pull();
     const { report, code } = await pulled;
-    expect(code).toBe(0);
+    expect(code).toBe(2);
     expect(report.campaign.state).toBe('interrupted');
     expect(report.summary.runs).toBeGreaterThan(0);
     expect(report.summary.runs).toBeLessThan(400);

@@ -67,8 +67,10 @@ it('a sound store finds both canaries, says so at once, and keeps their runs apa
 it('a pass without a client says so in its first line, and is none if canaries are demanded', async () => {
   const idle = { name: 'idle', root, services: { n1: { command: ['./sound'] } }, requireWork: false };
   const { out, folder } = await gateOf(idle, '');
-  expect(out).toMatch(/\ngate PASSED.*no client, so only crashes were checked\n$/);
-  expect((await inProcess(folder, 'fuzz', '--seed', '1', '--jobs', '1')).out).toMatch(/^fuzz PASSED.*only crashes/m);
+  expect(out).toMatch(/\ngate PASSED.*no client, so no answer was checked\n$/);
+  expect((await inProcess(folder, 'fuzz', '--seed', '1', '--jobs', '1')).out).toMatch(
+    /^fuzz PASSED.*no answer was checked/m,
+  );
   expect(await gateOf(idle)).toMatchObject({ code: 1, out: expect.stringContaining('add `workload` and an adapter') });
 });
 
