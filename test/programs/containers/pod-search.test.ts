@@ -128,7 +128,7 @@ it('a pass lists what was not simulated, and --verify notices a change in it', {
   expect(notSimulated).toEqual(
     ['on an emptyDir', 'hostAliases', 'limits'].map((word) => expect.stringContaining(word)),
   );
-  expect([code, out]).toEqual([0, expect.stringContaining(notSimulated.join('\n'))]);
+  expect([code, out]).toEqual([0, expect.stringContaining(notSimulated.join('; '))]);
   writeFileSync(join(folder, 'log.yaml'), manifests({ hasClaim: false, ip: '192.0.2.2' }));
   expect(JSON.parse(firedrillIn(folder, 'gate', '--verify', file, '--json').out).problems).toEqual([
     `pods: ${notSimulated[1]}: changed`,

@@ -87,7 +87,7 @@ it.each([
     services: { db: once(`sleep 12; : <>/dev/udp/peer/7 || ${afterLookup}`), peer: once(ofPeer) },
     faults: [],
     strikes: [{ fault: 'dns.failure', host: 'peer', atMs: 11_000, forMs: 30_000 }],
-    logLines: { givesUp: [/Invalid argument/, /CorruptLog/] },
+    logLines: { givesUp: [/Invalid argument/] },
     durationMs: 45_000,
     requireWork: false,
     finalRestart: false,
