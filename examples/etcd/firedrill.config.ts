@@ -41,6 +41,8 @@ export default defineSystem({
     valueBytesMax: 65_536,
   },
   faults: [...USUAL_FAULTS, 'action.compact', 'action.defrag'],
+  // etcd does not let a member that has lost its disk rejoin under its old id.
+  logLines: { givesUp: [/has already been bootstrapped/] },
   state: {
     // The status API gives the term of the last applied entry. This page has role and term from one moment.
     port: 2379,
