@@ -31,3 +31,18 @@ it.each(Object.entries(CASES))('the checker agrees with an exhaustive search: %s
   expect(impossible / HISTORIES).toBeLessThan(0.5);
   expect(leftOut / impossible).toBeLessThan(0.02);
 });
+
+const ALLOWING = Object.entries(CASES).filter(([, { strictStore }]) => strictStore !== undefined);
+
+it.each(ALLOWING)('without its allowances, the checker finds more and gives no false alarm: %s', (_, each) => {
+  let further = 0;
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const history = historyOf(each, seed);
+    const found = checkWorkload({ ...each.workload, allow: [] }, history);
+    if (found === null || found === 'too-large' || checkWorkload(each.workload, history) !== null) continue;
+    further++;
+    if (isPossible(each.strictStore!(history), history))
+      expect.fail([`seed ${seed}: false alarm: ${found.text}`, ...history.map(lineOf)].join('\n'));
+  }
+  expect(further).toBeGreaterThan(0);
+});

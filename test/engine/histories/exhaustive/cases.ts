@@ -5,8 +5,8 @@ import type { Isolation } from '../../../../src/engine/histories/workloads/trans
 import { type Stream, stream } from '../../../../src/sim/random.ts';
 import { type Inputs, smallHistory } from './histories.ts';
 import { isEachAnswerPossible, keysWithRevisions, plainKeys } from './keys.ts';
-import { LEASE_MS, leasedKey, lock, withEarlyReleasesOpen } from './leases.ts';
-import { commits, log, partitioned, set } from './logs.ts';
+import { LEASE_MS, leasedKey, lock, strictLeasedKey, strictLock, withEarlyReleasesOpen } from './leases.ts';
+import { commits, log, partitioned, set, strictSet } from './logs.ts';
 import { isPossible, range, type Specification } from './search.ts';
 import { transactions, valuesReadBy } from './transactions.ts';
 
@@ -14,6 +14,8 @@ export interface Case {
   readonly workload: WorkloadKind;
   readonly inputs: Inputs;
   store(history: readonly Attempt[]): Specification<unknown>;
+  /** The store that the workload demands without its `allow`. */
+  strictStore?(history: readonly Attempt[]): Specification<unknown>;
   /** A store with weaker promises, which answers half of the histories. */
   readonly weaker?: Specification<unknown>;
   readonly sizeMax?: number;
@@ -77,7 +79,8 @@ function isolated(isolation: Isolation, weaker: Isolation): Case {
 
 function locked(hasTokens: boolean): Case {
   return {
-    workload: { kind: 'lock', leaseMs: LEASE_MS, renew: true },
+    workload: { kind: 'lock', leaseMs: LEASE_MS, renew: true, allow: ['lock refused', 'renewal refused'] },
+    strictStore: (history) => strictLock(history, LEASE_MS, hasTokens),
     inputs: onLock(['renew', 'release']),
     store: (history) => lock(history, LEASE_MS, hasTokens),
     weaker: lock([], LEASE_MS / 2, hasTokens),
@@ -102,7 +105,12 @@ export const CASES: Readonly<Record<string, Case>> = {
     store: keysWithRevisions,
     isLeftOut: isEachAnswerPossible,
   },
-  leases: { workload: { kind: 'key-value', leaseMs: LEASE_MS }, inputs: onLease, store: leasedKey },
+  leases: {
+    workload: { kind: 'key-value', leaseMs: LEASE_MS, allow: ['renewal refused'] },
+    strictStore: strictLeasedKey,
+    inputs: onLease,
+    store: leasedKey,
+  },
   log: { workload: { kind: 'log' }, inputs: onLog, store: log, sizeMax: 6 },
   'partitions, trims and watches': {
     workload: { kind: 'log', partitions: 2, trim: true, watch: true },
@@ -115,11 +123,17 @@ export const CASES: Readonly<Record<string, Case>> = {
     store: commits,
   },
   set: {
-    workload: { kind: 'set' },
+    workload: { kind: 'set', allow: ['repeated value'] },
+    strictStore: strictSet,
     inputs: (draw, at) => (draw.chance(at, 6) ? { op: 'list' } : { op: 'add', value: `v${at}` }),
     store: set,
   },
-  lock: { workload: { kind: 'lock' }, inputs: onLock(['release']), store: (history) => lock(history, Infinity, true) },
+  lock: {
+    workload: { kind: 'lock', allow: ['lock refused'] },
+    strictStore: (history) => strictLock(history, Infinity, true),
+    inputs: onLock(['release']),
+    store: (history) => lock(history, Infinity, true),
+  },
   'lock with a lease': locked(false),
   'lock with a lease and tokens': locked(true),
   'read-committed': isolated('read-committed', 'read-committed'),

@@ -10,7 +10,7 @@ interface Lock {
   readonly token: number;
 }
 
-/** A lock may refuse any request. */
+/** This lock may refuse any request. */
 export function lock(history: readonly Attempt[], leaseMs: number, hasTokens: boolean): Specification<Lock> {
   const top = highestNumber(history);
   return {
@@ -86,3 +86,26 @@ export function leasedKey(history: readonly Attempt[]): Specification<Lease> {
     },
   };
 }
+
+/** The same store, but it answers `false` only in the states in which `mayRefuse` allows that. */
+function refusingOnly<State>(
+  store: Specification<State>,
+  mayRefuse: (state: State, attempt: Attempt, nowUs: number) => boolean,
+): Specification<State> {
+  return {
+    ...store,
+    outcomes: (state, attempt, nowUs) =>
+      store
+        .outcomes(state, attempt, nowUs)
+        .filter(({ output }) => output !== false || mayRefuse(state, attempt, nowUs)),
+  };
+}
+
+/** A lease may end late, so a lock that has a holder may always refuse another owner. */
+export const strictLock = (history: readonly Attempt[], leaseMs: number, hasTokens: boolean) =>
+  refusingOnly(lock(history, leaseMs, hasTokens), ({ holder, sinceUs }, { input }, nowUs) =>
+    input.op === 'renew' ? holder !== input.owner || nowUs >= sinceUs + leaseMs * 1_000 : holder !== null,
+  );
+
+export const strictLeasedKey = (history: readonly Attempt[]) =>
+  refusingOnly(leasedKey(history), ({ value, earliestUs }, _, nowUs) => value === null || nowUs >= earliestUs);

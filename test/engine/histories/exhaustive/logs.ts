@@ -88,3 +88,10 @@ export function set(history: readonly Attempt[]): Specification<string[]> {
     },
   };
 }
+
+/** A set that lists no value twice. */
+export function strictSet(history: readonly Attempt[]): Specification<string[]> {
+  const store = set(history);
+  const hasRepeats = (output: unknown): boolean => Array.isArray(output) && new Set(output).size < output.length;
+  return { ...store, outcomes: (...given) => store.outcomes(...given).filter(({ output }) => !hasRepeats(output)) };
+}
