@@ -1,5 +1,6 @@
 import { type Attempt, isOk, itemsOf, partitionOf } from '../../engine/histories/workloads/attempt.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { MS } from '../../sim/time.ts';
 
 /** So many successes in a row, with two changes of the node among them, do not come from changes of the leader. */
 const SUCCESSES_MIN = 4;
@@ -11,6 +12,8 @@ export function takeTurns(successes: readonly Attempt[]): boolean {
 
 /** Even under faults, the leader does not change so often between successes without a failure among them. */
 const CHANGES_MIN = 5;
+/** A round waits for each new leader before it writes, so a longer pause may hide an election. A round figure of our own. */
+const PAUSE_US_MAX = 100 * MS;
 
 /** Each partition may have its own leader, and any node may serve a transaction that only reads. */
 export function kindOfWrite(attempt: Attempt): string {
@@ -28,14 +31,15 @@ function endInTurns(attempts: readonly Attempt[] = []): boolean {
   return takeTurns(untilLastSuccess.slice(untilLastSuccess.findLastIndex((each) => !isOk(each)) + 1));
 }
 
-/** Whether the nodes have served in turn at any time, each after the answer of the one before. */
+/** Whether the nodes have served in turn at any time, each soon after the answer of the one before. */
 function everAlternate(attempts: readonly Attempt[] = []): boolean {
   let last: Attempt | undefined;
   let changes = 0;
   for (const attempt of attempts) {
     if (!isOk(attempt)) [last, changes] = [undefined, 0];
-    else if (last === undefined) last = attempt;
-    else if (attempt.node !== last.node && attempt.callSeq > last.returnSeq) [last, changes] = [attempt, changes + 1];
+    else if (last === undefined || attempt.node === last.node) last = attempt;
+    else if (attempt.callUs - last.returnUs! > PAUSE_US_MAX) [last, changes] = [attempt, 0];
+    else if (attempt.callSeq > last.returnSeq) [last, changes] = [attempt, changes + 1];
     if (changes >= CHANGES_MIN) return true;
   }
   return false;
