@@ -66,8 +66,11 @@ export function sketched({ workload = { kind: 'log' }, size = 3, answer, state, 
     const startMs = performance.now();
     const moment = (): Moment => ({ node, hasRestarted, upMs: performance.now() - startMs, store });
     const held: { sinceMs: number; send(): void }[] = [];
+    // A property runs outside the nodes, where the clock is the real one.
+    let lastTick = moment();
     // A state is read after each event of its node.
     function tick(): void {
+      lastTick = moment();
       while (held.length > 0 && performance.now() - held[0]!.sinceMs >= 100) held.shift()!.send();
       host.setTimer(0, 100_000, 100_000, 0);
     }
@@ -84,7 +87,7 @@ export function sketched({ workload = { kind: 'log' }, size = 3, answer, state, 
       if (own === PASSED_ON) host.send(0, message('request', { id, input, client }));
       else reply(client, { id, output: own === undefined ? store.perform(input, node) : own });
     }
-    return { moment, onStart: tick, onTimer: tick, onMessage };
+    return { moment, lastTick: () => lastTick, onStart: tick, onTimer: tick, onMessage };
   };
   const names = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   return defineProtocol({

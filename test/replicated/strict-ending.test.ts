@@ -92,7 +92,7 @@ describe('what has worked must work after the last restart', () => {
     ['', 9_000],
   ])('and so must a property that holds eventually: %j', async (site, needsMs) => {
     const isReady = ({ hasRestarted, upMs }: Moment) => !hasRestarted || upMs >= needsMs;
-    const holds = (nodes: Map<string, Json>) => nodes.has('n2') && isReady(nodes.get('n2').moment());
+    const holds = (nodes: Map<string, Json>) => nodes.has('n2') && isReady(nodes.get('n2').lastTick());
     const { findings } = await resultOfSketch({
       more: { properties: { 'it catches up': { when: 'eventually', holds } } },
     });
