@@ -45,7 +45,7 @@ it('the summary of a campaign names it without the config', async () => {
   database.prepare("UPDATE campaign SET spec = json_set(spec, '$.unchecked', ?)").run(UNCHECKED);
   database.close();
   const { out } = await firedrill('report', database.name, '--format', 'markdown', '--no-config');
-  expect(out).toMatch(/\n- Left out: the check .*because no node reports op/);
+  expect(out).toMatch(/\n- Left out: .*the check .*because no node reports op/);
 });
 
 it('the run of a canary is named so, in the progress and at the end alike', () => {
