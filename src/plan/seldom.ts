@@ -6,8 +6,11 @@ const LOOK_MS = 20;
 
 let coarseMs: (() => number) | undefined;
 
-export function noteCoarseClock(clock: () => number): void {
+/** Returns the former clock. */
+export function noteCoarseClock(clock: typeof coarseMs): typeof coarseMs {
+  const former = coarseMs;
   coarseMs = clock;
+  return former;
 }
 
 /** Repeats the last answer of `look` until some real time has passed. Without a coarse clock it always asks. */

@@ -1,6 +1,6 @@
 /** Explanations blame only what a changed run has shown to be needed. */
 
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { Runner } from '../../src/campaign/reduce/runner.ts';
 import { shortestPrefix } from '../../src/campaign/reduce/shrink/prefix.ts';
 import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
@@ -18,6 +18,7 @@ import { explanationLines } from '../../src/report/explanation.ts';
 import { rarityHappens } from '../../src/sim/rarity.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../programs/node/programs.ts';
+import { fakeClock } from '../support/fake-clock.ts';
 
 /** `read` gets the answer from the socket. */
 const adapter = (read: string): string => `import { connect } from 'node:net'; import { once } from 'node:events';
@@ -106,11 +107,10 @@ describe('a node that hangs after any restart, and loses a file that it does not
 
   it('keeps the result of a check that ended in time, and says that the checks were not finished', async () => {
     const { recorded, run } = await failed();
-    const now = vi.spyOn(performance, 'now');
-    onTestFinished(() => now.mockRestore());
+    let begun = 0;
+    fakeClock(() => begun);
     const withTimeFor = async (runs: number) => {
-      let begun = 0;
-      now.mockImplementation(() => begun);
+      begun = 0;
       const counting: Run = (plan, how) => {
         begun++;
         return run(plan, how);

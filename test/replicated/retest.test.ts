@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
 import { AddedHits } from '../../src/campaign/reduce/retest/added-hits.ts';
 import { measure } from '../../src/campaign/reduce/retest/measure.ts';
@@ -17,6 +17,7 @@ import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { fakeClock } from '../support/fake-clock.ts';
 import { oneByOne } from '../support/one-by-one.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { adapter, keyValue, REFUSED, serverOf, storeSystem } from './stores.ts';
@@ -264,8 +265,7 @@ describe('a time limit', () => {
 
   it('ends shrinking and the checks of an explanation in the middle of a run', async () => {
     const { runPlan, endings, nowMs, plan } = await timed(() => true);
-    const now = vi.spyOn(performance, 'now').mockImplementation(nowMs);
-    onTestFinished(() => now.mockRestore());
+    fakeClock(nowMs);
     const shrunk = await shrink(plan, new Runner(runPlan), { ...BUDGET, untilMs: 2_000, hasSlowRuns: true });
     expect([shrunk!.ended, shrunk!.minimal.plan]).toEqual(['time', plan]);
     await expect(new Runner(runPlan).within({ untilMs: 2_500 }).run(plan, { recording: false })).rejects.toThrow(

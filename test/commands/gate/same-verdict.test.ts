@@ -14,6 +14,7 @@ import type { Deriver } from '../../../src/engine/deriver.ts';
 import { register, systemOf } from '../../../src/engine/systems/known.ts';
 import { PrivateRedis } from '../../campaign/redis-kit.ts';
 import { fakeEngine, listen } from '../../cli/kit.ts';
+import { fakeClock } from '../../support/fake-clock.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { isInstalled } from '../../support/programs.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
@@ -204,8 +205,7 @@ it('a gate without a run names its own system and commit', async () => {
 
 it('a policy with a time runs eight seeds however slow the machine is, and lint suggests a number of runs', async () => {
   let nowMs = 0;
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 10_000));
-  onTestFinished(() => clock.mockRestore());
+  fakeClock(() => (nowMs += 10_000));
   const policy = policyOf({ drawn: { time: '1s' } });
   const { seeds, totals } = attested(await run(policy));
   expect([seeds.drawn, totals.runs > 8]).toEqual([8, true]);
