@@ -30,3 +30,6 @@ waivers:
   - scenario: lagging-follower
     signature: INV-WORKLOAD @ watch goes back
     reason: etcd-io/etcd#15271, a node that installs a snapshot repeats events
+  - scenario: etcd-swarm
+    signature: INV-WORKLOAD @ renewal refused
+    reason: etcd-io/etcd#15247, a former leader revokes leases that were renewed
