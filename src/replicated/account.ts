@@ -1,7 +1,9 @@
 /** What the checks of a cluster hand in when its run is over. Those that count while it goes on only add their reasons here. */
-import { type Attempt, only, partitionOf } from '../engine/histories/workloads/attempt.ts';
+
+import { type Attempt, partitionOf } from '../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../engine/histories/workloads/check.ts';
-import { comparedIn, promisesOf, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
+import { comparedIn, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
+import { kindOf } from '../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { WorkloadClients } from './clients.ts';
@@ -43,8 +45,8 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
   const workload = definition.workload!;
   const keyOf = (attempt: Attempt): string => `${attempt.input.op} ${partitionOf(attempt)}`;
   const compared = comparedIn(history);
-  for (const [promise, operation] of promisesOf(workload))
-    checks.compared('promise', promise, { operation }, only(compared, operation).length);
+  for (const [promise, operation] of kindOf(workload).promises ?? [])
+    checks.compared('promise', promise, { operation }, compared.filter(({ input }) => input.op === operation).length);
   for (const alike of Map.groupBy(compared, (each) => `${keyOf(each)} ${each.node}`).values()) {
     const first = alike[0]!;
     checks.compared('answers', first.input.op, { member: first.node, partition: partitionOf(first) }, alike.length);
@@ -54,7 +56,7 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
   for (const alike of hasEnded ? Map.groupBy(history, keyOf).values() : []) {
     const { op } = alike[0]!.input;
     // The data of a lock may be empty whenever it is dumped.
-    const isDue = op === 'dump' ? workload.kind !== 'lock' : alike.length >= REQUESTS_MIN && !UNCOMPARED.includes(op);
+    const isDue = op === 'dump' ? kindOf(workload).hasData : alike.length >= REQUESTS_MIN && !UNCOMPARED.includes(op);
     const why = 'each request failed, was refused or returned nothing; correct the adapter, or turn the operation off';
     if (isDue) checks.due('answers', op, why, { partition: partitionOf(alike[0]!) });
   }
@@ -64,5 +66,5 @@ function accountForLargeValues({ engine }: ClusterRun, { workload, values }: Wor
   const checks = checksIn(engine.world);
   const why = workload.valueBytesMax === 0 ? 'the workload has no valueBytesMax' : 'no run had one acknowledged';
   if (values.largestTaken > 0) checks.compared('other', 'large values');
-  else if (workload.kind !== 'lock') checks.leftOut('other', 'large values', why);
+  else if (kindOf(workload).hasData) checks.leftOut('other', 'large values', why);
 }

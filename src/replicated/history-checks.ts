@@ -3,8 +3,9 @@
 import type { Engine } from '../engine/engine.ts';
 import { isAllowance } from '../engine/histories/workloads/allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
-import { checkData, checkWorkload, isLinearizable, type WorkloadKind } from '../engine/histories/workloads/check.ts';
+import { checkData, checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/workloads/further.ts';
+import { kindOf } from '../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
@@ -32,7 +33,7 @@ export class HistoryChecks {
     this.checkedAnswers = engine.plan.endsEarly ? 0 : Infinity;
     const checks = checksIn(engine.world);
     for (const name of workload.allow ?? []) checks.leftOut('member', name, 'the workload allows it');
-    if ((workload.kind === 'log' || workload.kind === 'set') && !isLinearizable(workload))
+    if (kindOf(workload).readersMayLag)
       checks.leftOut('member', 'stale read', 'the workload does not have `linearizable: true`');
   }
 

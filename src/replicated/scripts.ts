@@ -1,10 +1,10 @@
 /** What the clients of each workload do. */
-import { type Attempt, isOk, type ListStep } from '../engine/histories/workloads/attempt.ts';
+import { type Attempt, type InputOf, isOk, type ListStep } from '../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 import type { Stream } from '../sim/random.ts';
 import { KeyValueScript } from './workloads/key-value.ts';
 import { LogScript } from './workloads/log.ts';
-import type { Script, Steps, Uses } from './workloads/script.ts';
+import { highestIn, type Script, type Steps, type Uses } from './workloads/script.ts';
 
 /** A key of workloads whose defaults have grown. It has the kind that holds in plans without a varied load, such as stored ones. */
 export const WHEN_UNVARIED = Symbol('when unvaried');
@@ -15,11 +15,14 @@ const RELEASES_MAX = 10;
 /** Stores limit the size of a transaction. */
 const FINAL_STEPS_MAX = 100;
 
+/** Gives out the names of values. Three digits make one easy to find in a trace. */
+export function valuesAfter(highest = 0): () => string {
+  let count = Math.max(100, highest);
+  return () => `v${++count}`;
+}
+
 /** `shape` chooses what differs from seed to seed: the number of keys, and the mix of operations. */
-export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses): Script {
-  // Three digits make a value easy to find in a trace.
-  let count = 100;
-  const fresh = (): string => `v${++count}`;
+export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses, fresh = valuesAfter()): Script {
   switch (workload.kind) {
     case 'register':
     case 'key-value':
@@ -29,7 +32,7 @@ export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses): Scr
     case 'set':
       return set(fresh);
     case 'lock':
-      return lock(workload.leaseMs, workload.renew === true);
+      return lock(workload.leaseMs, workload.renew === true, fresh);
     case 'transactions':
       return transactions(shape, fresh);
   }
@@ -50,11 +53,13 @@ function set(fresh: () => string): Script {
     *readAll() {
       return [yield { op: 'list' }];
     },
+    readOf: () => ({ op: 'list' }),
     isProgress: ({ input }) => input.op === 'add',
   };
 }
 
-function lock(leaseMs: number | undefined, renews: boolean): Script {
+function lock(leaseMs: number | undefined, renews: boolean, fresh: () => string): Script {
+  let isContinued = false;
   let owners = 100;
   let wasGranted = false;
   /** Without a lease, a request that got no answer may have taken or kept the lock for good. */
@@ -82,7 +87,14 @@ function lock(leaseMs: number | undefined, renews: boolean): Script {
         return !renews || draw.chance(3, 4);
       });
     },
-    write: () => withLock(),
+    *write() {
+      // The release of an owner that has never had the lock is a write that leaves the lock as it is.
+      return isContinued ? yield { op: 'release', owner: `o-${fresh()}` } : yield* withLock();
+    },
+    continueAfter() {
+      isContinued = true;
+      return false;
+    },
     trials: () => [
       () =>
         withLock(function* (owner) {
@@ -130,6 +142,15 @@ function transactions(shape: Stream, fresh: () => string): Script {
           yield { op: 'transact', steps: keys.slice(at, at + FINAL_STEPS_MAX).map((key) => ({ op: 'read', key })) },
         );
       return reads;
+    },
+    readOf: ({ input }) => ({
+      op: 'transact',
+      steps: (input as InputOf<'transact'>).steps.map(({ key }) => ({ op: 'read', key })),
+    }),
+    continueAfter(inputs) {
+      for (const highest = highestIn(inputs, 'k'); keys.length < highest; ) newList();
+      lists.splice(0, Infinity, newList());
+      return false;
     },
     isProgress: ({ input }) => input.op === 'transact' && input.steps.some(({ op }) => op === 'append'),
   };

@@ -1,4 +1,5 @@
 import { checkWorkload } from '../../engine/histories/workloads/check.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { countText } from '../../plan/count-text.ts';
 import { readWorkloadHistory } from '../../replicated/history-file.ts';
@@ -12,7 +13,7 @@ export function checkWorkloadFile(file: string, lines: Iterable<string>, json: b
     const document = { ...fields, file, model: 'workload', workload, operations: attempts.length };
     out.stdout(`${json ? JSON.stringify(document) : `${file}: ${text}`}\n`);
   };
-  const seesLosses = workload.kind === 'lock' || attempts.some(({ isFinal }) => isFinal);
+  const seesLosses = !kindOf(workload).hasData || attempts.some(({ isFinal }) => isFinal);
   const caveat = seesLosses ? '' : '; no read is `final`, so lost writes may go unnoticed';
   if (found === null)
     say(

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { STORE_INCIDENTS } from '../../engine/systems/incidents.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
@@ -37,7 +38,7 @@ read_back: {members: all, except: [leader-only, learner, passive, damaged, damag
 /** Locks and the user's own clients have no data that firedrill could read back. Without any client, the gate should fail. */
 function policyOf({ workload, clients, journeys, outside }: SystemDefinition, unfit: readonly string[] = []): string {
   const hasOwnClients = journeys !== undefined || Object.keys(clients ?? {}).length > 0;
-  const owesData = workload === undefined ? !hasOwnClients : workload.kind !== 'lock';
+  const owesData = workload === undefined ? !hasOwnClients : kindOf(workload).hasData;
   // Nodes that keep no copies for each other have no quorum to lose, and their own syncs protect no acknowledged write.
   const isOnStore = unfit.includes('lagging-follower');
   const names = [...MAIN_INCIDENTS, ...(outside ? STORE_INCIDENTS : [])].filter(

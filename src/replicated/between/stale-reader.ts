@@ -1,13 +1,14 @@
 /** Clients that write soon leave a leader that is cut off, and so never see its stale reads. This one stays. */
+
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
-import { isLinearizable } from '../../engine/histories/workloads/check.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { fired, type InjectionResult, type Strike } from '../../faults/strike.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Client } from '../client.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { NodeStates } from '../states.ts';
-import { readOf, type Steps } from '../workloads/script.ts';
+import type { Steps } from '../workloads/script.ts';
 
 export const READER = 'load.reader';
 
@@ -31,11 +32,11 @@ export function stayAndRead(
   let isOver = false;
   function* read(client: Client): Steps {
     const newest = clients.writes.at(-1);
-    const input = newest && readOf(newest);
+    const input = newest && clients.script.readOf?.(newest);
     client.node = node;
     const isAnswered = input !== undefined && isOk(yield input);
     // Readers of logs and sets may lag, so there is less to see.
-    const mayLag = (input?.op === 'read' || input?.op === 'list') && !isLinearizable(clients.workload);
+    const mayLag = kindOf(clients.workload).readersMayLag;
     yield isAnswered && !mayLag ? SHORT_MS : LONG_MS;
   }
   function* write(client: Client): Steps {

@@ -3,7 +3,9 @@
  * healthy node. Correct systems may have both, so they are only listed, unless `promises` rule them out.
  * It looks back at the history whenever a fault begins or ends, and adds no event to the run.
  */
+
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { partOf } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -105,7 +107,7 @@ export class StallsUnderLoad {
     // An operator can stop nodes and cut links without any fault.
     if (members.hasOperator) return;
     const voters = members.activeGroups.flat();
-    if (run.definition.workload!.kind === 'lock' || voters.some((node) => downtimeOf(run, node) !== '')) return;
+    if (!kindOf(run.definition.workload!).hasData || voters.some((node) => downtimeOf(run, node) !== '')) return;
     const all = clients.history.slice(this.first).filter((each) => clients.script.isProgress(each));
     const writes = all.filter((each) => each.callUs >= period.fromUs && !clients.isOpen(each));
     const servers = members.serving.filter((node) => voters.includes(node) && !members.isPassive(node));

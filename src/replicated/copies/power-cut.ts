@@ -2,8 +2,10 @@
  * The fault that tests a risk. All its targets lose power, and a minority that has the value stays off until the others
  * have served. That is an ordinary outage, which the ordinary checks judge.
  */
+
 import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { beginOutage } from '../../engine/outage.ts';
 import { type InjectionResult, later, type Strike } from '../../faults/strike.ts';
@@ -11,7 +13,7 @@ import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { WorkloadClients } from '../clients.ts';
-import { readOf, type Steps } from '../workloads/script.ts';
+import type { Steps } from '../workloads/script.ts';
 import type { Copies, Followed } from './copies.ts';
 import type { Risk } from './risks.ts';
 import { valuesOf } from './written.ts';
@@ -140,12 +142,12 @@ export class PowerCut {
     const { first, script } = clients;
     const { asked } = this.cluster.members;
     const nodes = asked.filter((node) => !cut.late.includes(node));
-    let mustRead = 'key' in lastWrite.input;
+    let mustRead = kindOf(clients.workload).overwrites;
     // TCP would repeat a request to a silent host only after a second, when the fault may be over.
     yield BOOT_US / MS;
     for (let turn = 0; this.cut === cut && nodes.length > 0; turn++) {
       first.node = nodes[turn % nodes.length]!;
-      if (mustRead) mustRead = !isOk(yield readOf(lastWrite)!);
+      if (mustRead) mustRead = !isOk(yield script.readOf!(lastWrite));
       if (!mustRead && isOk(yield* script.write(first.draw))) break;
       yield RETRY_MS;
     }

@@ -26,6 +26,7 @@
  */
 
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { EXCUSES } from '../../plan/read-back.ts';
@@ -143,12 +144,11 @@ export class Ending {
       this.lastStates()?.check();
       return;
     }
-    const { kind } = this.run.definition.workload!;
+    const { hasData, showsDataLate } = kindOf(this.run.definition.workload!);
     // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
-    const onlyGrows = kind === 'log' || kind === 'set';
-    const reads = kind === 'lock' ? [] : [new DataCheck(context, { isPreliminary: true })];
-    const early = this.runChecks(onlyGrows ? [] : [...reads, ...this.dumpChecks(context)]);
-    if (onlyGrows && plantedIn(this.run.engine.plan) === 'old-disks') this.readUnchecked(context);
+    const reads = hasData ? [new DataCheck(context, { isPreliminary: true })] : [];
+    const early = this.runChecks(showsDataLate ? [] : [...reads, ...this.dumpChecks(context)]);
+    if (showsDataLate && plantedIn(this.run.engine.plan) === 'old-disks') this.readUnchecked(context);
     this.write();
     const isBrief = (node: Machine): boolean => early.outcomeOf('data', node) === 'proved';
     this.checkEverything(context, new DataCheck(context, { isBrief }), context.sinceUs, true);

@@ -4,6 +4,7 @@
  * docs/internals/allowances.md lists all such allowances.
  */
 
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -121,7 +122,7 @@ export class LastStates {
     const voters = reports.flatMap(({ node }) => (members.voters.includes(node) ? node.name : []));
     const exempt = [
       ...(states.invariants.isOn(READY.applied) ? [] : ['applied_number', 'digest']),
-      ...(states.invariants.isOn(READY.digest) && this.run.definition.workload!.kind !== 'lock' ? [] : ['digest']),
+      ...(states.invariants.isOn(READY.digest) && kindOf(this.run.definition.workload!).hasData ? [] : ['digest']),
     ];
     return reports.flatMap((report) =>
       positionsOf(report, voters)
@@ -193,7 +194,7 @@ export class LastStates {
     if (demands.wait(() => lagBehind(Infinity) === undefined, Math.min(IDLE_US, engine.subject.restUsMax))) return;
     // The writes of a system with several groups may go to other logs, and a refused lock need not be logged.
     const addsEntries =
-      clients !== undefined && definition.groups === undefined && definition.workload!.kind !== 'lock';
+      clients !== undefined && definition.groups === undefined && kindOf(definition.workload!).hasData;
     const limit = highest() + (addsEntries ? 1 : 0);
     if (clients !== undefined) clients.isWorking = true;
     const lag = demands.wait(() => lagBehind(limit) === undefined) ? undefined : lagBehind(limit);

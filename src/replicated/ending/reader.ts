@@ -1,4 +1,5 @@
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
@@ -76,11 +77,11 @@ export class Reader {
   read(node: Machine, sinceUs: Us, isBrief: boolean): Reading {
     const { clients } = this;
     let asked = this.perform(this.ask(node, sinceUs, isBrief));
-    const workload = this.run.definition.workload!;
+    const { heldMs } = kindOf(clients.workload);
     // Only a grant shows the node's token, so the lease of an owner that has walked away gets the time to end.
-    if (workload.kind === 'lock' && workload.leaseMs !== undefined && asked?.answers[0]?.output === false) {
+    if (heldMs !== undefined && asked?.answers[0]?.output === false) {
       const { engine } = this.run;
-      const waitUs = Math.min(workload.leaseMs * MS, engine.subject.restUsMax);
+      const waitUs = Math.min(heldMs * MS, engine.subject.restUsMax);
       if (engine.advance(engine.world.nowUs + waitUs)) asked = this.perform(this.ask(node, sinceUs, isBrief));
     }
     const { answers = [], part = 'silent' } = asked ?? {};

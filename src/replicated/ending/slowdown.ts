@@ -1,5 +1,7 @@
 /** Notices writes that stay much slower after the faults than they were before the first one. */
+
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients.ts';
@@ -47,7 +49,7 @@ export class Slowdown {
     const promised = definition.promises?.slowdownMax;
     const beforeUs = this.usualLatency();
     // The time to acquire a lock depends on its holder.
-    if (beforeUs === undefined || !engine.running || definition.workload!.kind === 'lock') return;
+    if (beforeUs === undefined || !engine.running || !kindOf(definition.workload!).hasData) return;
     if (promised !== undefined) countPromise(engine, 'slowdownMax', 'writes-stay-slow');
     const limitUs = Math.max(beforeUs * (promised ?? LISTED_FACTOR), beforeUs + NOISE_US);
     if (!this.isSuspect(limitUs, promised !== undefined)) return;

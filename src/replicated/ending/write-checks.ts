@@ -2,8 +2,10 @@
  * One acknowledged write shows that some node leads. These checks demand more: each kind of write must work again, in
  * each partition and size, and through each member unless only a leader takes it.
  */
+
 import { allows } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, isOk, partitionOf } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Steps, Trial } from '../workloads/script.ts';
@@ -62,7 +64,7 @@ class WriteCheck implements Check {
     this.trial = trial;
     this.plain = plain;
     this.nodes = context.cluster.members.serving;
-    this.extraMs = workload.kind === 'lock' ? (workload.leaseMs ?? 0) : 0;
+    this.extraMs = kindOf(workload).heldMs ?? 0;
   }
 
   attempt(open: readonly Machine[]): CheckResults {

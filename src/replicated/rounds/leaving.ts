@@ -1,4 +1,5 @@
 /** The first step of a round: a node goes away. */
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { ADD, REMOVE } from '../../system/definition/hosts.ts';
@@ -113,7 +114,7 @@ function cutOff(round: Round, node: Machine): string {
 /** A short tail may be shorter or longer than a few writes of the successor. A long one reaches beyond the snapshot that the others make meanwhile. */
 function tailOf({ params, draw, definition }: Round): number {
   // A lock without a lease may stay taken for good after a request that was given up.
-  if (definition.workload!.kind === 'lock') return 0;
+  if (!kindOf(definition.workload!).hasData) return 0;
   // In an election, a tail matters if it makes the longest log.
   const meetsElection = params.back === 'election' || params.back === 'brief-leaders';
   if (params.who === 'short-tail') return meetsElection ? SHORT_TAILS.at(-1)! : draw.pick(SHORT_TAILS);

@@ -1,5 +1,6 @@
 /** Which levels of a round a config allows. */
 
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { partOf } from '../../faults/kind.ts';
 import {
   BROKEN_CONNECTION,
@@ -80,7 +81,7 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
   const canAdd = actions.includes(ADD) && (spares.length > 0 || canRemove);
   const canPromote = actions.includes(PROMOTE) && learners.length > 0;
   const canBurst = workload.burstMax > 0;
-  const hasData = workload.kind !== 'lock';
+  const { hasData } = kindOf(workload);
   const ofMessages = hasSockets ? messageFaultsOf(kinds) : [];
   const canHold = ofMessages.includes('hold');
   const ways = levelsOf('away') as Levels['away'][];

@@ -2,6 +2,7 @@
  * The levels that hit single messages. A run that replays recorded hits must take the same course as the run that chose
  * them. So the steps look only at the hits that have come, and each sweep has its own random numbers.
  */
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { avoidsPoint } from '../../plan/avoided.ts';
 import { type MessageFault, messageFaultsOf, messageKey } from '../../plan/message-points.ts';
 import { innerLabel } from '../../plan/rounds.ts';
@@ -91,7 +92,7 @@ export function* holdMessage(round: Round): Waiting<boolean> {
   // The nodes have many more sites than the clients, whose turn would hardly ever come.
   const client = round.draw.chance(1, 2) ? clients.active.at(-1) : undefined;
   // A client that gave up at its usual timeout would never send the rest of its operation in the next term.
-  const isPatient = round.draw.chance(2, 3) && definition.workload!.kind !== 'lock' && clients.active.length > 1;
+  const isPatient = round.draw.chance(2, 3) && kindOf(definition.workload!).hasData && clients.active.length > 1;
   const patient = isPatient ? client : undefined;
   const patienceMs = Math.ceil(Math.min(timings.faultUs, engine.subject.restUsMax / 2) / MS);
   clients.isWorking = true;

@@ -1,10 +1,10 @@
 /** What the clients do in a round. They send nothing else, because further writes would hide much of the harm. */
-import { isLinearizable } from '../../engine/histories/workloads/check.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Client } from '../client.ts';
 import { hasData } from '../ending/wire.ts';
-import { readOf, type Steps } from '../workloads/script.ts';
+import type { Steps } from '../workloads/script.ts';
 import { CUT } from './levels.ts';
 import type { Round, Waiting } from './round.ts';
 
@@ -58,7 +58,7 @@ export function* write(round: Round, count: number, via?: Machine, forUs?: Us): 
       // A node that has just lost its leader may never answer, so the first attempts are short.
       for (let turn = 1; isWanted && pace.isBursting; turn++) {
         client.node = serverFor(round, client, via);
-        if (turn <= SHORT_ATTEMPTS && round.definition.workload!.kind !== 'lock')
+        if (turn <= SHORT_ATTEMPTS && kindOf(round.clients.workload).hasData)
           client.nextTimeoutMs = Math.ceil((turn * shortTimeoutUs(round)) / MS);
         yield* pace.burstTurn(script, client.draw, fills);
         client.nextTimeoutMs = undefined;
@@ -181,7 +181,7 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
   const client = freeClients(round)[0]!;
   function* read(): Steps {
     if (reading.isOver || round.isOver) return;
-    const input = readOf(round.clients.writes.at(-1)!);
+    const input = round.clients.script.readOf?.(round.clients.writes.at(-1)!);
     const node = nodeOf();
     if (input !== undefined && node !== undefined) {
       client.node = serverFor(round, client, node);
@@ -191,7 +191,7 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
       yield input;
     }
     // Readers of logs and sets may lag, so there is less to see.
-    const mayLag = (input?.op === 'read' || input?.op === 'list') && !isLinearizable(round.clients.workload);
+    const mayLag = kindOf(round.clients.workload).readersMayLag;
     yield mayLag ? 4 * pauseMs : pauseMs;
     client.tasks.push(read());
   }
@@ -200,9 +200,9 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
 
 /** Reads the keys in use, before a further write replaces them. Nothing replaces the entries of a log or a set. */
 export function* readKeys(round: Round, node: Machine | undefined): Waiting {
-  const { script, writes } = round.clients;
+  const { script, workload } = round.clients;
   const client = freeClients(round)[0]!;
-  if (!('key' in writes.at(-1)!.input) || script.readAll === undefined) return;
+  if (!kindOf(workload).overwrites || script.readAll === undefined) return;
   const isDone = assign(round, client, function* () {
     client.node = serverFor(round, client, node);
     client.nextTimeoutMs = Math.ceil(shortTimeoutUs(round) / MS);

@@ -1,7 +1,7 @@
-import { type Attempt, type InputOf, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, type InputOf, isOk, type WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import { operationsOf, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import type { Stream } from '../../sim/random.ts';
-import type { Script, Steps, Trial, Uses } from './script.ts';
+import { highestIn, type Script, type Steps, type Trial, type Uses } from './script.ts';
 
 const ON_KEYS: readonly string[] = ['get', 'put', 'cas', 'delete'];
 /** Each key and each lease costs a read at the end of the run. */
@@ -16,10 +16,6 @@ const DOUBTED_LEASES_MAX = 24;
 /** A key whose writes fail so often in a row is tried before the last restart too, which may free it. */
 const STUCK_FAILURES = 3;
 
-/** The workload names no other keys than those from k1 to this number, and a store may rely on that. */
-export const keysMaxOf = (workload: WorkloadKind & { kind: 'key-value' | 'register' }): number =>
-  workload.kind === 'register' ? 1 : KEYS_MAX + (workload.delete || workload.dump ? RETIRED_MAX : 0);
-
 export class KeyValueScript implements Script {
   leaseMs: number | undefined;
   private readonly offeredLeaseMs: number | undefined;
@@ -28,6 +24,8 @@ export class KeyValueScript implements Script {
   /** Keys that get no further value, so that nothing hides what a snapshot or a compaction does to old data. */
   private readonly retired: string[] = [];
   private readonly retiredMax: number;
+  /** The workload names no other keys than those from k1 to this number, and a store may rely on that. */
+  private readonly keysMax: number;
   /** The keys that have had all writes for a while, and the one that has them now. */
   private readonly lent: string[] = [];
   private only: string | undefined;
@@ -51,6 +49,7 @@ export class KeyValueScript implements Script {
     this.fresh = fresh;
     this.keys = Array.from({ length: isRegister ? 1 : shape.pick([2, 3, KEYS_MAX]) }, (_, at) => `k${at + 1}`);
     this.retiredMax = !isRegister && (workload.delete || workload.dump) ? RETIRED_MAX : 0;
+    this.keysMax = isRegister ? 1 : KEYS_MAX + this.retiredMax;
     this.mix = operationsOf(workload).flatMap((op) =>
       ON_KEYS.includes(op) ? Array<string>(shape.int(1, 3)).fill(op) : [],
     );
@@ -140,6 +139,18 @@ export class KeyValueScript implements Script {
       const read = yield { op: 'get', key: keys[at]! };
       if (!isOk(read) || at === keys.length - 1) return [read];
     }
+  }
+
+  readOf({ input }: Attempt): WorkloadInput {
+    return { op: 'get', key: (input as InputOf<'put'>).key };
+  }
+
+  continueAfter(inputs: readonly WorkloadInput[]): boolean {
+    const highest = highestIn(inputs, 'k');
+    const count = Math.min(highest + 1, this.keysMax);
+    this.keys.splice(0, Infinity, ...Array.from({ length: count }, (_, at) => `k${at + 1}`));
+    this.only = count > highest ? `k${count}` : 'k1';
+    return count <= highest;
   }
 
   readLeases(): Steps<Attempt[]> {

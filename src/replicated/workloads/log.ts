@@ -1,5 +1,12 @@
-import { type Attempt, isOk, itemsOf, type LogEntry } from '../../engine/histories/workloads/attempt.ts';
-import { isLinearizable, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import {
+  type Attempt,
+  isOk,
+  itemsOf,
+  type LogEntry,
+  partitionOf,
+  type WorkloadInput,
+} from '../../engine/histories/workloads/attempt.ts';
+import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import type { Stream } from '../../sim/random.ts';
 import { positionAfter, type Script, type Steps, type Trial, type Uses } from './script.ts';
 
@@ -27,7 +34,7 @@ interface Partition {
 }
 
 export function partitionsOf(workload: WorkloadKind): Where[] {
-  if (workload.kind !== 'log' || workload.partitions === undefined) return [{}];
+  if (!('partitions' in workload) || workload.partitions === undefined) return [{}];
   return Array.from({ length: workload.partitions }, (_, partition) => ({ partition }));
 }
 
@@ -53,7 +60,7 @@ export class LogScript implements Script {
       readUntil: 0,
       keptFrom: 0,
     }));
-    this.isLinearizable = isLinearizable(workload);
+    this.isLinearizable = workload.linearizable === true;
     this.readsInSix = shape.int(1, 3);
     this.commits = workload.commit === true;
     this.canTrim = workload.trim === true;
@@ -140,6 +147,17 @@ export class LogScript implements Script {
       if (!reads.every(isOk)) break;
     }
     return reads;
+  }
+
+  readOf(write: Attempt): WorkloadInput {
+    const { where } = this.partitions[partitionOf(write) ?? 0]!;
+    return { ...where, op: 'read', from: typeof write.output === 'number' ? write.output : 0 };
+  }
+
+  continueAfter(inputs: readonly WorkloadInput[]): boolean {
+    for (const input of inputs)
+      if (input.op === 'commit') this.partitions[input.partition ?? 0]!.committed = input.offset;
+    return false;
   }
 
   keepOldData(extent: 'some' | 'all'): void {

@@ -1,6 +1,8 @@
 /** Turns the output of an adapter into that of a history. */
+
 import type { WatchEvent, WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 
 /** A history has a dump as pairs of a name and a value. They are sorted, because an adapter's map may have any order. */
 export function recorded({ op }: WorkloadInput, output: unknown): unknown {
@@ -9,7 +11,7 @@ export function recorded({ op }: WorkloadInput, output: unknown): unknown {
 }
 
 /** A watch of a whole store also delivers keys that are not checked, such as those of `fill`. */
-export function ownPart({ kind }: WorkloadKind, { op }: WorkloadInput, output: unknown): unknown {
-  if (op !== 'poll' || kind === 'log' || !Array.isArray(output)) return output;
+export function ownPart(workload: WorkloadKind, { op }: WorkloadInput, output: unknown): unknown {
+  if (op !== 'poll' || kindOf(workload).hasOffsets || !Array.isArray(output)) return output;
   return output.filter(({ key }: WatchEvent) => /^k\d+$/.test(key));
 }

@@ -29,6 +29,13 @@ export interface Script {
    * It stops at the first read that fails, and returns that one too.
    */
   readAll?(isBrief?: boolean): Steps<Attempt[]>;
+  /** A read that shows what this write has stored. */
+  readOf?(write: Attempt): WorkloadInput;
+  /**
+   * Goes on after operations that it has not generated, as `confirm` needs it. `readAll` then includes their data, and
+   * `write` begins with an operation that can stand alone. Returns whether such a write may replace their data.
+   */
+  continueAfter?(inputs: readonly WorkloadInput[]): boolean;
   /** Set if this run uses keys with leases. */
   readonly leaseMs?: number | undefined;
   /** Reads the keys that had a lease, up to the first that is not known to be gone. */
@@ -51,12 +58,8 @@ export function positionAfter(read: Attempt, from: number): number {
   return Math.max(from, ('offset' in last ? last.offset : last.revision) + 1);
 }
 
-/** A read that shows what this write has stored. A lock has none. */
-export function readOf({ input, output }: Attempt): WorkloadInput | undefined {
-  if (input.op === 'put' || input.op === 'cas' || input.op === 'delete') return { op: 'get', key: input.key };
-  if (input.op === 'add') return { op: 'list' };
-  if (input.op === 'transact') return { op: 'transact', steps: input.steps.map(({ key }) => ({ op: 'read', key })) };
-  if (input.op !== 'append') return undefined;
-  const { value: _value, ...where } = input;
-  return { ...where, op: 'read', from: typeof output === 'number' ? output : 0 };
+/** The highest number among the names, such as `k3` or `v114`, that these operations have with this letter. */
+export function highestIn(inputs: readonly WorkloadInput[], letter: 'k' | 'v'): number {
+  const names = JSON.stringify(inputs).matchAll(new RegExp(`"${letter}(\\d+)"`, 'g'));
+  return [...names].reduce((most, [, number]) => Math.max(most, Number(number)), 0);
 }

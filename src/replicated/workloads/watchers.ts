@@ -8,6 +8,7 @@ import {
   partitionOf,
 } from '../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';
@@ -64,7 +65,7 @@ export class Watchers {
     this.client = client;
     this.members = members;
     this.partitions = partitionsOf(workload);
-    this.start = workload.kind === 'log' ? 0 : 1;
+    this.start = kindOf(workload).hasOffsets ? 0 : 1;
     for (const node of members.serving) this.add(node, client.draw.pick(this.partitions), false);
     if (hasRoaming) this.add(members.asked[0]!, client.draw.pick(this.partitions), true);
   }

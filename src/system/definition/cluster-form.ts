@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { ALLOWANCES } from '../../engine/histories/workloads/allowances.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { READY } from './cluster.ts';
 import { resolved } from './defaults.ts';
@@ -146,8 +147,8 @@ function* mistakesOfPromises(definition: Definition<unknown>): Generator<string>
   if (promises.idleCatchUp && (state === undefined || properties?.[READY.converge] === false))
     yield `promises: idleCatchUp needs \`state\` and the property "${READY.converge}"`;
   for (const key of ['slowdownMax', 'partialOutageMs', 'nodeOutageMs'] as const)
-    if (promises[key] !== undefined && workload?.kind === 'lock')
-      yield `promises: ${key} cannot be checked with the workload lock`;
+    if (promises[key] !== undefined && workload !== undefined && !kindOf(workload).hasData)
+      yield `promises: ${key} cannot be checked with the workload ${workload.kind}`;
   for (const key of ['outageMs', 'partialOutageMs', 'nodeOutageMs'] as const)
     if ((promises[key] ?? 0) >= faultMsMax) yield `promises: ${key} must be below faultMsMax, which is ${faultMsMax}`;
   if (promises.partialOutageMs !== undefined && (groups !== undefined || !faults.includes('net.partition')))
@@ -155,7 +156,7 @@ function* mistakesOfPromises(definition: Definition<unknown>): Generator<string>
   if (promises.nodeOutageMs !== undefined && (workload?.burstMax === 0 || !faults.includes('net.partition')))
     yield 'promises: nodeOutageMs needs the fault net.partition, and a burstMax above 0';
   if (promises.outageMs === undefined) return;
-  if (workload?.kind === 'lock' || workload?.kind === 'transactions')
+  if (workload !== undefined && kindOf(workload).mayRefuse)
     yield `promises: outageMs cannot be checked with the workload ${workload.kind}`;
 }
 
@@ -185,7 +186,7 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
     return;
   }
   const { watch, revisions, renew, leaseMs } = Object(workload);
-  if (watch && workload.kind !== 'log' && !revisions) yield 'workload: watch needs `revisions: true`';
+  if (watch && !kindOf(workload).hasOffsets && !revisions) yield 'workload: watch needs `revisions: true`';
   const { inFlight, inFlightMax } = workload;
   if ((inFlight ?? inFlightMax) !== undefined && !isOfPrograms)
     yield 'workload: a protocol has no inFlight; use `clients`';

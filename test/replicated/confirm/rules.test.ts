@@ -142,11 +142,9 @@ describe('the same failure', () => {
 
 it('recorded requests are fitted to the real answers', () => {
   const append = { op: 'append', value: 'v105' } as const;
-  const requests = new Requests(
-    WORKLOAD,
-    [],
-    [{ atUs: 0, do: 'send', id: 0, client: 'c', node: 'n1', input: append, isAnswered: true }],
-  );
+  const requests = new Requests(WORKLOAD, [
+    { atUs: 0, do: 'send', id: 0, client: 'c', node: 'n1', input: append, isAnswered: true },
+  ]);
   const answer = (input: WorkloadInput, output: unknown): void =>
     requests.onOutcome({ input, output, outcome: 'ok' } as Attempt);
   expect(requests.repeated(append)).toEqual({ op: 'append', value: 'v106' });
@@ -171,7 +169,7 @@ it.for([
   ([key, options, spare, overwrites]) => {
     const input = { op: 'put', key, value: 'v105' } as const;
     const step = { atUs: 0, do: 'send', id: 0, client: 'c', node: 'n1', input, isAnswered: true } as const;
-    const requests = new Requests({ kind: 'key-value', ...options }, [], [step]);
+    const requests = new Requests({ kind: 'key-value', ...options }, [step]);
     expect([requests.write(), requests.overwrites]).toEqual([{ op: 'put', key: spare, value: 'v106' }, overwrites]);
   },
 );

@@ -1,12 +1,9 @@
 /** Which answers of a history its checkers could have objected to. */
 
-import { type Attempt, itemsOf, partitionOf, type WorkloadInput } from './attempt.ts';
-import type { WorkloadKind } from './check.ts';
-
-type Op = WorkloadInput['op'];
+import { type Attempt, itemsOf, partitionOf } from './attempt.ts';
 
 /** No checker looks at the outcome of these. */
-export const UNCOMPARED: readonly Op[] = ['watch', 'unwatch', 'fill', 'action'];
+export const UNCOMPARED: readonly string[] = ['watch', 'unwatch', 'fill', 'action'];
 
 /** `history` is in the order of the calls. A write counts, because the later reads are compared with it. */
 export function comparedIn(history: readonly Attempt[]): Attempt[] {
@@ -32,10 +29,4 @@ export function comparedIn(history: readonly Attempt[]): Attempt[] {
         return true;
     }
   });
-}
-
-/** The options that make a checker demand more of the same operations, each with the operation that shows it. */
-export function promisesOf(workload: WorkloadKind): [option: string, operation: Op][] {
-  if (workload.kind === 'transactions') return [[workload.isolation, 'transact']];
-  return 'revisions' in workload && workload.revisions ? [['revisions', 'put']] : [];
 }

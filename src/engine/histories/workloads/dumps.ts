@@ -1,7 +1,9 @@
 /** Equal dumps may all be wrong. So a dump that shows the workload's values is compared with the history, as a final read is. */
+
 import { type Allowance, allows } from './allowances.ts';
 import { type Anomaly, type Attempt, anomaly, isOk, only, partitionOf, writtenValue } from './attempt.ts';
 import { type Cell, columnsOf, type Known, knownIn, type Stored } from './dump-values.ts';
+import { type Kind, kindOf } from './kind-table.ts';
 import type { WorkloadKind } from './kinds.ts';
 import { isFinalDump } from './replicas.ts';
 import { inputText } from './words.ts';
@@ -25,6 +27,7 @@ export class DumpComparison {
   /** A dump without values may be a digest. One that has had values before has lost them. */
   readonly isComparable: boolean;
   private readonly workload: WorkloadKind;
+  private readonly values: Kind['values'];
   private readonly history: readonly Attempt[];
   private readonly dump: Attempt;
   private readonly known: Known;
@@ -34,6 +37,7 @@ export class DumpComparison {
 
   constructor(workload: WorkloadKind, history: readonly Attempt[], dump: Attempt, known = knownIn(history)) {
     this.workload = workload;
+    this.values = kindOf(workload).values;
     this.history = history;
     this.dump = dump;
     this.known = known;
@@ -61,18 +65,18 @@ export class DumpComparison {
   }
 
   private get onlyGrows(): boolean {
-    return ['log', 'set', 'transactions'].includes(this.workload.kind);
+    return this.values === 'entries' || this.values === 'lists';
   }
 
   private columnsWithValues(dump: Attempt): Cell[][] {
-    return columnsOf(dump, this.workload.kind === 'lock').filter((column) =>
+    return columnsOf(dump, this.values === 'owner').filter((column) =>
       column.some(({ values }) => values.some((value) => this.known.has(value))),
     );
   }
 
   /** A single value under a name such as `last` only sums the data up, unless the workload has no more than one. */
   private listsData(columns: readonly Cell[][]): boolean {
-    const hasOne = this.workload.kind === 'register' || this.workload.kind === 'lock';
+    const hasOne = this.values === 'one key' || this.values === 'owner';
     const lists = ({ name, text, values }: Cell): boolean =>
       /\d/.test(name) || values.length > 1 || text.search(KEY) >= 0;
     return columns.flat().some((cell) => hasOne || lists(cell));
@@ -114,7 +118,7 @@ export class DumpComparison {
   }
 
   private lostKey(): Problem | undefined {
-    if (this.workload.kind === 'lock') return undefined;
+    if (this.values === 'owner') return undefined;
     for (const values of this.valuesByKey) {
       const [value, stored] = values.findLast(([, each]) => this.isDue(each)) ?? [];
       if (stored === undefined || values.some(([each]) => this.shown.has(each)) || this.mayBeDeleted(stored)) continue;
@@ -171,7 +175,7 @@ export class DumpComparison {
     for (const column of this.columns) {
       const plain = column.filter(({ text }) => this.known.has(text));
       const odd = column.find(({ text, values }) => text !== '' && values.length === 0);
-      if (odd !== undefined && 2 * plain.length > column.length && this.workload.kind !== 'transactions')
+      if (odd !== undefined && 2 * plain.length > column.length && this.values !== 'lists')
         return [`has ${JSON.stringify(odd.text.slice(0, 60))} under ${odd.name}, which no client had written`];
     }
     return undefined;

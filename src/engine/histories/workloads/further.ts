@@ -1,7 +1,9 @@
 /** Finds the anomalies that a check has passed over, because it stops at its first. One of them may be another bug's. */
+
 import { NEVER_RETURNED } from '../sequential-model.ts';
 import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf } from './attempt.ts';
 import { checkData, checkWorkload, type WorkloadKind } from './check.ts';
+import { kindOf } from './kind-table.ts';
 
 /** How often a history is cut off before its anomaly, and checked again. */
 const CUTS_MAX = 3;
@@ -54,5 +56,5 @@ function inOtherParts(workload: WorkloadKind, history: readonly Attempt[], first
   for (const attempt of first.attempts as Attempt[]) parts.delete(partOf(attempt));
   const found = [...parts.values()].map((part) => checkData(workload, part)).filter(isAnomaly);
   // Within one key, the value of another looks invented. A value that really is invented would have come first.
-  return found.filter(({ name }) => name !== 'invented' || workload.kind === 'log');
+  return found.filter(({ name }) => name !== 'invented' || kindOf(workload).hasOffsets);
 }

@@ -23,3 +23,5 @@ export type WorkloadKind = Allowing & { readonly dump?: boolean; readonly fill?:
     | { readonly kind: 'lock'; readonly leaseMs?: number; readonly renew?: boolean }
     | { readonly kind: 'transactions'; readonly isolation: Isolation }
   );
+
+export type OfKind<Name extends WorkloadKind['kind']> = WorkloadKind & { readonly kind: Name };

@@ -68,7 +68,7 @@ export class Cluster implements NodeListener {
       .map(({ host, programs }, id) => new RealNode(id, host, programs, this));
     this.clients = new Clients(this.definition.workload!, schedule, notes);
     this.clients.processOf = (name) => this.nodes.find((node) => node.name === name && node.isRunning)?.life;
-    this.requests = new Requests(this.clients.workload, this.clients.history, schedule.steps);
+    this.requests = new Requests(this.clients.workload, schedule.steps);
     this.states = new States(definition, this.nodes, this.clients, notes);
   }
 

@@ -1,36 +1,28 @@
 /**
- * Fits recorded requests to a real history, and makes up those that a run adds. The checkers rely on clients that write
- * no value twice, commit and trim only what they have read, and poll a watch from where it has come to.
+ * Fits recorded requests to a real history, and has the workload's script generate those that a run adds.
+ * The checkers rely on clients that write no value twice, commit and trim only what they have read, and poll a watch from
+ * where it has come to.
  */
 import {
   type Attempt,
   isOk,
   itemsOf,
   type LogEntry,
-  only,
   partitionOf,
   type WorkloadInput,
 } from '../../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../../engine/histories/workloads/check.ts';
 import { stream } from '../../../sim/random.ts';
-import { scriptOf } from '../../scripts.ts';
-import { keysMaxOf } from '../../workloads/key-value.ts';
-import { positionAfter, type Steps } from '../../workloads/script.ts';
+import { scriptOf, valuesAfter } from '../../scripts.ts';
+import { highestIn, positionAfter, type Script, type Steps } from '../../workloads/script.ts';
 import type { Step } from '../schedule.ts';
 
-const VALUE = /"v(\d+)"/g;
-const KEY = /"k(\d+)"/g;
-
-/** A key that the steps do not use, so that a further write hides no lost one. The workload may have none left. */
-function spareKeyOf(workload: WorkloadKind, steps: string): string | undefined {
-  const highest = [...steps.matchAll(KEY)].reduce((most, [, number]) => Math.max(most, Number(number)), 0);
-  const isLimited = workload.kind === 'key-value' || workload.kind === 'register';
-  return isLimited && (highest >= keysMaxOf(workload) || workload.kind === 'register') ? undefined : `k${highest + 1}`;
-}
-
 export class Requests {
-  private readonly workload: WorkloadKind;
-  private readonly history: readonly Attempt[];
+  /** Whether a further write replaces a recorded one. */
+  readonly overwrites: boolean;
+  private readonly script: Script;
+  private readonly draw = stream(0, 'confirm');
+  private readonly fresh: () => string;
   /** By the value of a repeated write: the recorded value for which it stands. */
   private readonly originals = new Map<string, string>();
   /** The other way round, for the writes that were acknowledged. */
@@ -39,20 +31,12 @@ export class Requests {
   private readonly positions = new Map<string, number>();
   /** By partition: the highest offset that a read has returned. */
   private readonly consumed = new Map<number | undefined, number>();
-  private readonly spareKey: string | undefined;
-  private lastValue = 100;
 
-  constructor(workload: WorkloadKind, history: readonly Attempt[], steps: readonly Step[]) {
-    this.workload = workload;
-    this.history = history;
-    const text = JSON.stringify(steps);
-    this.spareKey = spareKeyOf(workload, text);
-    for (const [, number] of text.matchAll(VALUE)) this.lastValue = Math.max(this.lastValue, Number(number));
-  }
-
-  /** Whether a further write replaces a recorded one. */
-  get overwrites(): boolean {
-    return this.spareKey === undefined;
+  constructor(workload: WorkloadKind, steps: readonly Step[]) {
+    const inputs = steps.flatMap((step) => (step.do === 'send' ? step.input : []));
+    this.fresh = valuesAfter(highestIn(inputs, 'v'));
+    this.script = scriptOf(workload, this.draw, () => false, this.fresh);
+    this.overwrites = this.script.continueAfter?.(inputs) === true;
   }
 
   originalOf(value: string): string {
@@ -108,53 +92,19 @@ export class Requests {
 
   /** A write that changes nothing of what the recorded ones have stored, unless it `overwrites`. It may stand for a recorded value. */
   write(original?: string): WorkloadInput {
-    const { workload, spareKey: key = 'k1' } = this;
-    const value = this.newValue(original);
-    switch (workload.kind) {
-      case 'log':
-        return { op: 'append', value, ...(workload.partitions !== undefined && { partition: 0 }) };
-      case 'set':
-        return { op: 'add', value };
-      case 'transactions':
-        return { op: 'transact', steps: [{ op: 'append', key, value }] };
-      case 'lock':
-        return { op: 'release', owner: `o${value.slice(1)}` };
-      default:
-        return { op: 'put', key, value };
-    }
+    const input = this.script.write(this.draw).next().value as WorkloadInput;
+    if (original !== undefined) this.originals.set(`v${highestIn([input], 'v')}`, original);
+    return input;
   }
 
   /** A request without an effect. */
   read(): WorkloadInput {
-    if (this.workload.kind === 'lock') return this.write();
-    return this.readAll().next().value as WorkloadInput;
+    return (this.script.readAll?.().next().value as WorkloadInput | undefined) ?? this.write();
   }
 
   /** Reads all data. Returns the reads that must lack nothing, or ends with the first that fails. */
   *readAll(): Steps<Attempt[]> {
-    const { workload, history } = this;
-    if (workload.kind === 'lock') return [];
-    if (workload.kind === 'log' || workload.kind === 'set') {
-      const reads = yield* scriptOf(workload, stream(0, 'confirm'), () => false).readAll!();
-      const commits = only(history, 'commit').filter(isOk);
-      for (const partition of new Set(commits.map(partitionOf)))
-        if (reads.every(isOk)) reads.push(yield { op: 'committed', ...(partition !== undefined && { partition }) });
-      return reads;
-    }
-    const ofLists = only(history, 'transact').flatMap(({ input }) => input.steps);
-    const keys = new Set([
-      'k1',
-      ...[...only(history, 'put', 'cas').map(({ input }) => input), ...ofLists].map(({ key }) => key),
-    ]);
-    const reads: Attempt[] = [];
-    for (const key of keys)
-      if (reads.every(isOk))
-        reads.push(
-          yield workload.kind === 'transactions'
-            ? { op: 'transact', steps: [{ op: 'read', key }] }
-            : { op: 'get', key },
-        );
-    return reads;
+    return this.script.readAll === undefined ? [] : yield* this.script.readAll();
   }
 
   /** A watch has one poll at a time, and none after one that has failed. */
@@ -164,9 +114,9 @@ export class Requests {
     return from === undefined ? undefined : { ...input, from };
   }
 
-  private newValue(original: string | undefined): string {
-    const value = `v${++this.lastValue}`;
-    if (original !== undefined) this.originals.set(value, original);
+  private newValue(original: string): string {
+    const value = this.fresh();
+    this.originals.set(value, original);
     return value;
   }
 }

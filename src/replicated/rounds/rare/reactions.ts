@@ -1,4 +1,5 @@
 /** What a round does to a node that is inside a rare step. */
+import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { HELD_CALL, LATE_ERROR } from '../../../plan/crash-points.ts';
 import { BROKEN_CONNECTION } from '../../../plan/message-points.ts';
 import type { Reaction } from '../../../plan/rare-steps.ts';
@@ -116,7 +117,7 @@ function* elect(round: Round, node: Machine): Waiting {
   const away = draw.chance(1, 2) ? node : (old ?? node);
   const cut = round.cut(away);
   // Its successor must then take these entries back.
-  if (away === old && round.definition.workload!.kind !== 'lock' && draw.chance(1, 2))
+  if (away === old && kindOf(round.clients.workload).hasData && draw.chance(1, 2))
     yield* flood(round, away, draw.pick([1, 3]));
   round.absent.add(away);
   const fromUs = round.nowUs;

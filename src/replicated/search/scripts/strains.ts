@@ -1,4 +1,5 @@
 /** Scripts that keep a cluster under strain for long. between/stalls-under-load.ts watches whether it still serves. */
+import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { delayed, EVERYBODY, endOf, following, inLine, REACHER } from '../../../faults/script.ts';
 import type { Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
@@ -56,6 +57,6 @@ const HEAVY_LOAD: CheckedScript = {
 export function strains({ ground, burstMax }: Repertoire): CheckedScript[] {
   const { workload, groups } = ground.definition;
   // A lock that is refused shows nothing about progress.
-  if (workload!.kind === 'lock') return [];
+  if (!kindOf(workload!).hasData) return [];
   return [...(groups ? [] : [FOLLOWER_AS_HUB, LAGGING_HUB]), ...(burstMax > 0 ? [HEAVY_LOAD] : [])];
 }

@@ -1,4 +1,5 @@
 /** Chooses when the nodes' data is read, so that a few probes find what a node did when it began to differ. */
+import { kindOf } from '../../../../engine/histories/workloads/kind-table.ts';
 import type { FailedRun } from '../../../../engine/narrator.ts';
 import { MS } from '../../../../sim/time.ts';
 import type { Definition } from '../../../definition/definition.ts';
@@ -17,10 +18,10 @@ interface Calm {
   readonly hosts: readonly number[];
 }
 
-/** Without a dump, only the readers of logs and sets may be served by any node. Each node may trim its log in its own time. */
+/** Without a dump, only the readers of logs and sets may be served by any node. */
 export function canProbe({ workload, state }: Definition<unknown>): boolean {
   if (workload === undefined || state === undefined) return false;
-  return workload.dump === true || workload.kind === 'set' || (workload.kind === 'log' && !workload.trim);
+  return workload.dump === true || kindOf(workload).servesCopies === true;
 }
 
 /** The last moment of each pause between the clients' requests, with the nodes that had kept up until then. */

@@ -1,0 +1,168 @@
+/**
+ * All that differs between the kinds of workloads, apart from what their clients do, which is in src/replicated/scripts.ts.
+ * Other files ask a `Kind` for the fact that they need, and never for its name.
+ */
+import type { Allowance } from './allowances.ts';
+import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf, type WorkloadInput } from './attempt.ts';
+import { checkCommits } from './commits.ts';
+import { listsGoBack, logGoesBack, setGoesBack, trimGoesBack } from './going-back.ts';
+import type { OfKind, WorkloadKind } from './kinds.ts';
+import { checkLeases } from './leases.ts';
+import { checkKeyValue } from './linearizable.ts';
+import { checkLock } from './lock.ts';
+import { checkLog } from './log.ts';
+import { refusedLock, refusedRenewal } from './refusals.ts';
+import { checkChanges, checkRevisions } from './revisions.ts';
+import { checkSet, repeatedValue } from './set.ts';
+import { checkTransactions } from './transactions.ts';
+
+type Op = WorkloadInput['op'];
+type Check = (history: readonly Attempt[]) => Anomaly | null;
+
+export interface Kind {
+  /** The names of its operations, without those of watches, dumps and `fill`. */
+  readonly operations: readonly string[];
+  /** Gets the history without its watches. */
+  check(history: readonly Attempt[]): Judgement;
+  /** Gets the whole history, once `check` has passed. */
+  readonly checkWatches?: Check;
+  /** The checks that `linearizable` adds. */
+  readonly strictChecks?: readonly Check[];
+  /** The checks that `allow` turns off. */
+  readonly allowable?: Partial<Record<Allowance, Check>>;
+  /** The options that make `check` demand more of the same operations, each with the operation that shows it. */
+  readonly promises?: readonly (readonly [option: string, operation: string])[];
+  /** How its values are stored, and so what a dump must show. */
+  readonly values: 'entries' | 'lists' | 'keys' | 'one key' | 'owner';
+  /** Whether clients can read back what they have written. */
+  readonly hasData: boolean;
+  /** Whether a write can hide the loss of an earlier one, so that a read must come first. */
+  readonly overwrites?: boolean;
+  /** Whether a node may show its old data only when it has committed a new write. */
+  readonly showsDataLate?: boolean;
+  /** Whether a read may return old data. */
+  readonly readersMayLag?: boolean;
+  /** Whether any node may serve all its data by itself, so that reads can take the place of a dump. */
+  readonly servesCopies?: boolean;
+  /** Whether a healthy cluster may refuse its usual writes. */
+  readonly mayRefuse?: boolean;
+  /** For how long a client that has walked away can keep the others from writing. */
+  readonly heldMs?: number | undefined;
+  /** Whether its positions are offsets in partitions. Otherwise they are revisions of the whole store. */
+  readonly hasOffsets?: boolean;
+}
+
+export const given = (option: unknown, ...ops: Op[]): Op[] => (option ? ops : []);
+
+function keyValue(workload: OfKind<'key-value' | 'register'>): Kind {
+  const { kind, cas = true, leaseMs, revisions, watch } = workload;
+  return {
+    operations: [
+      'get',
+      'put',
+      ...given(cas, 'cas'),
+      ...given(workload.delete, 'delete'),
+      ...given(leaseMs, 'lease', 'renew'),
+    ],
+    check: (history) => checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, leaseMs ?? 0),
+    checkWatches: (history) => (revisions || watch ? checkChanges(history) : null),
+    allowable: { 'renewal refused': (history) => refusedRenewal(history, leaseMs) },
+    promises: revisions ? [['revisions', 'put']] : [],
+    values: kind === 'register' ? 'one key' : 'keys',
+    hasData: true,
+    overwrites: true,
+  };
+}
+
+function inPartitions(check: Check): Check {
+  return (history) => {
+    for (const [partition, attempts] of Map.groupBy(history, partitionOf)) {
+      const found = check(attempts);
+      if (found !== null)
+        return partition === undefined ? found : { ...found, text: `in partition ${partition}, ${found.text}` };
+    }
+    return null;
+  };
+}
+
+function log({ commit, trim, linearizable }: OfKind<'log'>): Kind {
+  const strictChecks: Check[] = [
+    (history) => logGoesBack(history, 'cluster'),
+    (history) => checkCommits(history, 'cluster'),
+  ];
+  return {
+    operations: ['append', 'read', ...given(commit, 'commit', 'committed'), ...given(trim, 'trim')],
+    check: (history) => inPartitions(checkLog)(history) ?? inPartitions(checkCommits)(history),
+    checkWatches(history) {
+      const found = history.some(({ input }) => isOfWatch(input)) ? inPartitions(checkLog)(history) : null;
+      return found && { ...found, name: `${found.name} in a watch` };
+    },
+    strictChecks: linearizable ? strictChecks.map(inPartitions) : [],
+    allowable: {
+      'read goes back': inPartitions((history) => logGoesBack(history, 'process')),
+      'commit goes back': inPartitions((history) => checkCommits(history, 'process')),
+      'trimmed entry is back': inPartitions(trimGoesBack),
+    },
+    values: 'entries',
+    hasData: true,
+    showsDataLate: true,
+    readersMayLag: !linearizable,
+    // Each node may trim its log in its own time.
+    servesCopies: !trim,
+    hasOffsets: true,
+  };
+}
+
+function set({ linearizable }: OfKind<'set'>): Kind {
+  return {
+    operations: ['add', 'list'],
+    check: checkSet,
+    strictChecks: linearizable ? [(history) => setGoesBack(history, 'cluster')] : [],
+    allowable: { 'read goes back': (history) => setGoesBack(history, 'process'), 'repeated value': repeatedValue },
+    values: 'entries',
+    hasData: true,
+    showsDataLate: true,
+    readersMayLag: !linearizable,
+    servesCopies: true,
+  };
+}
+
+function lock({ leaseMs, renew }: OfKind<'lock'>): Kind {
+  return {
+    operations: ['acquire', 'release', ...given(renew, 'renew')],
+    check: (history) => checkLock(history, leaseMs),
+    allowable: { 'renewal refused': (history) => refusedRenewal(history, leaseMs), 'lock refused': refusedLock },
+    values: 'owner',
+    hasData: false,
+    mayRefuse: true,
+    heldMs: leaseMs,
+  };
+}
+
+function transactions({ isolation }: OfKind<'transactions'>): Kind {
+  return {
+    operations: ['transact'],
+    check: (history) => checkTransactions(history, isolation),
+    allowable: { 'read goes back': listsGoBack },
+    promises: [[isolation, 'transact']],
+    values: 'lists',
+    hasData: true,
+    mayRefuse: true,
+  };
+}
+
+export function kindOf(workload: WorkloadKind): Kind {
+  switch (workload.kind) {
+    case 'register':
+    case 'key-value':
+      return keyValue(workload);
+    case 'log':
+      return log(workload);
+    case 'set':
+      return set(workload);
+    case 'lock':
+      return lock(workload);
+    case 'transactions':
+      return transactions(workload);
+  }
+}
