@@ -213,3 +213,25 @@ it('searches what is written, and names a file whose plan has a secret', () => {
   writeShard(folder, {}, { ...emptyRecords({ index: 0, count: 2 }, '', false), settled });
   expect(stderr.mock.calls.join().match(/[\w.-]+(?=": it has)/g)).toEqual(['a.db', 'shard-1-of-2.json.gz']);
 });
+
+it.each([
+  ['init.sql', "CREATE USER repl WITH PASSWORD 'qzqzplain';", 'qzqzplain'],
+  ['users.sql', "create user 'repl'@'%' identified by 'qzqzplain';", 'qzqzplain'],
+  ['settings.mjs', "export default { hosts: ['a', 'b'], password: 'qz7-pw-8841-zq' };", 'qz7-pw-8841-zq'],
+  ['settings.ts', 'const token = process.env.PEER_TOKEN ?? "qz7-pw-8841-zq";', 'qz7-pw-8841-zq'],
+  ['settings.py', "DB = {'url': 'postgres://app:qzqzplain@db/app'}", 'qzqzplain'],
+])('a literal in the code of %s is a secret', (file, text, value) => {
+  declare(file, text);
+  expect(printed(value)).not.toMatch(LEAK);
+});
+
+it('the labels and expressions of code are no secrets', () => {
+  declare('form.js', "const labels = { password: 'Your password', token: 'invalid' }; const secret = read2Secrets();");
+  expect(masked('Your password is invalid in read2Secrets()')).toBe('Your password is invalid in read2Secrets()');
+});
+
+it('a secret is masked in JSON that other JSON quotes', () => {
+  declareSecret('DB_PASSWORD', 'qz"qz\\zq');
+  const quoted = [1, 2, 3, 4].reduce((text) => JSON.stringify({ text }), 'qz"qz\\zq');
+  expect(masked(quoted)).not.toMatch(LEAK);
+});

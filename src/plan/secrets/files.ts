@@ -2,23 +2,25 @@
  * Secrets in the files that programs read or are given. Those that a pattern knows are masked everywhere. Any other value
  * may be a secret too, so it stays out of what firedrill quotes of a program's messages, writes and output.
  */
+import { basename } from 'node:path';
 import { declarePrivateKeys, declareSecret } from './masking.ts';
 import { isSecretName, namesCredential } from './names.ts';
 import { declareQuotable } from './quotes.ts';
 import { declareSecretFile } from './secret-files.ts';
-import { declareSettings } from './settings.ts';
+import { declareLiterals, declareSettings } from './settings.ts';
 
 export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 /** A longer file holds data rather than settings. */
 export const SETTINGS_LENGTH_MAX = 200_000;
 
-const CODE =
-  /\.(so[.\d]*|jar|class|pyc?|[cm]?[jt]sx?|map|wasm|rb|p[lm]|beam|html?|css|sql|proto|prisma|graphql|ejs|hbs|pug|md)$/;
+const WITHOUT_SETTINGS = /\.(so[.\d]*|jar|class|pyc|map|wasm|beam|html?|css|proto|prisma|graphql|ejs|hbs|pug|md)$/;
+const CODE = /\.(py|[cm]?[jt]sx?|rb|p[lm]|sql)$/;
 /** The files of distributions and runtimes have no secret of the user's, but they have lines such as `passwd: compat`. */
 const DISTRIBUTED = [
   /\/(node_modules|site-packages|dist-packages|zoneinfo|locales?|i18n|gconv|terminfo|ssl\/certs)\//,
   /\/(package(-lock)?\.json|nsswitch\.conf|openssl\.cnf|java\.security|mime\.types|locale\.alias|os-release)$/,
   /^\/etc\/(passwd|group|services|protocols|login\.defs|pam\.d\/.*|java-.*)$/,
+  /\/(lib(64)?|share)\/([\w-]+\/)?(python|perl|ruby|postgresql|mysql|mariadb)[\w.-]*\//,
   // The classes that a JDK lists here are in every stack trace.
   /\/lib\/(classlist|jvm\.cfg|security\/(default\.policy|blocked\.certs))$/,
 ];
@@ -26,13 +28,19 @@ const DISTRIBUTED = [
 const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
 export const mayHoldSecrets = (path: string, size: number): boolean =>
-  size <= SETTINGS_LENGTH_MAX && !CODE.test(path) && !DISTRIBUTED.some((pattern) => pattern.test(path));
+  size <= SETTINGS_LENGTH_MAX && !WITHOUT_SETTINGS.test(path) && !DISTRIBUTED.some((pattern) => pattern.test(path));
 
 /** `path` is that of the simulation. */
 export function declareFile(path: string, bytes: Uint8Array): void {
   if (!mayHoldSecrets(path, bytes.length)) return;
   const encoding = BYTE_ORDER_MARKS[Buffer.from(bytes.subarray(0, 2)).toString('hex')];
-  if (encoding !== undefined || !bytes.includes(0)) declareText(path, new TextDecoder(encoding).decode(bytes).trim());
+  const text =
+    encoding !== undefined || !bytes.includes(0) ? new TextDecoder(encoding).decode(bytes).trim() : undefined;
+  if (CODE.test(path)) {
+    declareLiterals(basename(path), text ?? '');
+    return;
+  }
+  if (text !== undefined) declareText(path, text);
   declareSecretFile(path, bytes);
 }
 

@@ -25,6 +25,9 @@ const OTHER_SPELLINGS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+/** A message in JSON may quote another, and be quoted by a log line and by a report. */
+const nestedInJson = (text: string, depth = 5): string[] =>
+  depth === 0 ? [] : [inJson(text), ...nestedInJson(inJson(text), depth - 1)];
 /** One character for each byte of its UTF-8. */
 const bytesOf = (text: string): string[] =>
   Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte));
@@ -36,7 +39,7 @@ function spellingsOf(letter: string): string[] {
   const percent = bytes.map((byte) => `%${hexOf(byte)}`).join('');
   const inUrls = [percent, percent.toUpperCase(), encodeURIComponent(percent.toUpperCase())];
   const unicode = letter.replace(/./gs, (unit) => `\\u${hexOf(unit).padStart(4, '0')}`);
-  const escapes = [inJson(letter), inJson(inJson(letter)), encodeURIComponent(inJson(letter)), unicode, `\\${letter}`];
+  const escapes = [...nestedInJson(letter), encodeURIComponent(inJson(letter)), unicode, `\\${letter}`];
   escapes.push(unicode.replace(/[a-f]/g, (digit) => digit.toUpperCase()));
   return [...new Set([letter, bytes.join(''), ...inUrls, ...escapes, ...(OTHER_SPELLINGS[letter] ?? [])])];
 }

@@ -3,8 +3,8 @@
  * Its look counts only where the name leaves a doubt, because a mistake masks a word in all logs and keeps programs out of the pack.
  */
 import { looseSettingsIn, type Setting } from './loose-settings.ts';
-import { declareSecret, declareShortSecret } from './masking.ts';
-import { isSecretSetting, mentionsSecret, namedSpans, namesCredential } from './names.ts';
+import { declarePrivateKeys, declareSecret, declareShortSecret } from './masking.ts';
+import { isSecretSetting, mentionsSecret, namedSpans, namesCredential, secretsWithin } from './names.ts';
 import { parsedSettingsIn } from './parsed-settings.ts';
 
 const SCRIPT = /\.((ba|z|k)?sh|lua|php|tcl|awk|exs?|go|rs|java|[ch](pp)?)$/;
@@ -77,5 +77,20 @@ export function declareSettings(file: string, text: string, isCode = isScript(fi
     const lines = value.split(/\\?\n/).map((line) => line.trim());
     for (const each of new Set([value, ...lines, lines.join('')]))
       (SHORT_WORD.test(each) ? declareShortSecret : declareSecret)(file, each);
+  }
+}
+
+/** A quoted text behind a name, as in `password: 'x'`, `token = env.TOKEN ?? 'x'` and SQL's `IDENTIFIED BY 'x'`. */
+const LITERAL = /\b(\w+)(?=["'\]]{0,2}\s*(?:=>?|:|\?\?|\|\||BY\b)?\s*(["'`])((?:(?!\2)[^\\\n]|\\.)+)\2)/gi;
+
+/** In code, most words behind a credential's name are expressions or labels. So only literals count, and their look too. */
+export function declareLiterals(file: string, text: string): void {
+  declarePrivateKeys(file, text);
+  for (const [, name = '', , value = ''] of text.matchAll(LITERAL)) {
+    const isLogin = file.endsWith('.sql') && /^(identified|password)$/i.test(name);
+    const isGenerated = namesCredential(name) && !isReference(value) && looksGenerated(name, value);
+    const inUrls = value.includes('://') && !value.includes('${') ? secretsWithin(value, false) : [];
+    for (const secret of isLogin || isGenerated ? [value] : inUrls)
+      (SHORT_WORD.test(secret) ? declareShortSecret : declareSecret)(file, secret);
   }
 }

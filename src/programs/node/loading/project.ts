@@ -70,9 +70,9 @@ export class Project {
     return this.declared(file);
   }
 
-  /** A module of JSON holds settings, like a file that the program reads itself. */
+  /** A module may hold settings, like a file that the program reads itself. */
   moduleText(file: string): string | undefined {
-    if (file.endsWith('.json') && !file.includes('/node_modules/')) this.declared(file);
+    if (!file.includes('/node_modules/')) this.declared(file);
     return this.text(file);
   }
 
