@@ -12,6 +12,8 @@ export class StateInvariants {
   /** By term or ballot. */
   readonly leaders = new Map<string, { readonly name: string; readonly term: number }>();
   readonly digests: Digests;
+  /** The last values that a process had reported up to a state, which may leave one out, as many formats do with a zero. */
+  private readonly counters = new WeakMap<NodeState, NodeState>();
   private readonly engine: Engine;
   private readonly properties: Readonly<Record<string, unknown>>;
   /** The states can be right or wrong, and only a change of the config can tell which. */
@@ -27,7 +29,10 @@ export class StateInvariants {
   /** Both states are of the same process. */
   checkAll(node: Machine, state: NodeState, before: NodeState): void {
     this.checkBound(node, state);
-    this.checkRise(node, state, before);
+    const former = this.counters.get(before) ?? before;
+    const { term = former.term, commit_number = former.commit_number } = state;
+    this.counters.set(state, { term, commit_number });
+    this.checkRise(node, state, former);
     this.checkDigest(node, state, before);
     if (before.role !== 'leader' || !isSameTerm(before, state)) this.checkLeader(node, state);
   }

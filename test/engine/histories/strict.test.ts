@@ -129,8 +129,16 @@ describe('a lock', () => {
   const acquire = (owner: string, output: unknown, more = {}): Step => [{ op: 'acquire', owner }, output, more];
   const used: Step[] = [acquire('o101', 1), [{ op: 'release', owner: 'o101' }]];
   const refusal: Step = [{ op: 'renew', owner: 'o101' }, false];
+  const later = (steps: Step[]) =>
+    steps.map(([input, output]): Step => [input, output, { callUs: 200_000, returnUs: 200_000 }]);
   check({ kind: 'lock', leaseMs: 100, renew: true }, [
     ['is refused while it is free', 'lock refused', [...used, acquire('o102', false)]],
+    ['after an owner has walked away', 'nothing', [...used, acquire('o102', 2), acquire('o103', false)]],
+    [
+      'and another has had it',
+      'lock refused',
+      [acquire('o100', 0), ...later(used), ...later([acquire('o102', false)])],
+    ],
     ['while a request is lost', 'nothing', [...used, acquire('o102', null, UNKNOWN), acquire('o103', false)]],
     ['while another is under way', 'nothing', [...used, acquire('o102', false, { returnSeq: 9 }), acquire('o103', 2)]],
     ['is not renewed', 'renewal refused', [used[0]!, refusal]],

@@ -22,27 +22,30 @@ export function refusedRenewal(history: readonly Attempt[], leaseMs = 0): Anomal
   return null;
 }
 
-/** A lease may end late, so only a release frees the lock for certain. A request that overlaps another may lose to it. */
+/**
+ * A lease may end late, so only a release frees the lock for certain. An owner that has walked away has lost it when a
+ * later request gets it. A request that overlaps another may lose to it.
+ */
 export function refusedLock(history: readonly Attempt[]): Anomaly | null {
   const releases = Map.groupBy(only(history, 'release').filter(isOk), holderOf);
   const acquires = only(history, 'acquire');
-  /** The answer after which no earlier owner can have or get the lock. */
+  /** The answer after which no earlier owner can have or get the lock, apart from those that have walked away. */
   let freedBy: Attempt | undefined;
+  let abandoned: Attempt[] = [];
   for (const [at, acquire] of acquires.entries()) {
     const isAlone =
       (freedBy?.returnSeq ?? -1) < acquire.callSeq && (acquires[at + 1]?.callSeq ?? Infinity) > acquire.returnSeq;
-    if (isAlone && isRefused(acquire))
-      return anomaly(
-        'lock refused',
-        `${acquire.input.owner} was refused the lock while nobody held it`,
-        freedBy,
-        acquire,
-      );
+    if (isAlone && abandoned.length === 0 && isRefused(acquire)) {
+      const text = `${acquire.input.owner} was refused the lock while nobody held it`;
+      return anomaly('lock refused', text, freedBy, acquire);
+    }
     const hasNothing = acquire.outcome === 'not-done' || isRefused(acquire);
-    const end = hasNothing
-      ? acquire
-      : releases.get(holderOf(acquire))?.find(({ callSeq }) => callSeq > acquire.returnSeq);
-    if (end === undefined) return null;
+    const release = releases.get(holderOf(acquire))?.find(({ callSeq }) => callSeq > acquire.returnSeq);
+    // Such a request may get the lock at any later time.
+    if (!hasNothing && !isOk(acquire) && release === undefined) return null;
+    if (!hasNothing && isOk(acquire)) abandoned = abandoned.filter(({ returnSeq }) => returnSeq > acquire.callSeq);
+    if (!hasNothing && release === undefined) abandoned.push(acquire);
+    const end = hasNothing ? acquire : (release ?? acquire);
     if (end.returnSeq > (freedBy?.returnSeq ?? -1)) freedBy = end;
   }
   return null;
