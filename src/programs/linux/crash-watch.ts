@@ -144,6 +144,15 @@ export class CrashWatch {
     if (CRASH_SIGNALS.test(signal)) this.begin(signal);
   }
 
+  /**
+   * Only its exit tells that Python has not handled an error, and a script or a parent may hide that exit. A process
+   * that is no server may be a client, whose other errors are expected.
+   */
+  onPythonFailed(code: number, isServer: boolean): void {
+    const crash = crashIn(this.recentLines, this.momentOf({ code, signal: '' }));
+    if (crash !== undefined && (isServer || crash.code === ACCIDENT)) this.begin('');
+  }
+
   onDiskError(errno: string): void {
     this.diskError = { errno, atUs: this.nowUs };
   }

@@ -87,6 +87,8 @@ export interface Launch {
   /** A JSON line as Antithesis' SDKs write it. */
   onAssertion?(line: string): void;
   onOutput(fd: 1 | 2, bytes: Uint8Array): void;
+  /** A process writes to its standard error, which is a file, as after `2> server.log`. */
+  onRedirected?(bytes: Uint8Array): void;
   /** Adds a step to a recorded trace. */
   note(text: string, event?: ProgramEvent): void;
   /** `isProbe` says that programs usually try this and do without it. */
@@ -105,7 +107,7 @@ export interface Launch {
    * The running thread is about to end its process with an error code. `program` is '' for a part of a script.
    * `child` names it as `onListen` would, unless it is the first process or a mere fork.
    */
-  onErrorExit?(program: string, code: number, child: string | undefined): void;
+  onErrorExit?(program: string, code: number, child: string | undefined, executable: string): void;
   onListen?(server: string): void;
   onEnd(ending: Ending): void;
 }

@@ -31,6 +31,20 @@ const FIND_LIBRARY =
 const DO_WITHOUT = 'turn that feature off in its settings; docs/reference/linux-programs.md says what is simulated';
 const FUNCTIONS_SHOWN = 4;
 
+/** Cuts the output of a program into lines. */
+class Lines {
+  /** The unfinished line. */
+  rest = '';
+  private readonly decoder = new StringDecoder();
+
+  add(bytes: Uint8Array): string[] {
+    const lines = this.decoder.write(Buffer.from(bytes)).split('\n');
+    lines[0] = this.rest + lines[0];
+    this.rest = lines.pop()!;
+    return lines;
+  }
+}
+
 /** One life of a Linux program, as its host's supervisor or its parent in Node sees it. src/programs/linux runs it. */
 export class LinuxProgram implements Running {
   readonly pid: number;
@@ -39,8 +53,9 @@ export class LinuxProgram implements Running {
   private readonly unit: Unit;
   private readonly argv: readonly string[];
   private readonly name: string;
-  /** Standard output and error, each with its unfinished line. */
-  private readonly streams = [1, 2].map(() => ({ decoder: new StringDecoder(), rest: '' }));
+  /** Standard output and error. */
+  private readonly streams = [new Lines(), new Lines()];
+  private readonly redirected = new Lines();
   private readonly watch: CrashWatch;
   private readonly startedUs: Us;
   private started: Started | undefined;
@@ -83,6 +98,7 @@ export class LinuxProgram implements Running {
       localhost,
       hasInput: input instanceof End,
       onOutput: (fd, bytes) => this.output(fd, bytes),
+      onRedirected: (bytes) => this.checkRedirected(bytes),
       note: (text, event) => this.note(text, '', event),
       onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
       onIgnored: (sentence) => factsIn(this.host.world).note('caveats', { sentence: `Not simulated: ${sentence}` }),
@@ -93,7 +109,7 @@ export class LinuxProgram implements Running {
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: (pid) => this.watch.keepStack(pid),
       onCrashScene: (read) => this.watch.keepScene(read),
-      onErrorExit: (program, code, child) => this.exitsWithError(program, code, child),
+      onErrorExit: (...exit) => this.exitsWithError(...exit),
       onListen: (server) => {
         (this.unit.servers ??= new Set()).add(server);
         noteServerStart(this.host.machine);
@@ -158,11 +174,17 @@ export class LinuxProgram implements Running {
       return;
     }
     const stream = this.streams[fd - 1]!;
-    const lines = stream.decoder.write(Buffer.from(bytes)).split('\n');
-    lines[0] = stream.rest + lines[0];
-    stream.rest = lines.pop()!;
-    for (const line of lines) this.print(line);
+    for (const line of stream.add(bytes)) this.print(line);
     this.host.around.crashes.printedPart(this.host.machine.id, stream, stream.rest);
+  }
+
+  /** Such a file may hold anything, so its lines are checked like the output, but stay out of the log. */
+  private checkRedirected(bytes: Uint8Array): void {
+    if (!this.unit.isService || this.unit.birth !== undefined) return;
+    for (const line of this.redirected.add(bytes)) {
+      this.watch.print(readableLine(line));
+      this.host.around.crashes.checkFatal(this.host.machine.id, line);
+    }
   }
 
   private print(line: string): void {
@@ -184,12 +206,14 @@ export class LinuxProgram implements Running {
    * A script may start the server again, so that the service itself never exits. Its other children are left alone,
    * because a script that waits for a server often calls a client which prints a fatal error.
    */
-  private exitsWithError(program: string, code: number, child: string | undefined): void {
+  private exitsWithError(program: string, code: number, child: string | undefined, executable: string): void {
     const { watch, unit } = this;
     const { around, machine } = this.host;
     watch.keepExit(program, code);
     if (child !== undefined) this.failedChild = { atUs: this.host.world.nowUs, code };
-    if (child === undefined || !unit.isService || !unit.servers?.has(child)) return;
+    const isServer = child !== undefined && unit.servers?.has(child) === true;
+    if (posix.basename(executable).startsWith('python')) watch.onPythonFailed(code, isServer);
+    if (!isServer || !unit.isService) return;
     if (!around.crashes.hasStartedWell(unit) || watch.crashAt() !== undefined || watch.blamed(undefined)) return;
     const exit = watch.exitAt({ code, signal: '', signalOfChild: '', leavesOthers: true });
     if (!hasOwnReason(exit)) return;

@@ -44,6 +44,7 @@ export interface CrashJudge {
   /** A file call of a Node program has failed with EIO or ENOSPC. */
   diskFailed(host: number): void;
   /** What a stream has had since its last newline. */
+  checkFatal(host: number, line: string): void;
   printedPart(host: number, stream: object, text: string): void;
   /** A service has exited with an error code, without a crash and without being told to. */
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: FindingFacts): void;

@@ -3,6 +3,7 @@ import type { WorkloadInput } from '../../engine/histories/workloads/attempt.ts'
 import { mixString } from '../../sim/mix.ts';
 
 const NAME = /^v\d+(?=x|$)/;
+const PADDED = /(?<![A-Za-z\d])(v\d+)x[\da-f]*/g;
 /** One value in so many is made larger. */
 const LARGE_ODDS = 4;
 
@@ -40,11 +41,11 @@ export class Values {
     if (this.bytesMax === 0) return structuredClone(output);
     return withStrings(output, (text) => {
       const name = NAME.exec(text)?.[0];
-      // A dump may have many values in one text.
-      if (name === undefined || /\Wv\d/.test(text)) return text;
-      return text === this.padded(name)
-        ? name
-        : `${name} with other content (${text.length} bytes, checksum ${mixString(0, text) >>> 0})`;
+      // A dump may have many values in one text, or further words around one.
+      if (name === undefined || /\Wv\d/.test(text))
+        return text.replace(PADDED, (value, own) => (value.startsWith(this.padded(own)) ? value : changed(own, value)));
+      if (text === this.padded(name)) return name;
+      return changed(name, text, text.startsWith(this.padded(name)) ? 'further' : 'other');
     });
   }
 
@@ -64,6 +65,9 @@ export class Values {
       .digest('hex')}`.slice(0, bytes);
   }
 }
+
+const changed = (name: string, text: string, content = 'other'): string =>
+  `${name} with ${content} content (${text.length} bytes, checksum ${mixString(0, text) >>> 0})`;
 
 const namesIn = (input: WorkloadInput): string[] => JSON.stringify(input).match(/(?<=")v\d+(?=")/g) ?? [];
 

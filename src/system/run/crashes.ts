@@ -180,7 +180,11 @@ export class Crashes implements CrashJudge {
     const [plain, error] = [withoutColours(line), readableLine(line)];
     if (firstMatch(this.logLines.restart, plain) ?? firstMatch(this.logLines.restart, error))
       kernel?.restartSoon(() => this.excuse(host, 'by logLines.restart', error));
-    const crash = this.fatalLineIn(host, line);
+    this.checkFatal(host, line);
+  }
+
+  checkFatal(host: number, line: string): void {
+    const crash = this.logLines?.fatal && this.fatalLineIn(host, line);
     if (crash !== undefined) this.exits.addCrash(crash);
   }
 

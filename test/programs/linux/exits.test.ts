@@ -172,3 +172,27 @@ it.runIf(needs('/usr/bin/python3')).each([
   expect(outcome.logs('db').join()).toContain('FATAL checksum mismatch');
   expect(outcome.verdict, outcome.reason).toBe(verdict);
 });
+
+const python = (code: string) => `/usr/bin/python3 -Sc '${code}'`;
+
+it.runIf(needs('/usr/bin/python3')).each([
+  ['a programming error of any child', python('len(None)'), 'TypeError'],
+  ['any error of a server', python('import socket; s = socket.create_server(("", 7)); int("x")'), 'ValueError'],
+  ['not the expected error of a client', python('int("x")'), ''],
+  ['a programming error that goes to a file', `${python('len(None)')} >> server.log 2>&1`, 'TypeError'],
+  ['a panic that goes to a file', 'sh -c "echo panic: bad entry >&2; exit 2" 2> server.log', 'panic: bad entry'],
+  ['a fatal line that goes to a file', 'echo checksum mismatch > server.log 2>&1', 'checksum mismatch'],
+  ['not the same words in a file of data', 'echo checksum mismatch > words', ''],
+])('under a script that goes on, a run fails for %s', async (_, script, error) => {
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: once(script) },
+    faults: [],
+    logLines: { fatal: [/mismatch/] },
+    durationMs: 1_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const outcome = await replay(defined, 1);
+  expect([outcome.verdict, outcome.reason]).toEqual([error ? 'failed' : 'passed', expect.stringContaining(error)]);
+});

@@ -9,6 +9,8 @@ import { isFinalDump } from './replicas.ts';
 import { inputText } from './words.ts';
 
 const KEY = /(?<![A-Za-z\d])k\d+(?![\dA-Za-z])/g;
+/** How a history shows a large value that came back cut or changed (src/replicated/workloads/values.ts). */
+const DAMAGED = /(v\d+) with other content \([^)]*\)/;
 
 type Problem = readonly [text: string, ...attempts: (Attempt | undefined)[]];
 
@@ -53,7 +55,7 @@ export class DumpComparison {
     const checks: [Allowance, () => Problem | undefined][] = [
       ['lost in a dump', () => (this.onlyGrows ? this.lostValue() : this.lostKey())],
       ['stale in a dump', () => (this.onlyGrows ? undefined : this.stale())],
-      ['invented in a dump', () => this.invented() ?? this.foreign()],
+      ['invented in a dump', () => this.invented() ?? this.damaged() ?? this.foreign()],
       ['duplicated in a dump', () => (this.onlyGrows ? this.duplicated() : undefined)],
       ['reordered in a dump', () => this.reordered()],
     ];
@@ -165,6 +167,14 @@ export class DumpComparison {
         if (!isName && keys.length === 1 && typeof part === 'string' && part !== keys[0])
           return [`has ${value} under ${name}, although it was written to ${part}`, write];
       }
+    }
+    return undefined;
+  }
+
+  private damaged(): Problem | undefined {
+    for (const { name, text } of this.columns.flat()) {
+      const [found, value = ''] = DAMAGED.exec(text) ?? [];
+      if (found !== undefined) return [`has ${found} under ${name}`, this.known.get(value)?.write];
     }
     return undefined;
   }

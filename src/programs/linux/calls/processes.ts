@@ -157,7 +157,7 @@ function exit_group(caller: Caller, code: number): ReturnType<typeof exit> {
   reportExitInHandler(caller.thread);
   const { process } = caller;
   const child = process.pid !== process.job.firstPid && process.hasExecuted ? serverOf(process) : undefined;
-  if (code !== 0) process.job.launch.onErrorExit?.(programOf(process), code & 0xff, child);
+  if (code !== 0) process.job.launch.onErrorExit?.(programOf(process), code & 0xff, child, process.executable);
   return exit(caller, code, true);
 }
 

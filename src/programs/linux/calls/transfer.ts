@@ -118,6 +118,8 @@ function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Sysc
   const file = caller.descriptors.get(fd);
   if (offset !== -1) seekable(file);
   if (!file.isWritable) fail('EBADF');
+  if (fd <= 2 && file instanceof DiskFile && file === caller.descriptors.find(2))
+    caller.process.job.launch.onRedirected?.(bytes);
   return file instanceof SeekableFile
     ? writeToFile(caller, file, bytes, offset)
     : writeAll(caller, file, bytes, (rest) => file.write(rest) as number);
