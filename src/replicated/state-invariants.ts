@@ -30,8 +30,12 @@ export class StateInvariants {
   checkAll(node: Machine, state: NodeState, before: NodeState): void {
     this.checkBound(node, state);
     const former = this.counters.get(before) ?? before;
-    const { term = former.term, commit_number = former.commit_number } = state;
-    this.counters.set(state, { term, commit_number });
+    const { term, commit_number } = state;
+    this.counters.set(state, {
+      ...former,
+      ...(term !== undefined && { term }),
+      ...(commit_number !== undefined && { commit_number }),
+    });
     this.checkRise(node, state, former);
     this.checkDigest(node, state, before);
     if (before.role !== 'leader' || !isSameTerm(before, state)) this.checkLeader(node, state);
