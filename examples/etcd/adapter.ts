@@ -17,8 +17,8 @@ async function call({ node, signal }: Request, path: string, body: object = {}) 
 }
 
 const ALL_KEYS = { key: btoa('\0'), range_end: btoa('\0') };
-/** The keys of the workload are k1, k2 and so on. */
-const WATCHED_KEYS = { key: btoa('k'), range_end: btoa('l') };
+/** The keys of the workload are k1, lease1 and so on. */
+const WATCHED_KEYS = { key: btoa('k'), range_end: btoa('m') };
 const FILL_CONNECTIONS = 40;
 
 const pair = (key: string, value: string) => ({ key: btoa(key), value: btoa(value) });

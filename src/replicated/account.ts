@@ -1,9 +1,11 @@
 /** What the checks of a cluster hand in when its run is over. Those that count while it goes on only add their reasons here. */
 
+import { allows } from '../engine/histories/workloads/allowances.ts';
 import { type Attempt, partitionOf } from '../engine/histories/workloads/attempt.ts';
-import { operationsOf } from '../engine/histories/workloads/check.ts';
+import { hasWatches, operationsOf } from '../engine/histories/workloads/check.ts';
 import { comparedIn, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
 import { kindOf } from '../engine/histories/workloads/kind-table.ts';
+import { LEASE_NOT_WATCHED, leaseEventsIn } from '../engine/histories/workloads/watched-leases.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { WorkloadClients } from './clients.ts';
@@ -47,6 +49,10 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
   const compared = comparedIn(history);
   for (const [promise, operation] of kindOf(workload).promises ?? [])
     checks.compared('promise', promise, { operation }, compared.filter(({ input }) => input.op === operation).length);
+  if (hasWatches(workload) && operationsOf(workload).includes('lease') && !allows(workload, LEASE_NOT_WATCHED)) {
+    checks.leftOut('member', LEASE_NOT_WATCHED, 'no watch delivered a key with a lease, such as lease1');
+    checks.compared('member', LEASE_NOT_WATCHED, '', leaseEventsIn(history).length);
+  }
   for (const alike of Map.groupBy(compared, (each) => `${keyOf(each)} ${each.node}`).values()) {
     const first = alike[0]!;
     checks.compared('answers', first.input.op, { member: first.node, partition: partitionOf(first) }, alike.length);

@@ -13,5 +13,5 @@ export function recorded({ op }: WorkloadInput, output: unknown): unknown {
 /** A watch of a whole store also delivers keys that are not checked, such as those of `fill`. */
 export function ownPart(workload: WorkloadKind, { op }: WorkloadInput, output: unknown): unknown {
   if (op !== 'poll' || kindOf(workload).hasOffsets || !Array.isArray(output)) return output;
-  return output.filter(({ key }: WatchEvent) => /^k\d+$/.test(key));
+  return output.filter(({ key }: WatchEvent) => /^(k|lease)\d+$/.test(key));
 }

@@ -166,3 +166,32 @@ describe('lists', () => {
     ['have another order', 'reordered in a dump', [...all, dump({ k1: 'v102,v101' })]],
   ]);
 });
+
+describe('a watch', () => {
+  const writes: Step[] = [
+    [{ op: 'put', key: 'k1', value: 'v101' }, 1],
+    [{ op: 'lease', key: 'lease1', value: 'v102' }],
+    [{ op: 'get', key: 'lease1' }, null],
+    [{ op: 'put', key: 'k1', value: 'v103' }, 4],
+  ];
+  const EVENTS = [
+    { key: 'k1', value: 'v101' },
+    { key: 'lease1', value: 'v102' },
+    { key: 'lease1', value: null },
+    { key: 'k1', value: 'v103' },
+  ];
+  const poll = (watcher: string, from: number, ...revisions: number[]): Step => [
+    { op: 'poll', watcher, from },
+    revisions.map((revision) => ({ revision, ...EVENTS[revision - 1] })),
+  ];
+  const whole = [...writes, poll('w1', 1, 1, 2, 3, 4)];
+  check({ kind: 'key-value', leaseMs: 1, revisions: true, watch: true }, [
+    ['delivers a lease', 'nothing', whole],
+    ['skips its end', 'watch skips a lease', [...writes, poll('w1', 1, 1, 2, 4)]],
+    ['skips it on one node', 'watch skips a lease', [...whole, poll('w2', 1, 1, 4)]],
+    ['begins after it', 'nothing', [...whole, poll('w2', 4, 4)]],
+    ['has not come to its end', 'nothing', [...writes, poll('w1', 1, 1, 2)]],
+    ['has only the other keys', 'nothing', [...writes, poll('w1', 1, 1, 4)]],
+    ['skips a put before it', 'watch skips a put', [...writes, poll('w1', 1, 2), poll('w1', 3, 3, 4)]],
+  ]);
+});

@@ -15,6 +15,7 @@ export const ALLOWANCES = [
   'repeated value',
   'renewal refused',
   'lock refused',
+  'watch skips a lease',
   ...OF_DUMPS,
   'node rejects writes',
   'node has left',

@@ -20,6 +20,11 @@ export interface Changes {
 export const writesOf = (history: readonly Attempt[]): Write[] => only(history, 'put', 'cas', 'delete');
 export const hasRevision = (write: Attempt): boolean => isOk(write) && typeof write.output === 'number';
 
+export const isOfLease = ({ key }: WatchEvent): boolean => /^lease\d+$/.test(key);
+/** The events that writes with revisions must explain. watched-leases.ts checks the others. */
+export const eventsOfWrites = (poll: Attempt): WatchEvent[] =>
+  itemsOf<WatchEvent>(poll).filter((each) => !isOfLease(each));
+
 export function writtenBy({ input }: Write): string | null {
   if (input.op === 'delete') return null;
   return input.op === 'put' ? input.value : input.to;
@@ -38,7 +43,7 @@ export function changesIn(history: readonly Attempt[]): Changes | Anomaly {
   const unused = Map.groupBy(unanswered, textOf);
   const deliveries = only(history, 'poll')
     .filter(isOk)
-    .flatMap((poll) => itemsOf<WatchEvent>(poll).map((event) => ({ event, poll })));
+    .flatMap((poll) => eventsOfWrites(poll).map((event) => ({ event, poll })));
   // The deletes of a key look alike, so the one that was sent first gets the lowest revision.
   for (const { event, poll } of deliveries.sort((one, other) => one.event.revision - other.event.revision)) {
     const there = known.get(event.revision);

@@ -3,6 +3,7 @@
  * Other files ask a `Kind` for the fact that they need, and never for its name.
  */
 import type { Allowance } from './allowances.ts';
+import { allows } from './allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf, type WorkloadInput } from './attempt.ts';
 import { checkCommits } from './commits.ts';
 import { listsGoBack, logGoesBack, setGoesBack, trimGoesBack } from './going-back.ts';
@@ -15,6 +16,7 @@ import { refusedLock, refusedRenewal } from './refusals.ts';
 import { checkChanges, checkRevisions } from './revisions.ts';
 import { checkSet, repeatedValue } from './set.ts';
 import { checkTransactions } from './transactions.ts';
+import { LEASE_NOT_WATCHED, skippedLease } from './watched-leases.ts';
 
 type Op = WorkloadInput['op'];
 type Check = (history: readonly Attempt[]) => Anomaly | null;
@@ -65,7 +67,9 @@ function keyValue(workload: OfKind<'key-value' | 'register'>): Kind {
       ...given(leaseMs, 'lease', 'renew'),
     ],
     check: (history) => checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, leaseMs ?? 0),
-    checkWatches: (history) => (revisions || watch ? checkChanges(history) : null),
+    checkWatches: (history) =>
+      (revisions || watch ? checkChanges(history) : null) ??
+      (allows(workload, LEASE_NOT_WATCHED) ? null : skippedLease(history)),
     allowable: { 'renewal refused': (history) => refusedRenewal(history, leaseMs) },
     promises: revisions ? [['revisions', 'put']] : [],
     values: kind === 'register' ? 'one key' : 'keys',

@@ -12,7 +12,7 @@ import {
   only,
   type WatchEvent,
 } from './attempt.ts';
-import { type Change, changesIn, hasRevision, writesOf } from './changes.ts';
+import { type Change, changesIn, eventsOfWrites, hasRevision, writesOf } from './changes.ts';
 import { checkSequence } from './sequence.ts';
 import { changeText, inputText } from './words.ts';
 
@@ -41,7 +41,7 @@ export function checkChanges(history: readonly Attempt[]): Anomaly | null {
 
 function repeat(poll: Poll, opening: Attempt | undefined): Anomaly | null {
   let least = poll.input.from;
-  for (const { revision } of itemsOf<WatchEvent>(poll)) {
+  for (const { revision } of eventsOfWrites(poll)) {
     if (revision < least)
       return anomaly(
         'watch goes back',
@@ -60,11 +60,13 @@ function gap(
   changes: readonly Change[],
   polls: readonly Poll[],
 ): Anomaly | null {
-  const events = itemsOf<WatchEvent>(poll);
+  const events = eventsOfWrites(poll);
   const start = firstFrom(changes, poll.input.from, ({ revision }) => revision);
   const skipped = events.findIndex(({ revision }, at) => changes[start + at]?.revision !== revision);
-  const missing = changes[start + skipped];
-  if (skipped < 0 || missing === undefined) return null;
+  const missing = changes[start + (skipped < 0 ? events.length : skipped)];
+  // The next poll begins after the last event, also if that is of a lease.
+  const isPassed = (itemsOf<WatchEvent>(poll).at(-1)?.revision ?? 0) > (missing?.revision ?? 0);
+  if (missing === undefined || (skipped < 0 && !isPassed)) return null;
   const what = `revision ${missing.revision} (${changeText(missing)})`;
   // Deletes and the start of a watch take paths of their own through a server, so their findings have names of their own.
   const where = missing.revision === opening?.input.from ? ' at its start' : '';
