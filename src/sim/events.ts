@@ -256,6 +256,8 @@ interface ValueLife {
   readonly node: string;
   readonly acknowledgedUs: number;
   readonly copies: readonly DurableCopy[];
+  /** The disks showed few values or none. This one is known only because no disk stored anything during its write. */
+  readonly areOthersUnseen?: boolean;
 }
 
 /** An outside host has answered a request, or a fault has turned the request away. */

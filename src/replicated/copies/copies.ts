@@ -24,7 +24,7 @@
  */
 
 import type { Engine } from '../../engine/engine.ts';
-import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
@@ -56,6 +56,8 @@ export class Copies {
   private readonly lives = new Map<number, DurableCopy[]>();
   /** How many acknowledged values have been on some disk. */
   private seen = 0;
+  /** Of a recorded run: the times at which any disk has stored anything. */
+  private readonly storesUs: number[] = [];
   private isOver = false;
 
   constructor(engine: Engine, cluster: Followed, history: readonly Attempt[]) {
@@ -70,7 +72,7 @@ export class Copies {
       this.look(host);
       afterEvent?.(host);
     };
-    if (world.trace.recording) engine.lastChecks.push(() => this.noteLives());
+    if (world.trace.recording) engine.lastChecks.push(() => this.noteLives(history));
   }
 
   /** The disks show no values if the system compresses or encrypts them. */
@@ -108,7 +110,8 @@ export class Copies {
     const holdings = this.disks.get(host);
     if (!holdings?.hasChanged) return;
     const { lives, written } = this;
-    const { nowUs } = this.engine.world;
+    const { nowUs, trace } = this.engine.world;
+    if (trace.recording && holdings.hasStored) this.storesUs.push(nowUs);
     for (const { value, path, endedBy } of holdings.update(written.highest)) {
       const copies = lives.get(value) ?? [];
       if (copies.length === 0 && written.acknowledged.has(value)) this.seen++;
@@ -156,17 +159,23 @@ export class Copies {
   }
 
   /** For the explanation: what became of each value that a finding or one of its operations names. */
-  private noteLives(): void {
+  private noteLives(history: readonly Attempt[]): void {
     const { findings, world } = this.engine;
     const named = findings.flatMap(({ args }) => readFacts(args).problem?.match(/\bv\d{3,}\b/g) ?? []);
     const written = world.trace.records.flatMap(({ event }) => (event?.type === 'operation' && event.value) || []);
-    for (const value of this.seesValues ? new Set([...named, ...written]) : []) {
+    for (const value of new Set([...named, ...written])) {
       const number = Number(value.slice(1));
-      const write = this.written.acknowledged.get(number);
+      // Only the history has the writes that were acknowledged before the cluster counted as ready.
+      const write =
+        this.written.acknowledged.get(number) ??
+        history.find((each) => isOk(each) && each.output !== false && valuesOf(each).includes(number));
       if (write === undefined) continue;
+      // If no disk has stored anything during the write, then none had the value, in whatever form the system keeps it.
+      if (!this.seesValues && this.storesUs.some((atUs) => atUs >= write.callUs && atUs <= write.returnUs!)) continue;
       const life = { value, node: write.node!, acknowledgedUs: write.returnUs!, copies: this.lives.get(number) ?? [] };
       const text = `${value} has been durable on ${new Set(life.copies.map(({ host }) => host)).size} of the disks`;
-      world.trace.record(world.nowUs, RECORD.note, -1, 0, 0, 0, text, { type: 'value-life', ...life });
+      const event = { type: 'value-life', ...life, ...(!this.seesValues && { areOthersUnseen: true }) } as const;
+      world.trace.record(world.nowUs, RECORD.note, -1, 0, 0, 0, text, event);
     }
   }
 }

@@ -52,7 +52,12 @@ export class Holdings {
   }
 
   get hasChanged(): boolean {
-    return this.stored.size + this.changes.length > 0 || this.hasCommitted || this.hasAged;
+    return this.hasStored || this.changes.length > 0;
+  }
+
+  /** Whether the device has got any bytes, or the file system has committed, since the last update. */
+  get hasStored(): boolean {
+    return this.stored.size > 0 || this.hasCommitted || this.hasAged;
   }
 
   holds(value: number): boolean {

@@ -8,6 +8,7 @@ import { risksOf } from '../../../src/replicated/copies/risks.ts';
 import { valuesIn } from '../../../src/replicated/copies/scan.ts';
 import { RiskRuns } from '../../../src/replicated/search/risk-runs.ts';
 import { ExerciseSum } from '../../../src/report/exercised.ts';
+import { explainRun } from '../../../src/report/explain/explain.ts';
 import { runOn } from '../../../src/system/prepare/system.ts';
 import { program } from '../node/programs.ts';
 import { compiled } from './kit.ts';
@@ -34,9 +35,8 @@ const ADAPTER = `import { connect } from 'node:net';
 describe('a store in C', () => {
   const root = compiled({ store: ['late-store.c', '-g', '-O1', '-static'] });
 
-  /** A run without faults, and the plan that the search derives from it. */
-  async function passedRun(mode: string, kind = 'set') {
-    const system = await systemOf(
+  const storeOf = (mode: string, kind: string) =>
+    systemOf(
       defineSystem({
         root,
         services: { a: { command: ['./store', mode] } },
@@ -51,6 +51,10 @@ describe('a store in C', () => {
         durationMs: 800,
       }),
     );
+
+  /** A run without faults, and the plan that the search derives from it. */
+  async function passedRun(mode: string, kind = 'set') {
+    const system = await storeOf(mode, kind);
     const run = (plan, recording = false) => runOn(system, plan, { recording });
     const { result } = await run({ ...system.draw(1), faults: [] });
     expect(result.verdict).toBe('passed');
@@ -100,6 +104,13 @@ describe('a store in C', () => {
       copies: [{ host: 0, path: '/app/lines', endedBy: 'truncation' }],
     });
     expect((await run(derived[0])).result.traceHash).toBe(failed.result.traceHash);
+  });
+
+  it('that never syncs its mapping shows no value, and is still known to have had the lost one on no disk', async () => {
+    const system = await storeOf('never-synced', 'set');
+    const recorded = await runOn(system, { ...system.draw(1), faults: [] }, { recording: true });
+    const { facts } = explainRun(system, recorded)!.brief!;
+    expect(facts[0]).toMatch(/^v\d+ was durable on 0 of 1 disk when it was acknowledged/);
   });
 
   it('whose values cannot be seen raises no suspicion, and the summary says so', async () => {

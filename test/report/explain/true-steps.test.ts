@@ -123,6 +123,15 @@ it('nothing is called unwritten on a node that has mapped a file', () => {
   expect(explained(...LOST, [maps(N2), ...elected])).not.toContain('without v101');
 });
 
+it('where the disks show no values, only the loss of a file that may have had the value makes it a matter of the disks', () => {
+  const unseen = contradiction().map(
+    ([ms, host, event]): Row => [ms, host, { words: '', ...event, areOthersUnseen: true }],
+  );
+  const loss: Row = [2_000, N2, { type: 'loss', undone: { change: 'write', path: '/data/log' } }];
+  expect(explained(...LOST, [maps(N2), loss, ...unseen])).toContain('v101 was durable on 0 of 4 disks');
+  for (const rows of [[loss], [maps(N2)]]) expect(explained(...LOST, [...rows, ...unseen])).not.toContain('disks');
+});
+
 it("a change of voters is one of a node's own list, at its time", () => {
   const text = explained('INV-RECOVERS', 'nodes converge', { pending: 'n3 lags' }, [
     ...leads(100, N3, 1, { voters: ALL }),

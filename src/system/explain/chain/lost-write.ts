@@ -32,6 +32,16 @@ interface Life {
   readonly outcome: Placed<object>;
 }
 
+/** A system may rightly keep its data elsewhere. It is about the disks if a power loss has undone a file that may have had the value. */
+function isAboutDisks(scene: Scene, value: string, fromUs: number): boolean {
+  const toUs = Math.max(...contradictionOf(scene.run).map(({ callUs, returnUs }) => returnUs ?? callUs), 0) || Infinity;
+  return scene.nodes.some((host) => {
+    const writes = scene.on(host, 0, toUs, 'write').filter((write) => holds(write, value));
+    const files = [...scene.mappedBy(host, toUs), ...writes.map(({ event }) => event.path)];
+    return lossLinks(scene, host, files, fromUs, toUs).length > 0;
+  });
+}
+
 /** Of the last acknowledged write that a later operation contradicts. One that the finding names is preferred. */
 export function lifeIn(scene: Scene): Life | undefined {
   const named: readonly string[] = String(readFacts(scene.run.finding.args).problem).match(/\bv\d{3,}\b/g) ?? [];
@@ -41,6 +51,7 @@ export function lifeIn(scene: Scene): Life | undefined {
   const note = scene.all('value-life').find(({ event }) => event.value === value);
   const outcome = scene.all('outcome').find(({ event }) => event.isOk && event.value === value);
   if (note === undefined || outcome === undefined) return undefined;
+  if (note.event.areOthersUnseen && !isAboutDisks(scene, note.event.value, outcome.atUs)) return undefined;
   return {
     ...note.event,
     note,
