@@ -1,9 +1,10 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { variablesOf } from '../../campaign/project.ts';
+import { variablesChange, variablesOf } from '../../campaign/project.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -26,6 +27,7 @@ import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { definitionNamed, otherRunText, replay } from './schedule.ts';
+import { simplest } from './simplest.ts';
 
 export interface ConfirmOptions {
   readonly bundle: string;
@@ -55,19 +57,25 @@ export async function confirm(options: ConfirmOptions, out: CommandOutput, engin
   );
   try {
     const machine = checkMachine(compileForPrograms(nativeSources(), work, []), work, options.disk);
-    const replayed = await replay(path, bundle, definition);
-    const isOtherRun = replayed.parted.length > 0;
+    const replayed = await replay(bundle.plan, definition);
+    const parted = differences(bundle.expected, fingerprint(replayed.outcome.result));
+    const isOtherRun = parted.length > 0;
     if (isOtherRun && !isOtherBuild(bundle, engine.versions)) {
-      out.stderr(
-        `firedrill confirm: the bundle does not reproduce (bundle and replay): ${replayed.parted.join('; ')}\n`,
-      );
+      out.stderr(`firedrill confirm: the bundle does not reproduce (bundle and replay): ${parted.join('; ')}\n`);
       return EXIT.nondeterminism;
     }
     if (isOtherRun) out.stderr(`firedrill confirm: ${changedSince(bundle, engine.versions)}\n`);
-    const schedule = replayed.schedule();
-    if (!isCheckable(schedule.expected, definition)) return tellUnchecked(path, schedule, options, out);
-    requireOwnNode(schedule);
-    if (isOtherRun) out.stderr(otherRunText(bundle.expected.property, schedule.expected));
+    if (replayed.outcome.result.verdict !== 'failed')
+      throw new UserError(
+        `${path}: its run does not fail in the simulation now, so there is no failure to repeat`,
+        variablesChange(bundle.project) ??
+          'use the build that has failed; the folder of --out can then try any other build',
+      );
+    const whole = replayed.schedule();
+    if (!isCheckable(whole.expected, definition)) return tellUnchecked(path, whole, options, out);
+    requireOwnNode(whole);
+    if (isOtherRun) out.stderr(otherRunText(bundle.expected.property, whole.expected));
+    const schedule = (await simplest(path, replayed, definition, engine)).schedule();
     const folder = resolve(options.out ?? join(work, 'reproduction'));
     checkFolder(folder);
     await writeReproduction(folder, schedule, variablesOf());

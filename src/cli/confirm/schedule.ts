@@ -1,16 +1,13 @@
-/** Replays a bundle once, and makes the schedule of that run. */
+/** Replays a plan once, and makes the schedule of that run. */
 import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
-import { variablesChange } from '../../campaign/project.ts';
-import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
-import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
-import { UserError } from '../../plan/user-error.ts';
 import { Listener } from '../../replicated/confirm/recording/listener.ts';
 import { hostsOf, type Recorded, scheduleOf } from '../../replicated/confirm/recording/schedule-of.ts';
 import type { Expected, Schedule } from '../../replicated/confirm/schedule.ts';
-import { runPlan } from '../../scenarios/run.ts';
+import { type RunOutcome, runPlan } from '../../scenarios/run.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
@@ -32,13 +29,12 @@ export function otherRunText(before: string, { property, site }: Expected): stri
 }
 
 export interface Replayed {
-  /** How the replay differs from the bundle. */
-  readonly parted: readonly string[];
-  /** Throws a `UserError` if the replay has not failed. */
+  readonly outcome: RunOutcome;
+  /** Only of a run that has failed. */
   schedule(): Schedule;
 }
 
-export async function replay(path: string, bundle: BundleContent, definition: SystemDefinition): Promise<Replayed> {
+export async function replay(plan: RunPlan, definition: SystemDefinition): Promise<Replayed> {
   let heard: Omit<Recorded, 'finding'> | undefined;
   const ignore = (): void => {};
   const watcher: Watcher = {
@@ -52,18 +48,7 @@ export async function replay(path: string, bundle: BundleContent, definition: Sy
     commandPrints: ignore,
     commandEnds: ignore,
   };
-  const { result } = await runPlan(bundle.plan, { recording: true, watcher });
-  return {
-    parted: differences(bundle.expected, fingerprint(result)),
-    schedule() {
-      const finding = mainFinding(systemOf(bundle.plan.system), result);
-      if (finding !== undefined && result.verdict === 'failed')
-        return scheduleOf({ ...heard!, finding }, definition, activeConfig()!.file);
-      throw new UserError(
-        `${path}: its run does not fail in the simulation now, so there is no failure to repeat`,
-        variablesChange(bundle.project) ??
-          'use the build that has failed; the folder of --out can then try any other build',
-      );
-    },
-  };
+  const outcome = await runPlan(plan, { recording: true, watcher });
+  const finding = mainFinding(systemOf(plan.system), outcome.result)!;
+  return { outcome, schedule: () => scheduleOf({ ...heard!, finding }, definition, activeConfig()!.file) };
 }

@@ -35,6 +35,13 @@ export async function investigate(failed: FailedPlan, depth: Depth, budget: Budg
   return concluded(inquiry, depth, failed.system.hasWorkload && hasRoom ? TRIAL_WAIT_US : undefined);
 }
 
+/** The plans with the fewest faults, for a caller that runs them itself. It explains nothing, and the last plan has failed. */
+export async function smallestPlans(failed: FailedPlan, budget: Budget): Promise<Reduced['plans']> {
+  const { result } = failed.first;
+  budget.runs.keep(result.plan, result);
+  return (await REDUCTIONS.faults(new Inquiry(failed, budget, result, undefined)))?.plans ?? [];
+}
+
 async function concluded(inquiry: Inquiry, depth: Depth, waitUs?: number): Promise<Investigation | null> {
   const reduced = await REDUCTIONS[depth](inquiry, waitUs);
   if (reduced === null) return null;

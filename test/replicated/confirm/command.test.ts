@@ -33,6 +33,7 @@ it('confirms a lost write, tells the text report, and leaves a folder that needs
   expect(JSON.parse(out)).toMatchObject({
     isConfirmed: true,
     disk: 'model',
+    notPlayed: [expect.stringMatching(/^\d+ of the plan's \d+ faults, without which/)],
     runs: { count: 1, same: 1 },
     controls: { count: 1, same: 0, other: 0 },
   });

@@ -36,6 +36,19 @@ it.for(['ext4', 'model'])('a power loss takes what a node has not synced, and no
   ]);
 });
 
+it('the first call of a start is found, although the node has opened an existing file before it', async () => {
+  const aim: Aim = { call: 'fsync of .', moment: 'before', fromStep: 2, by: { previous: '', nth: 1 } };
+  const killed = (atUs: number, more = {}): Step[] => [
+    { atUs, do: 'stop', node: 'n1', unsynced: [], ...more },
+    { atUs, do: 'start', node: 'n1' },
+  ];
+  const project = await projectWith({ steps: [...add(1, 0), ...killed(20_000), ...killed(30_000, { aim })] });
+
+  const { out } = await repeat(project, ['--disk', 'model']).ended;
+
+  expect(out).toContain('a node was held before the fsync of ., until it was stopped');
+});
+
 it('an error at an aimed call ends a node, which counts only with the same message', async () => {
   const fail: Step = {
     atUs: 30_000,

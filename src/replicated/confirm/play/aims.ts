@@ -39,7 +39,8 @@ const findsNoRoom = (step: Step): step is StepOf<'fail'> => step.do === 'fail' &
 
 /** What a node has done in its present life. */
 interface Life {
-  previous: string;
+  /** The last call. The simulation of a Linux program does not count the opening of an existing file, so the call before that stays. */
+  previous: readonly string[];
   previousMs: number;
   readonly calls: Set<string>;
   mayOnlyWrite: boolean;
@@ -48,7 +49,7 @@ interface Life {
 }
 
 const newLife = (): Life => ({
-  previous: '',
+  previous: [''],
   previousMs: 0,
   calls: new Set(),
   mayOnlyWrite: false,
@@ -67,6 +68,8 @@ export class Aims {
   private readonly armed = new Map<AimedStep, Armed>();
   /** The steps whose calls are being made, and after which their nodes will be held. */
   private readonly underWay = new Set<AimedStep>();
+  /** The calls that have been awaited in vain. */
+  private readonly missed = new Set<string>();
   private readonly fullDisks: StepOf<'fail'>[] = [];
   private readonly lives = new Map<RealNode, Life>();
   /** The calls of a boot that has been awaited are not in `lives`. */
@@ -147,7 +150,9 @@ export class Aims {
     const [armed, node] = [this.armed.get(step), this.roles.nodeOf(step.node)];
     const isOver = (): boolean => !this.armed.has(step) || node.isHeld || !node.isStarted || node.isInLoop;
     if (armed === undefined) return;
-    const { aim, endMs = nowMs() + patienceMs } = armed;
+    // Linux writes unsynced data back after about 30 seconds, so further waits for one call must not add up to that.
+    const allowedMs = this.missed.has(armed.aim.call) ? patienceMs / 3 : patienceMs;
+    const { aim, endMs = nowMs() + allowedMs } = armed;
     if (armed.urgency === 'early') armed.urgency = 'due';
     await notes.until(isOver, SOON_MS);
     for (let nth = 0; !isOver() && nowMs() < endMs; nth++) {
@@ -160,7 +165,9 @@ export class Aims {
       });
       await notes.until(() => isOver() || isAnswered, WRITE_MS);
     }
-    if (this.armed.delete(step) && !node.isHeld) notes.miss(`the moment ${aim.moment} the ${aim.call} on ${step.node}`);
+    if (!this.armed.delete(step) || node.isHeld) return;
+    this.missed.add(aim.call);
+    notes.miss(`the moment ${aim.moment} the ${aim.call} on ${step.node}`);
   }
 
   private onCall(node: RealNode, call: HeldCall): void {
@@ -169,14 +176,14 @@ export class Aims {
     const values = call.values.map((value) => this.cluster.requests.originalOf(value));
     const isOn = ({ node: part }: AimedStep): boolean => this.roles.nodeOf(part) === node;
     this.lives.set(node, life);
-    life.previous = name;
+    // A file that is already there can be opened on a full disk.
+    const needsRoom = call.call !== 'open' || !existsSync(node.host.disk.folder + call.path);
+    life.previous = needsRoom ? [name] : [...new Set([...previous, name])];
     life.previousMs = nowMs();
     life.calls.add(name);
     if (call.call === 'fsync') node.syncedMs = nowMs();
     if (node.isHeld) return;
     const atUs = this.steps[this.position]?.atUs ?? Infinity;
-    // A file that is already there can be opened on a full disk.
-    const needsRoom = call.call !== 'open' || !existsSync(node.host.disk.folder + call.path);
     const isFull =
       needsRoom && this.fullDisks.some((step) => isOn(step) && step.aim.call === name && step.untilUs >= atUs);
     const mayHit = (step: AimedStep): boolean => !isFull && isOn(step) && (needsRoom || !findsNoRoom(step));
@@ -237,12 +244,12 @@ export class Aims {
   }
 }
 
-function isHit(armed: Armed, name: string, previous: string, values: readonly string[]): boolean {
+function isHit(armed: Armed, name: string, previous: readonly string[], values: readonly string[]): boolean {
   const { call, by } = armed.aim;
   if ('value' in by) {
     if (name === by.write && values.includes(by.value)) armed.count++;
     return armed.count > 0 && name === call;
   }
-  if (name !== call || (previous !== by.previous && armed.urgency !== 'late')) return false;
+  if (name !== call || (!previous.includes(by.previous) && armed.urgency !== 'late')) return false;
   return ++armed.count >= by.nth || armed.urgency !== 'early';
 }
