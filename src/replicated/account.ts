@@ -71,6 +71,6 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
 function accountForLargeValues({ engine }: ClusterRun, { workload, values }: WorkloadClients): void {
   const checks = checksIn(engine.world);
   const why = workload.valueBytesMax === 0 ? 'the workload has no valueBytesMax' : 'no run had one acknowledged';
-  if (values.largestTaken > 0) checks.compared('other', 'large values');
+  if (values.largestTaken >= Math.max(1, workload.valueBytesMax)) checks.compared('other', 'large values');
   else if (kindOf(workload).hasData) checks.leftOut('other', 'large values', why);
 }

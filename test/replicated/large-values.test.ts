@@ -3,10 +3,9 @@ import type { Attempt } from '../../src/engine/histories/workloads/attempt.ts';
 import { checkDumps } from '../../src/engine/histories/workloads/dumps.ts';
 import { Values } from '../../src/replicated/workloads/values.ts';
 
-const values = new Values(1, 2_000);
-values.largestTaken = 500;
+const values = new Values(1, 500);
 const input = { op: 'put', key: 'k1', value: 'v101' } as const;
-values.enlarge(input);
+values.enlarge(input, 500);
 const large = (values.sent(input) as typeof input).value;
 
 const attemptAt = (seq: number, more: object) =>

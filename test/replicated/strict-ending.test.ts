@@ -108,7 +108,7 @@ describe('what has worked must work after the last restart', () => {
 
   it.each([
     ['large values', (hasRestarted: boolean) => hasRestarted, [STALLED]],
-    ['but not for larger ones than were ever taken', () => true, []],
+    ['large values that were never taken', () => true, [STALLED]],
   ])('for %s', async (_, hasLimit, sites) => {
     const answer = ({ value = '' }: Json, { hasRestarted }: Moment) =>
       value.length > 50 && hasLimit(hasRestarted) ? REFUSED : undefined;

@@ -109,6 +109,8 @@ export interface Launch {
    */
   onErrorExit?(program: string, code: number, child: string | undefined, executable: string): void;
   onListen?(server: string): void;
+  /** A process other than the first has listened on a socket, and now ends with an error although nobody has told it to. */
+  onServerDied?(code: number): void;
   onEnd(ending: Ending): void;
 }
 

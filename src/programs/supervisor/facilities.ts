@@ -61,7 +61,8 @@ export interface Facilities {
 
 /** The environment of a program's next life. The hook is added here, because a new release replaces all other variables. */
 export function variablesOf({ around, conditions }: Facilities, { env, isService }: Unit): Unit['env'] {
-  const own = around.withSettings(env);
+  // A line that waits in a buffer until its process is killed would never be checked.
+  const own = { ...(around.crashes.hasFatalLines && { PYTHONUNBUFFERED: '1' }), ...around.withSettings(env) };
   return isService && conditions.onStateLine !== undefined ? { ...own, [STATE_VARIABLE]: STATE_PATH } : own;
 }
 

@@ -10,7 +10,7 @@ import type { Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Closable } from '../kernel/calls.ts';
 import { CrashWatch } from '../linux/crash-watch.ts';
-import { type Crash, type CrashPlace, hasOwnReason } from '../linux/last-words.ts';
+import { type Crash, type CrashPlace, type Exit, hasOwnReason } from '../linux/last-words.ts';
 import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
@@ -114,6 +114,8 @@ export class LinuxProgram implements Running {
         (this.unit.servers ??= new Set()).add(server);
         noteServerStart(this.host.machine);
       },
+      // An exit with a reason of its own has just been judged.
+      onServerDied: (code) => this.judgeServer(code, (exit) => !this.wasSignalled && exit.error !== this.judgedError),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
@@ -208,15 +210,21 @@ export class LinuxProgram implements Running {
    */
   private exitsWithError(program: string, code: number, child: string | undefined, executable: string): void {
     const { watch, unit } = this;
-    const { around, machine } = this.host;
     watch.keepExit(program, code);
     if (child !== undefined) this.failedChild = { atUs: this.host.world.nowUs, code };
     const isServer = child !== undefined && unit.servers?.has(child) === true;
     if (posix.basename(executable).startsWith('python')) watch.onPythonFailed(code, isServer);
-    if (!isServer || !unit.isService) return;
+    if (isServer) this.judgeServer(code, hasOwnReason);
+  }
+
+  /** Judges the end of a child like that of the service, if it `counts`. */
+  private judgeServer(code: number, counts: (exit: Exit) => boolean): void {
+    const { watch, unit } = this;
+    const { around, machine } = this.host;
+    if (!unit.isService) return;
     if (!around.crashes.hasStartedWell(unit) || watch.crashAt() !== undefined || watch.blamed(undefined)) return;
     const exit = watch.exitAt({ code, signal: '', signalOfChild: '', leavesOthers: true });
-    if (!hasOwnReason(exit)) return;
+    if (!counts(exit)) return;
     this.judgedError = exit.error;
     around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
   }

@@ -33,6 +33,7 @@ export interface Unit {
 
 /** Decides which ends of Linux programs a fault explains. */
 export interface CrashJudge {
+  readonly hasFatalLines: boolean;
   isHarmless(line: string): boolean;
   /** Whether a program's command is known to work, so that its exit is no sign of a wrong definition. */
   hasStartedWell(unit: Unit): boolean;

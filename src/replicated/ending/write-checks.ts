@@ -30,19 +30,19 @@ interface Tried {
 }
 
 export function writeChecks(context: CheckContext, isLast: boolean): Check[] {
-  const { script, first, values } = context.reader.clients;
+  const { script, first, values, workload } = context.reader.clients;
   const checks: WriteCheck[] = [];
   if (context.cluster.mayBeUnavailable) return checks;
   const trials = script.trials(first.draw, isLast);
-  const large = values.largestTaken > 0 ? [() => withLargeValues(trials[0]!(), values)] : [];
+  const large = values.hasLarge ? [() => withLargeValues(trials[0]!(), values, workload.valueBytesMax)] : [];
   for (const trial of [...trials, ...large]) checks.push(new WriteCheck(context, trial, checks[0]));
   return checks;
 }
 
 /** Most values are small, so a write that is merely repeated would get through with one of those. */
-function* withLargeValues(steps: Steps<unknown>, values: Values): Steps {
+function* withLargeValues(steps: Steps<unknown>, values: Values, bytes: number): Steps {
   for (let next = steps.next(); !next.done; next = steps.next(yield next.value))
-    if (typeof next.value !== 'number') values.enlarge(next.value);
+    if (typeof next.value !== 'number') values.enlarge(next.value, bytes);
 }
 
 class WriteCheck implements Check {

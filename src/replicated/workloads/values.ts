@@ -31,9 +31,13 @@ export class Values {
       if (this.sizeOf(name) > name.length) this.largestTaken = Math.max(this.largestTaken, this.sizeOf(name));
   }
 
-  /** Makes the values of a write as large as the largest so far. None of them may have been sent before. */
-  enlarge(input: WorkloadInput): void {
-    for (const name of namesIn(input)) this.enlarged.set(name, this.largestTaken);
+  get hasLarge(): boolean {
+    return this.bytesMax > 0;
+  }
+
+  /** Gives the values of a write this size, or the largest of the run. None of them may have been sent before. */
+  enlarge(input: WorkloadInput, bytes: number): void {
+    for (const name of namesIn(input)) this.enlarged.set(name, Math.max(bytes, this.bytesMax));
   }
 
   /** A value whose padding has changed gets a name that no client has written. */

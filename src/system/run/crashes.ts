@@ -81,6 +81,10 @@ export class Crashes implements CrashJudge {
     return !isUntried || (isService === true && acknowledged > 0);
   }
 
+  get hasFatalLines(): boolean {
+    return this.logLines?.fatal !== undefined;
+  }
+
   isHarmless(line: string): boolean {
     return firstMatch(this.logLines?.harmless, line) !== undefined;
   }

@@ -173,11 +173,16 @@ it.runIf(needs('/usr/bin/python3')).each([
   expect(outcome.verdict, outcome.reason).toBe(verdict);
 });
 
+const SERVER = 'import socket; s = socket.create_server(("", 7));';
 const python = (code: string) => `/usr/bin/python3 -Sc '${code}'`;
 
 it.runIf(needs('/usr/bin/python3')).each([
   ['a programming error of any child', python('len(None)'), 'TypeError'],
-  ['any error of a server', python('import socket; s = socket.create_server(("", 7)); int("x")'), 'ValueError'],
+  ['any error of a server', python(`${SERVER} int("x")`), 'ValueError'],
+  ['an error code of a server', python(`${SERVER} print("bad entry"); raise SystemExit(3)`), 'bad entry'],
+  ['a server that dies of a signal', python(`${SERVER} import os; os.kill(os.getpid(), 14)`), '142'],
+  ['not a server that is told to end', python(`${SERVER} import os; os.kill(os.getpid(), 15)`), ''],
+  ['a fatal line that Python has not flushed', python('import time; print("mismatch"); time.sleep(99)'), 'mismatch'],
   ['not the expected error of a client', python('int("x")'), ''],
   ['a programming error that goes to a file', `${python('len(None)')} >> server.log 2>&1`, 'TypeError'],
   ['a panic that goes to a file', 'sh -c "echo panic: bad entry >&2; exit 2" 2> server.log', 'panic: bad entry'],

@@ -87,6 +87,7 @@ function connect(caller: Caller, fd: number, at: number, length: number): Syscal
 
 function listen(caller: Caller, fd: number): number {
   socketOf(caller, fd).listen();
+  caller.process.hasListened = true;
   caller.process.job.launch.onListen?.(serverOf(caller.process));
   return 0;
 }

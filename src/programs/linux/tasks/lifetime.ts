@@ -84,6 +84,8 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
     return;
   }
   if (signal !== 0) job.launch.onChildKilled?.(signalName(signal));
+  if (status !== 0 && process.hasListened && !process.wasAskedToEnd)
+    job.launch.onServerDied?.(signal === 0 ? status >> 8 : 128 + signal);
   stopRunning(host, process);
   cancelRequests(process);
   process.descriptors.closeAll();

@@ -99,6 +99,9 @@ export class Process {
   unreported: number | null = null;
   isStopped = false;
   hasExecuted = false;
+  hasListened = false;
+  /** It has been sent one of the signals with which a process is told to end. */
+  wasAskedToEnd = false;
   hasEnded = false;
   /** The simulated time that its system calls have taken. It stands in for processor time. */
   usedNs = 0;
