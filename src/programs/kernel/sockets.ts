@@ -78,6 +78,11 @@ export class Sockets implements Wire<Connection> {
     return this.ports.flatMap((port) => this.listening.addressesOf(port));
   }
 
+  /** Whether something listens on this port for other hosts, and not only on loopback. */
+  isOpenToOthers(port: number): boolean {
+    return this.listening.find(addressOn(this.host), port) !== undefined;
+  }
+
   /** With `refusal`, the attempt fails with that errno. With `to.host`, the address is one of that host, be it its loopback. */
   connect(owner: Owner, to: Address & { host?: number }, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
     const { path } = to;

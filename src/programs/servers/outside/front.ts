@@ -30,6 +30,7 @@ export class FrontKernel extends Kernel {
   };
   /** The connections that have come before the server listens. A real store is there before its clients start. */
   private waiting: [port: number, begin: () => void][] = [];
+  private isAwaiting = false;
 
   constructor(
     world: World,
@@ -68,14 +69,19 @@ export class FrontKernel extends Kernel {
     );
   }
 
+  /** A server may listen on loopback first, or open and close its port as a test before it serves. */
   private awaitServer(besideUs: Us): void {
-    const open = this.sockets.servicePorts;
-    for (const [port, begin] of this.waiting) if (open.includes(port)) begin();
-    this.waiting = this.waiting.filter(([port]) => !open.includes(port));
-    const missing = this.fronted.find((port) => !open.includes(port));
+    const { sockets } = this;
+    for (const [port, begin] of this.waiting) if (sockets.isOpenToOthers(port)) begin();
+    this.waiting = this.waiting.filter(([port]) => !sockets.isOpenToOthers(port));
+    const missing = this.fronted.find((port) => !sockets.isOpenToOthers(port));
+    this.isAwaiting = missing !== undefined;
     if (missing === undefined) return;
+    const open = sockets.servicePorts;
     if (besideUs < OTHER_PORTS_US)
       this.agenda.after(LOOK_US, () => this.awaitServer(open.length > 0 ? besideUs + LOOK_US : 0));
+    else if (open.includes(missing))
+      this.run.reject(`its server refuses connections of other hosts to port ${missing}`, 'let it listen on 0.0.0.0');
     else this.run.reject(`its server listens on ${open.join(', ')}, but not on ${missing}`, 'correct its `ports`');
   }
 
@@ -84,13 +90,8 @@ export class FrontKernel extends Kernel {
     const way: Way = {
       client,
       after: (delayUs, action) => void this.agenda.after(delayUs, action),
-      connect: (events) => {
-        const onError = (code: string): void => {
-          if (code !== 'ECONNREFUSED') events.onError(code);
-          else this.run.reject(`its server refuses connections to ${address}:${port}`, 'let it listen on 0.0.0.0');
-        };
-        return this.sockets.connect(this.owner, { address, port }, { onOpen() {}, onDrain() {}, ...events, onError });
-      },
+      connect: (events) =>
+        this.sockets.connect(this.owner, { address, port }, { onOpen() {}, onDrain() {}, ...events }),
     };
     const relay = this.run.protocol === 'tcp' ? new TcpRelay(way, this.run) : new HttpRelay(way, this.run);
     const begin = (): void => {
@@ -99,8 +100,11 @@ export class FrontKernel extends Kernel {
     };
     const onOpen = (): void => {
       client.setReading(false);
-      if (this.sockets.ports.includes(port)) begin();
-      else this.waiting.push([port, begin]);
+      if (this.sockets.isOpenToOthers(port)) begin();
+      else {
+        this.waiting.push([port, begin]);
+        if (!this.isAwaiting) this.awaitServer(0);
+      }
     };
     return { ...relay.ofClient, onOpen, onDrain() {} };
   }
