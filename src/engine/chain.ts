@@ -98,6 +98,8 @@ export interface Chain {
   readonly logs?: LogsAround | undefined;
   /** The requests to an outside host that have to do with the failure, a line each. */
   readonly objects?: readonly string[] | undefined;
+  /** Those of them that a fault has hit, with the kind of that fault. */
+  readonly hitRequests?: readonly { readonly kind: string; readonly atUs: number }[];
   readonly cause?: Cause | undefined;
   /** The acknowledged value that the failure lacks, because too few disks had it. */
   readonly lostValue?: string | undefined;

@@ -282,6 +282,8 @@ export interface RequestEvent {
   readonly fault: string;
   /** The values of a workload that are in its body. */
   readonly values: readonly string[];
+  /** The objects whose names are in its body, and were in no earlier write that has succeeded. */
+  readonly names: readonly string[];
 }
 
 export type TraceEvent =

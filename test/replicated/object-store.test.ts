@@ -81,13 +81,14 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
     const { brief } = (await explained(derived(1)))!;
     expect(brief!.symptom).toContain('reported as not done');
     expect(brief!.objects!.join('\n')).toMatch(/PutObject \/set\/index \(v\d+\) if-match \d+ -> 200 \d+, \w/);
+    expect(brief!.steps.map(({ text }) => text).join()).toContain('PutObject /set/index if-match: the request takes');
   });
 
   it('shows the history of an object that its collector has deleted too early', async () => {
     const { incident } = await logCalled('collecting', setOnStore('collecting', 'collects'));
     const { brief } = (await explained(incident('slow-writer')))!;
     expect(brief!.objects!.join('\n')).toMatch(
-      /PutObject \/set\/parts\/.*DeleteObject.*PutObject \/set\/index.*after it was sent.*-> 404/s,
+      /PutObject \/set\/parts\/.*DeleteObject.*PutObject \/set\/index .*\(names .*after it was sent.*-> 404/s,
     );
     expect(brief!.steps.map(({ text }) => text).join()).toContain('held until something has been deleted');
   });

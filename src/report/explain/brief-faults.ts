@@ -40,6 +40,7 @@ function wordsOf({ fault: { kind, params }, traits, words, during }: FaultMoment
   if (shape === 'one-way' || (shape === 'isolate-one' && direction !== 'both'))
     return `cannot ${direction === 'in' ? 'hear' : 'reach'} the other servers`;
   if (SPLITS_ALL.includes(shape)) return `the network is partitioned (${shape})`;
+  if (partOf(kind) === 'outside' && params['what']) return `${params['what']}: ${words.replace(/ \(.*\)$/, '')}`;
   if (!traits.stops) return words.length > WORDS_MAX ? words.replace(/ \(.*\)$/, '') : words;
   const call = params['site'] ? ` at its ${params['call'] ?? 'write'}` : '';
   return `${traits.stops === 'host' ? 'power loss' : 'killed'}${call}${during ? ` around the action ${during}` : ''}`;
@@ -88,9 +89,13 @@ export function faultLinks(
     add(stops.find(({ traits }) => traits.stops === 'host') ?? stops[0], rank);
   }
   for (const each of faults.toReversed()) if (needed?.has(each.fault.label)) add(each, RANK.evidence);
-  // No step shows what a node has made of a failed request, so the last of those faults are shown in any case.
+  // No step shows what a node has made of a failed request, so such faults are shown in any case: those in the
+  // history of the objects, or else the last ones.
   const ofRequests = faults.filter((each) => partOf(each.fault.kind) === 'outside' && timeOf(each) <= chain.end.atUs);
-  for (const each of ofRequests.slice(-NEARBY_MAX)) add(each, RANK.context);
+  const ofObjects = chain.hitRequests?.map(({ kind, atUs }) =>
+    ofRequests.findLast((each) => each.fault.kind === kind && timeOf(each) <= atUs),
+  );
+  for (const each of ofObjects ?? ofRequests.slice(-NEARBY_MAX)) add(each, RANK.context);
   const isNear = (each: FaultMoment): boolean =>
     each.endUs >= chain.sinceUs && each.hosts.some((host) => chain.hosts.includes(host));
   // Slow or lossy links are in effect for much of a run, so that alone says little.

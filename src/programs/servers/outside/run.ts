@@ -7,7 +7,7 @@ import type { Protocol } from './faults.ts';
 import { type AroundOutside, Hits } from './hits.ts';
 import { type Holdable, Holds } from './holds.ts';
 import type { Instruction, OutsideRequest, Question } from './protocol.ts';
-import { consequenceOf, eventOf, lineOf } from './words.ts';
+import { consequenceOf, eventOf, lineOf, Namings } from './words.ts';
 
 type Entry = { -readonly [Key in keyof OutsideRequest]: OutsideRequest[Key] };
 
@@ -31,6 +31,7 @@ export class OutsideRun {
   losesAnswer: ((request: OutsideRequest) => boolean) | undefined;
   private readonly around: AroundOutside;
   private readonly holds: Holds;
+  private readonly namings = new Namings();
   private readonly arrived: Exchange[] = [];
   /** The changes that have arrived, and that nobody has answered yet. */
   private readonly changing = new Set<Entry>();
@@ -115,7 +116,9 @@ export class OutsideRun {
   private note(exchange: Exchange, outcome: string, { isOver = false, etag = '' } = {}): void {
     const { entry, kind, arrivedUs, behind } = exchange;
     if (!this.around.world.trace.recording) return;
-    const facts = { sentUs: arrivedUs, outcome, etag, fault: entry.fault ?? behind?.kind ?? '' };
+    const hasWritten = isOver && kind.isWrite && entry.response !== null && entry.response.status < 300;
+    const names = hasWritten ? this.namings.of(entry) : [];
+    const facts = { sentUs: arrivedUs, outcome, etag, names, fault: entry.fault ?? behind?.kind ?? '' };
     const event = isOver && this.protocol !== 'api' ? eventOf(entry, kind, facts) : undefined;
     this.machine.traceLine(this.machine.name, lineOf(entry, this.protocol, outcome), event);
   }

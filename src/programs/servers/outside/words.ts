@@ -1,4 +1,5 @@
 /** What a recorded trace has about the requests of an outside host. */
+import { posix } from 'node:path';
 import { withoutValuesInPath } from '../../../plan/secrets/quotes.ts';
 import type { RequestEvent } from '../../../sim/events.ts';
 import type { HttpClass } from './classes.ts';
@@ -6,6 +7,7 @@ import type { Protocol } from './faults.ts';
 import type { Instruction, OutsideRequest } from './protocol.ts';
 
 const BODY_SHOWN_MAX = 60;
+const UNNAMED_MAX = 100;
 /** The values that the clients of a workload write. */
 const VALUE = /v\d{3,7}/g;
 
@@ -43,10 +45,23 @@ function objectsOf({ path, body }: OutsideRequest, operation: string): string[] 
   return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key]) => `${path.replace(/\/$/, '')}/${key}`);
 }
 
+/** Finds the write that first names an object, as a manifest names a segment. It sees only names in plain text. */
+export class Namings {
+  private unnamed: string[] = [];
+
+  /** Takes each write that has succeeded, and returns the objects that it is the first to name. */
+  of({ path, body }: OutsideRequest): string[] {
+    const others = this.unnamed.filter((each) => each !== path);
+    const named = others.filter((each) => body.includes(posix.parse(each).name));
+    this.unnamed = [...others.filter((each) => !named.includes(each)), path].slice(-UNNAMED_MAX);
+    return named.map(withoutValuesInPath);
+  }
+}
+
 export function eventOf(
   request: OutsideRequest,
   { operation, condition, sort }: HttpClass,
-  facts: Pick<RequestEvent, 'sentUs' | 'outcome' | 'etag' | 'fault'>,
+  facts: Pick<RequestEvent, 'sentUs' | 'outcome' | 'etag' | 'fault' | 'names'>,
 ): RequestEvent {
   const { client, headers, body, response } = request;
   return {

@@ -113,7 +113,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
     ];
     const told = withOwnWords(scene, withMembers(scene, { ...allowingHintOf(run), ...chain, links }));
     const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
-    return { ...whole, objects: objectHistory(scene, whole), cause: causeOf(scene, whole) };
+    return { ...whole, ...objectHistory(scene, whole), cause: causeOf(scene, whole) };
   }
   return undefined;
 }

@@ -1,4 +1,5 @@
 /** The history of the objects that a failure is about: the requests to an outside host with their conditions, answers and faults. */
+import { posix } from 'node:path';
 import type { Chain } from '../../../engine/chain.ts';
 import type { Placed } from '../../../engine/recorded-events.ts';
 import { durationText } from '../../../report/duration.ts';
@@ -20,14 +21,18 @@ const hasSucceeded = ({ event }: Request): boolean => event.status >= 200 && eve
 const sharesObject = (one: Request, other: Request): boolean =>
   one.event.objects.some((object) => other.event.objects.includes(object));
 
-/** The object that nodes have most often missed after it was deleted: its last write, its deletion, and the first miss. */
+/** The object that nodes have most often missed after it was deleted: its last write, its deletion, the write that has named it, and the first miss. */
 function ofMissedObject(all: readonly Request[]): Request[] {
   const misses = all.filter(({ event }) => event.isRead && event.status === 404);
   const byObject = [...Map.groupBy(misses, ({ event }) => event.objects[0]).values()];
   for (const same of byObject.sort((one, other) => other.length - one.length)) {
     const changes = all.filter((each) => isChange(each) && hasSucceeded(each) && sharesObject(each, same[0]!));
-    const [write, deletion] = changes.filter(({ place }) => place < same.at(-1)!.place).slice(-2);
-    if (deletion?.event.isDelete) return [write!, deletion, same.find(({ place }) => place > deletion.place)!];
+    const earlier = changes.filter(({ place }) => place < same.at(-1)!.place);
+    // Several collectors may delete one object, and each of them succeeds.
+    const [write, deletion] = earlier.slice(earlier.findLastIndex(({ event }) => !event.isDelete));
+    if (deletion === undefined) continue;
+    const naming = all.filter(({ event }) => event.names.includes(write!.event.objects[0]!)).slice(-1);
+    return [write!, deletion, ...naming, same.find(({ place }) => place > deletion.place)!];
   }
   return [];
 }
@@ -43,13 +48,14 @@ function around(request: Request, all: readonly Request[]): Request[] {
   ];
 }
 
-function lineOf({ atUs, event }: Request, named: readonly string[]): string {
+function lineOf({ atUs, event }: Request, named: readonly string[], missed = ''): string {
   const { client, operation, objects, condition, expected, outcome, etag, isRead, sentUs, values } = event;
   const tagOf = (text: string): string => text.replace(/^W\/|"/g, '').slice(0, TAG_LENGTH);
   const carried = values.filter((value) => named.includes(value));
   const request = [
     `${operation} ${objects[0] ?? ''}${objects.length > 1 ? ` and ${objects.length - 1} more` : ''}`,
     ...(carried.length > 0 ? [`(${carried.slice(0, 2).join(' ')})`] : []),
+    ...(event.names.includes(missed) ? [`(names ${posix.basename(missed)})`] : []),
     ...(condition === '' ? [] : [`${condition} ${tagOf(expected)}`]),
   ];
   const answer = etag === '' || isRead ? outcome : outcome.replace(/^\d+/, (status) => `${status} ${tagOf(etag)}`);
@@ -57,8 +63,8 @@ function lineOf({ atUs, event }: Request, named: readonly string[]): string {
   return `${secondsText(atUs)} ${client} ${request.join(' ')} -> ${answer}${late}`;
 }
 
-/** Undefined if no request has to do with the failure or has met a fault. */
-export function objectHistory(scene: Scene, { links, end }: Chain): string[] | undefined {
+/** Empty if no request has to do with the failure or has met a fault. */
+export function objectHistory(scene: Scene, { links, end }: Chain): Pick<Chain, 'objects' | 'hitRequests'> {
   const all = scene.all('outside-request').filter(({ atUs }) => atUs <= scene.run.finding.atUs);
   const named = [...(JSON.stringify(scene.run.finding.args).match(/\bv\d{3,7}\b/g) ?? [])].slice(0, CARRIERS_MAX);
   const carriers = all.filter((each) => isChange(each) && each.event.values.some((value) => named.includes(value)));
@@ -67,11 +73,13 @@ export function objectHistory(scene: Scene, { links, end }: Chain): string[] | u
   // What a fault has done to a read is gone with that read, unless nothing else was hit.
   const hit = all.filter(({ event }) => event.fault !== '');
   const suspects = hit.some(isChange) ? hit.filter(isChange) : hit;
-  const atUs = concerned[0]?.atUs ?? links.find(({ operation }) => operation)?.atUs ?? end.atUs;
+  const atUs = (missed[1] ?? concerned[0])?.atUs ?? links.find(({ operation }) => operation)?.atUs ?? end.atUs;
   const distanceOf = (each: Request): number => Math.max(0, each.event.sentUs - atUs, atUs - each.atUs);
   const faults = suspects.toSorted((one, other) => distanceOf(one) - distanceOf(other)).slice(0, FAULTS_MAX);
   const [first, ...others] = faults;
   const wanted = [...concerned, ...(first ? [first, ...around(first, all)] : []), ...others];
   const shown = [...new Set(wanted)].slice(0, LINES_MAX).sort((one, other) => one.place - other.place);
-  return shown.length === 0 ? undefined : shown.map((each) => lineOf(each, named));
+  const hitRequests = faults.map((each) => ({ kind: each.event.fault, atUs: each.atUs }));
+  const objects = shown.map((each) => lineOf(each, named, missed[0]?.event.objects[0]));
+  return shown.length === 0 ? {} : { objects, hitRequests };
 }
