@@ -82,7 +82,7 @@ export class TcpSocket extends Socket implements StreamEvents {
     if (this.state !== 'new') fail('EINVAL');
     if (this.backlog !== null) return;
     if (this.local.port === 0) this.bind(this.local);
-    if (this.option('SO_REUSEPORT') === 0 || this.fellowListeners().length === 0) this.takePort();
+    this.takePort();
     this.backlog = [];
   }
 
@@ -259,9 +259,12 @@ export class TcpSocket extends Socket implements StreamEvents {
     return claims.some((claim) => overlap(own, claim) && claim.isInForce() && !mayShare(claim));
   }
 
-  /** The other listeners that share its port through SO_REUSEPORT. */
+  /** The other listeners that share its address and port through SO_REUSEPORT. A listener on a wildcard shares nothing with one on an address. */
   private fellowListeners(): TcpSocket[] {
-    return this.othersAt(this.local).filter(({ backlog }) => backlog !== null);
+    const { address } = this.claim(this.local);
+    return this.othersAt(this.local).filter(
+      (each) => each.backlog !== null && each.claim(each.local).address === address,
+    );
   }
 
   private takePort(): void {
@@ -272,8 +275,9 @@ export class TcpSocket extends Socket implements StreamEvents {
       reusesPort: this.option('SO_REUSEPORT') !== 0,
       isInForce: () => owner.isAlive || !owner.hasOwnNetwork,
     };
-    const bound = owner.surroundings.sockets.listen(owner, this.claim(this.local), (end) => {
-      const listeners = [this, ...this.fellowListeners()];
+    const at = { ...this.claim(this.local), isShared: claim.reusesPort };
+    const bound = owner.surroundings.sockets.listen(owner, at, (end) => {
+      const listeners = [...this.fellowListeners(), this];
       const chosen = listeners[end.remote.port % listeners.length]!;
       const socket = new TcpSocket(owner, this.table, chosen.family);
       socket.connection = end as Connection;
