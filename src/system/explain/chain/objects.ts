@@ -10,7 +10,7 @@ import type { Scene } from './scene.ts';
 
 type Request = Placed<RequestEvent>;
 
-const [LINES_MAX, CARRIERS_MAX, FAULTS_MAX] = [8, 3, 2];
+const [LINES_MAX, CARRIERS_MAX, FAULTS_MAX, RIVALS_MAX] = [8, 3, 2, 2];
 /** A request that took longer than this was late. */
 const PROMPT_US = 100 * MS;
 /** So many characters tell ETags apart. */
@@ -22,7 +22,7 @@ const sharesObject = (one: Request, other: Request): boolean =>
   one.event.objects.some((object) => other.event.objects.includes(object));
 
 /** The object that nodes have most often missed after it was deleted: its last write, its deletion, the write that has named it, and the first miss. */
-function ofMissedObject(all: readonly Request[]): Request[] {
+function ofMissedObject(all: readonly Request[], isConcerned: (write: Request) => boolean): Request[] {
   const misses = all.filter(({ event }) => event.isRead && event.status === 404);
   const byObject = [...Map.groupBy(misses, ({ event }) => event.objects[0]).values()];
   for (const same of byObject.sort((one, other) => other.length - one.length)) {
@@ -30,7 +30,7 @@ function ofMissedObject(all: readonly Request[]): Request[] {
     const earlier = changes.filter(({ place }) => place < same.at(-1)!.place);
     // Several collectors may delete one object, and each of them succeeds.
     const [write, deletion] = earlier.slice(earlier.findLastIndex(({ event }) => !event.isDelete));
-    if (deletion === undefined) continue;
+    if (deletion === undefined || !isConcerned(write!)) continue;
     const naming = all.filter(({ event }) => event.names.includes(write!.event.objects[0]!)).slice(-1);
     return [write!, deletion, ...naming, same.find(({ place }) => place > deletion.place)!];
   }
@@ -48,14 +48,25 @@ function around(request: Request, all: readonly Request[]): Request[] {
   ];
 }
 
+/** If a write was meant to create its object: what other nodes have done to that object, and its deletion. */
+function rivalsOf(write: Request | undefined, all: readonly Request[]): Request[] {
+  if (write?.event.condition !== 'if-none-match') return [];
+  const changes = all.filter((each) => isChange(each) && hasSucceeded(each) && sharesObject(each, write));
+  return changes.filter(({ event }) => event.client !== write.event.client || event.isDelete).slice(0, RIVALS_MAX);
+}
+
+/** Long ids differ at their end, and would push the answer out of its line. */
+const shortened = (path: string): string =>
+  path.replace(/[\da-z]{9,}(?=[\da-z]{7})/gi, (start) => (/\d/.test(start) ? '...' : start));
+
 function lineOf({ atUs, event }: Request, named: readonly string[], missed = ''): string {
   const { client, operation, objects, condition, expected, outcome, etag, isRead, sentUs, values } = event;
   const tagOf = (text: string): string => text.replace(/^W\/|"/g, '').slice(0, TAG_LENGTH);
   const carried = values.filter((value) => named.includes(value));
   const request = [
-    `${operation} ${objects[0] ?? ''}${objects.length > 1 ? ` and ${objects.length - 1} more` : ''}`,
+    `${operation} ${shortened(objects[0] ?? '')}${objects.length > 1 ? ` and ${objects.length - 1} more` : ''}`,
     ...(carried.length > 0 ? [`(${carried.slice(0, 2).join(' ')})`] : []),
-    ...(event.names.includes(missed) ? [`(names ${posix.basename(missed)})`] : []),
+    ...(event.names.includes(missed) ? [`(names ${shortened(posix.basename(missed))})`] : []),
     ...(condition === '' ? [] : [`${condition} ${tagOf(expected)}`]),
   ];
   const answer = etag === '' || isRead ? outcome : outcome.replace(/^\d+/, (status) => `${status} ${tagOf(etag)}`);
@@ -68,8 +79,9 @@ export function objectHistory(scene: Scene, { links, end }: Chain): Pick<Chain, 
   const all = scene.all('outside-request').filter(({ atUs }) => atUs <= scene.run.finding.atUs);
   const named = [...(JSON.stringify(scene.run.finding.args).match(/\bv\d{3,7}\b/g) ?? [])].slice(0, CARRIERS_MAX);
   const carriers = all.filter((each) => isChange(each) && each.event.values.some((value) => named.includes(value)));
-  const missed = ofMissedObject(all);
-  const concerned = [...missed, ...carriers.slice(0, CARRIERS_MAX)];
+  // Nodes often miss an object that was rightly collected.
+  const missed = ofMissedObject(all, (write) => carriers.length === 0 || carriers.includes(write));
+  const concerned = [...missed, ...carriers.slice(0, CARRIERS_MAX), ...rivalsOf(carriers[0], all)];
   // What a fault has done to a read is gone with that read, unless nothing else was hit.
   const hit = all.filter(({ event }) => event.fault !== '');
   const suspects = hit.some(isChange) ? hit.filter(isChange) : hit;
