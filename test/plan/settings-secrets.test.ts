@@ -219,6 +219,9 @@ it.each([
   ['users.sql', "create user 'repl'@'%' identified by 'qzqzplain';", 'qzqzplain'],
   ['settings.mjs', "export default { hosts: ['a', 'b'], password: 'qz7-pw-8841-zq' };", 'qz7-pw-8841-zq'],
   ['settings.ts', 'const token = process.env.PEER_TOKEN ?? "qz7-pw-8841-zq";', 'qz7-pw-8841-zq'],
+  ['typed.ts', "export const API_KEY: string = 'qz7-pw-8841-zq';", 'qz7-pw-8841-zq'],
+  ['headers.js', "const headers = { 'x-api-key': 'qz7-pw-8841-zq' };", 'qz7-pw-8841-zq'],
+  ['words.js', "const ADMIN_PASSWORD = 'qzqz-otter-bicycle';", 'qzqz-otter-bicycle'],
   ['settings.py', "DB = {'url': 'postgres://app:qzqzplain@db/app'}", 'qzqzplain'],
 ])('a literal in the code of %s is a secret', (file, text, value) => {
   declare(file, text);

@@ -81,16 +81,22 @@ export function declareSettings(file: string, text: string, isCode = isScript(fi
 }
 
 /** A quoted text behind a name, as in `password: 'x'`, `token = env.TOKEN ?? 'x'` and SQL's `IDENTIFIED BY 'x'`. */
-const LITERAL = /\b(\w+)(?=["'\]]{0,2}\s*(?:=>?|:|\?\?|\|\||BY\b)?\s*(["'`])((?:(?!\2)[^\\\n]|\\.)+)\2)/gi;
+const LITERAL =
+  /(?<![\w-])([\w-]+)(?=(?:: ?\w+(?= ?=))?["'\]]{0,2}\s*(?:=>?|:|\?\?|\|\||BY\b)?\s*(["'`])((?:(?!\2)[^\\\n]|\\.)+)\2)/gi;
+
+/** People choose words for a password, but not the words of a label. */
+const isChosen = (name: string, value: string): boolean =>
+  /passw|passphrase|secret/i.test(name) && /^[^\s/]{8,}$/.test(value) && !mentionsSecret(value);
 
 /** In code, most words behind a credential's name are expressions or labels. So only literals count, and their look too. */
 export function declareLiterals(file: string, text: string): void {
   declarePrivateKeys(file, text);
   for (const [, name = '', , value = ''] of text.matchAll(LITERAL)) {
     const isLogin = file.endsWith('.sql') && /^(identified|password)$/i.test(name);
-    const isGenerated = namesCredential(name) && !isReference(value) && looksGenerated(name, value);
+    const isNamed =
+      namesCredential(name) && !isReference(value) && (looksGenerated(name, value) || isChosen(name, value));
     const inUrls = value.includes('://') && !value.includes('${') ? secretsWithin(value, false) : [];
-    for (const secret of isLogin || isGenerated ? [value] : inUrls)
+    for (const secret of isLogin || isNamed ? [value] : inUrls)
       (SHORT_WORD.test(secret) ? declareShortSecret : declareSecret)(file, secret);
   }
 }

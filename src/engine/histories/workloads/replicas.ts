@@ -1,3 +1,4 @@
+import { masked } from '../../../plan/secrets/masking.ts';
 import { type Anomaly, type Attempt, anomaly, answersOf, type Course, isOk, only, writtenValue } from './attempt.ts';
 import { attemptText } from './words.ts';
 
@@ -30,7 +31,9 @@ export function difference(one: Attempt, other: Attempt): Anomaly | null {
 }
 
 /** Long values may begin alike, so they are shown from just before their first difference. */
-function excerptsOf(...values: [string | undefined, string | undefined]): string[] {
+function excerptsOf(...whole: [string | undefined, string | undefined]): string[] {
+  // The end of a secret would not be recognised after the cut.
+  const values = whole.map((value) => value && masked(value));
   const [one = '', other = ''] = values;
   let equal = 0;
   while (equal < one.length && one[equal] === other[equal]) equal++;
