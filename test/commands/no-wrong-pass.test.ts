@@ -105,8 +105,15 @@ async function filesOfFailure(bug: Bug, words: string[], pattern: string): Promi
   return made.get(key)!;
 }
 
+/** An operation that never works is an error of the config, which cannot be accepted. */
+const otherOf = (bug: Bug): Bug => ({
+  ...bug,
+  bug: bug.other,
+  isAfterRestart: bug.isAfterRestart || bug.other.startsWith('refuses'),
+});
+
 const acceptedOf = (bug: Bug) =>
-  filesOfFailure({ ...bug, bug: bug.other }, ['accept', '--reason', 'known'], 'firedrill.accepted.yaml');
+  filesOfFailure(otherOf(bug), ['accept', '--reason', 'known'], 'firedrill.accepted.yaml');
 
 /** Each gives the files that it changes. The bug's own file is added last, and one edit lets the command pass before that. */
 const EDITS: Record<string, (bug: Bug) => Promise<Record<string, string>> | Record<string, string>> = {
@@ -114,7 +121,7 @@ const EDITS: Record<string, (bug: Bug) => Promise<Record<string, string>> | Reco
   'a former bug is accepted': acceptedOf,
   'a present bug is accepted': async (bug) => ({
     ...(await acceptedOf(bug)),
-    'a.bug.json': JSON.stringify({ ...bug, bug: bug.other, isQuiet: true }),
+    'a.bug.json': JSON.stringify({ ...otherOf(bug), isQuiet: true }),
   }),
   'the state is frozen': () => ({
     'z.bug.json': JSON.stringify({ bug: 'stops reporting', members: ALL, isQuiet: true }),
