@@ -77,7 +77,9 @@ export class HistoryChecks {
     if (isFurther && this.reported.has(kind)) return;
     this.reported.add(kind);
     noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
-    const hint = isAllowance(found.name) ? allowHint(found.name) : {};
+    const isSilent = found.attempts.some((each) => (each as Attempt).input.op === 'poll' && (each as Attempt).isFinal);
+    const allowance = isSilent ? 'watch stalls' : found.name;
+    const hint = isAllowance(allowance) ? allowHint(allowance) : {};
     this.engine.report('INV-WORKLOAD', found.name, {
       problem: found.text,
       ...args,

@@ -182,3 +182,33 @@ describe('a process serves no less than before', () => {
     ['which they can be', '3 of 3', { workload: { kind: 'log', linearizable: true, commit: true }, more }],
   ]);
 });
+
+describe('a watch that falls silent in a fault', () => {
+  const strikes = [{ fault: 'process.pause', host: 'n3', atMs: 1_000, forMs: 10 }];
+  function silentAfterASecond() {
+    const early = new Set<string>();
+    return ({ op, watcher }: Json, { node, upMs, hasRestarted }: Moment) => {
+      if (op === 'watch' && upMs < 900 && !hasRestarted) early.add(watcher);
+      return op === 'poll' && node === 'n3' && upMs > 1_000 && early.has(watcher) ? [] : undefined;
+    };
+  }
+
+  it.each([
+    [[], 'lost in a watch'],
+    [['watch stalls'], '3 of 3'],
+  ] as const)('with the allowances %j gives: %s', async (allow, expected) => {
+    const workload = { kind: 'log', watch: true, allow } as const;
+    expect(await endOf({ workload, answer: silentAfterASecond(), more: { strikes } })).toBe(expected);
+  });
+});
+
+it('a stale read is found although appends return no offsets', async () => {
+  const answer = ({ op, value, from }: Json, { store, upMs }: Moment) => {
+    if (op === 'read') return store.log.slice(from, upMs < 2_000 ? -1 : undefined);
+    return op === 'append' ? store.log.push({ offset: store.log.length, value }) && null : undefined;
+  };
+  const more = { finalRestart: false };
+  const early = (input: Json, moment: Moment) =>
+    moment.store.log.length > 3 || input.op === 'append' ? answer(input, moment) : undefined;
+  expect(await endOf({ workload: { kind: 'log', linearizable: true }, answer: early, more })).toBe('stale read');
+});

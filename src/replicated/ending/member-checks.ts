@@ -109,7 +109,7 @@ export function dumpCheck({ run, cluster, reader }: CheckContext): Check {
   };
 }
 
-/** A watch on each member must deliver the last change. One that was opened before `trustedFromUs` may be replaced once. */
+/** A watch on each member must deliver the last change. One that was opened before `trustedFromUs` is replaced once if it may be dead. */
 export function watchCheck({ cluster, reader, pattern }: CheckContext, watchers: Watchers, trustedFromUs: Us): Check {
   const { clients } = reader;
   const { members } = cluster;

@@ -48,6 +48,7 @@ export class LogScript implements Script {
   private readonly canTrim: boolean;
   private readonly isLinearizable: boolean;
   private trims: boolean;
+  private knowsOffsets = true;
 
   constructor(workload: WorkloadKind & { kind: 'log' }, shape: Stream, fresh: () => string, uses: Uses) {
     this.fresh = fresh;
@@ -96,7 +97,9 @@ export class LogScript implements Script {
     const last = itemsOf<LogEntry>(read).at(-1)?.offset;
     if (last === undefined) return undefined;
     served.set(read.node, Math.max(last, served.get(read.node) ?? 0));
-    if (last < (this.isLinearizable ? end : (before.get(read.node) ?? 0)))
+    // If appends return no offsets, any page may end before an acknowledged entry.
+    const due = this.knowsOffsets ? end : Infinity;
+    if (last < (this.isLinearizable ? due : (before.get(read.node) ?? 0)))
       yield { op: 'read', from: last + 1, ...where };
     return last;
   }
@@ -121,6 +124,7 @@ export class LogScript implements Script {
   private *append(partition: Partition): Steps<Attempt> {
     const append = yield { op: 'append', value: this.fresh(), ...partition.where };
     if (typeof append.output === 'number') partition.end = append.output;
+    if (isOk(append)) this.knowsOffsets = typeof append.output === 'number';
     return append;
   }
 

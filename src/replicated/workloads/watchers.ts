@@ -1,3 +1,4 @@
+import { allows } from '../../engine/histories/workloads/allowances.ts';
 import {
   type Attempt,
   compactionOf,
@@ -9,10 +10,13 @@ import {
 } from '../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
+import { processNumberOf } from '../../programs/supervisor/server-starts.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
 import type { Membership } from '../membership.ts';
+import { ClientConnections } from './client-connections.ts';
 import { partitionsOf, type Where } from './log.ts';
 import { positionAfter, type Steps } from './script.ts';
 
@@ -26,6 +30,8 @@ interface Watcher {
   /** The name of its open watch. */
   name: string | undefined;
   openedUs: Us;
+  /** The process of its node at that time. */
+  process?: number | undefined;
   from: number;
 }
 
@@ -50,8 +56,10 @@ export function endsIn(history: readonly Attempt[]): Ends {
 
 /** The watches of a run. One client holds them all, because a poll does not wait. */
 export class Watchers {
-  private readonly client: { node: Machine; readonly draw: Stream };
+  private readonly client: { node: Machine; readonly machine: Machine; readonly draw: Stream };
   private readonly members: Membership;
+  /** Absent if the workload allows any watch to fall silent in a fault. */
+  private readonly connections: ClientConnections | undefined;
   private readonly partitions: readonly Where[];
   private readonly watchers: Watcher[] = [];
   /** Offsets begin at 0, and revisions at 1. */
@@ -61,9 +69,16 @@ export class Watchers {
   private opened = 0;
   private turns = 0;
 
-  constructor(workload: WorkloadKind, client: Watchers['client'], members: Membership, hasRoaming: boolean) {
+  constructor(
+    world: World,
+    workload: WorkloadKind,
+    client: Watchers['client'],
+    members: Membership,
+    hasRoaming: boolean,
+  ) {
     this.client = client;
     this.members = members;
+    this.connections = allows(workload, 'watch stalls') ? undefined : new ClientConnections(world, client.machine);
     this.partitions = partitionsOf(workload);
     this.start = kindOf(workload).hasOffsets ? 0 : 1;
     for (const node of members.serving) this.add(node, client.draw.pick(this.partitions), false);
@@ -125,8 +140,7 @@ export class Watchers {
     for (const watcher of [...own, ...replays]) {
       let poll = yield* this.drain(watcher, isBehind);
       if (!isBehind(watcher)) continue;
-      // A connection to a node that has lost power stays silent for ever, so silence counts only on later watches.
-      if (watcher.openedUs < trustedFromUs) yield* this.close(watcher);
+      if (watcher.openedUs < trustedFromUs && this.mayBeSilent(watcher)) yield* this.close(watcher);
       const hasBroken = watcher.openedUs >= trustedFromUs && poll !== undefined && !isOk(poll);
       const isNew = watcher.name === undefined;
       if (isNew && watcher.isRoaming) continue;
@@ -143,6 +157,11 @@ export class Watchers {
       this.replays.delete(watcher);
     }
     return worst;
+  }
+
+  /** A connection to a node that has lost power stays silent for ever, and a new process knows no old watch. */
+  private mayBeSilent({ node, process }: Watcher): boolean {
+    return this.connections === undefined || this.connections.mayBeDead || process !== processNumberOf(node);
   }
 
   private add(node: Machine, where: Where, isRoaming: boolean): Watcher {
@@ -166,6 +185,7 @@ export class Watchers {
     watcher.name = `w${++this.opened}`;
     const opening = yield { op: 'watch', watcher: watcher.name, from: watcher.from, ...watcher.where };
     watcher.openedUs = opening.callUs;
+    watcher.process = opening.process;
     if (!isOk(opening)) yield* this.close(watcher);
   }
 

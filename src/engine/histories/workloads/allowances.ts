@@ -16,6 +16,7 @@ export const ALLOWANCES = [
   'renewal refused',
   'lock refused',
   'watch skips a lease',
+  'watch stalls',
   ...OF_DUMPS,
   'node rejects writes',
   'node has left',

@@ -16,7 +16,7 @@ import { refusedLock, refusedRenewal } from './refusals.ts';
 import { checkChanges, checkRevisions } from './revisions.ts';
 import { checkSet, repeatedValue } from './set.ts';
 import { checkTransactions } from './transactions.ts';
-import { LEASE_NOT_WATCHED, skippedLease } from './watched-leases.ts';
+import { LEASE_NOT_WATCHED, skippedLease, wrongLeaseEvent } from './watched-leases.ts';
 
 type Op = WorkloadInput['op'];
 type Check = (history: readonly Attempt[]) => Anomaly | null;
@@ -68,7 +68,7 @@ function keyValue(workload: OfKind<'key-value' | 'register'>): Kind {
     ],
     check: (history) => checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, leaseMs ?? 0),
     checkWatches: (history) =>
-      (revisions || watch ? checkChanges(history) : null) ??
+      (revisions || watch ? (checkChanges(history) ?? wrongLeaseEvent(history)) : null) ??
       (allows(workload, LEASE_NOT_WATCHED) ? null : skippedLease(history)),
     allowable: { 'renewal refused': (history) => refusedRenewal(history, leaseMs) },
     promises: revisions ? [['revisions', 'put']] : [],

@@ -1,9 +1,10 @@
 /**
- * Checks that watches deliver the start and the end of each key with a lease. No answer has the revisions of those
+ * Checks that watches deliver the start and the end of each key with a lease, once and in order. No answer has the revisions of those
  * changes, so the writes before and after them bound those.
  */
 import { type Anomaly, type Attempt, anomaly, answersOf, isOk, itemsOf, only, type WatchEvent } from './attempt.ts';
 import { hasRevision, isOfLease, writesOf } from './changes.ts';
+import { changeText } from './words.ts';
 
 export const LEASE_NOT_WATCHED = 'watch skips a lease';
 
@@ -37,6 +38,30 @@ export function skippedLease(history: readonly Attempt[]): Anomaly | null {
         const text = `a watch on ${passing.node} skipped the ${proof === lease ? 'start' : 'end'} of ${key}`;
         return anomaly(LEASE_NOT_WATCHED, text, lease, proof, passing);
       }
+    }
+  }
+  return null;
+}
+
+/** Several leases may end in one revision, and a renewal may write its key again. */
+export function wrongLeaseEvent(history: readonly Attempt[]): Anomaly | null {
+  const leases = Map.groupBy(only(history, 'lease'), ({ input }) => input.key);
+  const revisions = new Map<string, number>();
+  const latest = new Map<string, WatchEvent>();
+  for (const poll of only(history, 'poll')) {
+    const { watcher, from } = poll.input;
+    for (const event of itemsOf<WatchEvent>(poll)) {
+      const [least, before] = [revisions.get(watcher) ?? from, latest.get(`${watcher} ${event.key}`)];
+      revisions.set(watcher, event.revision);
+      latest.set(`${watcher} ${event.key}`, event);
+      const text = `a watch on ${poll.node} delivered ${changeText(event)} as revision ${event.revision}`;
+      if (event.revision < least) return anomaly('watch goes back', `${text}, after revision ${least}`, poll);
+      if (!isOfLease(event)) continue;
+      const lease = leases.get(event.key)?.find(({ input }) => event.value === null || input.value === event.value);
+      if (lease === undefined || lease.outcome === 'not-done')
+        return anomaly('watch invents', `${text}, which no lease explains`, poll);
+      if (before?.revision === event.revision || before?.value === null)
+        return anomaly('watch goes back', `${text}, after ${changeText(before)}`, lease, poll);
     }
   }
   return null;
