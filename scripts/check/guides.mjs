@@ -44,6 +44,7 @@ const REPETITIONS = [
   'gates',
   'members-and-upgrades',
   'object-stores',
+  'own-operations',
   'runbooks',
 ].map((name) => `docs/guides/${name}.md`);
 

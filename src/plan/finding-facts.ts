@@ -30,6 +30,10 @@ const FORMS = {
   at: EITHER,
   /** What is wrong, in a sentence. For a step, it is the kind of its deviation. */
   problem: TEXT,
+  /** The whole reply that a team's own model has rejected. */
+  got: EITHER,
+  /** The replies that the model allows. */
+  want: EITHER,
   /** What the run has waited for in vain. */
   pending: TEXT,
   /** How long it has waited. */

@@ -1,7 +1,7 @@
 /** What the checks of a cluster hand in when its run is over. Those that count while it goes on only add their reasons here. */
 
 import { allows } from '../engine/histories/workloads/allowances.ts';
-import { type Attempt, partitionOf } from '../engine/histories/workloads/attempt.ts';
+import { type Attempt, nameOf, partitionOf } from '../engine/histories/workloads/attempt.ts';
 import { hasWatches, operationsOf } from '../engine/histories/workloads/check.ts';
 import { comparedIn, UNCOMPARED } from '../engine/histories/workloads/compared.ts';
 import { kindOf } from '../engine/histories/workloads/kind-table.ts';
@@ -26,7 +26,7 @@ export function accountForCluster(run: ClusterRun, cluster: Accounted, hasEnded:
   const { definition, engine } = run;
   const { clients, states, members } = cluster;
   const checks = checksIn(engine.world);
-  if (clients !== undefined) accountForAnswers(run, clients.checked, hasEnded);
+  if (clients !== undefined) accountForAnswers(run, clients, hasEnded);
   if (clients !== undefined) accountForLargeValues(run, clients);
   const hasWrites = hasEnded && !cluster.mayBeUnavailable && Boolean(clients?.writes.length) && !definition.groups;
   const isDue = (node: (typeof members.quorumGroup)[number]): boolean =>
@@ -42,10 +42,10 @@ export function accountForCluster(run: ClusterRun, cluster: Accounted, hasEnded:
   }
 }
 
-function accountForAnswers({ definition, engine }: ClusterRun, history: readonly Attempt[], hasEnded: boolean): void {
+function accountForAnswers({ engine }: ClusterRun, clients: WorkloadClients, hasEnded: boolean): void {
   const checks = checksIn(engine.world);
-  const workload = definition.workload!;
-  const keyOf = (attempt: Attempt): string => `${attempt.input.op} ${partitionOf(attempt)}`;
+  const { workload, checked: history } = clients;
+  const keyOf = (attempt: Attempt): string => `${nameOf(attempt.input)} ${partitionOf(attempt)}`;
   const compared = comparedIn(history);
   for (const [promise, operation] of kindOf(workload).promises ?? [])
     checks.compared('promise', promise, { operation }, compared.filter(({ input }) => input.op === operation).length);
@@ -55,12 +55,17 @@ function accountForAnswers({ definition, engine }: ClusterRun, history: readonly
   }
   for (const alike of Map.groupBy(compared, (each) => `${keyOf(each)} ${each.node}`).values()) {
     const first = alike[0]!;
-    checks.compared('answers', first.input.op, { member: first.node, partition: partitionOf(first) }, alike.length);
+    checks.compared(
+      'answers',
+      nameOf(first.input),
+      { member: first.node, partition: partitionOf(first) },
+      alike.length,
+    );
   }
   for (const op of operationsOf(workload))
     if (!UNCOMPARED.includes(op)) checks.leftOut('answers', op, 'no run had one that could be wrong');
   for (const alike of hasEnded ? Map.groupBy(history, keyOf).values() : []) {
-    const { op } = alike[0]!.input;
+    const op = nameOf(alike[0]!.input);
     // The data of a lock may be empty whenever it is dumped.
     const isDue = op === 'dump' ? kindOf(workload).hasData : alike.length >= REQUESTS_MIN && !UNCOMPARED.includes(op);
     const why = 'each request failed, was refused or returned nothing; correct the adapter, or turn the operation off';
@@ -72,5 +77,5 @@ function accountForLargeValues({ engine }: ClusterRun, { workload, values }: Wor
   const checks = checksIn(engine.world);
   const why = workload.valueBytesMax === 0 ? 'the workload has no valueBytesMax' : 'no run had one acknowledged';
   if (values.largestTaken >= Math.max(1, workload.valueBytesMax)) checks.compared('other', 'large values');
-  else if (kindOf(workload).hasData) checks.leftOut('other', 'large values', why);
+  else if (!['owner', 'unknown'].includes(kindOf(workload).values)) checks.leftOut('other', 'large values', why);
 }

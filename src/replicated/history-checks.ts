@@ -10,7 +10,10 @@ import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-finding.ts';
+import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
+import type { Evidence } from '../system/run/evidence.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
 import type { Circumstances } from './circumstances.ts';
 import { allowHint } from './switches.ts';
 
@@ -19,6 +22,7 @@ const GROWTH = 1.25;
 
 export class HistoryChecks {
   private readonly engine: Engine;
+  private readonly evidence: Evidence;
   private readonly workload: WorkloadKind;
   private readonly circumstances: Circumstances;
   private first: { readonly found: Anomaly; readonly history: readonly Attempt[] } | undefined;
@@ -26,8 +30,9 @@ export class HistoryChecks {
   /** The answers that the latest early check has seen. Infinity if no further one is to be made. */
   private checkedAnswers: number;
 
-  constructor(engine: Engine, workload: WorkloadKind, circumstances: Circumstances) {
+  constructor({ engine, evidence }: ClusterRun, workload: WorkloadKind, circumstances: Circumstances) {
     this.engine = engine;
+    this.evidence = evidence;
     this.workload = workload;
     this.circumstances = circumstances;
     this.checkedAnswers = engine.plan.endsEarly ? 0 : Infinity;
@@ -52,7 +57,28 @@ export class HistoryChecks {
     this.report(found, history);
   }
 
-  report(found: Anomaly, history: readonly Attempt[]): void {
+  /** Whether the history would pass its checks if these reads had to lack nothing. */
+  passesAsFinal(history: readonly Attempt[], reads: readonly Attempt[]): boolean {
+    const asFinal = history.map((each) => (reads.includes(each) ? { ...each, isFinal: true } : each));
+    const found = checkData(this.workload, asFinal);
+    if (found === 'too-large') this.leaveUndecided();
+    return !isAnomaly(found);
+  }
+
+  /** Checks the history so far, and reports what it finds. Watches wait for the last check, so that they hide no loss of data. */
+  check(history: readonly Attempt[], isLast: boolean): void {
+    if (!this.engine.running) return;
+    const found = (isLast ? checkWorkload : checkData)(this.workload, history);
+    if (found === 'too-large') this.leaveUndecided();
+    else if (found !== null) this.report(found, history);
+  }
+
+  private leaveUndecided(): void {
+    this.evidence.isUndecided = true;
+    this.evidence.whyUndecided = maskedOutput(kindOf(this.workload).whyUndecided ?? '');
+  }
+
+  private report(found: Anomaly, history: readonly Attempt[]): void {
     this.first ??= { found, history };
     const isInWatch = found.attempts.some(({ input }) => isOfWatch(input as Attempt['input']));
     if (isInWatch) factsIn(this.engine.world).flags.add('hasFailedInWatch');
@@ -82,6 +108,7 @@ export class HistoryChecks {
     const hint = isAllowance(allowance) ? allowHint(allowance) : {};
     this.engine.report('INV-WORKLOAD', found.name, {
       problem: found.text,
+      ...(found.replies && { got: maskedOutput(found.replies.got), want: maskedOutput(found.replies.want) }),
       ...args,
       ...hint,
       ...this.formerArgsOf(found),

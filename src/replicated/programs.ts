@@ -2,28 +2,47 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { UserError } from '../plan/user-error.ts';
-import type { Closable } from '../programs/kernel/calls.ts';
+import { type Closable, HOME } from '../programs/kernel/calls.ts';
 import type { Kernel } from '../programs/supervisor/kernel.ts';
+import type { Unit } from '../programs/supervisor/unit.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { StateInMemory, StatusRequest } from '../system/definition/cluster.ts';
 import type { Resolved } from '../system/definition/defaults.ts';
 import { ADMIN } from '../system/definition/hosts.ts';
+import { programsOf } from '../system/definition/programs-form.ts';
+import { withSettings } from '../system/definition/settings.ts';
 import type { ProgramFaults } from '../system/faults/program-faults.ts';
 import type { Answering } from '../system/run/replication.ts';
 import { rejectHungAdapter } from './adapters/hangs.ts';
 import { setLanes } from './adapters/placement.ts';
 import { watchDenials } from './adapters/runtime.ts';
+import type { WorkloadClients } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
 import { MemoryWatch } from './memory/watch.ts';
 import type { Result } from './messages.ts';
+import { connect, modelOf } from './own/workload.ts';
 import { StateHook } from './rules/hook.ts';
 import { SleepingNodes } from './sleeping-nodes.ts';
 import { askForStatus } from './status-requests.ts';
 import { isOfSystem, reportWrongAnswer } from './wrong-answers.ts';
 
 const PATIENCE_US = 2 * SECOND;
+
+/** The driver of an adapter has the adapter's file as its first argument. */
+function connectModel(
+  { workload }: WorkloadClients,
+  { image, args }: Unit,
+  definition: Resolved,
+  { plan }: Engine,
+): void {
+  const model = modelOf(workload);
+  if (model === undefined) return;
+  const [adapter] = programsOf(workload.adapter);
+  const root = image.project.mounts.real(HOME)!;
+  connect(model, { adapter: adapter!, root, entry: args[0], filled: (texts) => withSettings(texts, definition, plan) });
+}
 
 export class ClusterPrograms {
   readonly onDenied: Answering['onDenied'];
@@ -55,6 +74,7 @@ export class ClusterPrograms {
       const lanes = clients?.on(machine.id) && clients.addLanes(machine);
       if (lanes !== undefined) setLanes(faults.installations[machine.id]!.units[0]!, lanes);
     }
+    if (clients) connectModel(clients, faults.installations[clients.first.machine.id]!.units[0]!, definition, engine);
     if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
     if (state === undefined) return;
     if (typeof state === 'object' && 'memory' in state) {

@@ -13,7 +13,9 @@ import { valuesOf } from './copies/written.ts';
 export function noteRememberedReads({ world }: Engine, history: readonly Attempt[], savedUs: Us, lostUs: Us): void {
   const gone = history.filter((each) => isOk(each) && each.callUs > savedUs && each.returnUs! <= lostUs);
   const lost = new Set(gone.flatMap(valuesOf).map((value) => `v${value}`));
-  const reads = only(history, 'get', 'read', 'list', 'transact').filter((each) => isOk(each) && each.callUs > lostUs);
+  const reads = only(history, 'get', 'read', 'list', 'transact', 'query').filter(
+    (each) => isOk(each) && each.callUs > lostUs,
+  );
   const values = reads.flatMap(({ output }) => JSON.stringify(output).match(/\bv\d+\b/g) ?? []);
   if (values.some((value) => lost.has(value))) factsIn(world).flags.add('hasReadFromMemory');
 }

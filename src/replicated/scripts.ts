@@ -1,7 +1,11 @@
 /** What the clients of each workload do. */
+
 import { type Attempt, type InputOf, isOk, type ListStep } from '../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 import type { Stream } from '../sim/random.ts';
+import type { Us } from '../sim/time.ts';
+import { OwnScript } from './own/script.ts';
+import { modelOf } from './own/workload.ts';
 import { KeyValueScript } from './workloads/key-value.ts';
 import { LogScript } from './workloads/log.ts';
 import { highestIn, type Script, type Steps, type Uses } from './workloads/script.ts';
@@ -21,8 +25,14 @@ export function valuesAfter(highest = 0): () => string {
   return () => `v${++count}`;
 }
 
+interface Given {
+  readonly fresh?: () => string;
+  readonly nowUs?: () => Us;
+}
+
 /** `shape` chooses what differs from seed to seed: the number of keys, and the mix of operations. */
-export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses, fresh = valuesAfter()): Script {
+export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses, given: Given = {}): Script {
+  const { fresh = valuesAfter(), nowUs = () => 0 } = given;
   switch (workload.kind) {
     case 'register':
     case 'key-value':
@@ -35,6 +45,8 @@ export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses, fres
       return lock(workload.leaseMs, workload.renew === true, fresh);
     case 'transactions':
       return transactions(shape, fresh);
+    case 'own':
+      return new OwnScript(modelOf(workload)!, shape, fresh, nowUs);
   }
 }
 

@@ -45,6 +45,10 @@ const SERVER = `import { createServer } from 'node:http'; import { hostname } fr
   let holder, token = 0;
   createServer(async (request, response) => {
     const [, path, from] = request.url.split('/');
+    if (/^(add|take|count)$/.test(path) && hostname() === 'n1') {
+      const count = (values.get(from) ?? 0) + (path === 'take' ? -1 : 1) * request.url.split('/')[3];
+      return response.end(count < 0 ? 'too few' : String(values.set(from, count).get(from)));
+    }
     if (path === 'log' && hostname() === 'n1')
       return response.end(from ? log.slice(from, +from + 5).join('\\n') : String(log.push(await text(request)) - 1));
     if (path === 'set' && hostname() === 'n1')
@@ -109,11 +113,13 @@ describe.each([
     ['set', /^lost$/],
     ['lock', /^(stale token|two holders)$/],
     ['transactions', /^(lost|diverged)$/],
+    ['own', /^wrong reply to count$/],
   ] as const)(
     'does so for the workload %s',
     { ...(language !== 'javascript' && REPETITION), timeout: COLD_BUILD_MS },
     async ([kind, site], { skip }) => {
       skip(language === 'rust' && !isFetched('rust-log', 'cargo fetch'), 'run cargo fetch in examples/rust-log');
+      skip(language === 'cpp' && kind === 'own', 'there is no kit for C++');
       const folder = userProject({ [sign]: text });
       firedrillIn(folder, 'init', '--workload', kind);
       fillIn(folder);

@@ -86,6 +86,7 @@ const BEGINS = [
   'src/programs/servers/outside/serve.ts',
   'src/replicated/adapters/driver.ts',
   'src/replicated/adapters/real-node.ts',
+  'src/replicated/own/thread.ts',
   'src/replicated/maelstrom/adapter.ts',
   'src/replicated/maelstrom/bridge.ts',
   'src/programs/servers/outside/unreachable.ts',

@@ -86,6 +86,7 @@ export function importsOf(source: Source): Import[] {
           'src/cli/bench/paired-worker.ts',
           'src/programs/servers/outside/serve.ts',
           'src/replicated/adapters/functions.ts',
+          'src/replicated/own/thread.ts',
           'src/web/init/observer.ts',
         ].includes(source.path)
       )

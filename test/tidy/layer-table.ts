@@ -187,7 +187,7 @@ export const LAYERS: readonly Row[] = [
   ]),
   row('commands/init', [
     ...[...FOR_INIT, 'programs/containers', 'engine', 'engine/systems', 'cluster/registry', 'report'],
-    ...['web/init', 'commands/assembly', 'commands/explore'],
+    ...['engine/histories', 'web/init', 'commands/assembly', 'commands/explore'],
   ]),
   row('commands/runner', FOR_RUNNER),
   row('commands/report', FOR_VERDICTS),

@@ -33,6 +33,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'set',
       'lock',
       'transactions',
+      'own',
     ]),
     value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),
     value(
@@ -61,6 +62,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
   examples: [
     ['$0 init', 'read the project, and ask what it does not show'],
     ['$0 init --workload log', 'a replicated log, with an adapter in the language of the project'],
+    ['$0 init --workload own', 'a state machine with operations and a model of your own'],
     ['$0 init --language javascript', 'a cluster in any language, with an adapter in JavaScript'],
     ['$0 init --kubernetes ./chart --values prod.yaml', 'a cluster that a Helm chart deploys'],
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],

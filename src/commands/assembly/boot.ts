@@ -2,7 +2,7 @@
 
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
@@ -99,20 +99,21 @@ function exampleOf(attempts: readonly Attempt[]): string {
 }
 
 function firstSuccesses({ world }: Engine): Map<string, string> {
-  const byKind = Map.groupBy(clusterOf(world).clients?.history.filter(isOk) ?? [], ({ input }) => input.op);
+  const byKind = Map.groupBy(clusterOf(world).clients?.history.filter(isOk) ?? [], ({ input }) => nameOf(input));
   return new Map([...byKind].map(([op, attempts]) => [op, exampleOf(attempts)]));
 }
 
-function missingOperation(engine: Engine, { workload }: SystemDefinition): string | undefined {
+function missingOperation(engine: Engine): string | undefined {
+  const workload = clusterOf(engine.world).clients?.workload;
   const succeeded = firstSuccesses(engine);
   return workload && operationsOf(workload).find((each) => !succeeded.has(each));
 }
 
 /** The usual work has neither of these, so the clients are asked for them. */
-function tryRareOperations(engine: Engine, definition: SystemDefinition): void {
+function tryRareOperations(engine: Engine): void {
   engine.repeat(TRY_US, () => {
     const { clients } = clusterOf(engine.world);
-    const op = missingOperation(engine, definition);
+    const op = missingOperation(engine);
     if (op === 'dump') clients?.tryDump();
     if (op === 'unwatch') clients?.tryUnwatch();
     return TRY_US;
@@ -123,7 +124,7 @@ function pendingOf(engine: Engine, subject: ProgramsSubject, definition: SystemD
   const cluster = clusterOf(engine.world);
   const { clients, states } = cluster;
   const nodes = cluster.nodes.filter(({ id }) => !cluster.isExcused(id));
-  const op = missingOperation(engine, definition);
+  const op = missingOperation(engine);
   const clientHosts = subject.surface.clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
   const ended = nodes.find(({ id }) => subject.installations[id]!.units[0]?.exitCode === 0);
   return (
@@ -157,7 +158,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
     if (host !== undefined) engine.giveUp(`${world.machines[host]!.name} fails again and again`);
     return LOOK_US;
   });
-  tryRareOperations(engine, parts.definition);
+  tryRareOperations(engine);
   subject.comeUp();
   // A service that fails at once needs a moment to show it.
   engine.advance(Math.max(SECOND, subject.bootUs));

@@ -1,7 +1,9 @@
 /** `init` for a cluster that has no config yet. It copies the templates in examples/adapters. */
+
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
+import { UserError } from '../../plan/user-error.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type InitOptions, nameOf } from '../../web/init/answers.ts';
 import { Files } from '../../web/init/files.ts';
@@ -45,6 +47,16 @@ const KEYS_OF: Readonly<Record<Kind, string>> = {
   set: `, ${LARGE_VALUES}`,
   lock: '',
   transactions: ", isolation: 'serializable'",
+  own: '',
+};
+
+/** The files in examples/adapters/own, which take the place of a template's files for the workload `own`. */
+const KITS: Readonly<Partial<Record<Language, readonly string[]>>> = {
+  go: ['adapter.go', 'kit.go'],
+  rust: ['src/main.rs', 'src/kit.rs', 'Cargo.toml'],
+  java: ['Adapter.java', 'Workload.java', 'Json.java'],
+  javascript: ['adapter.mjs', 'kit.mjs'],
+  python: ['adapter.py', 'kit.py'],
 };
 
 const TEMPLATES: Readonly<Record<Language, Template>> = {
@@ -170,9 +182,15 @@ const filesOf = (jvm: JvmBuild | undefined): [string, string][] =>
 export function adapterTemplate(language: Language, kind: Kind = 'key-value'): AdapterTemplate {
   const jvm = language === 'java' ? jvmBuild(FOLDER) : undefined;
   const { files, adapter, build, built } = templateOf(language, jvm);
-  const texts = files.map((name): [string, string] => [
+  const [names, folder] = kind === 'own' ? [KITS[language], `own/${language}`] : [files, language];
+  if (names === undefined)
+    throw new UserError(
+      `the workload own has no kit for ${language}`,
+      `write the adapter in another language, with --language ${Object.keys(KITS).join(', ')}; it need not be that of the server`,
+    );
+  const texts = names.map((name): [string, string] => [
     `${FOLDER}/${name}`,
-    linesFor(kind, readTemplate(`${language}/${name}`)),
+    linesFor(kind, readTemplate(`${folder}/${name}`)),
   ]);
   if (built !== undefined) texts.push([`${FOLDER}/.gitignore`, `/${built}\n`]);
   return {
@@ -192,6 +210,7 @@ export function unwrittenAdapter({ workload }: SystemDefinition, folder: string)
   // The user may have changed the kind of the workload since.
   for (const kind of Object.keys(KEYS_OF) as Kind[]) {
     const present = languages
+      .filter((language) => kind !== 'own' || language in KITS)
       .flatMap((language) => adapterTemplate(language, kind).texts)
       .filter(([path]) => isFile(resolve(folder, path)));
     if (present.every(([path, text]) => textOf(resolve(folder, path)) === text)) return present[0]?.[0];

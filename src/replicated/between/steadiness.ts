@@ -18,8 +18,8 @@ import { READER } from './stale-reader.ts';
 
 export const LOOK_US: Us = 100 * MS;
 export const LISTED_OUTAGE_MS = 4_000;
-/** These writes always change something. */
-const WRITES = ['append', 'add', 'put'];
+/** A healthy cluster acknowledges each of these writes. */
+const WRITES = ['append', 'add', 'put', 'write'];
 
 interface Watched {
   readonly members: Membership;

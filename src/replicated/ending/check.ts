@@ -1,5 +1,5 @@
 /** The types of the checks that each node must pass at the end of a run. */
-import type { Attempt, WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, nameOf, type WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -54,12 +54,15 @@ export const STALLED_WRITE = 'operation-makes-no-progress';
 
 export function stalledWrite(input: WorkloadInput, last: string): Open {
   const where = 'partition' in input ? ` in partition ${input.partition}` : '';
-  return { site: STALLED_WRITE, args: { pending: `no node acknowledges the operation ${input.op}${where}`, last } };
+  return {
+    site: STALLED_WRITE,
+    args: { pending: `no node acknowledges the operation ${nameOf(input)}${where}`, last },
+  };
 }
 
 export const REJECTS_WRITES = 'node rejects writes';
 
-export function rejectsWrites({ name }: Pick<Machine, 'name'>, { op }: WorkloadInput, last: string): Open {
-  const pending = `${name} fails the operation ${op}`;
+export function rejectsWrites({ name }: Pick<Machine, 'name'>, input: WorkloadInput, last: string): Open {
+  const pending = `${name} fails the operation ${nameOf(input)}`;
   return { site: REJECTS_WRITES, args: { on: name, pending, last, ...allowHint(REJECTS_WRITES) } };
 }

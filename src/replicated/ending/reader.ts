@@ -1,4 +1,4 @@
-import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -90,7 +90,7 @@ export class Reader {
     const isComplete = served.length === 0 || clients.passesAsFinal(served);
     if (isComplete) markFinal(served);
     else clients.check();
-    const error = failed === undefined ? '' : clients.errorOf(failed.input.op);
+    const error = failed === undefined ? '' : clients.errorOf(nameOf(failed.input));
     return { failed, error, lacking: isComplete ? undefined : served, part };
   }
 

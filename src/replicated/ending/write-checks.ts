@@ -4,7 +4,7 @@
  */
 
 import { allows } from '../../engine/histories/workloads/allowances.ts';
-import { type Attempt, isOk, partitionOf } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, nameOf, partitionOf } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -152,7 +152,7 @@ class WriteCheck implements Check {
     const { run, pattern } = this.context;
     const checks = checksIn(run.engine.world);
     for (const attempt of attempts) {
-      const where = { partition: partitionOf(attempt), operation: attempt.input.op };
+      const where = { partition: partitionOf(attempt), operation: nameOf(attempt.input) };
       checks.compared('member', STALLED_WRITE, where);
       if (asksAll && pattern.followersWrite(attempt))
         checks.compared('member', REJECTS_WRITES, { ...where, member: node.name });
@@ -168,6 +168,6 @@ class WriteCheck implements Check {
   }
 
   private errorOf(failed: Attempt): string {
-    return isOk(failed) ? 'the lock is taken' : this.context.reader.clients.errorOf(failed.input.op);
+    return isOk(failed) ? 'the lock is taken' : this.context.reader.clients.errorOf(nameOf(failed.input));
   }
 }

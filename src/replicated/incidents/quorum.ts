@@ -11,7 +11,7 @@ import type { Cluster } from '../cluster.ts';
 import { switchHint } from '../switches.ts';
 import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
 
-const READS = ['get', 'read', 'list', 'committed', 'dump', 'watch', 'poll', 'unwatch'];
+const READS = ['get', 'read', 'list', 'query', 'committed', 'dump', 'watch', 'poll', 'unwatch'];
 
 function hasMajority(nodes: readonly Machine[], of: readonly Machine[]): boolean {
   return 2 * of.filter((node) => nodes.includes(node)).length > of.length;

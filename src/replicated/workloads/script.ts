@@ -36,6 +36,8 @@ export interface Script {
    * `write` begins with an operation that can stand alone. Returns whether such a write may replace their data.
    */
   continueAfter?(inputs: readonly WorkloadInput[]): boolean;
+  /** An operation that can be sent after this one has failed, where it needs more than new values. */
+  again?(input: WorkloadInput): WorkloadInput;
   /** Set if this run uses keys with leases. */
   readonly leaseMs?: number | undefined;
   /** Reads the keys that had a lease, up to the first that is not known to be gone. */

@@ -50,6 +50,7 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
     z.strictObject({ ...common, kind: z.literal('set'), linearizable: flag }),
     z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span, renew: flag }),
     z.strictObject({ ...common, kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
+    z.strictObject({ ...common, kind: z.literal('own'), lateMs: span }).omit({ valueBytesMax: true }),
   ]);
 }
 
@@ -187,6 +188,8 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
   }
   const { watch, revisions, renew, leaseMs } = Object(workload);
   if (watch && !kindOf(workload).hasOffsets && !revisions) yield 'workload: watch needs `revisions: true`';
+  if (kindOf(workload).values === 'unknown' && (!isOfPrograms || 'image' in Object(workload.adapter)))
+    yield 'workload: the kind own also runs its adapter outside the simulation, so that must be a command or a file of JavaScript';
   const { inFlight, inFlightMax } = workload;
   if ((inFlight ?? inFlightMax) !== undefined && !isOfPrograms)
     yield 'workload: a protocol has no inFlight; use `clients`';

@@ -42,6 +42,8 @@ export class Evidence {
   readonly excuses: Excuses;
   readonly exits: Exits;
   isUndecided = false;
+  /** The checker's own words for that, if it has any. */
+  whyUndecided = '';
   /** Why the run cannot go on, and has no verdict. */
   mistake: UserError | null = null;
   onPrint?: (host: number, line: string) => void;

@@ -350,7 +350,8 @@ export class Phases {
 
   private whyInconclusive(): string {
     const { engine, evidence, definition } = this.subject;
-    if (evidence.isUndecided) return 'the history is too large to check; use fewer clients or a shorter run';
+    if (evidence.isUndecided)
+      return evidence.whyUndecided || 'the history is too large to check; use fewer clients or a shorter run';
     const plan = this.subject.withChoices(engine.plan);
     // Actions and bursts that only set the scene for a fault prove nothing without it.
     const faults = plan.faults.filter(

@@ -47,9 +47,21 @@ export type WorkloadInput =
   | { readonly op: 'acquire'; readonly owner: string }
   | { readonly op: 'release'; readonly owner: string }
   | { readonly op: 'transact'; readonly steps: readonly ListStep[] }
+  | {
+      readonly op: 'write';
+      readonly name: string;
+      /** The token that its generator has got. All attempts with one token are one operation. */
+      readonly value: string;
+      readonly input: unknown;
+      readonly isRepeat?: true;
+    }
+  | { readonly op: 'query'; readonly name: string; readonly input: unknown }
   | { readonly op: 'action'; readonly name: string; readonly via?: string };
 
 export type InputOf<Op> = Extract<WorkloadInput, { readonly op: Op }>;
+
+/** An operation of the kind `own`. Its `input` and its output are the team's, and may be any JSON. */
+export type OwnInput = InputOf<'write' | 'query'>;
 
 /** An operation with its outcome. One that is `not-done` had no effect, and an `unknown` one may take effect at any time. */
 export interface Attempt<Input = WorkloadInput> extends Operation<Input, unknown> {
@@ -79,6 +91,8 @@ export interface Anomaly {
   readonly op?: string;
   /** What that operation has returned in the place of the right value, where the history shows it. */
   readonly answer?: 'missing' | 'stale';
+  /** The whole reply of that operation and the right one, where a team's own model has rejected it. */
+  readonly replies?: { readonly got: string; readonly want: string };
   /** A value that is in a log twice, or has moved as if others were. */
   readonly duplicate?: { readonly value: string; readonly hasOnlyMoved: boolean };
   /** The larger anomaly that earlier versions reported for this history. Users have stored its name and circumstance. */
@@ -111,6 +125,21 @@ export function only<Op extends WorkloadInput['op']>(
 /** An adapter may complete these operations without any answer from the node. */
 export function isOfWatch({ op }: { readonly op: string }): boolean {
   return op === 'watch' || op === 'poll' || op === 'unwatch';
+}
+
+export const isOwn = (input: WorkloadInput): input is OwnInput => input.op === 'write' || input.op === 'query';
+
+/** The name under which an operation is counted. */
+export const nameOf = (input: WorkloadInput): string => (isOwn(input) ? input.name : input.op);
+
+/** Whether reading this from JSON may have changed a whole number, so that two different ones would look equal. */
+export function hasRoundedNumber(value: unknown): boolean {
+  let isRounded = false;
+  JSON.stringify(value, (_, each) => {
+    isRounded ||= Number.isInteger(each) && !Number.isSafeInteger(each);
+    return each;
+  });
+  return isRounded;
 }
 
 export function writtenValue({ input }: Attempt): string | undefined {

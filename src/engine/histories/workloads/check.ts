@@ -2,6 +2,7 @@ import { ALLOWANCES, allows } from './allowances.ts';
 import {
   type Anomaly,
   type Attempt,
+  hasRoundedNumber,
   isOfWatch,
   type Judgement,
   type LogEntry,
@@ -25,12 +26,10 @@ export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[
 /** Checks everything but the watches and the sequence of revisions, which watches help to establish. */
 export function checkData(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
   const unwatched = history.filter(({ input }) => !isOfWatch(input));
-  return (
-    kindOf(workload).check(unwatched) ??
-    checkReplicas(unwatched) ??
-    checkDumps(workload, unwatched) ??
-    checkPromises(workload, unwatched)
-  );
+  const found = kindOf(workload).check(unwatched);
+  // Dumps that differ are wrong, however hard the rest of the history is to check.
+  if (found === 'too-large') return checkReplicas(unwatched) ?? found;
+  return found ?? checkReplicas(unwatched) ?? checkDumps(workload, unwatched) ?? checkPromises(workload, unwatched);
 }
 
 /** These come last, because a loss is the graver finding, and often shows in them too. */
@@ -108,6 +107,9 @@ export function expectedOutput(workload: WorkloadKind, input: WorkloadInput, out
       return Array.isArray(output) && output.every(isEvent)
         ? ''
         : 'an array of { revision: number, key: string, value: string or null }, or { compacted: number }';
+    case 'write':
+    case 'query':
+      return hasRoundedNumber(output) ? 'whole numbers beyond 2^53 as strings, because JSON rounds them' : '';
     case 'dump':
       return Array.isArray(output) && output.every(isPair) ? '' : 'an object whose values are strings';
     case 'list':

@@ -46,8 +46,8 @@ export class DumpComparison {
     this.columns = this.columnsWithValues(dump);
     this.shown = new Set(this.columns.flat().flatMap(({ values }) => values.filter((value) => known.has(value))));
     const earlier = only(history, 'dump').filter((each) => isOk(each) && each.returnSeq < dump.callSeq);
-    this.isComparable =
-      this.listsData(this.columns) || earlier.some((each) => this.listsData(this.columnsWithValues(each)));
+    const lists = this.listsData(this.columns) || earlier.some((each) => this.listsData(this.columnsWithValues(each)));
+    this.isComparable = lists && this.values !== 'unknown';
   }
 
   get anomaly(): Anomaly | null {

@@ -7,7 +7,7 @@ import { allows } from './allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf, type WorkloadInput } from './attempt.ts';
 import { checkCommits } from './commits.ts';
 import { listsGoBack, logGoesBack, setGoesBack, trimGoesBack } from './going-back.ts';
-import type { OfKind, WorkloadKind } from './kinds.ts';
+import { checkerOf, type OfKind, type OwnChecker, type WorkloadKind } from './kinds.ts';
 import { checkLeases } from './leases.ts';
 import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
@@ -26,6 +26,8 @@ export interface Kind {
   readonly operations: readonly string[];
   /** Gets the history without its watches. */
   check(history: readonly Attempt[]): Judgement;
+  /** Why `check` has given up, where it can say more than that the history is too large. */
+  readonly whyUndecided?: string | undefined;
   /** Gets the whole history, once `check` has passed. */
   readonly checkWatches?: Check;
   /** The checks that `linearizable` adds. */
@@ -35,7 +37,7 @@ export interface Kind {
   /** The options that make `check` demand more of the same operations, each with the operation that shows it. */
   readonly promises?: readonly (readonly [option: string, operation: string])[];
   /** How its values are stored, and so what a dump must show. */
-  readonly values: 'entries' | 'lists' | 'keys' | 'one key' | 'owner';
+  readonly values: 'entries' | 'lists' | 'keys' | 'one key' | 'owner' | 'unknown';
   /** Whether clients can read back what they have written. */
   readonly hasData: boolean;
   /** Whether a write can hide the loss of an earlier one, so that a read must come first. */
@@ -155,6 +157,17 @@ function transactions({ isolation }: OfKind<'transactions'>): Kind {
   };
 }
 
+function own(checker: OwnChecker | undefined): Kind {
+  return {
+    operations: checker?.operations ?? [],
+    check: (history) => (checker === undefined ? 'too-large' : checker.check(history)),
+    whyUndecided: checker?.doubt,
+    values: 'unknown',
+    hasData: true,
+    overwrites: true,
+  };
+}
+
 export function kindOf(workload: WorkloadKind): Kind {
   switch (workload.kind) {
     case 'register':
@@ -168,5 +181,7 @@ export function kindOf(workload: WorkloadKind): Kind {
       return lock(workload);
     case 'transactions':
       return transactions(workload);
+    case 'own':
+      return own(checkerOf(workload));
   }
 }

@@ -1,4 +1,5 @@
 import type { Allowing } from './allowances.ts';
+import type { Attempt, Judgement } from './attempt.ts';
 import type { Isolation } from './transactions.ts';
 
 /** The kind of a workload, with the options that say what the system promises and which optional functions its adapter has. */
@@ -22,6 +23,22 @@ export type WorkloadKind = Allowing & { readonly dump?: boolean; readonly fill?:
     | { readonly kind: 'set'; readonly linearizable?: boolean }
     | { readonly kind: 'lock'; readonly leaseMs?: number; readonly renew?: boolean }
     | { readonly kind: 'transactions'; readonly isolation: Isolation }
+    | {
+        readonly kind: 'own';
+        /** A promise: a write without an answer never takes effect after an operation that was sent so much later. */
+        readonly lateMs?: number;
+      }
   );
 
 export type OfKind<Name extends WorkloadKind['kind']> = WorkloadKind & { readonly kind: Name };
+
+/** What a run knows of a team's own model. It runs a program, so src/replicated/own implements it. */
+export interface OwnChecker {
+  readonly operations: readonly string[];
+  /** Why it has not decided about a history, or ''. */
+  readonly doubt: string;
+  check(history: readonly Attempt[]): Judgement;
+}
+
+/** Only the workload of a run has one. */
+export const checkerOf = (workload: WorkloadKind): OwnChecker | undefined => Reflect.get(workload, 'checker');

@@ -1,6 +1,7 @@
 import {
   type Attempt,
   compactionOf,
+  isOwn,
   itemsOf,
   type ListStep,
   type LogEntry,
@@ -9,6 +10,7 @@ import {
 } from './attempt.ts';
 
 const ITEMS_MAX = 6;
+const JSON_LENGTH_MAX = 120;
 
 /** The keys and values that an anomaly is about. A shortened text keeps them, and leaves out the rest. */
 type Conflict = ReadonlySet<string>;
@@ -65,6 +67,14 @@ function stepText(step: ListStep, list: unknown, conflict: Conflict): string {
   return Array.isArray(list) ? `read ${step.key} = ${listText(list, conflict)}` : `read ${step.key}`;
 }
 
+/** It leaves out a field that only repeats the name of the operation. */
+export function jsonText(value: unknown, name?: string): string {
+  const text = JSON.stringify(value ?? null, (key, each) =>
+    /^(op|kind|type)$/i.test(key) && each === name ? undefined : each,
+  );
+  return text.length > JSON_LENGTH_MAX ? `${text.slice(0, JSON_LENGTH_MAX)}...` : text;
+}
+
 /** An operation of a workload in a few words. */
 export function inputText(input: WorkloadInput, output?: unknown, conflict = NO_CONFLICT): string {
   return requestText(input, output, conflict) + ('partition' in input ? ` in partition ${input.partition}` : '');
@@ -109,6 +119,9 @@ function requestText(input: WorkloadInput, output: unknown, conflict: Conflict):
       return `${input.op} as ${input.owner}`;
     case 'transact':
       return transactionText(input.steps, output, conflict);
+    case 'write':
+    case 'query':
+      return `${'isRepeat' in input ? 'repeated ' : ''}${input.name} ${jsonText(input.input, input.name)}`;
     case 'action':
       return `the action ${input.name}${input.via === undefined ? '' : ` (sent to ${input.via})`}`;
   }
@@ -137,6 +150,7 @@ function itemsText(attempt: Attempt, conflict: Conflict): string {
 function outcomeWords(attempt: Attempt, conflict: Conflict): [words: string, auxiliary?: string] {
   const { input, outcome, output } = attempt;
   if (outcome !== 'ok') return outcome === 'unknown' ? ['unknown outcome', 'has an '] : ['not done', 'is reported as '];
+  if (isOwn(input)) return [`returns ${jsonText(output)}`];
   if (input.op === 'transact') return ['commits'];
   if (input.op === 'list') return [`returns ${listText(output as string[], conflict)}`];
   if (input.op === 'dump') return [`returns ${(output as unknown[]).length} items`];

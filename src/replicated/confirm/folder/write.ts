@@ -31,6 +31,7 @@ const PROGRAMS = {
   'parts/play': '../play/main',
   'parts/library': './library',
   'parts/node-hooks': './node-hooks',
+  'parts/thread': '../../own/thread',
   'parts/adapter': '../../adapters/real-node',
 };
 const BUNDLED_PACKAGES = ['zod', 'dotenv', 'seedrandom'];

@@ -1,8 +1,10 @@
 /** The user's unchanged adapter on each client's host, and the history of what it has done. */
+
 import { NEVER_RETURNED } from '../../../engine/histories/sequential-model.ts';
 import type { Anomaly, Attempt, WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
 import { checkData, checkWorkload, expectedOutput, hasOutput } from '../../../engine/histories/workloads/check.ts';
 import { furtherAnomalies, isAnomaly } from '../../../engine/histories/workloads/further.ts';
+import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { attemptText } from '../../../engine/histories/workloads/words.ts';
 import { type Circumstance, writeCircumstance } from '../../../plan/circumstance.ts';
 import type { ResolvedWorkload } from '../../../system/definition/defaults.ts';
@@ -103,7 +105,8 @@ export class Clients {
   check(): boolean {
     const { workload, history } = this;
     const first = checkWorkload(workload, history);
-    if (first === 'too-large') throw new RunProblem('the history is too large to check');
+    if (first === 'too-large')
+      throw new RunProblem(kindOf(workload).whyUndecided || 'the history is too large to check');
     if (first === null) return true;
     const further = furtherAnomalies(workload, history, first, this.stopsAmong(first)[0]?.atUs);
     for (const anomaly of [first, ...further]) {

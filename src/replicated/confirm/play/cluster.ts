@@ -12,7 +12,7 @@ import type { Ending, HeldCall } from '../machine/program.ts';
 import type { RunOrder } from '../outcome.ts';
 import type { Schedule } from '../schedule.ts';
 import { Clients } from './clients.ts';
-import { type HostProgram, programsOn } from './config.ts';
+import { type HostProgram, programsOn, workloadOf } from './config.ts';
 import type { End } from './last-words.ts';
 import { type NodeListener, RealNode } from './node.ts';
 import type { Notes } from './notes.ts';
@@ -66,7 +66,7 @@ export class Cluster implements NodeListener {
     this.nodes = this.hosts
       .filter(({ host }) => isNode(host.name))
       .map(({ host, programs }, id) => new RealNode(id, host, programs, this));
-    this.clients = new Clients(this.definition.workload!, schedule, notes);
+    this.clients = new Clients(workloadOf(this.definition, schedule), schedule, notes);
     this.clients.processOf = (name) => this.nodes.find((node) => node.name === name && node.isRunning)?.life;
     this.requests = new Requests(this.clients.workload, schedule.steps);
     this.states = new States(definition, this.nodes, this.clients, notes);

@@ -1,4 +1,5 @@
 /** Reads the user's unchanged config, and says how each of its programs is started on a real host. */
+
 import { realpathSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { join, resolve } from 'node:path';
@@ -7,8 +8,10 @@ import { importConfig } from '../../../campaign/config.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
 import { STATE_PATH, STATE_VARIABLE } from '../../../programs/kernel/state-file.ts';
 import { Mounts } from '../../../programs/node/loading/mounts.ts';
+import type { Resolved, ResolvedWorkload } from '../../../system/definition/defaults.ts';
 import { definitionOf } from '../../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../../system/definition/definition.ts';
+import { clientNames } from '../../../system/definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../../../system/definition/programs.ts';
 import { programsOf } from '../../../system/definition/programs-form.ts';
 import { withSettings } from '../../../system/definition/settings.ts';
@@ -16,6 +19,7 @@ import { SETUP_HOST, stepsOf } from '../../../system/definition/startup.ts';
 import { withStartup } from '../../../system/definition/startup-form.ts';
 import { type GivenFile, givenFiles } from '../../../system/programs/files.ts';
 import { locate, mountOf, usualVariables } from '../../../system/programs/locate.ts';
+import { connect, modelOf, withChecker } from '../../own/workload.ts';
 import type { Mount } from '../machine/file-tree.ts';
 import type { Launch } from '../machine/host.ts';
 import { ownNodeMounts } from '../machine/own-node.ts';
@@ -49,6 +53,17 @@ export async function loadDefinition({ config, system }: Schedule, parts: string
 function definedOn(definition: SystemDefinition, host: string): AnyProgram[] {
   if (Object.hasOwn(definition.services, host)) return programsOf(definition.services[host]);
   return programsOf(host === SETUP_HOST ? stepsOf(definition).map(([, step]) => step) : definition.workload!.adapter);
+}
+
+/** A team's own model runs outside the hosts, as it runs outside the simulation. */
+export function workloadOf(definition: Resolved<SystemDefinition>, schedule: Schedule): ResolvedWorkload {
+  const workload = withChecker<ResolvedWorkload>(definition.workload!);
+  const model = modelOf(workload);
+  if (model === undefined) return workload;
+  const { root, entry } = schedule.hosts.find(({ name }) => name === clientNames(workload)[0])!.programs[0]!;
+  const filled = <Texts extends object>(texts: Texts): Texts => withSettings(texts, definition, schedule);
+  connect(model, { adapter: programsOf(workload.adapter)[0]!, root: realpathSync(resolve(root)), entry, filled });
+  return workload;
 }
 
 function projectMounts(root: string): Mount[] {

@@ -82,7 +82,8 @@ export class Operations {
       const own = this.roles.nodeOf(part);
       // What a read returns may depend on its node, so that gets the time to start.
       const mayMove =
-        requests.isWrite(input) || (['get', 'list', 'read'].includes(input.op) && nth > 1 && !this.isStarting(own));
+        requests.isWrite(input) ||
+        (['get', 'list', 'read', 'query'].includes(input.op) && nth > 1 && !this.isStarting(own));
       notes.add('requests were repeated until they had an answer');
       attempt = await this.attempt(client, mayMove ? this.cluster.anyNode(nth) : own, again);
     }

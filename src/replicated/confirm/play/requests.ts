@@ -35,7 +35,7 @@ export class Requests {
   constructor(workload: WorkloadKind, steps: readonly Step[]) {
     const inputs = steps.flatMap((step) => (step.do === 'send' ? step.input : []));
     this.fresh = valuesAfter(highestIn(inputs, 'v'));
-    this.script = scriptOf(workload, this.draw, () => false, this.fresh);
+    this.script = scriptOf(workload, this.draw, () => false, { fresh: this.fresh });
     this.overwrites = this.script.continueAfter?.(inputs) === true;
   }
 
@@ -62,6 +62,7 @@ export class Requests {
 
   /** The same request with new values, or undefined if it must not be sent twice. */
   repeated(input: WorkloadInput): WorkloadInput | undefined {
+    if (this.script.again !== undefined) return this.script.again(input);
     if (['watch', 'poll', 'lease', 'acquire'].includes(input.op)) return undefined;
     if (input.op === 'cas') return { ...input, to: this.newValue(input.to) };
     if (input.op === 'transact')
@@ -87,7 +88,7 @@ export class Requests {
 
   /** Whether only the leader may be able to answer it. */
   isWrite({ op }: WorkloadInput): boolean {
-    return ['put', 'cas', 'delete', 'append', 'add', 'transact', 'trim', 'commit', 'fill'].includes(op);
+    return ['put', 'cas', 'delete', 'append', 'add', 'transact', 'trim', 'commit', 'fill', 'write'].includes(op);
   }
 
   /** A write that changes nothing of what the recorded ones have stored, unless it `overwrites`. It may stand for a recorded value. */

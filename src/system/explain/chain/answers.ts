@@ -22,7 +22,7 @@ import { staleTail } from './stale-tail.ts';
 const OPERATIONS_SHOWN = 3;
 
 const isDuplicate = ({ run }: Scene): boolean => notesOfFinding(run, 'duplicate').length > 0;
-const endOf = ({ callUs, returnUs }: OperationEvent): number => returnUs ?? callUs;
+export const endOf = ({ callUs, returnUs }: OperationEvent): number => returnUs ?? callUs;
 
 /** The workload sends each value once. An adapter, a client library or a node may repeat it. */
 function repeatsOf(scene: Scene): Part {
@@ -82,13 +82,13 @@ function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredU
   return facts;
 }
 
-function wasDeposed(scene: Scene, host: number, wrong: OperationEvent): boolean {
+export function wasDeposed(scene: Scene, host: number, wrong: OperationEvent): boolean {
   const newest = scene.all('election').findLast((each) => wonUs(scene, each) <= endOf(wrong));
   return newest !== undefined && newest.host !== host && scene.stateOf(host, wrong.callUs)?.role === 'leader';
 }
 
 /** The value was on enough disks, or that is not known, so the chain is about the node that has answered without it. */
-function aroundAnswer(scene: Scene, host: number, wrong: OperationEvent, sinceUs: number): Part {
+export function aroundAnswer(scene: Scene, host: number, wrong: OperationEvent, sinceUs: number): Part {
   const toUs = endOf(wrong);
   const answer = scene.answerTo(wrong.client, wrong.callUs, toUs);
   // A node that takes itself for the leader is told from the election that has replaced it.

@@ -17,12 +17,23 @@ import { withMembers } from './members.ts';
 import { objectHistory } from './objects.ts';
 import { messageIn, printLink, withOwnWords } from './printed.ts';
 import { refusalLinks } from './refusals.ts';
+import { ofWrongReply } from './replies.ts';
 import { Scene } from './scene.ts';
 import { ofLag, ofOtherCheck, ofOutage } from './stalls.ts';
 import { ofWrongState } from './states.ts';
 
 /** The first rule that fits counts. A node that does not start also lags, and may cause an outage. */
-const RULES = [ofBrokenRule, ofDigests, ofDifference, ofWrongAnswer, ofExit, ofOutage, ofLag, ofWrongState];
+const RULES = [
+  ofBrokenRule,
+  ofDigests,
+  ofDifference,
+  ofWrongReply,
+  ofWrongAnswer,
+  ofExit,
+  ofOutage,
+  ofLag,
+  ofWrongState,
+];
 const [SLEEPS_SHOWN, NOTES_SHOWN, TROUBLES_SHOWN] = [2, 2, 3];
 const OF_WORKLOAD = /^INV-(WORKLOAD|QUORUM-SERVES|WRITE-NEEDS-QUORUM)$/;
 const OF_RECOVERY =

@@ -1,0 +1,70 @@
+// The workload of the ledger. model.go says which replies are right, and kit.go is as `firedrill init` writes it.
+package main
+
+import (
+	"context"
+	"errors"
+	"syscall"
+	"time"
+
+	"example.com/ledger/api"
+)
+
+type generator = Generator[api.Request, api.Reply]
+
+func move(op string) func(*generator) *api.Request {
+	return func(g *generator) *api.Request {
+		pair := g.Perm(len(accounts))
+		return &api.Request{Op: op, ID: g.Token, From: accounts[pair[0]], To: accounts[pair[1]], Amount: 1 + g.Int63n(9)}
+	}
+}
+
+func settle(op string) func(*generator) *api.Request {
+	return func(g *generator) *api.Request {
+		if pend := g.Pick("pend"); pend != nil {
+			return &api.Request{Op: op, ID: g.Token, Ref: pend.Input.ID}
+		}
+		return nil
+	}
+}
+
+func ack(g *generator) *api.Request {
+	if claim := g.Pick("claim"); claim != nil && claim.Output.Job != "" {
+		return &api.Request{Op: "ack", ID: g.Token, Ref: claim.Output.Job}
+	}
+	return nil
+}
+
+func main() {
+	ledger := Workload[api.Request, api.Reply, model]{
+		Do: func(ctx context.Context, node string, request api.Request) (api.Reply, error) {
+			reply, err := api.Call[api.Reply](ctx, node, "/do", request)
+			reply.List = statementOf(reply.List).lines()
+			return reply, err
+		},
+		NotDone: func(err error) bool { return errors.Is(err, api.ErrNotLeader) || errors.Is(err, syscall.ECONNREFUSED) },
+		Dump: func(ctx context.Context, node string) (map[string]string, error) {
+			return api.Call[map[string]string](ctx, node, "/dump", api.Request{})
+		},
+		Writes: map[string]func(*generator) *api.Request{
+			"transfer": move("transfer"),
+			"pend":     move("pend"),
+			"post":     settle("post"),
+			"void":     settle("void"),
+			"enqueue":  func(g *generator) *api.Request { return &api.Request{Op: "enqueue", ID: g.Token} },
+			"claim":    func(g *generator) *api.Request { return &api.Request{Op: "claim", ID: g.Token} },
+			"ack":      ack,
+		},
+		Reads:      map[string][]api.Request{"lookup": {{Op: "lookup", Accounts: accounts}}},
+		Idempotent: true,
+		Timeouts:   []time.Duration{api.Timeout},
+		Step:       step,
+	}
+	for _, name := range accounts {
+		ledger.Setup = append(ledger.Setup,
+			api.Request{Op: "create", ID: "create-" + name, To: name},
+			api.Request{Op: "transfer", ID: "fund-" + name, From: api.Mint, To: name, Amount: 20})
+		ledger.Reads["list"] = append(ledger.Reads["list"], api.Request{Op: "list", To: name})
+	}
+	ledger.Serve()
+}
