@@ -163,6 +163,7 @@ const RUN: CommandRow = {
     flag('controls', 'run the controls of literal variants again, instead of using their stored results'),
     flag('bundle', 'write a bundle for every failure, not only for unexpected ones'),
     value('reports', 'folder of the reports; bundles go into its subfolder runs (default: reports)'),
+    value('html', 'write a page with the faults, alerts, commands and recovery of the runs to this file'),
     value('history', 'write the client operations of a single run to this file, for check-history'),
     VERBOSE_FLAG,
     JSON_FLAG,
@@ -170,6 +171,7 @@ const RUN: CommandRow = {
   examples: [
     ['$0 run', 'every scenario and variant, also those of the built-in models'],
     ['$0 run quorum-loss', 'one scenario, from the fault to the recovery'],
+    ['$0 run quorum-loss --html incident.html', 'also write what happened as a page'],
     ['$0 run --system my-log', 'all scenarios of the system with that name in your config'],
     ['$0 run crash-points', 'crash your services at each of their file calls'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
@@ -189,6 +191,9 @@ const RUN: CommandRow = {
 function readRun(values: Record<string, unknown>): RunCommandOptions {
   const planFile = text(values, 'plan') ?? null;
   const scenarios = list(values, 'scenario');
+  const html = text(values, 'html');
+  if (html !== undefined && !/\.html?$/i.test(html))
+    throw new UserError('--html needs a file whose name ends in .html', 'write such as --html incident.html');
   if (planFile !== null) {
     const other = ['system', 'variant', 'profile', 'seed', 'seeds'].find((name) => values[name] !== undefined);
     if (other !== undefined || scenarios.length > 0) {
@@ -211,6 +216,7 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     ...(isSet(values, 'table') && { table: true }),
     ...(isSet(values, 'controls') && { controls: true }),
     reports: text(values, 'reports') ?? 'reports',
+    ...(html !== undefined && { html }),
     ...historyOption(values),
   };
 }

@@ -14,7 +14,7 @@ export function bundleOrNewest(given: string, reports: string, out: Pick<TextOut
   if (newest === undefined) {
     throw new UserError(
       `no bundle is named, and ${folder} has none`,
-      'name one; firedrill run writes one for each unexpected failure, and with --bundle for every failure',
+      'name one; firedrill run writes one for each unexpected failure, and with --bundle for every failure; run --html FILE writes the page of any run',
     );
   }
   out.stderr(`the newest bundle: ${newest.path}\n`);

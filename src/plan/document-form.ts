@@ -54,6 +54,16 @@ export const runDocumentForm: Form = formOf(
     bundle: text.nullable(),
     again: text,
     findings: z.array(z.looseObject({ property: text, site: text })),
+    commands: z.array(z.looseObject({ script: text, stdout: text, stderr: text })).optional(),
+    incident: z
+      .looseObject({
+        events: z.array(z.looseObject({ atUs: number, kind: text, text, details: z.array(text).optional() })),
+        recovery: text,
+        targetUs: number,
+        shown: z.array(text),
+        notes: z.array(text),
+      })
+      .optional(),
     finding: z
       .looseObject({
         class: text,

@@ -1,5 +1,5 @@
+import type { DrillView } from './drill-model.ts';
 import { fittedTable, wrappedCell } from './fitted-table.ts';
-import type { DrillView } from './model.ts';
 import { plainText } from './plain-text.ts';
 
 const HEAD = ['step', 'finding', 'runs', 'dangerous when'];

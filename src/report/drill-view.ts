@@ -1,8 +1,8 @@
 import { countText } from '../plan/count-text.ts';
 import type { Danger, Drill, DrilledStep } from '../plan/drilled.ts';
 import { listed } from './class-words.ts';
+import type { DrillView } from './drill-model.ts';
 import { propertyMeaning } from './findings.ts';
-import type { DrillView } from './model.ts';
 
 /** `replay` gives the command that replays a bundle. */
 export function drillView(drill: Drill, replay: (bundle: string) => string): DrillView {

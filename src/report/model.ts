@@ -1,8 +1,10 @@
 import type { BinaryCoverage } from '../plan/own-code.ts';
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
 import type { ClientHistory } from './clients/history.ts';
+import type { DrillView } from './drill-model.ts';
 import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
+import type { Incident } from './incident-model.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ReportRow } from './report-row.ts';
 import type { ScenarioPage } from './scenario-page.ts';
@@ -47,6 +49,8 @@ export interface ReportModel {
   readonly shown: ReportDetail | null;
   /** The rehearsals that took part, by id. */
   readonly scenarios: readonly ReportScenario[];
+  /** A few runs of each scenario in full. Missing in reports of former releases. */
+  readonly incidents?: readonly ReportIncident[];
   /** What the runs have reached in the binaries of the user's services. */
   readonly binaries?: readonly BinaryCoverage[];
   readonly coverage: ReportCoverage | null;
@@ -297,6 +301,11 @@ export interface LogEntry {
   readonly before?: LogEntry;
 }
 
+export interface ReportIncident extends Incident {
+  readonly run: ReportRun;
+  readonly commands: readonly CommandRecord[];
+}
+
 export interface ReportScenario {
   readonly page: ScenarioPage;
   readonly mttrUs: number;
@@ -367,31 +376,4 @@ interface ReportGate {
   readonly basis?: readonly string[];
   /** In order of weight. */
   readonly reasons: readonly { readonly rule: string; readonly text: string; readonly replay: string | null }[];
-}
-
-/** A drill in words, for the terminal and for reports. All texts are ready to print. */
-export interface DrillView {
-  readonly scenario: string;
-  readonly title: string;
-  /** How far the drill got. */
-  readonly extent: string;
-  readonly steps: readonly {
-    readonly id: string;
-    readonly script: string;
-    readonly role: string;
-    readonly runs: number;
-    readonly dangerousWhen: string;
-  }[];
-  /** Harm comes before failures to recover. */
-  readonly dangers: readonly {
-    readonly step: string;
-    readonly text: string;
-    readonly counterexample: string;
-    /** What the operator types in the counterexample. */
-    readonly typed: string;
-    /** '' where there is no bundle. */
-    readonly replay: string;
-  }[];
-  /** About runs in which firedrill itself failed; '' without any. */
-  readonly lost: string;
 }

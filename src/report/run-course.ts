@@ -1,20 +1,12 @@
 /** One run of a scenario on one screen: its faults, alerts, commands and recovery, and the properties that held. */
 
-import { findSystem } from '../cluster/registry/registry.ts';
 import type { CommandRecord, Course, RunResult } from '../plan/result.ts';
-import { alertWords } from './alert-words.ts';
-import { durationText } from './duration.ts';
 import { scenarioWords } from './failure.ts';
-import { findingText, hostNames } from './findings.ts';
 import { wrappedCell } from './fitted-table.ts';
+import { heldLines, incidentEvents, reachedLines } from './incident.ts';
+import type { IncidentEvent } from './incident-model.ts';
 import { plainText } from './plain-text.ts';
 import { subjectOf } from './subject.ts';
-
-interface Line {
-  readonly atUs: number;
-  readonly kind: 'fault' | 'alert' | 'diagnose' | 'resolve' | 'recovered' | 'FAILED';
-  readonly text: string;
-}
 
 /** With the heading and the verdict, this many lines fill a screen. */
 const LINES_MAX = 16;
@@ -25,7 +17,6 @@ const KEPT_MIN = [
   ['fault', 6],
   ['resolve', 5],
 ] as const;
-const HOSTS_MAX = 3;
 const KIND_WIDTH = 'recovered'.length;
 const TIME_WIDTH = 6;
 const INDENT = ' '.repeat(TIME_WIDTH + KIND_WIDTH + 4);
@@ -41,40 +32,15 @@ function commandText({ script, on }: CommandRecord): string {
   return `${on === 'operator' ? '' : on}$ ${shown}${lines.length > 1 ? ' ...' : ''}`;
 }
 
-function linesOf(result: RunResult, course: Course): Line[] {
-  const { plan } = result;
-  const names = hostNames(plan);
-  const lines = course.faults.map(({ kind, atUs, hosts }): Line => {
-    const where = hosts.length > HOSTS_MAX ? `${hosts.length} hosts` : hosts.map((host) => names(host)).join(', ');
-    return { atUs, kind: 'fault', text: where === '' ? kind : `${kind} on ${where}` };
-  });
-  const fired = result.alerts.filter(({ firingUs }) => firingUs >= 0);
-  for (const [atUs, alerts] of Map.groupBy(fired, ({ firingUs }) => firingUs)) {
-    lines.push({
-      atUs,
-      kind: 'alert',
-      text: [...new Set(alerts.map(({ name }) => alertWords(plan.system, name)))].join(', '),
-    });
-  }
-  for (const command of result.commands) {
-    const kind = plan.operator?.steps.find(({ id }) => id === command.step)?.phase;
-    if (kind === 'diagnose' || kind === 'resolve') {
-      lines.push({ atUs: command.startedUs, kind, text: commandText(command) });
-    }
-  }
-  // A cluster that recovers by itself does so after each fault, and `serviceLines` reports that.
-  if (result.alertToRecoveryUs >= 0 && (course.service?.recoveryUs ?? -1) < 0) {
-    const target = plan.mttrUs > 0 ? `; the target is ${durationText(plan.mttrUs)}` : '';
-    const since = fired.some(({ firingUs }) => firingUs === course.beganUs) ? 'alert' : 'first fault';
-    const text = `${durationText(result.alertToRecoveryUs)} after the ${since}${target}`;
-    lines.push({ atUs: course.beganUs + result.alertToRecoveryUs, kind: 'recovered', text });
-  }
-  const finding = result.findings.find(({ property }) => property === result.property);
-  if (finding !== undefined) lines.push({ atUs: finding.atUs, kind: 'FAILED', text: findingText(finding, names) });
-  return lines.sort((one, other) => one.atUs - other.atUs);
+function linesOf(result: RunResult, course: Course): IncidentEvent[] {
+  return incidentEvents(result, course)
+    .filter(({ kind }) => kind !== 'cleared' && kind !== 'prepare' && kind !== 'command')
+    .map((line) =>
+      line.command === undefined ? line : { ...line, text: commandText(result.commands[line.command]!) },
+    );
 }
 
-function fitted(all: readonly Line[]): readonly Line[] {
+function fitted(all: readonly IncidentEvent[]): readonly IncidentEvent[] {
   let lines = all;
   for (const [kind, keptMin] of KEPT_MIN) {
     const excess = lines.length - LINES_MAX;
@@ -88,7 +54,7 @@ function fitted(all: readonly Line[]): readonly Line[] {
   return lines;
 }
 
-function lineText({ atUs, kind, text }: Line, columns: number): string {
+function lineText({ atUs, kind, text }: IncidentEvent, columns: number): string {
   const seconds = Math.floor(atUs / 1_000_000);
   const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
   const width = Math.max(20, columns - INDENT.length);
@@ -96,27 +62,6 @@ function lineText({ atUs, kind, text }: Line, columns: number): string {
   const isCut = (kind === 'diagnose' || kind === 'resolve') && plain.length > width;
   const shown = isCut ? `${plain.slice(0, width - 3)}...` : wrappedCell(plain, width).replaceAll('\n', `\n${INDENT}`);
   return `${time.padStart(TIME_WIDTH)}  ${kind.padEnd(KIND_WIDTH)}  ${shown}`;
-}
-
-/** The scenario's required coverage points show that the faults had their effect, such as a write that really tore. */
-function reachedLines({ plan, reached }: RunResult, hasIds: boolean): string[] {
-  const points = plan.mustReach.filter((point) => !point.includes(':') && reached.some(([name]) => name === point));
-  const shown = hasIds ? points : points.map((point) => point.replaceAll('-', ' '));
-  return points.length === 0 ? [] : [`Required events that took place: ${shown.join(', ')}.`];
-}
-
-/** Only a run that passed has been checked to its end. */
-function heldLines({ plan, verdict, acknowledged }: RunResult, { checked }: Course, hasIds: boolean): string[] {
-  if (verdict !== 'passed') return [];
-  const worded = Object.entries(findSystem(plan.system)?.invariants?.(plan) ?? {}).filter(([id]) =>
-    checked.includes(id),
-  );
-  if (worded.length === 0)
-    return [hasIds ? `No property failed: ${checked.join(', ')}.` : 'No check failed. --verbose lists the checks.'];
-  return [
-    `Every invariant held over ${acknowledged} acknowledged operations, among them:`,
-    ...worded.map(([id, words]) => (hasIds ? `  ${words} (${id})` : `  ${words}`)),
-  ];
 }
 
 /** Times are virtual minutes and seconds. */
@@ -137,7 +82,7 @@ export function runCourse(
     wrapped(`System: ${subjectOf([plan])}`),
     '',
     ...lines.map((line) => lineText(line, columns)),
-    ...(omitted === 0 ? [] : [`${INDENT}(${omitted} more left out; firedrill tui shows all)`]),
+    ...(omitted === 0 ? [] : [`${INDENT}(${omitted} more left out; --html FILE writes a page with all)`]),
     '',
     ...[...reachedLines(result, isVerbose), ...heldLines(result, course, isVerbose)].map(wrapped),
   ]

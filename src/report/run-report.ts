@@ -3,6 +3,8 @@ import { readBackOf } from '../plan/facts/facts.ts';
 import { toStoredMarks } from '../plan/facts/stored.ts';
 import type { ReadBack } from '../plan/read-back.ts';
 import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, ServiceTimes } from '../plan/result.ts';
+import { incidentOf } from './incident.ts';
+import type { Incident } from './incident-model.ts';
 import { incidentNotes } from './incident-notes.ts';
 
 /** Version of the document of `firedrill run --json`. A field that is added leaves it as it is. */
@@ -47,6 +49,8 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly reached: readonly string[];
   readonly alerts: readonly AlertRecord[];
   readonly commands: readonly CommandRecord[];
+  /** Of a scenario: what happened, in the order of time. Missing in documents of former releases. */
+  readonly incident?: Incident;
   /** Of a passed scenario of a user's system: the lines that failed and what the run assumed. */
   readonly restsOn?: readonly string[];
   /** Of an incident that has not passed: whether the failure needs it, and what it could not aim at. */
@@ -73,6 +77,7 @@ export interface Totals {
 
 export function runReport({ result, expected, wallMs, bundle, again, finding, procedure }: JudgedRun): RunReport {
   const notes = incidentNotes(result);
+  const incident = incidentOf(result);
   const readBack = readBackOf(result);
   return {
     system: result.plan.system,
@@ -91,6 +96,7 @@ export function runReport({ result, expected, wallMs, bundle, again, finding, pr
     reached: toStoredMarks(result).map(([name]) => name),
     alerts: result.alerts,
     commands: result.commands,
+    ...(incident && { incident }),
     ...(result.restsOn && { restsOn: result.restsOn }),
     ...(result.course?.service && { service: result.course.service }),
     ...(notes.length > 0 && { notes }),

@@ -31,6 +31,7 @@ export interface ScenarioPage {
   readonly wrong: PageLiteral | null;
   /** How the variants end in other profiles; absent where the scenario does not say. */
   readonly elsewhere?: readonly string[];
+  /** What a pass would show. It says nothing about any run. */
   readonly proven: readonly string[];
 }
 
@@ -112,7 +113,7 @@ export function scenarioPageText(page: ScenarioPage, columns = WIDTH_MAX): strin
       ? []
       : ['', 'IN OTHER PROFILES', ...page.elsewhere.flatMap((text) => wrapped(text, '  ', '- '))]),
     '',
-    'WHAT IS PROVEN',
+    'WHAT A PASS SHOWS',
     ...page.proven.flatMap((text) => wrapped(text, '  ', '- ')),
   ];
   return `${lines.join('\n')}\n`;

@@ -12,10 +12,10 @@ describe('firedrill explain', () => {
     expect(without).toEqual([]);
   });
 
-  it('says what breaks, what is seen, what to type, what can go wrong and what is proven', () => {
+  it('says what breaks, what is seen, what to type, what can go wrong and what a pass shows', () => {
     const heard = listen();
     expect(explain({ scenario: 'ir-p2-schedule', json: false }, heard, pages)).toBe(0);
-    for (const head of ['BREAKS', 'YOU WILL SEE', 'TO TYPE', 'CAN GO WRONG', 'IS PROVEN']) {
+    for (const head of ['BREAKS', 'YOU WILL SEE', 'TO TYPE', 'CAN GO WRONG', 'A PASS SHOWS']) {
       expect(heard.out).toContain(`\nWHAT ${head}\n`);
     }
     expect(heard.out).toContain('not the shipped binary');

@@ -12,6 +12,7 @@ const SEEDS = { kind: 'range', from: 1, to: 12 } as const;
 interface Options extends Selection, Pick<FuzzOptions, 'jobs' | 'json' | 'reports'> {
   readonly checkDeterminism: boolean;
   readonly history?: string;
+  readonly html?: string;
 }
 
 /** Undefined if the command names something else, which includes a user's own scenario of that name. */
@@ -41,7 +42,7 @@ export async function crashPointCampaign(options: Options, engine: Engine): Prom
   };
 }
 
-function rejectOthers({ scenarios, variant, profiles, without, checkDeterminism, history }: Options): void {
+function rejectOthers({ scenarios, variant, profiles, without, checkDeterminism, history, html }: Options): void {
   const given = {
     'another scenario': scenarios.length > 1,
     '--variant': variant !== null,
@@ -49,6 +50,7 @@ function rejectOthers({ scenarios, variant, profiles, without, checkDeterminism,
     '--without': without !== null,
     '--check-determinism': checkDeterminism,
     '--history': history !== undefined,
+    '--html': html !== undefined,
   };
   const [other] = Object.entries(given).find(([, isGiven]) => isGiven) ?? [];
   if (other !== undefined)

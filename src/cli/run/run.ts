@@ -61,6 +61,8 @@ export interface RunCommandOptions extends Selection {
   readonly reports: string;
   /** Of a single run: writes what its clients called and were answered to this file. */
   readonly history?: string;
+  /** Writes the HTML report of the runs to this file. */
+  readonly html?: string;
   /** Prints the whole table, however many scenarios run. */
   readonly table?: boolean;
   /** Runs the controls of literal variants even where their results are stored. */
@@ -76,7 +78,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   await writeHistory(selected, options, engine);
   const scenarios = new Set(selected.map(({ plan }) => plan.scenario));
   const isBrief = scenarios.size > TABLE_SCENARIOS_MAX && options.table !== true && !options.json;
-  if (isBrief) removeFile(join(options.reports, 'run.html'));
+  if (isBrief && options.html === undefined) removeFile(join(options.reports, 'run.html'));
   const { opening = [], others = [] } = isBrief ? splitOpening(selected, [...scenarios]) : { others: selected };
   const jobs = [...opening, ...others];
   let progress: Progress | undefined;
@@ -116,12 +118,9 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     report(judged, divergences, { json: options.json, isBrief, course }, out);
   }
   if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
-  if (isBrief) {
-    const { writeOwnReport } = await import('../../commands/report/of-runs.ts');
-    const about = { name: 'run', title: `runs of ${countText(scenarios.size, 'scenario')}`, source: 'firedrill run' };
-    out.stdout(
-      `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
-    );
+  if (isBrief || options.html !== undefined) {
+    const line = await writePage(judged, scenarios.size, options, engine);
+    (options.json ? out.stderr : out.stdout)(`\n${line}${isBrief ? ' (--table prints every run)' : ''}\n`);
   }
   for (const line of runs.reduce((uses, { result }) => uses.addRun(result), new UnsupportedUses()).warning())
     out.stderr(`${line}\n`);
@@ -130,6 +129,18 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   const exitCode = exitOf(judged, divergences ?? [], problem !== null);
   if (!options.json) out.stdout(runEnding(judged, explanations, { exitCode, isOnlyBlock }, out), 'painted');
   return exitCode;
+}
+
+async function writePage(
+  judged: readonly JudgedRun[],
+  scenarioCount: number,
+  { html, reports }: RunCommandOptions,
+  engine: Engine,
+): Promise<string> {
+  const { writeOwnReport } = await import('../../commands/report/of-runs.ts');
+  const title = `runs of ${countText(scenarioCount, 'scenario')}`;
+  const about = { name: 'run', path: html, title, source: 'firedrill run' };
+  return writeOwnReport(judged.map(runReport), about, engine, reports);
 }
 
 function loggedLines(

@@ -17,6 +17,7 @@ import { isUnreliable, recordOf } from '../../plan/run-record.ts';
 import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
 import { noWorkText } from '../../report/first-run.ts';
+import { incidentOf } from '../../report/incident.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import { noticedIn, noticedText } from '../../report/screen/noticed.ts';
 import { ReportAssembly } from '../report/assemble.ts';
@@ -116,6 +117,8 @@ export class GateLedger {
     if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
     this.assembly.add(row, undefined, symptom);
+    const incident = incidentOf(result);
+    if (incident) this.assembly.incidents.add(row, incident, result.commands);
   }
 
   private count(result: RunResult, run: CountedRun): void {

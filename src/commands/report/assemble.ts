@@ -4,6 +4,7 @@ import { REPORT_VERSION, type ReportDetail, type ReportModel, type ReportRun } f
 import { ReportSums } from '../../report/report-sums.ts';
 import { type Simulated, subjectOf } from '../../report/subject.ts';
 import { type AssemblyContext, declaredProperty, ScenarioSums } from './context.ts';
+import { IncidentSums } from './incidents.ts';
 import { SignatureSums, withDetails } from './signatures.ts';
 
 /** What runs do not say of themselves. */
@@ -15,6 +16,7 @@ export interface AssembleParts
 
 /** Makes a report of runs that are handed in one after the other. */
 export class ReportAssembly {
+  readonly incidents = new IncidentSums();
   private readonly context: AssemblyContext;
   private readonly givenSubject: string | undefined;
   private readonly sums: ReportSums;
@@ -54,6 +56,7 @@ export class ReportAssembly {
   /** `detailOf` makes a run again and shows it in full; null where that cannot be done. */
   async model(parts: AssembleParts, detailOf: (run: ReportRun) => Promise<ReportDetail | null>): Promise<ReportModel> {
     const { runs, leftOut } = this.sums.rows();
+    const incidents = this.incidents.all;
     const signatures = await withDetails(this.signatures.worstFirst(), detailOf, this.context.firedrill);
     return maskedData({
       format: 'firedrill-report',
@@ -69,6 +72,7 @@ export class ReportAssembly {
       signatures,
       shown: parts.shown ?? null,
       scenarios: this.scenarios.scenarios(this.context),
+      ...(incidents.length > 0 && { incidents }),
       coverage: parts.coverage ?? null,
       marks: parts.marks ?? [],
       mutants: parts.mutants ?? [],

@@ -1,10 +1,11 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { commandFor } from '../../campaign/target-words.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason } from '../../plan/user-error.ts';
+import type { DrillView } from '../../report/drill-model.ts';
 import { drillView } from '../../report/drill-view.ts';
-import type { DrillView, ReportModel } from '../../report/model.ts';
+import type { ReportModel } from '../../report/model.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Engine } from '../runner/engine.ts';
 import { ReportAssembly } from './assemble.ts';
@@ -24,7 +25,11 @@ export async function modelOfRuns(
   context: ReportContext,
 ): Promise<ReportModel> {
   const assembly = new ReportAssembly(context);
-  for (const run of runs) assembly.add(runOfDocument(run), run.finding);
+  for (const run of runs) {
+    const row = runOfDocument(run);
+    assembly.add(row, run.finding);
+    if (run.incident) assembly.incidents.add(row, run.incident, run.commands ?? []);
+  }
   const model = await assembly.model({ kind: 'run', ...parts }, async () => null);
   return parts.drills === undefined ? model : { ...model, drills: parts.drills.map(viewOf) };
 }
@@ -35,15 +40,15 @@ export async function modelOfRuns(
  */
 export async function writeOwnReport(
   runs: readonly RunReport[],
-  parts: Parts & { readonly name: string },
+  parts: Parts & { readonly name: string; readonly path?: string | undefined },
   engine: Engine,
   reports: string,
 ): Promise<string> {
   if (engine.pages === undefined) return 'No HTML report was written.';
-  const path = join(reports, `${parts.name}.html`);
+  const { path = join(reports, `${parts.name}.html`) } = parts;
   try {
     const page = htmlReport(await modelOfRuns(runs, parts, await reportContext(engine, await engine.pages(), reports)));
-    makeFolder(reports);
+    makeFolder(dirname(path));
     writeWhole(path, page);
     return `HTML report: ${path}`;
   } catch (error) {

@@ -5,6 +5,7 @@ import type { Chosen } from './cursor.ts';
 import { Detail } from './detail.tsx';
 import { Drills } from './drills.tsx';
 import { Failures } from './failures.tsx';
+import { Incident, Incidents } from './incident.tsx';
 import { isForPage } from './keys.ts';
 import { Overview } from './overview.tsx';
 import { openForPrint } from './printing.ts';
@@ -68,6 +69,10 @@ function Place({ model, route, onChoose }: PlaceProps) {
       return <Rehearsals model={model} />;
     case 'rehearsal':
       return <Rehearsal model={model} id={route.id} />;
+    case 'incidents':
+      return <Incidents model={model} />;
+    case 'incident':
+      return <Incident model={model} number={route.number} />;
     case 'coverage':
       return <Coverage model={model} />;
     case 'mutants':
@@ -108,12 +113,14 @@ function tabsOf(model: PageModel): (readonly [name: string, to: Route])[] {
   if (model.coverage !== null || model.binaries || model.marks.length > 0)
     tabs.push(['Coverage', { view: 'coverage' }]);
   if (model.mutants.length > 0) tabs.push([model.kind === 'gate' ? 'Canaries' : 'Mutants', { view: 'mutants' }]);
+  if (model.incidents !== undefined) tabs.push(['Incidents', { view: 'incidents' }]);
   return tabs;
 }
 
 function isAt(to: Route, route: Route): boolean {
   if (to.view === 'failure') return route.view === 'failure' && route.number === to.number;
   if (to.view === 'failures') return route.view === 'failures' || (route.view === 'failure' && route.number > 0);
+  if (route.view === 'incident') return to.view === 'incidents';
   return to.view === route.view || (to.view === 'rehearsals' && route.view === 'rehearsal');
 }
 

@@ -1,4 +1,4 @@
-import type { DrillView } from '../model.ts';
+import type { DrillView } from '../drill-model.ts';
 import { Section, ShellLine, Table } from './parts.tsx';
 
 /** For each procedure: what its steps are good for, and the mistakes that are dangerous. */

@@ -17,6 +17,8 @@ async function start(): Promise<void> {
     // A bundle has one run, and whoever opens it wants to see that run.
     if (model.kind === 'bundle' && location.hash === '' && model.problems.length === 0)
       history.replaceState(null, '', `#/failure/${model.shown === null ? 1 : 0}`);
+    if (model.kind === 'run' && location.hash === '' && model.totals.runs === 1 && model.incidents && !model.drills)
+      history.replaceState(null, '', '#/incident/1');
     root.replaceChildren();
     render(<App model={model} />, root);
     root.dataset['ready'] = 'yes';

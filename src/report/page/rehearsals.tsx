@@ -1,7 +1,8 @@
 import type { ReportModel, ReportScenario } from '../model.ts';
 import { RecoveryChart } from './charts.tsx';
+import { Incidents } from './incident.tsx';
 import { useKept } from './kept.ts';
-import { Search, Section, Table } from './parts.tsx';
+import { Search, Section, Table, WithCode } from './parts.tsx';
 import { addressOf } from './route.ts';
 import { countOf, durationOf, grouped, matches } from './words.ts';
 
@@ -51,13 +52,17 @@ export function Rehearsal({ model, id }: { model: ReportModel; id: string }) {
           {page.id}, {page.system}, {page.severity}
           {page.source === null ? '' : `; ${page.source.document}, ${page.source.section}`}
         </p>
-        <p>{page.why}</p>
+        <p>
+          <WithCode text={page.why} />
+        </p>
       </Section>
       <Outcome model={model} found={found} />
+      <Incidents model={model} scenario={id} />
       <Section title="What breaks">
         <List items={page.breaks.map(({ text }) => text)} />
       </Section>
       <Section title="What one sees">
+        {page.alerts.length === 0 && <p>No alert is required.</p>}
         <ul>
           {page.alerts.map((alert) => (
             <li key={alert.id}>
@@ -67,7 +72,7 @@ export function Rehearsal({ model, id }: { model: ReportModel; id: string }) {
         </ul>
         <p class="quiet">
           {page.mayFire.length > 0 ? `May fire too: ${page.mayFire.join(', ')}. ` : ''}
-          {countOf(page.silentCount, 'other alert')} must stay silent.
+          {page.silentCount > 0 ? `${countOf(page.silentCount, 'other alert')} must stay silent.` : ''}
         </p>
       </Section>
       <Section title="What one types">
@@ -85,7 +90,7 @@ export function Rehearsal({ model, id }: { model: ReportModel; id: string }) {
           <List items={page.elsewhere} />
         </Section>
       )}
-      <Section title="What is proven">
+      <Section title="What a pass shows">
         <List items={page.proven} />
       </Section>
     </>
@@ -168,7 +173,9 @@ function List({ items }: { items: readonly string[] }) {
   return (
     <ul>
       {items.map((item) => (
-        <li key={item}>{item}</li>
+        <li key={item}>
+          <WithCode text={item} />
+        </li>
       ))}
     </ul>
   );

@@ -1,10 +1,11 @@
 /** What the address after `#/` shows. Every place of the page has one, so that a link leads back to it. */
 export type Route =
-  | { readonly view: 'overview' | 'runs' | 'failures' | 'rehearsals' | 'coverage' | 'mutants' | 'runbook' | 'drills' }
+  | { readonly view: 'overview' | (typeof PLAIN)[number] }
+  | { readonly view: 'incident'; readonly number: number }
   | { readonly view: 'rehearsal'; readonly id: string }
   | { readonly view: 'failure'; readonly number: number; readonly event: number; readonly step?: number };
 
-const PLAIN = ['runs', 'failures', 'rehearsals', 'coverage', 'mutants', 'runbook', 'drills'] as const;
+const PLAIN = ['runs', 'failures', 'rehearsals', 'incidents', 'coverage', 'mutants', 'runbook', 'drills'] as const;
 
 /** The place of an address; an unknown one is the overview. Failure 0 is the run of a bundle that did not fail. */
 export function routeOf(hash: string): Route {
@@ -14,6 +15,7 @@ export function routeOf(hash: string): Route {
     const step = third === 'step' && /^\d+$/.test(fourth ?? '') ? { step: Number(fourth) } : {};
     return { view: 'failure', number: Number(second), event, ...step };
   }
+  if (first === 'incident' && /^\d+$/.test(second ?? '')) return { view: 'incident', number: Number(second) };
   if (first === 'rehearsal' && second !== undefined) return { view: 'rehearsal', id: second };
   return { view: PLAIN.find((view) => view === first) ?? 'overview' };
 }
@@ -24,6 +26,8 @@ export function addressOf(route: Route): string {
     case 'failure':
       if ((route.step ?? 0) > 0) return `#/failure/${route.number}/step/${route.step}`;
       return `#/failure/${route.number}${route.event < 0 ? '' : `/event/${route.event}`}`;
+    case 'incident':
+      return `#/incident/${route.number}`;
     case 'rehearsal':
       return `#/rehearsal/${encodeURIComponent(route.id)}`;
     default:

@@ -61,6 +61,12 @@ export interface Lane {
 export const LETTER = 6.1;
 const ROWS_MAX = 6;
 
+export function placedBar(span: TraceSpan, label: string, place: (us: number) => number): Bar {
+  const x = place(span.fromUs);
+  const width = Math.max(3, place(span.toUs) - x);
+  return { span, label, x, width, labelAt: label.length * LETTER + 6 <= width ? 'inside' : 'nowhere' };
+}
+
 /** From top to bottom: what was done to the system, how its servers stood, and what its operators saw and did. */
 export function lanesOf(trace: TraceModel, endUs: number, place: (us: number) => number): Lane[] {
   const nameOf = (host: number) => trace.hosts.find((each) => each.host === host)?.name ?? '';
@@ -72,9 +78,7 @@ export function lanesOf(trace: TraceModel, endUs: number, place: (us: number) =>
         const { kind, name, detail, host } = span;
         const label =
           kind === 'fault' ? `${detail.split(':')[0]} ${nameOf(host)}`.trim() : kind === 'pending' ? 'pending' : name;
-        const x = place(span.fromUs);
-        const width = Math.max(3, place(span.toUs) - x);
-        return { span, label, x, width, labelAt: label.length * LETTER + 6 <= width ? 'inside' : 'nowhere' };
+        return placedBar(span, label, place);
       });
   const ofServers = barsOf(['view', 'down']);
   return [
@@ -86,7 +90,7 @@ export function lanesOf(trace: TraceModel, endUs: number, place: (us: number) =>
 }
 
 /** As few rows as hold the bars with their names. The last row takes what is left, without names. */
-function packed(label: string, bars: readonly Bar[], rightEdge: number): Lane[] {
+export function packed(label: string, bars: readonly Bar[], rightEdge: number): Lane[] {
   const rows: { bars: Bar[]; endX: number }[] = [];
   for (const plain of bars) {
     const extra = plain.labelAt === 'inside' || plain.span.kind === 'pending' ? 0 : plain.label.length * LETTER + 8;

@@ -17,6 +17,12 @@ export function secondsOf(us: number): string {
   return `${(Math.floor(us / 1_000) / 1_000).toFixed(3)} s`;
 }
 
+/** Minutes and seconds with a tenth, as in `2:05.3`. */
+export function clockOf(us: number): string {
+  const tenths = Math.floor(us / 100_000);
+  return `${Math.floor(tenths / 600)}:${((tenths % 600) / 10).toFixed(1).padStart(4, '0')}`;
+}
+
 export function countOf(count: number, one: string, many = `${one}s`): string {
   return `${grouped(count)} ${count === 1 ? one : many}`;
 }

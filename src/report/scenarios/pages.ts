@@ -50,6 +50,8 @@ function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null, fou
   const signals = safe.signals ?? scenario.signals;
   const must = signals?.must_fire ?? [];
   const may = signals?.may_fire ?? [];
+  const resolve = safe.resolve ?? scenario.resolve;
+  const hasSteps = [...(safe.diagnose ?? scenario.diagnose), ...resolve].length > 0;
   const elsewhere = [...blindTexts(scenario, safe), ...outcomeTexts(scenario)];
   return {
     subject: `Subject: ${subjectOf([{ system, profile: scenario.profile ?? 'intended' }])}.`,
@@ -63,15 +65,15 @@ function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null, fou
     alerts: alertsOf(ruleFiles(system, own?.rules), must),
     mayFire: may,
     silentCount: Math.max(0, (signals?.rules.length ?? 0) - must.length - may.length),
-    procedure: `The safe variant ${procedureText(procedureOf(scenario))}.`,
-    starts: startText(safe.operator ?? scenario.operator),
+    ...(hasSteps && { procedure: `The safe variant ${procedureText(procedureOf(scenario))}.` }),
+    starts: hasSteps ? startText(safe.operator ?? scenario.operator) : 'Nothing: the system must recover by itself.',
     prepare: (safe.prepare ?? scenario.prepare ?? []).map(pageStep),
     diagnose: (safe.diagnose ?? scenario.diagnose).map(pageStep),
-    resolve: (safe.resolve ?? scenario.resolve).map(pageStep),
+    resolve: resolve.map(pageStep),
     gates: (safe.gates ?? scenario.gates ?? []).map(gateText),
     wrong: literalOf(scenario, found),
     ...(elsewhere.length > 0 && { elsewhere }),
-    proven: provenOf(scenario, safe),
+    proven: provenOf(scenario, safe, must.length > 0, resolve.length > 0),
   };
 }
 
@@ -92,10 +94,15 @@ function breaking(scenario: Scenario, fault: ScenarioFault): PageFault {
 function whenText({ at, on }: ScenarioFault): string {
   if (at !== undefined) return `at ${spanText(at)}`;
   if (on === undefined) return 'at the start';
-  const nth = on.nth === undefined || on.nth === 1 ? '' : ` for the ${on.nth}th time`;
+  const nth = on.nth === undefined || on.nth === 1 ? '' : ` for the ${ordinalText(on.nth)} time`;
   const after = on.after === undefined ? '' : `${spanText(on.after)} after `;
   return `${after}${markText(on.mark)}${nth}`;
 }
+
+const ENDINGS: Readonly<Record<string, string>> = { one: 'st', two: 'nd', few: 'rd' };
+
+const ordinalText = (nth: number): string =>
+  `${nth}${ENDINGS[new Intl.PluralRules('en', { type: 'ordinal' }).select(nth)] ?? 'th'}`;
 
 function markText(mark: string): string {
   if (mark === 'prepared') return 'the scene is set';
@@ -142,11 +149,11 @@ function paramText(name: string, value: Range | Words | string): string {
         return String(base);
     }
   };
-  return value.min === value.max ? shown(value.min) : `${shown(value.min)} to ${shown(value.max)}`;
+  return [...new Set([value.min, value.max].map(shown))].join(' to ');
 }
 
 function spanText({ min, max }: Range): string {
-  return min === max ? durationText(min) : `${durationText(min)} to ${durationText(max)}`;
+  return [...new Set([min, max].map(durationText))].join(' to ');
 }
 
 function alertsOf(
@@ -234,18 +241,22 @@ function outcomeTexts({ variants }: Scenario): string[] {
   );
 }
 
-function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
+function provenOf(scenario: Scenario, safe: ScenarioVariant, hasAlerts: boolean, hasRepair: boolean): string[] {
   const properties = safe.properties ?? scenario.properties ?? [];
   const { promise, own } = systemOf(scenario.system);
   const marks = safe.must_reach ?? scenario.must_reach;
+  const recovered = `all services run${hasAlerts ? ', requests succeed and the alerts have cleared' : ' and requests succeed'}`;
+  const since = hasAlerts ? 'first alert' : 'first fault';
+  const control =
+    scenario.heals_alone === undefined
+      ? 'only a control run with --without resolve shows whether the steps under "resolve" are needed'
+      : `it is meant to end well without the steps under "resolve", too: ${scenario.heals_alone}`;
   return [
     `after every event of every run, the properties that apply to all runs${promise === undefined ? '' : `: ${promise}`}`,
     ...properties.map((property) => `${property}, that is, never: ${propertyMeaning(property, scenario.system)}`),
-    `${own ? 'all services run, requests succeed and the alerts have cleared' : 'full redundancy'} within ${durationText(scenario.recovered.within)} of the first alert`,
-    `a run counts only when it has reached: ${marks.join(', ')}`,
-    scenario.heals_alone === undefined
-      ? 'without the steps under "resolve" it does not end well'
-      : `it ends well without those steps, too: ${scenario.heals_alone}`,
+    `${own ? recovered : 'full redundancy'} within ${durationText(scenario.recovered.within)} of the ${since}`,
+    ...(marks.length === 0 ? [] : [`a run counts only when it has reached: ${marks.join(', ')}`]),
+    ...(hasRepair ? [control] : []),
     ...((safe.guards_off ?? []).length === 0
       ? []
       : [`with these protections of the product switched off: ${(safe.guards_off ?? []).join(', ')}`]),
