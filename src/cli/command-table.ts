@@ -171,7 +171,6 @@ const RUN: CommandRow = {
   examples: [
     ['$0 run', 'every scenario and variant, also those of the built-in models'],
     ['$0 run quorum-loss', 'one scenario, from the fault to the recovery'],
-    ['$0 run quorum-loss --html incident.html', 'also write what happened as a page'],
     ['$0 run --system my-log', 'all scenarios of the system with that name in your config'],
     ['$0 run crash-points', 'crash your services at each of their file calls'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
@@ -191,9 +190,6 @@ const RUN: CommandRow = {
 function readRun(values: Record<string, unknown>): RunCommandOptions {
   const planFile = text(values, 'plan') ?? null;
   const scenarios = list(values, 'scenario');
-  const html = text(values, 'html');
-  if (html !== undefined && !/\.html?$/i.test(html))
-    throw new UserError('--html needs a file whose name ends in .html', 'write such as --html incident.html');
   if (planFile !== null) {
     const other = ['system', 'variant', 'profile', 'seed', 'seeds'].find((name) => values[name] !== undefined);
     if (other !== undefined || scenarios.length > 0) {
@@ -216,7 +212,7 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     ...(isSet(values, 'table') && { table: true }),
     ...(isSet(values, 'controls') && { controls: true }),
     reports: text(values, 'reports') ?? 'reports',
-    ...(html !== undefined && { html }),
+    html: text(values, 'html'),
     ...historyOption(values),
   };
 }

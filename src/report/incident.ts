@@ -1,7 +1,6 @@
 /** What happened in one run of a scenario. The terminal shows a part of it (run-course.ts), and the page all of it. */
 
 import { findSystem } from '../cluster/registry/registry.ts';
-import { faultKind } from '../faults/kinds.ts';
 import type { AlertRecord, Course, RunResult } from '../plan/result.ts';
 import { alertWords } from './alert-words.ts';
 import { durationText } from './duration.ts';
@@ -16,9 +15,12 @@ function faultEvents({ plan }: RunResult, { faults }: Course): IncidentEvent[] {
   return faults.map(({ kind, atUs, hosts }) => {
     const all = hosts.map((host) => names(host)).join(', ');
     const where = hosts.length > HOSTS_MAX ? `${hosts.length} hosts` : all;
-    const words = faultKind(kind, findSystem(plan.system)?.faults)?.words;
-    const details = [...(words === undefined ? [] : [words]), ...(where === all ? [] : [all])];
-    return { atUs, kind: 'fault', text: where === '' ? kind : `${kind} on ${where}`, details };
+    return {
+      atUs,
+      kind: 'fault',
+      text: where === '' ? kind : `${kind} on ${where}`,
+      ...(where !== all && { details: [all] }),
+    };
   });
 }
 

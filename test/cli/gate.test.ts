@@ -289,4 +289,9 @@ it('does not count the second run of a plan as progress', async () => {
     'random faults',
     'scenario scn1-a-systemd',
   ]);
+  // The same gate also shows that its report has the course of a scenario, and none of a run with random faults.
+  const { incidents } = JSON.parse(readFileSync(join(cwd, 'reports/gate/report.json'), 'utf8'));
+  expect(incidents.map(({ run, events }) => [run.scenario, events.some(({ kind }) => kind === 'recovered')])).toEqual([
+    ['scn1-a-systemd', true],
+  ]);
 });

@@ -2,6 +2,7 @@
 import type { FailedRun } from '../../src/engine/narrator.ts';
 import type { Explanation, Step } from '../../src/report/explanation.ts';
 import type { TraceEvent } from '../../src/sim/events.ts';
+import { RECORD } from '../../src/sim/trace.ts';
 
 type Run = Pick<FailedRun, 'records' | 'nameOf'>;
 // biome-ignore lint/suspicious/noExplicitAny: each row of the table knows the fields of its own types of events.
@@ -90,9 +91,15 @@ function restsOnEvent(step: Step, { records, nameOf }: Run): boolean {
   const words = pattern?.exec(step.text)?.slice(1) ?? [];
   // These say themselves that they look back.
   const looksBack = /^has last reported|failed since the last write/.test(step.text);
+  // The packets of a Node program have no events, so an answer that has outlived its node is borne out by its outcome.
+  const sends = records.some(
+    ({ kind, host, atUs }) => kind === RECORD.send && host === step.host && atUs === step.atUs,
+  );
+  const isUnderWay = (event: Fields, atUs: number): boolean =>
+    sends && step.text.startsWith('acknowledges') && event.callUs <= step.atUs && step.atUs < atUs;
   return own.some(
     ({ atUs, event }, at) =>
-      (looksBack ? atUs <= step.atUs : atUs === step.atUs) &&
+      (looksBack ? atUs <= step.atUs : atUs === step.atUs || isUnderWay(event, atUs)) &&
       (step.kind === 'fault' ? event.type === 'fault' : (types?.split(' ').includes(event.type) ?? true)) &&
       (step.kind === 'fault' ||
         proof(

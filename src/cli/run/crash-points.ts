@@ -12,7 +12,7 @@ const SEEDS = { kind: 'range', from: 1, to: 12 } as const;
 interface Options extends Selection, Pick<FuzzOptions, 'jobs' | 'json' | 'reports'> {
   readonly checkDeterminism: boolean;
   readonly history?: string;
-  readonly html?: string;
+  readonly html?: string | undefined;
 }
 
 /** Undefined if the command names something else, which includes a user's own scenario of that name. */

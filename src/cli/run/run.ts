@@ -62,7 +62,7 @@ export interface RunCommandOptions extends Selection {
   /** Of a single run: writes what its clients called and were answered to this file. */
   readonly history?: string;
   /** Writes the HTML report of the runs to this file. */
-  readonly html?: string;
+  readonly html?: string | undefined;
   /** Prints the whole table, however many scenarios run. */
   readonly table?: boolean;
   /** Runs the controls of literal variants even where their results are stored. */
@@ -229,6 +229,8 @@ async function writeHistory(jobs: readonly Job[], { history }: RunCommandOptions
 }
 
 async function jobsOf(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<Job[]> {
+  if (options.html !== undefined && !/\.html?$/i.test(options.html))
+    throw new UserError('--html needs a file whose name ends in .html', 'write such as --html incident.html');
   if (options.planFile !== null) {
     refuseOwnInput(options.planFile, options.history ?? null, '--history');
     const read = readPlanFile(options.planFile);

@@ -95,7 +95,9 @@ function briefStepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
 
 function stepOf({ records }: FailedRun, { place, atUs, host }: Link, brief: BriefStep): Omit<Step, 'details'> {
   const { stack: _stack, plannedAs: _plannedAs, ...step } = brief;
-  const record = records[place]?.atUs === atUs ? records[place] : records.findLast((each) => each.atUs <= atUs);
+  // A step without a record of its own comes before all else of its instant, or after it.
+  const own = place < 0 ? records.find((each) => each.atUs === atUs) : records[place];
+  const record = own?.atUs === atUs ? own : records.findLast((each) => each.atUs <= atUs);
   return { ...step, host, event: record?.index ?? 0 };
 }
 

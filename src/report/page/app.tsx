@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import type { PageModel } from '../overview.ts';
 import { Canaries, Coverage, Mutants } from './coverage.tsx';
 import type { Chosen } from './cursor.ts';
@@ -139,13 +139,28 @@ function listenToKeys(tabs: ReturnType<typeof tabsOf>): () => void {
   return () => removeEventListener('keydown', pressed);
 }
 
+const THEME = 'firedrill theme';
+
+/** Stores a chosen theme, and returns the stored one. A browser may deny its storage to a page from a file. */
+function keptTheme(chosen?: string): string {
+  try {
+    if (chosen !== undefined) localStorage.setItem(THEME, chosen);
+    return localStorage.getItem(THEME) ?? '';
+  } catch {
+    return '';
+  }
+}
+
 /** Dark or light as the system wishes, until somebody chooses. */
 function ThemeButton() {
-  const [theme, setTheme] = useState('');
+  const [theme, setTheme] = useState(() => keptTheme());
+  useLayoutEffect(() => {
+    if (theme !== '') document.documentElement.dataset['theme'] = theme;
+  }, [theme]);
   const dark = theme === '' ? matchMedia('(prefers-color-scheme: dark)').matches : theme === 'dark';
   const turn = () => {
     const next = dark ? 'light' : 'dark';
-    document.documentElement.dataset['theme'] = next;
+    keptTheme(next);
     setTheme(next);
   };
   return (

@@ -40,10 +40,15 @@ function entriesOf({ trace: { spans, hosts }, history }: ReportDetail): Entry[] 
       ? [{ lane: span.name, label, span: { ...span, kind: 'down', name: label, detail: span.name, host: -1 } }]
       : [];
   });
+  // Two leaders of one term show only by their terms.
+  const termOf = (node: string, atUs: number): string | undefined =>
+    spans
+      .find(({ kind, host, fromUs }) => kind === 'view' && nameOf(host) === node && fromUs === atUs)
+      ?.name.match(/^\w+ [1-9]\d*/)?.[0];
   const leaders = (history?.leaders ?? []).map(
     ({ node, ...times }): Entry => ({
       lane: 'leader',
-      label: node,
+      label: [node, termOf(node, times.fromUs) ?? []].flat().join(', '),
       span: { kind: 'view', name: node, detail: 'leader', host: -1, ...times },
     }),
   );
@@ -51,7 +56,7 @@ function entriesOf({ trace: { spans, hosts }, history }: ReportDetail): Entry[] 
 }
 
 /** Bars that overlap, such as those of two leaders, get a second row. */
-function rowsOf(entries: readonly Entry[], place: (us: number) => number, right: number): Bar[][] {
+function rowsOf(entries: readonly Entry[], place: (us: number) => number, left: number, right: number): Bar[][] {
   const rows: Entry[][] = [];
   for (const entry of entries) {
     const free = rows.find((row) => row.at(-1)!.span.toUs <= entry.span.fromUs) ?? rows[ROWS_MAX - 1];
@@ -65,7 +70,10 @@ function rowsOf(entries: readonly Entry[], place: (us: number) => number, right:
       const next = row[at + 1];
       const room = (next === undefined ? right : place(next.span.fromUs)) - x;
       const needed = label.length * LETTER + 6;
-      const labelAt = needed <= Math.min(width, room) ? 'inside' : width + needed <= room ? 'right' : 'nowhere';
+      // A second leader is often a sliver at the very end, and its name matters most.
+      const before = at === 0 ? left : place(row[at - 1]!.span.toUs) + needed;
+      const otherwise = span.kind === 'view' && x - needed >= before ? 'left' : 'nowhere';
+      const labelAt = needed <= Math.min(width, room) ? 'inside' : width + needed <= room ? 'right' : otherwise;
       return { span, label, x, width, labelAt };
     }),
   );
@@ -83,7 +91,10 @@ export function backdropOf(detail: ReportDetail, fromUs: number, toUs: number, p
   );
   return namesOf(entries).flatMap((name) => {
     const own = entries.filter(({ lane }) => lane === name);
-    return rowsOf(own, place, place(toUs)).map((bars, row) => ({ label: row === 0 ? name : '', bars }));
+    return rowsOf(own, place, place(fromUs), place(toUs)).map((bars, row) => ({
+      label: row === 0 ? name : name === 'leader' ? 'second leader' : '',
+      bars,
+    }));
   });
 }
 

@@ -1,4 +1,5 @@
 import type { ReportDetail } from '../model.ts';
+import type { TraceEntry, TraceModel } from '../trace-model.ts';
 
 /** What the address chooses in a run: a step of the explanation, an event of the trace, or neither (-1). */
 export interface Chosen {
@@ -25,6 +26,13 @@ export function cursorOf(detail: ReportDetail, { step, event }: Chosen): Cursor 
   const record = detail.trace.records.find(({ index }) => index === event);
   if (record === undefined) return { step: steps.length, event, atUs: failedUsOf(detail) };
   return { step: steps.findLastIndex(({ atUs }) => atUs <= record.atUs) + 1, event, atUs: record.atUs };
+}
+
+/** The records of the cursor's instant, before and after its event. Without a chosen event, the whole instant is over. */
+export function instantOf({ records }: TraceModel, { atUs, event }: Cursor) {
+  const all = records.filter((record) => record.atUs === atUs);
+  const isPast = ({ index }: TraceEntry): boolean => event < 0 || index <= event;
+  return { past: all.filter(isPast), coming: all.filter((record) => !isPast(record)) };
 }
 
 export type Period = readonly [fromUs: number, toUs: number];

@@ -1,11 +1,12 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
 import type { ListedFailure } from '../overview.ts';
 import { Comparison } from './comparison.tsx';
-import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
+import { type Chosen, cursorOf, failedUsOf, instantOf } from './cursor.ts';
 import { Events } from './events.tsx';
 import { Facts } from './failures.tsx';
 import { History } from './history.tsx';
+import { isForPage } from './keys.ts';
 import { Commands, Logs, States } from './logs.tsx';
 import { LogsAround } from './logs-around.tsx';
 import { Output } from './output.tsx';
@@ -75,6 +76,9 @@ function Shown({ detail, signature, failure, chosen, onChoose }: ShownProps) {
           <WithCode text={explanation.notes.join(' ')} />
         </span>
       </p>
+      <p>
+        <ShellLine line={signature?.replay ?? run.replay} />
+      </p>
       <div class="explained">
         <div class="spine">
           <Steps
@@ -95,6 +99,13 @@ function Shown({ detail, signature, failure, chosen, onChoose }: ShownProps) {
   );
 }
 
+/** `j` and `k` move through the events, so they first bring those into sight. */
+function onEventKey(show: () => void): () => void {
+  const pressed = (event: KeyboardEvent) => (event.key === 'j' || event.key === 'k') && isForPage(event) && show();
+  addEventListener('keydown', pressed);
+  return () => removeEventListener('keydown', pressed);
+}
+
 /** A panel that has nothing to show for this system or this run is left out. */
 function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'failure'>) {
   const { trace, logs, commands, explanation, output, history } = detail;
@@ -103,6 +114,8 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'fa
   const cursor = cursorOf(detail, chosen);
   const onEvent = (event: number) => onChoose({ event, step: -1 });
   const onStep = (step: number) => onChoose({ step, event: -1 });
+  const isAfterFault = instantOf(trace, cursor).past.some(({ kind }) => ['fault', 'crash', 'start'].includes(kind));
+  useEffect(() => (showsTrace ? undefined : onEventKey(() => setWantsTrace(true))), [showsTrace]);
   return (
     <>
       {explanation?.brief?.logs && <LogsAround logs={explanation.brief.logs} />}
@@ -129,14 +142,14 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'fa
       <Transactions detail={detail} cursor={cursor} onChoose={onEvent} />
       {output === undefined ? null : (
         <Section title="Output of the nodes">
-          <Output lines={output} atUs={cursor.atUs} />
+          <Output lines={output} atUs={cursor.atUs} isAfterFault={isAfterFault} />
           <label>
             <input type="checkbox" checked={showsTrace} onChange={() => setWantsTrace(!showsTrace)} /> show packets and
             all other events
           </label>
         </Section>
       )}
-      {showsTrace ? <Trace {...{ detail, chosen, onChoose }} /> : <States trace={trace} untilUs={cursor.atUs} />}
+      {showsTrace ? <Trace {...{ detail, chosen, onChoose }} /> : <States {...{ trace, cursor }} />}
       {logs.rows.length === 0 ? null : (
         <Section title="Logs side by side">
           <Logs detail={detail} />
@@ -164,7 +177,7 @@ function Trace({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'fai
           {grouped(detail.recordsAfter)} after are left out. Trace hash <code>{detail.run.traceHash}</code>
         </p>
       </Section>
-      <States trace={trace} untilUs={cursor.atUs} />
+      <States {...{ trace, cursor }} />
       {trace.messages.length === 0 ? null : (
         <Section title="Messages">
           <SpaceTime
@@ -199,9 +212,11 @@ function Head({ detail, signature }: { detail: ReportDetail; signature: ReportSi
         {run.explanation === signature?.meaning ? '' : run.explanation}
       </p>
       <Findings findings={detail.findings} />
-      <p>
-        <ShellLine line={signature?.replay ?? run.replay} />
-      </p>
+      {detail.explanation === undefined && (
+        <p>
+          <ShellLine line={signature?.replay ?? run.replay} />
+        </p>
+      )}
       {signature?.shrink == null ? null : (
         <p>
           <ShellLine line={signature.shrink} />

@@ -1,10 +1,9 @@
-import { durationText } from '../duration.ts';
 import type { IncidentEvent } from '../incident-model.ts';
 import type { ReportIncident } from '../model.ts';
 import type { TraceSpan } from '../trace-model.ts';
 import { ROW, Span } from './timeline.tsx';
 import { packed, placedBar } from './timeline-layout.ts';
-import { clockOf } from './words.ts';
+import { clockOf, durationOf } from './words.ts';
 
 const [WIDTH, LEFT, RIGHT, TICKS] = [900, 70, 888, 6];
 /** A target that lies further off would leave the events no room. */
@@ -27,8 +26,8 @@ export function IncidentChart({ incident: { events, beganUs, targetUs } }: { inc
     faults: of('fault').map(({ text, atUs }) => bar('fault', text, atUs, atUs)),
     alerts: of('alert').map(({ text, atUs, untilUs = Infinity }) => bar('alert', text, atUs, untilUs)),
     operator: of('diagnose', 'resolve', 'command').map((each) => bar('command', each.text, each.atUs, each.untilUs!)),
-    recovery: of('recovered').map(({ atUs }) => bar('view', durationText(atUs - beganUs!), beganUs!, atUs)),
-    target: hasTarget ? [bar('down', durationText(targetUs), beganUs!, dueUs)] : [],
+    recovery: of('recovered').map(({ atUs }) => bar('view', durationOf(atUs - beganUs!), beganUs!, atUs)),
+    target: hasTarget ? [bar('down', durationOf(targetUs), beganUs!, dueUs)] : [],
     failure: of('FAILED').map(({ atUs }) => bar('fault', 'failed', atUs, atUs)),
   };
   const lanes = Object.entries(rows).flatMap(([label, bars]) => packed(label, bars, RIGHT));

@@ -1,12 +1,10 @@
-import type { CommandRecord } from '../../plan/result.ts';
-import { durationText } from '../duration.ts';
 import type { IncidentEvent } from '../incident-model.ts';
 import type { ReportIncident, ReportModel } from '../model.ts';
 import { Lines } from './exercised.tsx';
 import { IncidentChart } from './incident-chart.tsx';
 import { Figures, Section, ShellLine, Table, Verdict } from './parts.tsx';
 import { addressOf } from './route.ts';
-import { clockOf, countOf } from './words.ts';
+import { clockOf, countOf, durationOf } from './words.ts';
 
 const nameOf = ({ run }: ReportIncident): string =>
   `${run.variant}${run.profile === 'intended' ? '' : `, ${run.profile}`}, seed ${run.seed}`;
@@ -54,7 +52,7 @@ export function Incident({ model, number }: { model: ReportModel; number: number
   const page = model.scenarios.find((each) => each.page.id === run.scenario)?.page;
   const title = run.variant === 'literal' ? page?.wrong?.title : page?.title;
   const hasPassed = run.verdict === 'passed';
-  const outage = outageUs === undefined ? [] : [['longest time without service', durationText(outageUs)] as const];
+  const outage = outageUs === undefined ? [] : [['longest time without service', durationOf(outageUs)] as const];
   return (
     <>
       <Section title={`${run.scenario}${title ? `: ${title}` : ''}`}>
@@ -111,13 +109,13 @@ function Course({ incident: { events, commands } }: { incident: ReportIncident }
   );
 }
 
-function Command({ command }: { command: CommandRecord }) {
+function Command({ command }: { command: ReportIncident['commands'][number] }) {
   const { step, on, script, startedUs, endedUs, code, stdout, stderr, asExpected } = command;
   return (
     <>
       {step}{' '}
       <span class="quiet">
-        took {durationText(endedUs - startedUs)}, exit code {code}
+        took {durationOf(endedUs - startedUs)}, exit code {code}
       </span>{' '}
       {asExpected ? null : <b class="bad">✗ not what the scenario expects</b>}
       <pre>

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { LogEntry, ReplicaLogs, ReportDetail } from '../model.ts';
-import type { TraceModel, TraceState } from '../trace-model.ts';
+import type { TraceEntry, TraceModel, TraceState } from '../trace-model.ts';
+import { type Cursor, instantOf } from './cursor.ts';
 import { Section, Table } from './parts.tsx';
 import { countOf, durationOf, grouped, momentOf } from './words.ts';
 
@@ -24,10 +25,19 @@ function statusText(trace: TraceModel, state: TraceState, untilUs: number): stri
   return state.doing === '-' ? 'up' : (state.doing ?? state.status);
 }
 
+/** A state of the cursor's own instant counts only once its host has had the event that brings it about. */
+function statesAt(trace: TraceModel, cursor: Cursor): Map<number, TraceState> {
+  const { past, coming } = instantOf(trace, cursor);
+  const isDue = ({ atUs, host, status }: TraceState): boolean => {
+    const causes = (each: TraceEntry): boolean => each.host === host && (status !== 'down' || each.kind === 'crash');
+    return atUs === cursor.atUs ? past.some(causes) || !coming.some(causes) : cursor.atUs < 0 || atUs < cursor.atUs;
+  };
+  return new Map(trace.states.filter(isDue).map((state) => [state.host, state]));
+}
+
 /** How each server stood at the cursor, in the system's own words. Numbers that it does not have are left out. */
-export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number }) {
-  const last = new Map<number, TraceState>();
-  for (const state of trace.states) if (untilUs < 0 || state.atUs <= untilUs) last.set(state.host, state);
+export function States({ trace, cursor }: { trace: TraceModel; cursor: Cursor }) {
+  const [last, untilUs] = [statesAt(trace, cursor), cursor.atUs];
   const rows = trace.hosts.flatMap(({ host, name }) => {
     const state = last.get(host);
     return state === undefined ? [] : [{ name, state }];
@@ -57,7 +67,9 @@ export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number 
               <td>{state.status === 'down' ? '' : (state.role ?? (state.isPrimary ? 'primary' : 'backup'))}</td>
               <td>{statusText(trace, state, untilUs)}</td>
               {numbers.map((key) => (
-                <td key={key}>{state.doing === '-' && state[key] === 0 ? '' : grouped(state[key])}</td>
+                <td key={key}>
+                  {state.status === 'down' || (state.doing === '-' && state[key] === 0) ? '' : grouped(state[key])}
+                </td>
               ))}
             </tr>
           ))}

@@ -36,13 +36,16 @@ export function Steps({ explanation: { steps, brief }, current, onChoose }: Step
 }
 
 function StepWords({ step, number }: { step: Step; number: number }) {
-  const { atUs, actor, text, details, source, mark, jump } = step;
+  const { atUs, actor, text, details, source, mark, jump, event } = step;
   return (
     <>
       <span class="ordinal">{number}</span>
       <span class="who">
         <b>{actor}</b> {source === undefined ? null : <span class="source">{source}</span>}
-        <span class="when">{secondsOf(atUs)}</span>
+        <span class="when">
+          {secondsOf(atUs)}
+          {event < 0 ? '' : `, event ${event}`}
+        </span>
       </span>
       <span class="what">
         {text} {mark === undefined ? null : <b class="bad">← {mark}</b>}

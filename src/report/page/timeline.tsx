@@ -196,5 +196,8 @@ export function spanText(span: TraceSpan, trace: TraceModel): string {
   const when = `${momentOf(span.fromUs)} to ${momentOf(span.toUs)} (${durationOf(span.toUs - span.fromUs)})`;
   if (span.kind === 'down' && span.host < 0) return `${span.name}: ${span.detail}, ${when}`;
   if (span.kind === 'view' && span.host < 0) return `${span.name} reports that it leads, ${when}`;
-  return `${span.kind} ${span.name}${where}, ${when}${span.detail === '' ? '' : `: ${span.detail}`}`;
+  const nameOf = (number: string): string => trace.hosts[Number(number)]?.name ?? `host ${number}`;
+  const named = span.detail.replace(/(?<=: )hosts? ([\d, ]+)$/, (_, all: string) => all.replace(/\d+/g, nameOf));
+  const detail = span.kind === 'fault' ? named : span.detail;
+  return `${span.kind} ${span.name}${where}, ${when}${detail === '' ? '' : `: ${detail}`}`;
 }

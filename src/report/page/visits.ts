@@ -59,7 +59,9 @@ export function useRoute(): readonly [route: Route, choose: (chosen: Chosen) => 
   const choose = ({ event, step }: Chosen) => {
     if (route.view !== 'failure') return;
     const chosen = { ...route, event, step };
-    history.replaceState(history.state, '', addressOf(chosen));
+    // Back returns to the previous step. A held key goes through hundreds of events, which get no entries of their own.
+    const isNewStep = step > 0 && addressOf(chosen) !== location.hash;
+    history[isNewStep ? 'pushState' : 'replaceState'](history.state, '', addressOf(chosen));
     setAt({ visit, route: chosen });
   };
   return [route, choose];
@@ -78,6 +80,9 @@ function stand(route: Route, left: number | undefined): void {
   const named = route.view === 'failure' && route.event >= 0;
   if (left === undefined && named) document.querySelector('.events')?.scrollIntoView({ block: 'center' });
   else scrollTo(0, left ?? 0);
+  // On a narrow screen, the list of steps is as long as it needs and scrolls with the page.
+  if (left === undefined && route.view === 'failure' && (route.step ?? 0) > 0)
+    document.querySelector('.steps [aria-current]')?.scrollIntoView({ block: 'nearest' });
 }
 
 /** So that the keyboard and a screen reader go on in the part that was opened. */

@@ -14,6 +14,7 @@ const KINDS: Record<string, number> = {
   fault: RECORD.fault,
   'fault-end': RECORD.fault,
   packet: RECORD.deliver,
+  'send-packet': RECORD.send,
   start: RECORD.start,
 };
 export const system = {

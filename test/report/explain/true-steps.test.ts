@@ -132,6 +132,13 @@ it('where the disks show no values, only the loss of a file that may have had th
   for (const rows of [[loss], [maps(N2)]]) expect(explained(...LOST, [...rows, ...unseen])).not.toContain('disks');
 });
 
+it('an answer that has outlived its node comes before the power loss', () => {
+  const packet: Row = [1_008, N1, { type: 'send-packet', from: CLIENT << 8 }];
+  expect(explained(...LOST, [packet, ...restarts(1_009, N1), ...contradiction()])).toMatch(
+    /1008 n1: acknowledges v101.*1009 n1: power loss/s,
+  );
+});
+
 it("a change of voters is one of a node's own list, at its time", () => {
   const text = explained('INV-RECOVERS', 'nodes converge', { pending: 'n3 lags' }, [
     ...leads(100, N3, 1, { voters: ALL }),

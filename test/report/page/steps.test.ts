@@ -17,6 +17,52 @@ function withDetail(model: ReportModel, change: object): ReportModel {
   return { ...model, signatures: [{ ...first!, detail: { ...first!.detail!, ...change } }] };
 }
 
+/** A failure whose last two steps, an acknowledgement and a power loss, have the same time. */
+async function withOneInstant(): Promise<ReportModel> {
+  const model = await modelOf(await bundleFile(REMOVE_NODE));
+  const { trace, explanation } = model.signatures[0]!.detail!;
+  const [atUs, host] = [5e6, 0];
+  const state = { host, isPrimary: true, view: 7, op: 777, commit: 777 };
+  const step = { atUs, host, actor: 'node1', details: [] };
+  const filler = Array.from({ length: 8 }, () => ({
+    ...step,
+    atUs: 1,
+    event: 1,
+    kind: 'event',
+    text: 'waits '.repeat(40),
+  }));
+  return withDetail(model, {
+    trace: {
+      ...trace,
+      records: ['deliver', 'crash', 'fault'].map((kind, at) => ({
+        index: 10 + at,
+        atUs,
+        host,
+        kind,
+        detail: '',
+        message: -1,
+      })),
+      messages: [],
+      states: [
+        { ...state, atUs: 1, status: 'normal' },
+        { ...state, atUs, status: 'down' },
+      ],
+    },
+    output: [
+      { atUs: 2, node: 'node1', kind: 'output', text: 'stores it' },
+      { atUs, node: '', kind: 'fault', text: 'power loss on node1' },
+    ],
+    explanation: {
+      ...explanation,
+      steps: [
+        ...filler,
+        { ...step, event: 10, kind: 'event', text: 'acknowledges' },
+        { ...step, event: 12, kind: 'fault', text: 'power loss' },
+      ],
+    },
+  });
+}
+
 it('the timeline folds a long idle stretch, and keeps the order of time', () => {
   const moments = [1, 2, 3, 4, 5, 6, 1_000_000_000, 1_000_000_001].map((ms) => ms * 1_000);
   const { shareOf, folds } = foldedScale(moments, moments.at(-1)! + 1_000);
@@ -36,6 +82,33 @@ describe('the steps of a failure', () => {
     expect(await page.locator('.events').count()).toBe(0);
     await page.getByLabel('show packets').check();
     expect(await page.locator('.events tr').first().textContent()).not.toBe('');
+  });
+
+  it('steps of one instant each have the panels of their own event, and Back returns to the previous one', async () => {
+    const { page, heard } = await opened(await withOneInstant());
+    const panels = async () =>
+      (await page.locator('.states tbody, .node-output .chosen').allTextContents()).join(' | ');
+    await page.getByRole('button', { name: 'acknowledges' }).click();
+    await soon(panels).toMatch(/stores it \| node1primarynormal7777777$/);
+    await page.getByRole('button', { name: 'power loss' }).click();
+    await soon(panels).toMatch(/power loss on node1 \| node1down$/);
+    await page.goBack();
+    await soon(() => page.locator('.steps [aria-current]').textContent()).toContain('event 10acknowledges');
+
+    await page.getByLabel('Search the output').fill('node1 stores');
+    await soon(() => page.locator('.filters [role=status]').textContent()).toBe('1 of 2 lines');
+    await page.locator('button.theme').click();
+    await page.keyboard.press('j');
+    await soon(() => page.locator('.events').count()).toBe(1);
+
+    await page.setViewportSize({ width: 390, height: 600 });
+    const address = page.url();
+    await page.goto('about:blank');
+    await page.goto(address);
+    await soon(async () => (await page.locator('.steps [aria-current]').boundingBox())!.y).toBeLessThan(600);
+    expect(await page.locator('html').getAttribute('data-theme')).toBe('dark');
+    expect(await page.locator('.node-output').evaluate((list) => list.scrollWidth - list.clientWidth)).toBe(0);
+    expect(heard).toEqual([]);
   });
 
   it('a bundle opens at its failure, and a step moves one cursor through all panels', async () => {

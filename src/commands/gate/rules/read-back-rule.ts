@@ -1,21 +1,23 @@
 /** The rule of a gate about the members from which its runs have read the data back. */
+import { findSystem } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
 import { EXCUSES, isNoMember, readBackText } from '../../../plan/read-back.ts';
 import { type Reason, reason } from '../../verdict/rules.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateEvidence } from './evidence.ts';
 
-const NO_RUN =
-  'the policy has read_back, but no run of a system with a workload has passed; a system without one needs `workload` and an adapter (docs/guides/your-log.md)';
+const NO_RUN = 'the policy has read_back, but no run of a system with a workload has passed';
+const ADD_WORKLOAD = '; a system without one needs `workload` and an adapter (docs/guides/your-log.md)';
 const ASK_EACH_NODE =
   'send each request to the `node` that it names; if your client cannot, add a `dump` that does, or not-asked to read_back.except';
 
-export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
+export function readBackReasons({ read_back: wanted }: GatePolicy, { runs, systems = [] }: GateEvidence): Reason[] {
   if (wanted === undefined) return [];
   const rule = 'not-read-back';
   // A run may come to its end and have an accepted failure.
   const ended = runs.filter(({ verdict, readBack }) => verdict !== 'inconclusive' && readBack !== undefined);
-  if (ended.length === 0) return [reason(rule, NO_RUN)];
+  const hasWorkload = systems.some(({ id }) => findSystem(id)?.hasWorkload);
+  if (ended.length === 0) return [reason(rule, hasWorkload ? NO_RUN : NO_RUN + ADD_WORKLOAD)];
   // Policies from before `maybe-added` existed name only the other action with an unknown outcome.
   const except = wanted.except.includes('maybe-removed') ? [...wanted.except, 'maybe-added'] : wanted.except;
   const short = ended.flatMap((run) => {

@@ -7,7 +7,7 @@ import { countText, stackText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import type { DurableCopy, OperationEvent } from '../../../sim/events.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { RECORD } from '../../../sim/trace.ts';
+import { RECORD, type TraceRecord } from '../../../sim/trace.ts';
 import { contradictionOf } from '../notes.ts';
 import { programLines } from '../story.ts';
 import { callLink, callLinks, fileName, holds, writeLink } from './calls.ts';
@@ -222,6 +222,20 @@ function endOfCopy(scene: Scene, life: Life, failedUs: number): Link[] {
   return [{ ...link, mark: `drops ${life.value}` }];
 }
 
+/**
+ * Where messages are not recorded, the client's outcome stands for the node's answer, and comes before all else of its
+ * instant. If the node has stopped while the answer was on its way, its last packet to the client does.
+ */
+function unrecordedAnswer(scene: Scene, { outcome, write }: Life, host: number): Link {
+  const stop = scene.on(host, write.callUs, outcome.atUs - 1, 'stop').at(-1);
+  const toClient = (each: TraceRecord): boolean =>
+    each.kind === RECORD.send && each.host === host && each.a >> 8 === write.client && each.atUs >= write.callUs;
+  const place = scene.run.records.findLastIndex((each, at) => at < outcome.place && toClient(each));
+  if (stop !== undefined && place >= 0 && place < stop.place)
+    return scene.linkOf({ ...outcome, host, place, atUs: scene.run.records[place]!.atUs }, '', RANK.evidence);
+  return { ...scene.linkOf({ ...outcome, host }, '', RANK.evidence), place: -1 };
+}
+
 export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
   const { value, write } = life;
   const host = scene.hostOf(write.node) ?? write.client;
@@ -232,10 +246,7 @@ export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
     holdersAt(scene, life, atUs).filter((node) => voters.includes(node)),
   );
   const share = `${holders.length} of ${countText(voters.length, 'disk')}`;
-  // Where messages are not recorded, the client's outcome is the record of that node's answer, which came before all else of that instant.
-  const link = answer
-    ? callLink(scene, answer, RANK.evidence)
-    : { ...scene.linkAfter({ ...life.outcome, host }, '', RANK.evidence), place: -1 };
+  const link = answer ? callLink(scene, answer, RANK.evidence) : unrecordedAnswer(scene, life, host);
   const own = contradictionOf(scene.run).find((each) => each.isWrite && each.value === value);
   const acknowledged = {
     ...link,
