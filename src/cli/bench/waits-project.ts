@@ -12,7 +12,7 @@ export interface Size {
 
 export const SIZES: Readonly<Record<string, Size>> = {
   small: { durationMs: 1_000, terms: 200, operations: 1_000 },
-  large: { durationMs: 10_000, terms: 1_000, operations: 100_000 },
+  large: { durationMs: 5_000, terms: 1_000, operations: 100_000 },
 };
 
 const EXAMPLES = join(import.meta.dirname, '../../../examples');

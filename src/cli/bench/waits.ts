@@ -61,8 +61,12 @@ export async function waitCosts(
 ): Promise<Wait[]> {
   const rows: Wait[] = [];
   for (const input of Object.keys(SIZES)) {
-    const there = other && (await waitsOf(other, input, (line) => report(`the other firedrill: ${line}`)));
-    for (const [at, wait] of (await waitsOf(own, input, report)).entries())
+    // Side by side, both meet the same load.
+    const [here, there] = await Promise.all([
+      waitsOf(own, input, report),
+      other && waitsOf(other, input, (line) => report(`the other firedrill: ${line}`)),
+    ]);
+    for (const [at, wait] of here.entries())
       rows.push({
         ...wait,
         ...(there && { otherCpuSeconds: there[at]!.cpuSeconds, otherExitCode: there[at]!.exitCode }),
