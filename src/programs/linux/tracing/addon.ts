@@ -59,7 +59,9 @@ interface Exports extends Omit<Addon, 'spawn' | 'memoryFile'> {
   memoryFile(): number;
   nextData(fd: number, offset: number): number;
   shareTraps(): void;
+  releaseTraps(): void;
   coarseMs(): number;
+  adviseHugePages(address: number, length: number): void;
 }
 
 /** This machine or container does not let firedrill trace its children. */
@@ -79,6 +81,21 @@ function shareTraps(native: Exports): void {
   // This file cannot be executed, but the attempt shows the addon how Node starts a child.
   spawnSync('/dev/null', { stdio: 'ignore' });
   noteCoarseClock(native.coarseMs);
+  // Another addon may start a child as soon as it is loaded, and that child must not inherit the traps.
+  const { dlopen } = process;
+  process.dlopen = (...given) => {
+    native.releaseTraps();
+    dlopen.apply(process, given);
+  };
+}
+
+/**
+ * Switches between many processes keep emptying the processor's cache of page addresses, and in a virtual machine each
+ * entry is dear to find again. The code that V8 compiles needs only a few entries if it lies in huge pages.
+ */
+function moveCodeToHugePages(native: Exports): void {
+  for (const [, from, to] of readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+) rwxp \S+ \S+ 0 /gm))
+    native.adviseHugePages(Number(`0x${from}`), Number(`0x${to}`) - Number(`0x${from}`));
 }
 
 /** The tracer in this process. `emptyProgram` is the path of the executable with which every real process begins. */
@@ -94,6 +111,7 @@ export function loadAddon(addonPath: string, vdsoPath: string, emptyProgram: str
   fillShared(shared, vdsoPath);
   lookAfter(FIRST_LOOK_MS);
   if (process.env['FIREDRILL_SHARE_TRAPS'] !== '0') shareTraps(module.exports);
+  moveCodeToHugePages(module.exports);
   const memoryFds = new Map<number, number>();
   return {
     ...module.exports,
