@@ -61,6 +61,17 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
     expect(aimed.join()).not.toContain('outside.503');
   });
 
+  it('has a fault in each seed that waits for no request, and only faults of the way at its store', async () => {
+    const { system } = await logCalled('sound');
+    const plans = Array.from({ length: 100 }, (_, seed) => system.draw(seed + 1));
+    const waitsForRequest = ({ params, trigger }) => 'what' in params || /request|write:/.test(trigger.mark ?? '');
+    expect(plans.filter(({ faults }) => faults.every(waitsForRequest)).map(({ seed }) => seed)).toEqual([]);
+    const faults = plans.flatMap((plan) => plan.faults);
+    const [store] = faults.find(({ kind }) => kind === 'outside.500').target.hosts;
+    const atStore = faults.filter(({ target }) => target.hosts?.includes(store));
+    expect(atStore.filter(({ kind }) => !kind.startsWith('outside.'))).toEqual([]);
+  });
+
   it('passes the first run of the search, which tries its faults and those of the sender', async () => {
     const result = await resultOf((await logCalled('sound')).derived(1));
     const kinds = [

@@ -17,6 +17,8 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?:
   const diskless = hosts.filter(({ server }) => !server.usesDisk).map(({ host }) => host);
   const reaches = ({ kind, target }: FaultPlan): boolean =>
     !(partOf(kind) === 'disk' && target.kind === 'hosts' && target.hosts.every((host) => diskless.includes(host)));
+  // A workload's seeds vary its load, so a request of the run without faults may never come, and the run would have no fault.
+  const mayAimAlone = definition.workload === undefined;
   return (plan, isScript) => {
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     if (isScript) return { ...plan, faults: [...plan.faults, ...strikes] };
@@ -31,8 +33,8 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?:
       ...random.pick(random.pick(groups)).draw(random),
     }));
     const outage = longOutage(ground, stream(plan.seed, 'outage'));
-    const mixed = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
-    const mayBeFocused = plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
+    const mixed = outage === null ? [...(mayAimAlone && mix === 1 && count > 0 ? [] : general), ...own] : [outage];
+    const mayBeFocused = mayAimAlone && plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
     const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
     const phaseUs = count === 0 && outage === null ? 0 : baseline.untilUs + 2 * definition.faultMsMax * MS;
     // Clients that wait for an expiry do the rest of their work so much later.
