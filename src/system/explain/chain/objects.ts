@@ -48,11 +48,11 @@ function around(request: Request, all: readonly Request[]): Request[] {
   ];
 }
 
-/** If a write was meant to create its object: what other nodes have done to that object, and its deletion. */
-function rivalsOf(write: Request | undefined, all: readonly Request[]): Request[] {
-  if (write?.event.condition !== 'if-none-match') return [];
-  const changes = all.filter((each) => isChange(each) && hasSucceeded(each) && sharesObject(each, write));
-  return changes.filter(({ event }) => event.client !== write.event.client || event.isDelete).slice(0, RIVALS_MAX);
+/** If a write was meant to create its object: the earlier write of another node, and a deletion that has made room again. */
+function rivalsOf(write: Request, all: readonly Request[]): Request[] {
+  if (write.event.condition !== 'if-none-match') return [];
+  const earlier = all.filter((each) => each.place < write.place && isChange(each) && sharesObject(each, write));
+  return earlier.filter(hasSucceeded).slice(-RIVALS_MAX);
 }
 
 /** Long ids differ at their end, and would push the answer out of its line. */
@@ -81,7 +81,9 @@ export function objectHistory(scene: Scene, { links, end }: Chain): Pick<Chain, 
   const carriers = all.filter((each) => isChange(each) && each.event.values.some((value) => named.includes(value)));
   // Nodes often miss an object that was rightly collected.
   const missed = ofMissedObject(all, (write) => carriers.length === 0 || carriers.includes(write));
-  const concerned = [...missed, ...carriers.slice(0, CARRIERS_MAX), ...rivalsOf(carriers[0], all)];
+  const firsts = named.flatMap((value) => carriers.find(({ event }) => event.values.includes(value)) ?? []);
+  const rivals = firsts.flatMap((each) => rivalsOf(each, all));
+  const concerned = [...missed, ...firsts, ...rivals, ...carriers.slice(0, CARRIERS_MAX)];
   // What a fault has done to a read is gone with that read, unless nothing else was hit.
   const hit = all.filter(({ event }) => event.fault !== '');
   const suspects = hit.some(isChange) ? hit.filter(isChange) : hit;
