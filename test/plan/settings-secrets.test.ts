@@ -222,6 +222,7 @@ it.each([
   ['typed.ts', "export const API_KEY: string = 'qz7-pw-8841-zq';", 'qz7-pw-8841-zq'],
   ['headers.js', "const headers = { 'x-api-key': 'qz7-pw-8841-zq' };", 'qz7-pw-8841-zq'],
   ['words.js', "const ADMIN_PASSWORD = 'qzqz-otter-bicycle';", 'qzqz-otter-bicycle'],
+  ['local.py', "API_KEY = os.environ.get('API_KEY', 'qz7-pw-8841-zq')", 'qz7-pw-8841-zq'],
   ['settings.py', "DB = {'url': 'postgres://app:qzqzplain@db/app'}", 'qzqzplain'],
 ])('a literal in the code of %s is a secret', (file, text, value) => {
   declare(file, text);
@@ -237,4 +238,16 @@ it('a secret is masked in JSON that other JSON quotes', () => {
   declareSecret('DB_PASSWORD', 'qz"qz\\zq');
   const quoted = [1, 2, 3, 4].reduce((text) => JSON.stringify({ text }), 'qz"qz\\zq');
   expect(masked(quoted)).not.toMatch(LEAK);
+});
+
+const LONG_KEY = `${'Ab3'.repeat(19)}qzqz7Kd81mPw0zq`;
+
+it.each([
+  ['quoted by a shell', "qz'qz-anybody-zq", "'qz'\\''qz-anybody-zq'"],
+  ['as bytes of Python', 'qzüqz-sommer-zq', "b'qz\\xc3\\xbcqz-sommer-zq'"],
+  ['on the second line of a phrase', 'one two three four five qzqz nimble zqzq', " 'qzqz nimble zqzq'"],
+  ['on the second line of its base64', LONG_KEY, btoa(LONG_KEY).slice(76)],
+])('a secret is masked %s', (_, secret, line) => {
+  declareSecret('PASSWORD', secret);
+  expect(masked(line).replace(MASK, '')).toMatch(/^[b' ]*$/);
 });

@@ -2,7 +2,6 @@
  * Secrets in the files that programs read or are given. Those that a pattern knows are masked everywhere. Any other value
  * may be a secret too, so it stays out of what firedrill quotes of a program's messages, writes and output.
  */
-import { basename } from 'node:path';
 import { declarePrivateKeys, declareSecret } from './masking.ts';
 import { isSecretName, namesCredential } from './names.ts';
 import { declareQuotable } from './quotes.ts';
@@ -37,7 +36,7 @@ export function declareFile(path: string, bytes: Uint8Array): void {
   const text =
     encoding !== undefined || !bytes.includes(0) ? new TextDecoder(encoding).decode(bytes).trim() : undefined;
   if (CODE.test(path)) {
-    declareLiterals(basename(path), text ?? '');
+    declareLiterals(path.split('/').at(-1)!, text ?? '');
     return;
   }
   if (text !== undefined) declareText(path, text);

@@ -21,7 +21,7 @@ const OTHER_SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   '<': ['&lt;'],
   '>': ['&gt;'],
   '"': ['&quot;', '""'],
-  "'": ['&apos;', '&#39;', '&#x27;', "''"],
+  "'": ['&apos;', '&#39;', '&#x27;', "''", "'\\''", `'"'"'`],
 };
 
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
@@ -40,8 +40,12 @@ function spellingsOf(letter: string): string[] {
   const inUrls = [percent, percent.toUpperCase(), encodeURIComponent(percent.toUpperCase())];
   const unicode = letter.replace(/./gs, (unit) => `\\u${hexOf(unit).padStart(4, '0')}`);
   const escapes = [...nestedInJson(letter), encodeURIComponent(inJson(letter)), unicode, `\\${letter}`];
+  // Python, Go and C write a byte in this way, and a report then quotes that.
+  const inHex = bytes.map((byte) => `\\x${hexOf(byte)}`).join('');
+  const others = (OTHER_SPELLINGS[letter] ?? []).flatMap((each) => [each, inJson(each)]);
+  escapes.push(inHex, inJson(inHex));
   escapes.push(unicode.replace(/[a-f]/g, (digit) => digit.toUpperCase()));
-  return [...new Set([letter, bytes.join(''), ...inUrls, ...escapes, ...(OTHER_SPELLINGS[letter] ?? [])])];
+  return [...new Set([letter, bytes.join(''), ...inUrls, ...escapes, ...others])];
 }
 
 /** A file of secrets may have a value in the encoding of the place where it is used: a URL, JSON, SQL or XML. */
@@ -53,6 +57,18 @@ export const decodingsOf = (value: string): string[] => [
 
 /** Between bytes, as Node, Go, Rust, Python and OpenSSL print them. */
 const BYTE_GAPS = [' ', ',', ', ', ', 0x', ' 0x', ':', '\\x', '\\\\x'];
+
+/** The lengths of the lines that `base64` and OpenSSL write. */
+const BASE64_LINES = [76, 64];
+const WRAPPED_LENGTH_MIN = 12;
+
+/** The further lines of a secret that a program has wrapped: of its base64, or of a phrase of words. */
+function wrappedLinesOf(value: string, base64: string): string[] {
+  const ofBase64 = BASE64_LINES.flatMap((length) => base64.match(new RegExp(`.{1,${length}}`, 'g'))?.slice(1) ?? []);
+  const words = /^([a-z]+ ){5,23}[a-z]+$/.test(value) ? value.split(' ') : [];
+  const ofWords = words.slice(1).map((_, at) => words.slice(at + 1).join(' '));
+  return [...ofBase64, ...ofWords].filter(({ length }) => length >= WRAPPED_LENGTH_MIN);
+}
 
 /** `raw` is given for a secret that is no text. */
 export function formsOf(name: string, value: string, raw: Uint8Array = new TextEncoder().encode(value)): Form[] {
@@ -71,7 +87,7 @@ export function formsOf(name: string, value: string, raw: Uint8Array = new TextE
   const [joined, spaced] = [hex.join(''), hex.join(' ')];
   const dumps = new Set([spaced, spaced.toUpperCase(), raw.join(' ')]);
   const encoded = [...base64, ...urlSafe, joined, joined.toUpperCase(), ...dumps].filter(({ length }) => length >= 7);
-  const texts = [...new Set([value, ...encoded])];
+  const texts = [...new Set([value, ...encoded, ...wrappedLinesOf(value, base64[0]!)])];
   const spellings = new Map([...new Set(texts.join())].map((letter) => [letter, spellingsOf(letter)]));
   const lettersOf = (text: string): Form['letters'] =>
     [...text].map((letter) => (letter === ' ' && dumps.has(text) ? BYTE_GAPS : spellings.get(letter)!));

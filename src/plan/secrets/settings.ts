@@ -82,7 +82,7 @@ export function declareSettings(file: string, text: string, isCode = isScript(fi
 
 /** A quoted text behind a name, as in `password: 'x'`, `token = env.TOKEN ?? 'x'` and SQL's `IDENTIFIED BY 'x'`. */
 const LITERAL =
-  /(?<![\w-])([\w-]+)(?=(?:: ?\w+(?= ?=))?["'\]]{0,2}\s*(?:=>?|:|\?\?|\|\||BY\b)?\s*(["'`])((?:(?!\2)[^\\\n]|\\.)+)\2)/gi;
+  /(?<![\w-])([\w-]+)(?=(?:: ?\w+(?= ?=))?["'\]]{0,2}\s*(=>?|[:,]|\?\?|\|\||BY\b)?\s*(["'`])((?:(?!\3)[^\\\n]|\\.)+)\3)/gi;
 
 /** People choose words for a password, but not the words of a label. */
 const isChosen = (name: string, value: string): boolean =>
@@ -91,7 +91,9 @@ const isChosen = (name: string, value: string): boolean =>
 /** In code, most words behind a credential's name are expressions or labels. So only literals count, and their look too. */
 export function declareLiterals(file: string, text: string): void {
   declarePrivateKeys(file, text);
-  for (const [, name = '', , value = ''] of text.matchAll(LITERAL)) {
+  for (const [, name = '', sign, , value = ''] of text.matchAll(LITERAL)) {
+    // After a comma, only the default of a variable counts, as in `environ.get('API_KEY', 'x')`.
+    if (sign === ',' && (/[a-z]/.test(name) || !/[a-z]/.test(value))) continue;
     const isLogin = file.endsWith('.sql') && /^(identified|password)$/i.test(name);
     const isNamed =
       namesCredential(name) && !isReference(value) && (looksGenerated(name, value) || isChosen(name, value));
