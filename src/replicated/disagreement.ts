@@ -9,6 +9,7 @@ export interface KnownStates {
   readonly current: ReadonlyMap<string, NodeState>;
   /** By name: why the last attempt to read a node has failed. */
   readonly errors: ReadonlyMap<string, string>;
+  readonly listers?: ReadonlySet<string>;
   /** The host that leads in the highest term, or -1. */
   readonly leader: number;
   /** The highest commit number of a node whose state is known. */

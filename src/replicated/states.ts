@@ -35,6 +35,8 @@ export class NodeStates {
   readonly invariants: StateInvariants;
   readonly rules: RuleWatch;
   readonly positions: Positions;
+  /** The name and the role with which any node has reported some voters. */
+  readonly listers = new Set<string>();
   /** Of the nodes. */
   readonly names: readonly string[];
   private readonly engine: Engine;
@@ -157,6 +159,7 @@ export class NodeStates {
     this.members.onState(node, state, before?.life === life);
     this.takeElection(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);
+    if (state.voters?.length) this.listers.add(`${node.name} ${state.role}`);
     if (before?.life !== life || before.state.role !== state.role || !isSameTerm(before.state, state))
       sightingsOf(this.engine)?.states(node.id, this.standings());
   }

@@ -6,7 +6,7 @@ import { endings } from './runs.ts';
 const HANDLER = "process.on('uncaughtException', (error) => (console.error(error), process.exit(1)));";
 
 /** The service ends once, after the first writes. The adapter keeps the set itself. */
-function ending(code: string, more: object = {}) {
+function ending(code: string, more: object = {}, service: object = {}) {
   const entry = program(`
     import fs from 'node:fs';
     import { connect } from 'node:net';
@@ -18,7 +18,7 @@ function ending(code: string, more: object = {}) {
     export const list = () => values;`);
   const workload = { kind: 'set', adapter, clients: 1, everyMs: 100 } as const;
   return defineSystem({
-    services: { n1: { entry } },
+    services: { n1: { entry, ...service } },
     workload,
     faults: [],
     finalRestart: false,
@@ -43,4 +43,16 @@ it.each([
   ['process.abort()', { failOnCrash: 'none' }],
 ])('`%s` is allowed with %o', async (code, more) => {
   expect(await endings(ending(code, more), 1)).toEqual(['passed']);
+});
+
+it('a programming error fails the run also while the node stops on a signal', async () => {
+  const code = `${HANDLER} process.on('SIGTERM', () => undefined.flush())`;
+  const strikes = [{ fault: 'process.terminate', host: 'n1', atMs: 1_800 }];
+  expect(await endings(ending(code, { strikes }), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
+});
+
+it('an exit counts although only a later fault starts the node again', async () => {
+  const strikes = [{ fault: 'host.power-loss', host: 'n1', atMs: 1_800 }];
+  const system = ending('process.exit(1)', { strikes }, { restart: 'no' });
+  expect(await endings(system, 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
 });

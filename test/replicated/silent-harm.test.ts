@@ -55,6 +55,7 @@ describe('the lists of voters', () => {
     ['n3 is a voter, although its removal', ['remove n3'], () => ALL],
     ['n3 is a voter, although its removal', ['remove n3'], (now) => (now.hasRestarted ? ALL : right(now))],
     ['n1 is a voter, although its removal', ['remove n1'], ({ node }) => (node === 'n1' ? ALL : [])],
+    ['but n2 reports none', ['tidy n1'], (now) => (now.hasRestarted && now.node === 'n2' ? [] : ALL)],
     ['no action has removed it', ['remove n3'], right, answering(REFUSED, true)],
     ['it voted before the last restart', ['tidy n1'], (now) => (now.hasRestarted ? ['n1', 'n2'] : ALL)],
   ])('fail with "%s"', async (words, actions, lists, sketch) => {

@@ -6,6 +6,8 @@ import { passedOnIn, quotesDiskError, STOPPED } from './passed-on-errors.ts';
 import {
   framesIn,
   JAVA_EXCEPTION,
+  NODE_PROGRAMMING_ERROR,
+  NODE_TRAILER,
   originalStack,
   PROGRAMMING_ERROR,
   pythonChain,
@@ -172,9 +174,10 @@ export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
   const segfault = lines.find((line) => CAUGHT_SEGFAULT.test(line));
   if (segfault !== undefined) return { code, printed: segfault, error: segfault, excuse: ACCIDENT, isFatal: true };
   const last = lines.filter((line) => /^\S/.test(line)).slice(-LAST_LINES);
-  const fatal = last.findLast((line) => FATAL.test(line));
+  const uncaught = NODE_TRAILER.test(last.at(-1) ?? '') ? last.findLast((line) => /^\w*Error\b/.test(line)) : undefined;
+  const fatal = uncaught ?? last.findLast((line) => FATAL.test(line));
   const printed = fatal ?? last.at(-1) ?? '';
-  const isAccident = hasCaughtAccident(last, printed);
+  const isAccident = hasCaughtAccident(last, printed) || NODE_PROGRAMMING_ERROR.test(uncaught ?? '');
   const isTelling = fatal !== undefined && givesReason(fatal);
   const message = isTelling ? messageAt(lines, lines.lastIndexOf(fatal)) : lastMessageIn(withoutUsage(lines));
   const excuse = isAccident ? ACCIDENT : excuseOf(message, ending, [printed]);

@@ -63,6 +63,10 @@ export const REPORT = anyOf(...Object.values(RUNTIMES).map(({ report }) => repor
 export const PROGRAMMING_ERROR = anyOf(...Object.values(RUNTIMES).map(({ programmingError }) => programmingError));
 /** Python also prints this for errors that a program has handled, so it counts only before a failing exit. */
 export const TRACEBACK = /^Traceback \(most recent/;
+/** Node has no first line that marks the report of an uncaught error, but it has this last one. */
+export const NODE_TRAILER = /^Node\.js v\d/;
+/** `fetch` reports a lost connection as a TypeError. */
+export const NODE_PROGRAMMING_ERROR = /\b(TypeError|ReferenceError): (?!fetch failed|terminated)/;
 /** How the JVM's loggers begin an exception or its cause. */
 export const JAVA_EXCEPTION = /^(Caused by: )?([a-z]\w*\.)+[A-Z][\w$]*(Exception|Error|Throwable)(: |$)/;
 

@@ -10,7 +10,7 @@ import type { Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Closable } from '../kernel/calls.ts';
 import { CrashWatch } from '../linux/crash-watch.ts';
-import { type Crash, type CrashPlace, type Exit, hasOwnReason } from '../linux/last-words.ts';
+import { ACCIDENT, type Crash, type CrashPlace, type Exit, hasOwnReason } from '../linux/last-words.ts';
 import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
@@ -115,7 +115,7 @@ export class LinuxProgram implements Running {
         noteServerStart(this.host.machine);
       },
       // An exit with a reason of its own has just been judged.
-      onServerDied: (code) => this.judgeServer(code, (exit) => !this.wasSignalled && exit.error !== this.judgedError),
+      onServerDied: (code) => this.judgeChild(code, (exit) => !this.wasSignalled && exit.error !== this.judgedError),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
@@ -214,11 +214,13 @@ export class LinuxProgram implements Running {
     if (child !== undefined) this.failedChild = { atUs: this.host.world.nowUs, code };
     const isServer = child !== undefined && unit.servers?.has(child) === true;
     if (posix.basename(executable).startsWith('python')) watch.onPythonFailed(code, isServer);
-    if (isServer) this.judgeServer(code, hasOwnReason);
+    if (isServer) this.judgeChild(code, hasOwnReason);
+    else if (child !== undefined && posix.basename(executable).startsWith('node'))
+      this.judgeChild(code, ({ excuse }) => excuse === ACCIDENT);
   }
 
   /** Judges the end of a child like that of the service, if it `counts`. */
-  private judgeServer(code: number, counts: (exit: Exit) => boolean): void {
+  private judgeChild(code: number, counts: (exit: Exit) => boolean): void {
     const { watch, unit } = this;
     const { around, machine } = this.host;
     if (!unit.isService) return;

@@ -1,6 +1,7 @@
 /** Describes the exit of a Node service with an error code, which its last lines explain. */
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ACCIDENT, exitIn, lastMessageIn } from '../linux/last-words.ts';
+import { NODE_PROGRAMMING_ERROR } from '../linux/runtimes.ts';
 import { type Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
 import type { Facilities } from './facilities.ts';
 import type { Unit } from './unit.ts';
@@ -8,8 +9,6 @@ import type { Unit } from './unit.ts';
 /** The exit code of `process.abort()`. */
 const ABORTED = 134;
 const RECENT = { lines: 50, us: SECOND };
-/** `fetch` reports a lost connection as a TypeError. */
-const PROGRAMMING_ERROR = /\b(TypeError|ReferenceError): (?!fetch failed|terminated)/;
 
 export class NodeExit {
   /** The program has crashed, which is reported by itself. */
@@ -45,15 +44,16 @@ export class NodeExit {
   report(unit: Unit, boot: Boot, code: number): void {
     const { around, machine, world } = this.host;
     const isAbort = code === ABORTED;
-    if (this.isCrash || !unit.isService || unit.birth !== undefined || (this.wasSignalled && !isAbort)) return;
+    if (this.isCrash || !unit.isService || unit.birth !== undefined) return;
     const lines = this.printed.filter(({ atUs }) => world.nowUs - atUs <= RECENT.us).map(({ line }) => line);
     const exit = exitIn(lines, { code, signal: '', diskError: '' });
     const words = lastMessageIn(lines).flatMap((line) => line.split(/\W+/));
     const errno = words.findLast((word) => FROM_FAULTS.test(word));
-    const isAccident = PROGRAMMING_ERROR.test(exit.error);
+    const isAccident = NODE_PROGRAMMING_ERROR.test(exit.error);
     const excuse = isAccident && !boot.lacksPeer ? ACCIDENT : this.causeOf(errno ?? '', exit.error, boot);
     const error = exit.error || (isAbort ? 'process.abort()' : '');
     const isFatal = exit.isFatal || isAbort || isAccident;
+    if (this.wasSignalled && !isFatal) return;
     around.crashes.exitedInNode(machine.id, unit, { ...exit, error, excuse, isFatal }, this.startedUs, isAbort);
   }
 }

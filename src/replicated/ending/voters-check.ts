@@ -14,13 +14,14 @@ interface Report {
   readonly learners: NodeState['learners'];
 }
 
-const listOf = ({ voters }: Report): string => voters.toSorted().join(', ');
+const listOf = ({ voters }: Report): string => voters.toSorted().join(', ') || 'none';
 
 /** The lists of the members, with the leader's first. In many systems only the leader has one. */
 function reportsOf(cluster: Members, states: KnownStates): Report[] {
   const reportOf = ({ name }: Machine): Report[] => {
-    const { voters = [], learners } = states.current.get(name) ?? {};
-    return voters.length === 0 ? [] : [{ name, voters, learners }];
+    const { voters, learners, role } = states.current.get(name) ?? {};
+    // An empty list is a loss only if the node has had another in this role.
+    return voters?.length || (voters && states.listers?.has(`${name} ${role}`)) ? [{ name, voters, learners }] : [];
   };
   const nodes = cluster.members.quorumGroup;
   const leaders = nodes.filter(({ id }) => id === states.leader);

@@ -183,6 +183,7 @@ it.runIf(needs('/usr/bin/python3')).each([
   ['a server that dies of a signal', python(`${SERVER} import os; os.kill(os.getpid(), 14)`), '142'],
   ['not a server that is told to end', python(`${SERVER} import os; os.kill(os.getpid(), 15)`), ''],
   ['a fatal line that Python has not flushed', python('import time; print("mismatch"); time.sleep(99)'), 'mismatch'],
+  ['a programming error of a child in Node', `node -e 'null.length'`, 'TypeError'],
   ['not the expected error of a client', python('int("x")'), ''],
   ['a programming error that goes to a file', `${python('len(None)')} >> server.log 2>&1`, 'TypeError'],
   ['a panic that goes to a file', 'sh -c "echo panic: bad entry >&2; exit 2" 2> server.log', 'panic: bad entry'],
@@ -191,7 +192,7 @@ it.runIf(needs('/usr/bin/python3')).each([
 ])('under a script that goes on, a run fails for %s', async (_, script, error) => {
   const defined = defineSystem({
     root: scratch(),
-    services: { db: once(script) },
+    services: { db: { ...once(script), tools: script.startsWith('node') ? [process.execPath] : [] } },
     faults: [],
     logLines: { fatal: [/mismatch/] },
     durationMs: 1_000,
