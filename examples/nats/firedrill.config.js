@@ -36,7 +36,11 @@ export default defineSystem({
   // An election begins after 4 to 9 seconds, and a leader without a quorum steps down after 10 or more.
   faultMsMax: 15_000,
   // NATS documents that a server needs a restart after a disk error.
-  logLines: { restart: [/(ERR|WRN).*(no space left|input\/output error)/, /JetStream out of .*resources/] },
+  logLines: {
+    restart: [/(ERR|WRN).*(no space left|input\/output error)/, /JetStream out of .*resources/],
+    // A server that starts on a full or failing disk says only this.
+    givesUp: [/storage directory is not writable/],
+  },
   state: {
     port: 8222,
     path: '/raftz?acc=$G',

@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
 import { defineSystem } from '../../src/library/node.ts';
 import { program } from '../programs/node/programs.ts';
+import { inProcess } from '../support/in-process.ts';
+import { userProject } from '../support/user-project.ts';
 import { endings } from './runs.ts';
 
 const HANDLER = "process.on('uncaughtException', (error) => (console.error(error), process.exit(1)));";
 
 /** The service ends once, after the first writes. The adapter keeps the set itself. */
-function ending(code: string, more: object = {}, service: object = {}) {
+function ending(code: string, more: object = {}) {
   const entry = program(`
     import fs from 'node:fs';
     import { connect } from 'node:net';
@@ -18,7 +20,7 @@ function ending(code: string, more: object = {}, service: object = {}) {
     export const list = () => values;`);
   const workload = { kind: 'set', adapter, clients: 1, everyMs: 100 } as const;
   return defineSystem({
-    services: { n1: { entry, ...service } },
+    services: { n1: { entry } },
     workload,
     faults: [],
     finalRestart: false,
@@ -51,8 +53,26 @@ it('a programming error fails the run also while the node stops on a signal', as
   expect(await endings(ending(code, { strikes }), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
 });
 
-it('an exit counts although only a later fault starts the node again', async () => {
-  const strikes = [{ fault: 'host.power-loss', host: 'n1', atMs: 1_800 }];
-  const system = ending('process.exit(1)', { strikes }, { restart: 'no' });
-  expect(await endings(system, 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
+it('an exit counts although a later fault of a scenario starts the node again', async () => {
+  const cwd = userProject({
+    'node.mjs': `import fs from 'node:fs';
+      setInterval(() => {}, 1000);
+      if (!fs.existsSync('once')) setTimeout(() => {
+        fs.writeFileSync('once', '');
+        console.error('FATAL bad index');
+        process.exit(1);
+      }, 5000);`,
+    'adapter.mjs': 'const all = []; export const add = ({ value }) => void all.push(value), list = () => all;',
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
+      const beside = (name) => new URL(name, import.meta.url);
+      export default defineSystem({
+        services: { n1: { entry: beside('node.mjs'), restart: 'no' } },
+        workload: { kind: 'set', adapter: beside('adapter.mjs'), clients: 1, everyMs: 100 },
+        faults: [], finalRestart: false, durationMs: 1_000,
+      });`,
+    'scenarios/app/late.yaml': `{id: late, title: A late kill, severity: P1, why: It is survived.,
+      inject: [{label: kill, fault: host.power-loss, target: n1, at: 7s}]}`,
+  });
+  const { code, out, err } = await inProcess(cwd, 'run', 'scenarios/app/late.yaml', '--seed', '1', '--jobs', '1');
+  expect([code, out], err + out).toEqual([1, expect.stringContaining('FATAL bad index')]);
 });

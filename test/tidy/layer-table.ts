@@ -76,7 +76,7 @@ export const LAYERS: readonly Row[] = [
   row('platform/alerts', ['sim', 'plan', 'plan/input']),
   row('platform/host', ['sim', 'platform/options']),
 
-  row('engine/histories'),
+  row('engine/histories', ['plan']),
   row('engine', ['sim', 'plan', 'faults'], ['platform/host']),
   row('engine/checkers', ['sim'], ['engine']),
   row('engine/systems', ['sim'], ['plan', 'engine']),

@@ -87,7 +87,7 @@ export interface Launch {
   /** A JSON line as Antithesis' SDKs write it. */
   onAssertion?(line: string): void;
   onOutput(fd: 1 | 2, bytes: Uint8Array): void;
-  /** A process writes to its standard error, which is a file, as after `2> server.log`. */
+  /** A process writes to its standard error, which is a file or a pipe, as after `2> server.log`. */
   onRedirected?(bytes: Uint8Array): void;
   /** Adds a step to a recorded trace. */
   note(text: string, event?: ProgramEvent): void;

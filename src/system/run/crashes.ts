@@ -216,6 +216,8 @@ export class Crashes implements CrashJudge {
   /** Web services exit to be restarted, so only their aborts count unless the user asks for every crash. */
   exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void {
     if (!(isAbort || this.hasWorkload || this.failOnCrash === 'any') || !this.hasStartedWell(unit)) return;
+    // A service that nothing restarts fails the run by staying down. A scenario may start it again.
+    if (unit.restart === 'no' && this.absenceOf(host) === undefined && this.engine.plan.alerts === null) return;
     const excuse = this.excuseOf(exit.excuse, exit.error, unit);
     if (excuse === '') this.checkExit(host, unit, exit, startedUs, {});
     else this.excuse(host, excuse, exit.error);

@@ -186,6 +186,7 @@ it.runIf(needs('/usr/bin/python3')).each([
   ['a programming error of a child in Node', `node -e 'null.length'`, 'TypeError'],
   ['not the expected error of a client', python('int("x")'), ''],
   ['a programming error that goes to a file', `${python('len(None)')} >> server.log 2>&1`, 'TypeError'],
+  ['a programming error that goes through a pipe', `${python('len(None)')} 2>&1 | cat > server.log`, 'TypeError'],
   ['a panic that goes to a file', 'sh -c "echo panic: bad entry >&2; exit 2" 2> server.log', 'panic: bad entry'],
   ['a fatal line that goes to a file', 'echo checksum mismatch > server.log 2>&1', 'checksum mismatch'],
   ['not the same words in a file of data', 'echo checksum mismatch > words', ''],

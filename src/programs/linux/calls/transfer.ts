@@ -6,6 +6,7 @@ import { flagNames } from '../constant-names.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { Epoll } from '../files/epoll.ts';
 import { FLAG, type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
+import { PipeEnd } from '../files/pipe.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type SyscallResult, then, type Wait } from '../waiting.ts';
@@ -118,7 +119,7 @@ function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Sysc
   const file = caller.descriptors.get(fd);
   if (offset !== -1) seekable(file);
   if (!file.isWritable) fail('EBADF');
-  if (fd <= 2 && file instanceof DiskFile && file === caller.descriptors.find(2))
+  if (fd <= 2 && (file instanceof DiskFile || file instanceof PipeEnd) && file === caller.descriptors.find(2))
     caller.process.job.launch.onRedirected?.(bytes);
   return file instanceof SeekableFile
     ? writeToFile(caller, file, bytes, offset)
