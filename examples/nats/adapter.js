@@ -9,7 +9,7 @@ const FILLER = randomBytes(65_536);
 const connections = new Map();
 
 /** Each connection stays with its node, so that every node gets asked. */
-async function connectionTo(node) {
+export async function connectionTo(node) {
   if (connections.get(node)?.isClosed() !== false) {
     const patience = { timeout: 1_500, pingInterval: 2_000, maxReconnectAttempts: -1 };
     connections.set(node, await connect({ servers: node, ignoreClusterUpdates: true, ...patience }));

@@ -11,7 +11,7 @@ jetstream { store_dir: /var/lib/nats, sync_interval: always }
 cluster { name: example, port: 6222, routes: [${names.map((each) => `"nats://${each}:6222"`)}] }
 `;
 
-const node = (name) => ({
+export const node = (name) => ({
   command: [process.env.NATS_SERVER ?? 'nats-server', '--config', 'nats.conf'],
   files: { 'nats.conf': settings(name) },
 });

@@ -7,7 +7,7 @@ import type { SystemDefinition } from '../system/definition/programs.ts';
 export { explore, replay, testCorpus } from '../commands/explore/explore.ts';
 export type { CorpusTestOptions, TestedEntry } from '../commands/explore/test-corpus.ts';
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
-export type { Compacted, ListStep, LogEntry, WatchEvent } from '../engine/histories/workloads/attempt.ts';
+export type { Compacted, Delivery, ListStep, LogEntry, WatchEvent } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 export type { Isolation } from '../engine/histories/workloads/transactions.ts';
 export type { OutsideRequest } from '../programs/servers/outside/protocol.ts';
@@ -18,6 +18,7 @@ export type {
   KeyValueAdapter,
   LockAdapter,
   LogAdapter,
+  QueueAdapter,
   Request,
   SetAdapter,
   TransactionAdapter,

@@ -77,5 +77,5 @@ function accountForLargeValues({ engine }: ClusterRun, { workload, values }: Wor
   const checks = checksIn(engine.world);
   const why = workload.valueBytesMax === 0 ? 'the workload has no valueBytesMax' : 'no run had one acknowledged';
   if (values.largestTaken >= Math.max(1, workload.valueBytesMax)) checks.compared('other', 'large values');
-  else if (!['owner', 'unknown'].includes(kindOf(workload).values)) checks.leftOut('other', 'large values', why);
+  else if (kindOf(workload).hasData && !kindOf(workload).hasModel) checks.leftOut('other', 'large values', why);
 }

@@ -1,6 +1,7 @@
 /** The functions through which a ready workload reaches a user's system. docs/reference/workloads.md describes them. */
 import type {
   Compacted,
+  Delivery,
   ListStep,
   LogEntry,
   WatchEvent,
@@ -79,6 +80,15 @@ export interface LockAdapter extends Adapter {
   release(request: Request<{ owner: string }>): Promise<unknown>;
   /** Starts the lease again. Returns false if this owner has lost the lock. */
   renew?(request: Request<{ owner: string }>): Promise<boolean>;
+}
+
+/** For the workload `queue`. */
+export interface QueueAdapter extends Adapter {
+  enqueue(request: Request<{ value: string }>): Promise<unknown>;
+  /** Takes one message from the node, or returns null. It must fetch nothing ahead. */
+  receive(request: Request): Promise<Delivery | null>;
+  /** Returns when the system has confirmed it, and false if that says that it has had no effect. */
+  acknowledge(request: Request<{ message: string; receipt?: unknown }>): Promise<boolean | undefined>;
 }
 
 /** For the workload `transactions`. */

@@ -26,6 +26,7 @@ const HEADER = z.object({
     COMMON.extend({ kind: z.literal('log'), commit: flag, trim: flag, watch: flag, linearizable: flag }),
     COMMON.extend({ kind: z.literal('set'), linearizable: flag }),
     COMMON.extend({ kind: z.literal('lock'), leaseMs: count.exactOptional(), renew: flag }),
+    COMMON.extend({ kind: z.literal('queue'), redeliveryMs: count, exclusive: flag, ordered: flag }),
     COMMON.extend({ kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
   ]),
 });
@@ -38,7 +39,7 @@ const INPUT = z.discriminatedUnion('op', [
   z.object({ op: z.enum(['put', 'lease']), key: name, value: name }),
   z.object({ op: z.literal('cas'), key: name, from: name, to: name }),
   z.object({ op: z.literal('renew'), key: name.exactOptional(), owner: name.exactOptional() }),
-  z.object({ op: z.enum(['append', 'add']), value: name, partition }),
+  z.object({ op: z.enum(['append', 'add', 'enqueue']), value: name, partition }),
   z.object({ op: z.literal('read'), from: count, partition }),
   z.object({ op: z.literal('commit'), offset: count, partition }),
   z.object({ op: z.literal('committed'), partition }),
@@ -46,7 +47,8 @@ const INPUT = z.discriminatedUnion('op', [
   z.object({ op: z.enum(['watch', 'poll']), watcher: name, from: count, partition }),
   z.object({ op: z.literal('unwatch'), watcher: name }),
   z.object({ op: z.literal('fill'), count }),
-  z.object({ op: z.enum(['list', 'dump']) }),
+  z.object({ op: z.enum(['list', 'dump', 'receive']) }),
+  z.object({ op: z.literal('acknowledge'), message: name, receipt: z.unknown().optional() }),
   z.object({ op: z.enum(['acquire', 'release']), owner: name }),
   z.object({ op: z.literal('transact'), steps: z.array(STEP) }),
 ]);

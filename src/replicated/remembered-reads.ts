@@ -13,7 +13,7 @@ import { valuesOf } from './copies/written.ts';
 export function noteRememberedReads({ world }: Engine, history: readonly Attempt[], savedUs: Us, lostUs: Us): void {
   const gone = history.filter((each) => isOk(each) && each.callUs > savedUs && each.returnUs! <= lostUs);
   const lost = new Set(gone.flatMap(valuesOf).map((value) => `v${value}`));
-  const reads = only(history, 'get', 'read', 'list', 'transact', 'query').filter(
+  const reads = only(history, 'get', 'read', 'list', 'transact', 'query', 'receive').filter(
     (each) => isOk(each) && each.callUs > lostUs,
   );
   const values = reads.flatMap(({ output }) => JSON.stringify(output).match(/\bv\d+\b/g) ?? []);

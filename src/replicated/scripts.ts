@@ -8,6 +8,7 @@ import { OwnScript } from './own/script.ts';
 import { modelOf } from './own/workload.ts';
 import { KeyValueScript } from './workloads/key-value.ts';
 import { LogScript } from './workloads/log.ts';
+import { queueScript } from './workloads/queue.ts';
 import { highestIn, type Script, type Steps, type Uses } from './workloads/script.ts';
 
 /** A key of workloads whose defaults have grown. It has the kind that holds in plans without a varied load, such as stored ones. */
@@ -45,6 +46,8 @@ export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses, give
       return lock(workload.leaseMs, workload.renew === true, fresh);
     case 'transactions':
       return transactions(shape, fresh);
+    case 'queue':
+      return queueScript(workload.redeliveryMs, shape, fresh);
     case 'own':
       return new OwnScript(modelOf(workload)!, shape, fresh, nowUs);
   }

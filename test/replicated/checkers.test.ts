@@ -18,6 +18,8 @@ import { LEASE_MS, storeSystem } from './stores.ts';
 
 const [KV, LOG, SET] = [{ kind: 'key-value' }, { kind: 'log' }, { kind: 'set' }] as const;
 const LOCK = { kind: 'lock', leaseMs: LEASE_MS } as const;
+const QUEUE = { kind: 'queue', redeliveryMs: LEASE_MS } as const;
+const STRICT_QUEUE = { ...QUEUE, exclusive: true, ordered: true } as const;
 const under = (isolation: Isolation): WorkloadKind => ({ kind: 'transactions', isolation });
 
 it.each<[WorkloadKind, string]>([
@@ -26,6 +28,10 @@ it.each<[WorkloadKind, string]>([
   [LOG, ''],
   [SET, ''],
   [LOCK, ''],
+  [STRICT_QUEUE, ''],
+  [QUEUE, 'stack'],
+  [QUEUE, 'hasty'],
+  [{ ...QUEUE, allow: ['resurrected message'] }, 'keeps'],
   [{ kind: 'lock' }, 'no lease'],
   [under('strict-serializable'), ''],
   [under('serializable'), 'stale'],
@@ -50,6 +56,12 @@ it.each<[WorkloadKind, string, string]>([
   [LOG, 'swaps', 'diverged'],
   [SET, 'evicts', 'lost'],
   [SET, 'garbage', 'invented'],
+  [QUEUE, 'drops', 'lost'],
+  [QUEUE, 'never again', 'lost'],
+  [QUEUE, 'garbage', 'invented'],
+  [QUEUE, 'keeps', 'resurrected message'],
+  [STRICT_QUEUE, 'hasty', 'duplicated'],
+  [STRICT_QUEUE, 'stack', 'reordered'],
   [LOCK, 'expires early', 'two holders'],
   [LOCK, 'anybody releases', 'two holders'],
   [LOCK, 'forgets tokens', 'stale token'],

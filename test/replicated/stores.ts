@@ -108,7 +108,23 @@ function transactions(bug: string): Store {
   };
 }
 
-const STORES = { 'key-value': keyValue, register: keyValue, log, set, lock, transactions };
+/** It hides a delivered message for the time of a lease. */
+function queue(bug: string): Store {
+  const dueMs = new Map<string, number>();
+  return ({ op, value, message, receipt }) => {
+    if (op === 'enqueue') return void ((bug === 'drops' && rarely()) || dueMs.set(value, 0));
+    if (op === 'acknowledge')
+      return receipt === `for ${message}` && ((bug === 'keeps' && rarely()) || dueMs.delete(message));
+    const due = [...dueMs].filter(([, atMs]) => atMs < performance.now()).map(([each]) => each);
+    const next = bug === 'garbage' && rarely() ? 'junk' : due.at(bug === 'stack' ? -1 : 0);
+    if (next === undefined) return null;
+    if (bug === 'never again') dueMs.delete(next);
+    else dueMs.set(next, performance.now() + (bug === 'hasty' ? 10 : LEASE_MS));
+    return { value: next, receipt: `for ${next}` };
+  };
+}
+
+const STORES = { 'key-value': keyValue, register: keyValue, log, set, lock, transactions, queue };
 
 export function serverOf(host: Host, store: Store) {
   const seen = new Set<number>();

@@ -19,7 +19,7 @@ import { READER } from './stale-reader.ts';
 export const LOOK_US: Us = 100 * MS;
 export const LISTED_OUTAGE_MS = 4_000;
 /** A healthy cluster acknowledges each of these writes. */
-const WRITES = ['append', 'add', 'put', 'write'];
+const WRITES = ['append', 'add', 'put', 'enqueue', 'write'];
 
 interface Watched {
   readonly members: Membership;

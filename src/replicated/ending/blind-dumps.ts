@@ -16,9 +16,9 @@ function lastingWrite(history: readonly Attempt[]): Attempt | undefined {
   );
 }
 
-/** Any one of a team's own writes may change nothing. So only a dump that has never changed is taken for blind. */
-function hidesOwnWrites(dump: Attempt, history: readonly Attempt[]): boolean {
-  const last = only(history, 'write').findLast((each) => isOk(each) && !each.input.isRepeat);
+/** A team's own write may change nothing, and a message may be gone again. So only a dump that has never changed is taken for blind. */
+function hidesAllWrites(dump: Attempt, history: readonly Attempt[]): boolean {
+  const last = only(history, 'write', 'enqueue').findLast((each) => isOk(each) && !('isRepeat' in each.input));
   if (last === undefined) return false;
   const earlier = only(history, 'dump').filter((each) => isOk(each) && each.returnSeq < last.callSeq);
   const isConstant = earlier.length > 0 && earlier.every((each) => difference(each, dump) === null);
@@ -28,7 +28,7 @@ function hidesOwnWrites(dump: Attempt, history: readonly Attempt[]): boolean {
 /** A dump may be a digest, so it need not have the values. But it must not be empty, nor the same as before a write. */
 export function isBlind(dump: Attempt, history: readonly Attempt[]): boolean {
   const write = lastingWrite(history);
-  if (write === undefined) return hidesOwnWrites(dump, history);
+  if (write === undefined) return hidesAllWrites(dump, history);
   if ((dump.output as unknown[]).length === 0) return true;
   const earlier = only(history, 'dump').findLast((each) => isOk(each) && each.returnSeq < write.callSeq);
   return earlier !== undefined && difference(earlier, dump) === null;

@@ -1,3 +1,4 @@
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { isNoMember } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND } from '../../sim/time.ts';
@@ -29,6 +30,7 @@ export class DataCheck implements Check {
   readonly item = 'data';
   readonly triesExcused = true;
   readonly nodes: readonly Machine[];
+  readonly extraMs: number;
   private readonly context: CheckContext;
   private readonly options: Options;
   private readonly readings = new Map<Machine, Reading>();
@@ -40,6 +42,7 @@ export class DataCheck implements Check {
   constructor(context: CheckContext, options: Options = {}) {
     this.context = context;
     this.options = options;
+    this.extraMs = kindOf(context.reader.clients.workload).hiddenMs ?? 0;
     this.nodes = context.cluster.members.serving;
   }
 

@@ -310,7 +310,7 @@ export class Ending {
     );
     if (isAlike) for (const kind of this.run.learned?.followersTake ?? []) pattern.followersTake.add(kind);
     const served = new Set(
-      only(history, 'get', 'read', 'list', 'transact', 'query')
+      only(history, 'get', 'read', 'list', 'transact', 'query', 'receive')
         .filter(isOk)
         .map(({ node }) => node),
     );

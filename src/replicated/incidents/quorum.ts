@@ -11,7 +11,19 @@ import type { Cluster } from '../cluster.ts';
 import { switchHint } from '../switches.ts';
 import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
 
-const READS = ['get', 'read', 'list', 'query', 'committed', 'dump', 'watch', 'poll', 'unwatch'];
+const READS = [
+  'get',
+  'read',
+  'list',
+  'query',
+  'receive',
+  'acknowledge',
+  'committed',
+  'dump',
+  'watch',
+  'poll',
+  'unwatch',
+];
 
 function hasMajority(nodes: readonly Machine[], of: readonly Machine[]): boolean {
   return 2 * of.filter((node) => nodes.includes(node)).length > of.length;

@@ -6,7 +6,7 @@ import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 
 /** A history has a dump as pairs of a name and a value. They are sorted, because an adapter's map may have any order. */
 export function recorded({ op }: WorkloadInput, output: unknown): unknown {
-  if (op === 'write' || op === 'query') return output ?? null;
+  if (['write', 'query', 'acknowledge'].includes(op)) return output ?? null;
   if (op !== 'dump' || Object.prototype.toString.call(output) !== '[object Object]') return output;
   return Object.entries(output!).sort(([one], [other]) => (one < other ? -1 : 1));
 }

@@ -16,7 +16,7 @@ function edn(value: unknown): string {
 
 /** `:f` and `:value` of an event. A key comes with its value, as `jepsen.independent` has it. */
 function contentOf(line: Line, hasResult: boolean): string {
-  const { op = 'call', key, value, from, to, owner, input, steps } = line;
+  const { op = 'call', name = op, key, value, from, to, owner, message, input, steps } = line;
   const result = hasResult ? line.result : null;
   const event = (f: string, shown: unknown): string =>
     `:f :${f}, :value ${edn(key === undefined ? shown : [key, shown])}`;
@@ -24,7 +24,7 @@ function contentOf(line: Line, hasResult: boolean): string {
   if (op === 'put' || op === 'delete') return event('write', value);
   if (op === 'cas') return event('cas', [from, to]);
   if (op !== 'transact')
-    return event(op, value ?? from ?? owner ?? input) + (hasResult ? `, :result ${edn(result)}` : '');
+    return event(name, input ?? value ?? from ?? owner ?? message) + (hasResult ? `, :result ${edn(result)}` : '');
   const micro = (steps as ListStep[]).map((step, at) =>
     step.op === 'read' ? `[:r ${edn(step.key)} ${edn(result?.[at])}]` : `[:append ${edn(step.key)} ${edn(step.value)}]`,
   );

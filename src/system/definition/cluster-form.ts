@@ -50,6 +50,13 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
     z.strictObject({ ...common, kind: z.literal('set'), linearizable: flag }),
     z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span, renew: flag }),
     z.strictObject({ ...common, kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
+    z.strictObject({
+      ...common,
+      kind: z.literal('queue'),
+      redeliveryMs: span.unwrap(),
+      exclusive: flag,
+      ordered: flag,
+    }),
     z.strictObject({ ...common, kind: z.literal('own'), lateMs: span }).omit({ valueBytesMax: true }),
   ]);
 }
@@ -188,7 +195,7 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
   }
   const { watch, revisions, renew, leaseMs } = Object(workload);
   if (watch && !kindOf(workload).hasOffsets && !revisions) yield 'workload: watch needs `revisions: true`';
-  if (kindOf(workload).values === 'unknown' && (!isOfPrograms || 'image' in Object(workload.adapter)))
+  if (kindOf(workload).hasModel && (!isOfPrograms || 'image' in Object(workload.adapter)))
     yield 'workload: the kind own also runs its adapter outside the simulation, so that must be a command or a file of JavaScript';
   const { inFlight, inFlightMax } = workload;
   if ((inFlight ?? inFlightMax) !== undefined && !isOfPrograms)

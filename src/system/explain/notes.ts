@@ -17,7 +17,7 @@ import type { World } from '../../sim/world.ts';
 import type { NodeState } from '../definition/cluster.ts';
 import { type Standing, standingOf, termText } from '../definition/terms.ts';
 
-const READS = /^(get|read|list|query|committed|dump|watch|poll)$/;
+const READS = /^(get|read|list|query|receive|committed|dump|watch|poll)$/;
 
 const tagOf = (problem: string): number => (mixString(0, masked(problem)) >>> 1) + 1;
 

@@ -15,6 +15,7 @@ export const ALLOWANCES = [
   'repeated value',
   'renewal refused',
   'lock refused',
+  'resurrected message',
   'watch skips a lease',
   'watch stalls',
   ...OF_DUMPS,

@@ -24,6 +24,12 @@ export interface Compacted {
   readonly compacted: number;
 }
 
+/** A message of a queue. The adapter gets its `receipt` back with the acknowledgement. */
+export interface Delivery {
+  readonly value: string;
+  readonly receipt?: unknown;
+}
+
 /** An operation that a workload generates. No value is written twice in a run. */
 export type WorkloadInput =
   | { readonly op: 'get'; readonly key: string }
@@ -44,6 +50,9 @@ export type WorkloadInput =
   | { readonly op: 'fill'; readonly count: number }
   | { readonly op: 'add'; readonly value: string }
   | { readonly op: 'list' }
+  | { readonly op: 'enqueue'; readonly value: string }
+  | { readonly op: 'receive' }
+  | { readonly op: 'acknowledge'; readonly message: string; readonly receipt?: unknown }
   | { readonly op: 'acquire'; readonly owner: string }
   | { readonly op: 'release'; readonly owner: string }
   | { readonly op: 'transact'; readonly steps: readonly ListStep[] }

@@ -66,6 +66,7 @@ const isPair = (value: unknown[]): boolean => isStrings(value) && value.length =
 
 const WITHOUT_OUTPUT: readonly Op[] = [
   'add',
+  'enqueue',
   'release',
   'action',
   'lease',
@@ -112,6 +113,10 @@ export function expectedOutput(workload: WorkloadKind, input: WorkloadInput, out
       return hasRoundedNumber(output) ? 'whole numbers beyond 2^53 as strings, because JSON rounds them' : '';
     case 'dump':
       return Array.isArray(output) && output.every(isPair) ? '' : 'an object whose values are strings';
+    case 'receive':
+      return output === null || typeof Object(output).value === 'string' ? '' : '{ value: string, receipt }, or null';
+    case 'acknowledge':
+      return typeof (output ?? true) === 'boolean' ? '' : 'false if it had no effect, and otherwise true or nothing';
     case 'list':
       return isStrings(output) ? '' : 'an array of strings';
     case 'acquire':

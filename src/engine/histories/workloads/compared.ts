@@ -21,7 +21,10 @@ export function comparedIn(history: readonly Attempt[]): Attempt[] {
       // A refusal is always allowed.
       case 'acquire':
       case 'renew':
+      case 'acknowledge':
         return output !== false;
+      case 'receive':
+        return output !== null || attempt.isFinal === true;
       case 'poll':
       case 'dump':
         return itemsOf(attempt).length > 0;

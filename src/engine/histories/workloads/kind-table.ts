@@ -2,6 +2,7 @@
  * All that differs between the kinds of workloads, apart from what their clients do, which is in src/replicated/scripts.ts.
  * Other files ask a `Kind` for the fact that they need, and never for its name.
  */
+
 import type { Allowance } from './allowances.ts';
 import { allows } from './allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf, type WorkloadInput } from './attempt.ts';
@@ -12,6 +13,7 @@ import { checkLeases } from './leases.ts';
 import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
 import { checkLog } from './log.ts';
+import { checkQueue, duplicatedMessage, reorderedMessage, resurrectedMessage } from './queue.ts';
 import { refusedLock, refusedRenewal } from './refusals.ts';
 import { checkChanges, checkRevisions } from './revisions.ts';
 import { checkSet, repeatedValue } from './set.ts';
@@ -30,7 +32,7 @@ export interface Kind {
   readonly whyUndecided?: string | undefined;
   /** Gets the whole history, once `check` has passed. */
   readonly checkWatches?: Check;
-  /** The checks that `linearizable` adds. */
+  /** The checks that an option such as `linearizable` adds. */
   readonly strictChecks?: readonly Check[];
   /** The checks that `allow` turns off. */
   readonly allowable?: Partial<Record<Allowance, Check>>;
@@ -52,6 +54,10 @@ export interface Kind {
   readonly mayRefuse?: boolean;
   /** For how long a client that has walked away can keep the others from writing. */
   readonly heldMs?: number | undefined;
+  /** For how long such a client can keep data from the others. */
+  readonly hiddenMs?: number;
+  /** Whether the adapter brings the operations and their model. */
+  readonly hasModel?: boolean;
   /** Whether its positions are offsets in partitions. Otherwise they are revisions of the whole store. */
   readonly hasOffsets?: boolean;
 }
@@ -157,11 +163,30 @@ function transactions({ isolation }: OfKind<'transactions'>): Kind {
   };
 }
 
+function queue({ redeliveryMs, exclusive, ordered }: OfKind<'queue'>): Kind {
+  const promised: [option: string, isGiven: boolean | undefined, check: Check][] = [
+    ['exclusive', exclusive, (history) => duplicatedMessage(history, redeliveryMs)],
+    ['ordered', ordered, reorderedMessage],
+  ];
+  return {
+    operations: ['enqueue', 'receive', 'acknowledge'],
+    check: checkQueue,
+    strictChecks: promised.flatMap(([, isGiven, check]) => (isGiven ? check : [])),
+    allowable: { 'resurrected message': resurrectedMessage },
+    promises: promised.flatMap(([option, isGiven]) => (isGiven ? [[option, 'receive'] as const] : [])),
+    values: 'unknown',
+    hasData: true,
+    showsDataLate: true,
+    hiddenMs: redeliveryMs,
+  };
+}
+
 function own(checker: OwnChecker | undefined): Kind {
   return {
     operations: checker?.operations ?? [],
     check: (history) => (checker === undefined ? 'too-large' : checker.check(history)),
     whyUndecided: checker?.doubt,
+    hasModel: true,
     values: 'unknown',
     hasData: true,
     overwrites: true,
@@ -181,6 +206,8 @@ export function kindOf(workload: WorkloadKind): Kind {
       return lock(workload);
     case 'transactions':
       return transactions(workload);
+    case 'queue':
+      return queue(workload);
     case 'own':
       return own(checkerOf(workload));
   }

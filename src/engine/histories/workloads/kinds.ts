@@ -24,6 +24,15 @@ export type WorkloadKind = Allowing & { readonly dump?: boolean; readonly fill?:
     | { readonly kind: 'lock'; readonly leaseMs?: number; readonly renew?: boolean }
     | { readonly kind: 'transactions'; readonly isolation: Isolation }
     | {
+        readonly kind: 'queue';
+        /** The time after which a message that nobody has acknowledged is delivered again. */
+        readonly redeliveryMs: number;
+        /** A promise: no message is delivered again before that time. */
+        readonly exclusive?: boolean;
+        /** A promise: the first deliveries follow the order of the enqueues. */
+        readonly ordered?: boolean;
+      }
+    | {
         readonly kind: 'own';
         /** A promise: a write without an answer never takes effect after an operation that was sent so much later. */
         readonly lateMs?: number;

@@ -1,6 +1,7 @@
 import {
   type Attempt,
   compactionOf,
+  type Delivery,
   isOwn,
   itemsOf,
   type ListStep,
@@ -108,10 +109,14 @@ function requestText(input: WorkloadInput, output: unknown, conflict: Conflict):
       return `cas ${input.key} from ${input.from} to ${input.to}`;
     case 'append':
     case 'add':
+    case 'enqueue':
       return `${input.op} ${input.value}`;
     case 'read':
       return `read from offset ${input.from}`;
+    case 'acknowledge':
+      return `acknowledge ${input.message}`;
     case 'list':
+    case 'receive':
     case 'dump':
       return input.op;
     case 'acquire':
@@ -151,6 +156,8 @@ function outcomeWords(attempt: Attempt, conflict: Conflict): [words: string, aux
   const { input, outcome, output } = attempt;
   if (outcome !== 'ok') return outcome === 'unknown' ? ['unknown outcome', 'has an '] : ['not done', 'is reported as '];
   if (isOwn(input)) return [`returns ${jsonText(output)}`];
+  if (input.op === 'receive') return [`returns ${(output as Delivery | null)?.value ?? 'nothing'}`];
+  if (input.op === 'acknowledge') return [output === false ? 'refused' : 'confirmed', 'is '];
   if (input.op === 'transact') return ['commits'];
   if (input.op === 'list') return [`returns ${listText(output as string[], conflict)}`];
   if (input.op === 'dump') return [`returns ${(output as unknown[]).length} items`];

@@ -83,7 +83,7 @@ export class Operations {
       // What a read returns may depend on its node, so that gets the time to start.
       const mayMove =
         requests.isWrite(input) ||
-        (['get', 'list', 'read', 'query'].includes(input.op) && nth > 1 && !this.isStarting(own));
+        (['get', 'list', 'read', 'query', 'receive'].includes(input.op) && nth > 1 && !this.isStarting(own));
       notes.add('requests were repeated until they had an answer');
       attempt = await this.attempt(client, mayMove ? this.cluster.anyNode(nth) : own, again);
     }

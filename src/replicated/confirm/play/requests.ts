@@ -5,6 +5,7 @@
  */
 import {
   type Attempt,
+  type Delivery,
   isOk,
   itemsOf,
   type LogEntry,
@@ -27,6 +28,8 @@ export class Requests {
   private readonly originals = new Map<string, string>();
   /** The other way round, for the writes that were acknowledged. */
   private readonly stored = new Map<string, string>();
+  /** The messages that were received, and that no request has acknowledged yet. */
+  private readonly deliveries: Delivery[] = [];
   /** By the name of an open watch. */
   private readonly positions = new Map<string, number>();
   /** By partition: the highest offset that a read has returned. */
@@ -53,6 +56,8 @@ export class Requests {
         return consumed === undefined ? undefined : { ...input, offset: Math.min(input.offset, consumed) };
       case 'trim':
         return consumed === undefined ? undefined : { ...input, before: Math.min(input.before, consumed + 1) };
+      case 'acknowledge':
+        return this.takeDelivery(input.message);
       case 'poll':
         return this.takePosition(input);
       default:
@@ -78,6 +83,7 @@ export class Requests {
     if (!isOk(attempt)) return;
     const written = input.op === 'cas' ? input.to : 'value' in input ? input.value : undefined;
     if (written !== undefined) this.stored.set(this.originalOf(written), written);
+    if (input.op === 'receive' && attempt.output !== null) this.deliveries.push(attempt.output as Delivery);
     if (input.op === 'watch') this.positions.set(input.watcher, input.from);
     if (input.op === 'poll' && Array.isArray(attempt.output))
       this.positions.set(input.watcher, positionAfter(attempt, input.from));
@@ -88,7 +94,9 @@ export class Requests {
 
   /** Whether only the leader may be able to answer it. */
   isWrite({ op }: WorkloadInput): boolean {
-    return ['put', 'cas', 'delete', 'append', 'add', 'transact', 'trim', 'commit', 'fill', 'write'].includes(op);
+    return ['put', 'cas', 'delete', 'append', 'add', 'transact', 'trim', 'commit', 'fill', 'enqueue', 'write'].includes(
+      op,
+    );
   }
 
   /** A write that changes nothing of what the recorded ones have stored, unless it `overwrites`. It may stand for a recorded value. */
@@ -106,6 +114,13 @@ export class Requests {
   /** Reads all data. Returns the reads that must lack nothing, or ends with the first that fails. */
   *readAll(): Steps<Attempt[]> {
     return this.script.readAll === undefined ? [] : yield* this.script.readAll();
+  }
+
+  /** A real receive may have got another message than the recorded one. The latest then takes its place. */
+  private takeDelivery(message: string): WorkloadInput | undefined {
+    const at = this.deliveries.findLastIndex(({ value }) => this.originalOf(value) === message);
+    const [delivery] = this.deliveries.splice(at, 1);
+    return delivery && { op: 'acknowledge', message: delivery.value, receipt: delivery.receipt };
   }
 
   /** A watch has one poll at a time, and none after one that has failed. */
