@@ -251,3 +251,10 @@ it.each([
   declareSecret('PASSWORD', secret);
   expect(masked(line).replace(MASK, '')).toMatch(/^[b' ]*$/);
 });
+
+it('the password of a login is a secret also without a scheme', () => {
+  declareSecretsOf('app', {
+    services: { n1: { command: ['store'], env: { PEERS: 'a:qzqz-otter@n1:7000,a:zqzq-otter@n2:7000' } } },
+  });
+  expect(masked('qzqz-otter zqzq-otter n2:7000').replace(MASK, '')).toBe('  n2:7000');
+});

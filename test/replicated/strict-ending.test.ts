@@ -123,6 +123,13 @@ describe('what has worked must work after the last restart', () => {
     expect(await endOf({ answer })).toBe('node rejects writes');
   });
 
+  it('as must reads that followers have served only in the run without faults', async () => {
+    const stores = new Set<Moment['store']>();
+    const answer = ({ op }: Json, { node, store, hasRestarted }: Moment) =>
+      stores.add(store).size > 1 && op === 'read' && node !== 'n1' && !hasRestarted ? REFUSED : undefined;
+    expect(await endOf({ answer })).toBe('node-does-not-answer');
+  });
+
   it('and the failure has the line that allows it', async () => {
     const { findings } = await resultOfSketch({ answer: afterRestart('n3', 'append') });
     expect(findings[0]!.args).toMatchObject({

@@ -53,9 +53,9 @@ export class DataCheck implements Check {
     for (const node of asked) this.read(node);
     const { voters, servers } = this;
     const due = voters.filter((node) => cluster.excuseOf(node) === undefined);
-    pattern.allServe ||=
-      due.length > 1 &&
-      due.every((node) => asked.includes(node) && servers.includes(node) && !this.readings.get(node)!.lacking);
+    const hasServed = (node: Machine): boolean =>
+      asked.includes(node) && servers.includes(node) && !this.readings.get(node)!.lacking;
+    if (due.length > 1 && due.every(hasServed)) pattern.noteAllServe();
     // Nodes that have served one after the other may each have led at the time.
     if (!pattern.allServe && servers.length > 1 && servers.length < voters.length)
       for (const node of servers.filter((each) => !asked.includes(each))) this.read(node, true);

@@ -45,17 +45,17 @@ function everAlternate(attempts: readonly Attempt[] = []): boolean {
   return false;
 }
 
+const FINAL_READS = 'final reads';
+
 /** What a run has shown of who serves clients. It tells a follower that never serves from one that has stopped. */
 export class ServingPattern {
-  /** All voters have served the final reads at once. */
-  allServe = false;
   /** A follower has refused them long after its start, while one node served. */
   onlyOneServes = false;
   /** The watches of several nodes have delivered at the same time. */
   severalWatch: boolean;
   /** The learners and passive nodes that have served reads as such. */
   readonly servingNonVoters = new Set<Machine>();
-  /** The kinds of writes that several voters have taken at once in the last checks, also in those of the run without faults. */
+  /** The kinds of requests that several voters have taken at once in the last checks, also in those of the run without faults. */
   readonly followersTake = new Set<string>();
   private readonly calm: readonly Attempt[];
   private readonly all: readonly Attempt[];
@@ -65,6 +65,15 @@ export class ServingPattern {
     this.calm = calm.filter(isTelling);
     this.all = all.filter(isTelling);
     this.severalWatch = takeTurns(calm.filter((each) => each.input.op === 'poll' && itemsOf(each).length > 0));
+  }
+
+  /** All voters have served the final reads at once, perhaps only in the run without faults. */
+  get allServe(): boolean {
+    return this.followersTake.has(FINAL_READS);
+  }
+
+  noteAllServe(): void {
+    this.followersTake.add(FINAL_READS);
   }
 
   followersServe(op: string): boolean {

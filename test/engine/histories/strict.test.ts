@@ -140,6 +140,11 @@ describe('a lock', () => {
       [acquire('o100', 0), ...later(used), ...later([acquire('o102', false)])],
     ],
     ['while a request is lost', 'nothing', [...used, acquire('o102', null, UNKNOWN), acquire('o103', false)]],
+    [
+      'more often than lost requests explain',
+      'lock refused',
+      [acquire('o99', null, UNKNOWN), acquire('o100', false), ...used, acquire('o102', false)],
+    ],
     ['while another is under way', 'nothing', [...used, acquire('o102', false, { returnSeq: 9 }), acquire('o103', 2)]],
     ['is not renewed', 'renewal refused', [used[0]!, refusal]],
     ['after its release', 'nothing', [...used, refusal]],

@@ -24,28 +24,34 @@ export function refusedRenewal(history: readonly Attempt[], leaseMs = 0): Anomal
 
 /**
  * A lease may end late, so only a release frees the lock for certain. An owner that has walked away has lost it when a
- * later request gets it. A request that overlaps another may lose to it.
+ * later request gets it. A request that overlaps another may lose to it. One without an answer may take the lock at any
+ * later time, but only once.
  */
 export function refusedLock(history: readonly Attempt[]): Anomaly | null {
   const releases = Map.groupBy(only(history, 'release').filter(isOk), holderOf);
   const acquires = only(history, 'acquire');
-  /** The answer after which no earlier owner can have or get the lock, apart from those that have walked away. */
+  /** The answer after which the owners that have released the lock cannot have it. */
   let freedBy: Attempt | undefined;
-  let abandoned: Attempt[] = [];
+  /** The answers which show that someone has the lock, and may never release it. */
+  let held: Attempt[] = [];
+  let unanswered = 0;
   for (const [at, acquire] of acquires.entries()) {
+    if (acquire.outcome === 'unknown') {
+      unanswered++;
+      continue;
+    }
     const isAlone =
       (freedBy?.returnSeq ?? -1) < acquire.callSeq && (acquires[at + 1]?.callSeq ?? Infinity) > acquire.returnSeq;
-    if (isAlone && abandoned.length === 0 && isRefused(acquire)) {
+    if (isAlone && held.length === 0 && isRefused(acquire)) {
       const text = `${acquire.input.owner} was refused the lock while nobody held it`;
-      return anomaly('lock refused', text, freedBy, acquire);
+      if (unanswered-- === 0) return anomaly('lock refused', text, freedBy, acquire);
+      held.push(acquire);
     }
-    const hasNothing = acquire.outcome === 'not-done' || isRefused(acquire);
+    const isGranted = isOk(acquire) && !isRefused(acquire);
     const release = releases.get(holderOf(acquire))?.find(({ callSeq }) => callSeq > acquire.returnSeq);
-    // Such a request may get the lock at any later time.
-    if (!hasNothing && !isOk(acquire) && release === undefined) return null;
-    if (!hasNothing && isOk(acquire)) abandoned = abandoned.filter(({ returnSeq }) => returnSeq > acquire.callSeq);
-    if (!hasNothing && release === undefined) abandoned.push(acquire);
-    const end = hasNothing ? acquire : (release ?? acquire);
+    if (isGranted) held = held.filter(({ returnSeq }) => returnSeq > acquire.callSeq);
+    if (isGranted && release === undefined) held.push(acquire);
+    const end = (isGranted && release) || acquire;
     if (end.returnSeq > (freedBy?.returnSeq ?? -1)) freedBy = end;
   }
   return null;
