@@ -4,6 +4,7 @@ import { seenText } from '../../campaign/known-failures/triage.ts';
 import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { commandFor } from '../../campaign/target-words.ts';
+import { shrinkOptions } from '../../commands/fuzz/failures.ts';
 import { type FuzzReport, listedFailures, type ReportedSignature } from '../../commands/fuzz/report.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
@@ -55,10 +56,21 @@ function nextOf(report: FuzzReport): string | undefined {
   if (!only?.bundle || another !== undefined) return undefined;
   const work = only.putOff?.work ?? [];
   const isLarge = work.includes('shrinking') && (only.shrunk?.after.faults ?? Infinity) > 1;
-  return commandOn(isLarge || work.includes('recording') ? 'shrink' : 'replay', only.bundle);
+  if (!isLarge && !work.includes('recording')) return commandOn('replay', only.bundle);
+  return testOf(only) ?? commandOn('shrink', only.bundle);
 }
 
-function shrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
+/** The command that tests the causes which the search has left untested. */
+function testOf({ bundle, putOff }: ReportedSignature): string | undefined {
+  if (bundle === null || putOff?.minutes === undefined || !putOff.work.includes('checks')) return undefined;
+  return commandOn('shrink', bundle) + shrinkOptions(putOff.minutes);
+}
+
+const costText = (failure: ReportedSignature): string =>
+  testOf(failure) === undefined ? '' : `, which \`shrink\` does in at most ${failure.putOff!.minutes} min`;
+
+function shrinkingRemarks(failure: ReportedSignature): string[] {
+  const { shrunk, putOff } = failure;
   const words = {
     shrinking: shrunk ? 'shrink it further' : 'shrink it',
     recording: 'explain it',
@@ -69,11 +81,12 @@ function shrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
     ...(shrunk
       ? [`shrunk from ${countText(shrunk.before[`${measure}s`], measure)} to ${shrunk.after[`${measure}s`]}`]
       : []),
-    ...(putOff ? [`no time was left to ${listText(putOff.work.map((work) => words[work]))}`] : []),
+    ...(putOff ? [`no time was left to ${listText(putOff.work.map((work) => words[work]))}${costText(failure)}`] : []),
   ];
 }
 
-function plainShrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
+function plainShrinkingRemarks(failure: ReportedSignature): string[] {
+  const { shrunk, putOff } = failure;
   const words = {
     shrinking: shrunk ? 'simplify it further' : 'simplify it',
     recording: 'explain it',
@@ -87,7 +100,9 @@ function plainShrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] 
       : `simplified from ${countText(before, 'planned fault')} to ${after}, and it still fails`;
   return [
     ...(shrunk ? [smaller] : []),
-    ...(left.length > 0 ? [`no time was left to ${listText(left.map((work) => words[work]))}`] : []),
+    ...(left.length > 0
+      ? [`no time was left to ${listText(left.map((work) => words[work]))}${costText(failure)}`]
+      : []),
   ];
 }
 
@@ -132,6 +147,7 @@ function failuresOf(report: FuzzReport): ShownFailure[] {
       remarks: [share, ...(triage.seen === 'new' ? [] : [history]), ...shrinkingRemarks(each)],
       plainRemarks: [share, history, ...plainShrinkingRemarks(each)],
       replay: bundle === null ? undefined : commandOn('replay', bundle),
+      test: testOf(each),
     };
   };
   return newFirst(unexpectedOf(report)).map(shown);

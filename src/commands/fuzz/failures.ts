@@ -9,7 +9,7 @@ import { GRACE_MS, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { isShrinkable } from '../../plan/shrinking.ts';
+import { isShrinkable, SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
@@ -116,6 +116,7 @@ function reportOf(
   const lacksRecording = bundle !== null && isRecorded(JSON.parse(first!.planJson)) && !hasRecording(bundle);
   const firstRun = earliest.index < 0 ? earliest.origin : derivedName(earliest);
   const work = bundle === null ? [] : workLeft(first!, handed);
+  const minutes = minutesFor(work, first?.wallMs ?? 0);
   return {
     ...row,
     ...(firstRun && { firstRun }),
@@ -126,9 +127,21 @@ function reportOf(
     shrink: line('shrink'),
     ...(lacksRecording && { record: `${line('replay')} --record` }),
     ...(handed?.shrunk && bundle !== original && { shrunk: { ...handed.shrunk, original } }),
-    ...(work.length > 0 && { putOff: { work, command: line('shrink')! } }),
+    ...(work.length > 0 && { putOff: { work, command: line('shrink')! + shrinkOptions(minutes), minutes } }),
   };
 }
+
+/** The tests of a failure's causes take about so many runs, of which some are recorded. */
+const CHECKING_RUNS = 20;
+
+/** `shrink` stops after a minute by default, in which a slow system makes too few runs. */
+function minutesFor(work: readonly FurtherWork[], runMs: number): number {
+  const runs = CHECKING_RUNS * RECORDING_FACTOR + (work.includes('shrinking') ? SHRINKING_RUNS_MAX : 0);
+  return Math.max(1, Math.ceil((runs * runMs) / 60_000));
+}
+
+/** They make `shrink` do what the search has put off, and no more. */
+export const shrinkOptions = (minutes: number): string => ` --depth faults --for ${minutes}m`;
 
 function workLeft(row: RunRow, handed: HandedOver | undefined): readonly FurtherWork[] {
   if (handed === undefined && row.origin === 'without-faults') return ['recording', 'checks'];

@@ -32,8 +32,8 @@ export type ReportedSignature = TriagedSignature & {
   readonly record?: string;
   /** With this, `bundle`, `headline` and the commands are those of the shrunk run. `original` is the bundle of the first one. */
   readonly shrunk?: Shrinkage & { readonly original: string | null };
-  /** The work that did not fit into its share of the time, and the command that does all of it. */
-  readonly putOff?: { readonly work: readonly FurtherWork[]; readonly command: string };
+  /** The work that did not fit into its share of the time, the command that does all of it, and the time that this may take. */
+  readonly putOff?: { readonly work: readonly FurtherWork[]; readonly command: string; readonly minutes?: number };
   /** In the JSON, for an unexpected failure: the number of its entry, from 1. Failures with one cause have the same. */
   readonly entry?: number;
   /** Failures with this signature and another message, stack or exit code. `count` includes their runs. */

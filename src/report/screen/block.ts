@@ -19,6 +19,8 @@ export interface ShownFailure {
   readonly plainRemarks?: readonly string[];
   /** The command that repeats it. */
   readonly replay?: string | undefined;
+  /** The command that tests its causes, if those are untested. */
+  readonly test?: string | undefined;
   /** The failures with the same cause and another symptom. */
   readonly others?: readonly ShownFailure[];
 }
@@ -115,12 +117,13 @@ export function blockParts(
 }
 
 /** For `--verbose`: the long form, with all details, stacks and notes. */
-export function wholeBlock({ label, document, remarks = [] }: ShownFailure, paint: Painter): string[] {
+export function wholeBlock({ label, document, remarks = [], test }: ShownFailure, paint: Painter): string[] {
   const { explanation, symptom, faults = [], id, run } = document;
   return [
     shownText([`${label} ${id} (${run})`, ...remarks].join('; ')),
     ...(explanation === undefined ? [shownText(symptom)] : explanationLines(explanation, paint)),
     ...faults.map(shownText),
+    ...(test === undefined ? [] : [`To test its causes: ${shownText(test)}`]),
     '',
   ];
 }

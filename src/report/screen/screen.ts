@@ -57,12 +57,16 @@ function briefLines({ subject, failures, rows, next, verdict, linesMax }: Screen
     ...command('Next', next),
     paragraph(verdict.plain ?? verdict.text, { tone: paint[verdict.tone] }),
   ];
+  const partsOf = (failure: ShownFailure): Part[] => [
+    ...blockParts(failure, paint),
+    ...command('To test', failure.test === next ? undefined : failure.test),
+  ];
   if (failures.length <= 1 && !failures[0]?.others?.length)
-    return fitted([...head, ...failures.flatMap((failure) => blockParts(failure, paint)), ...end], linesMax);
+    return fitted([...head, ...failures.flatMap(partsOf), ...end], linesMax);
   const blocks = failures.flatMap((failure, index) => {
     const hasSteps = index === 0 || (index < WITH_STEPS_MAX && failure.label !== 'KNOWN');
     const shown = hasSteps ? failure : { ...failure, document: { ...failure.document, steps: [], otherFaults: 0 } };
-    const parts = [...blockParts(shown, paint), ...command('Replay', failure.replay)];
+    const parts = [...partsOf(shown), ...command('Replay', failure.replay)];
     return [...fitted(parts, LINES_MAX.failure - 1), ...fitted(symptomParts(failure), Infinity), ''];
   });
   return [...fitted(head, linesMax), ...blocks, ...fitted(end, linesMax)];

@@ -42,7 +42,11 @@ it('a night lists both symptoms of a signature, says what it has put off, and sh
     'lock is stale',
   ]);
   for (const { putOff, shrink } of hurried)
-    expect(putOff).toEqual({ work: expect.arrayContaining(['shrinking', 'checks']), command: shrink });
+    expect(putOff).toEqual({
+      work: expect.arrayContaining(['shrinking', 'checks']),
+      command: `${shrink} --depth faults --for ${putOff.minutes}m`,
+      minutes: expect.any(Number),
+    });
 
   const resumed = await night(3_600_000, '--resume', '--for', '1h');
   expect(resumed.map(({ shrunk }) => shrunk.original)).toEqual(hurried.map(({ bundle }) => bundle));
