@@ -21,3 +21,8 @@ function trimmed(value: number): string {
 function twoDigits(value: number): string {
   return String(value).padStart(2, '0');
 }
+
+export function roughText(ms: number): string {
+  const stepMs = ms < 120_000 ? 1_000 : 60_000;
+  return durationText(Math.max(1, Math.round(ms / stepMs)) * stepMs * 1_000).replace(/ 00 s$/, '');
+}

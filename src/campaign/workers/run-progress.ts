@@ -55,6 +55,13 @@ export function announceWait(line: string): void {
   announcer?.(line);
 }
 
+const details = new WeakMap<Engine, () => readonly string[]>();
+
+/** Adds lines to each report of a run's progress. It is only for a run in the command's own process. */
+export function addToProgress(engine: Engine, linesOf: () => readonly string[]): void {
+  details.set(engine, linesOf);
+}
+
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
   // Crash points add faults during a run, so the plan does not say how many there will be.
   const fired = nemesis.fired.length;
@@ -76,7 +83,7 @@ export function reportRunProgress(engine: Engine): void {
   const report = seldom(() => {
     if (performance.now() < dueMs) return;
     dueMs = performance.now() + EVERY_MS;
-    listener?.(progressLine(engine));
+    listener?.([progressLine(engine), ...(details.get(engine)?.() ?? [])].join('\n  '));
   });
   world.afterEvent = (host) => {
     afterEvent?.(host);

@@ -1,6 +1,6 @@
 /** The run of `firedrill boot`: one start without faults, until each kind of operation has succeeded, and the last restart. */
 
-import { announceWait } from '../../campaign/workers/run-progress.ts';
+import { addToProgress, announceWait } from '../../campaign/workers/run-progress.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
@@ -34,6 +34,7 @@ import type { ProgramsSubject } from '../../system/run/programs-subject.ts';
 import { WEB_PARTS } from '../../web/parts.ts';
 import { type Cost, CostMeter, jvmNotesIn } from './boot-cost.ts';
 import { findLeaderGauge, type LeaderGauge } from './boot-leader.ts';
+import { watchBoot } from './boot-wait.ts';
 
 const LOOK_US = 50 * MS;
 const TRY_US = 500 * MS;
@@ -249,6 +250,7 @@ async function attempt(name: string, definition: SystemDefinition, forUs: Us, pr
     if (booted !== undefined) print(booted.atUs, 'firedrill', 'starting again, so that a spinning thread gives way');
     const subject = runnable.build(engine, ...rest);
     const { world } = subject;
+    addToProgress(engine, watchBoot(subject));
     let hasToldRestart = false;
     subject.evidence.onPrint = (host, line) => {
       const { lastRestart } = subject;

@@ -1,6 +1,6 @@
 /** Says how long a gate will take, from the runs that it has made. No verdict depends on it. */
 import { countText } from '../../plan/count-text.ts';
-import { durationText } from '../../report/duration.ts';
+import { roughText } from '../../report/duration.ts';
 import { explainingMs } from '../runner/explaining-time.ts';
 
 /** The estimate is first given after so much time of work. */
@@ -18,11 +18,6 @@ export interface GateSize {
 
 /** `search` also has the canaries and the runs that check determinism, which slow the planned runs down alike. */
 export type Purpose = 'search' | 'retest' | 'explanation';
-
-function roughText(ms: number): string {
-  const stepMs = ms < 120_000 ? 1_000 : 60_000;
-  return durationText(Math.max(1, Math.round(ms / stepMs)) * stepMs * 1_000).replace(/ 00 s$/, '');
-}
 
 export class Estimate {
   private readonly size: GateSize;
