@@ -49,6 +49,8 @@ export interface Link {
   readonly afterFaultOn?: number | undefined;
   /** So does the fault that next stops its own host. */
   readonly beforeStop?: boolean;
+  /** Of a client's request that has gone wrong. The fault that it has met on these hosts belongs to the story. */
+  readonly request?: { readonly hosts: readonly number[]; readonly sentUs: number } | undefined;
   /** Its text is never cut. */
   readonly isWhole?: boolean;
 }

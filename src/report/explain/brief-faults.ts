@@ -62,6 +62,22 @@ function isStrong({ traits }: FaultMoment, { isLocal }: Chain): boolean {
   return !isLocal && !traits.isMild && traits.disturbs !== undefined && traits.disturbs !== 'clock';
 }
 
+/** For each request that has gone wrong, the last fault that was in effect on its client or its node before its outcome. */
+function metByRequests(
+  chain: Chain,
+  faults: readonly FaultMoment[],
+  timeOf: (fault: FaultMoment) => number,
+): FaultMoment[] {
+  // A reset or a stalled disk is too mild for most stories, but it may be all that has happened to a request.
+  const mild = faults.filter(({ fault }) => fault.kind === 'net.reset' || fault.kind.startsWith('disk.stall'));
+  const all = [...mild, ...faults.filter((each) => isStrong(each, chain) && each.fault.kind !== 'net.degrade')];
+  return [chain.end, ...chain.links].flatMap(({ request, atUs, rank }) => {
+    if (request === undefined || rank > RANK.evidence) return [];
+    const during = all.filter((each) => timeOf(each) <= atUs && each.endUs >= request.sentUs);
+    return during.findLast(({ hosts }) => hosts.some((host) => request.hosts.includes(host))) ?? [];
+  });
+}
+
 export function faultLinks(
   { records, nameOf, needed }: FailedRun,
   chain: Chain,
@@ -88,6 +104,7 @@ export function faultLinks(
     );
     add(stops.find(({ traits }) => traits.stops === 'host') ?? stops[0], rank);
   }
+  for (const each of metByRequests(chain, faults, timeOf)) add(each, RANK.evidence);
   for (const each of faults.toReversed()) if (needed?.has(each.fault.label)) add(each, RANK.evidence);
   // No step shows what a node has made of a failed request, so such faults are shown in any case: those in the
   // history of the objects, or else the last ones.

@@ -237,7 +237,7 @@ it('an outage has the threads at a lock, and neither idle threads nor all of man
   expect(explained('INV-RECOVERS', 'no-progress', { waitedUs: 6e6 }, rows)).toMatchSnapshot();
 });
 
-it('a failed start has the disk error on its file, and not the errors on other files or nodes', () => {
+it('a failed start blames the disk error on its file, also shows its last one, and none of other nodes', () => {
   const error = { type: 'failure', call: 'fsync', errno: 'EIO', stack: [at('close_file', 8), at('save', 30)] };
   const rows: Row[] = [
     sends(10, N1, N2),

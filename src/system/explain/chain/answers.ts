@@ -10,7 +10,7 @@ import { termText } from '../../definition/terms.ts';
 import { contradictionOf, notesOfFinding } from '../notes.ts';
 import { hasValue } from '../story.ts';
 import { namedHosts } from '../suspect-times.ts';
-import { callLink, holds, writeLink } from './calls.ts';
+import { callLink, holds, requestOf, writeLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
 import { isOfSnapshot } from './first-wrong/acts.ts';
@@ -128,8 +128,11 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   if (wrong === undefined || run.finding.property !== 'INV-WORKLOAD') return undefined;
   // These notes are left at the end of the run, and have the time of their operation in them.
   const notes = notesOfFinding(run, 'operation');
-  const linkOf = (each: OperationEvent): Link =>
-    scene.linkAfter({ ...notes.find(({ event }) => event === each)!, atUs: endOf(each) }, each.words, RANK.evidence);
+  const linkOf = (each: OperationEvent): Link => ({
+    ...scene.linkAfter({ ...notes.find(({ event }) => event === each)!, atUs: endOf(each) }, each.words, RANK.evidence),
+    // A write is repeated because of what it has met, long before a read shows it twice.
+    request: (isDuplicate(scene) ? each.isWrite : each === wrong) ? requestOf(scene, each.client, each) : undefined,
+  });
   const life = isDuplicate(scene) ? undefined : lifeIn(scene);
   const fate = life && fateOf(scene, life, endOf(wrong));
   if (life && fate?.isLost) return { ...ofLoss(scene, fate, life.write.callUs, linkOf(wrong)), lostValue: life.value };

@@ -9,6 +9,7 @@ import { RECORD } from '../../../sim/trace.ts';
 import { STATE_RULES } from '../../definition/state-rules.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil } from './elections.ts';
+import { withoutTransport } from './message-frames.ts';
 import type { Scene } from './scene.ts';
 import { lossesBehind } from './states.ts';
 
@@ -36,16 +37,6 @@ function hasArrived(scene: Scene, receiver: number, byUs: number): (message: Mes
   return ({ host, atUs }) => scene.heardBy(receiver, atUs, byUs).includes(host);
 }
 
-/** All messages of a node may pass through the same helpers, and the first function that differs says more. */
-function messageLink(scene: Scene, message: Message): Link {
-  const stacks = scene
-    .messages(message.host, scene.nodes, 0, Infinity)
-    .flatMap(({ event }) => (event.stack?.length ? [event.stack] : []));
-  const isShared = (source: string): boolean => stacks.every((stack) => stack.some((frame) => frame.source === source));
-  const link = callLink(scene, message, RANK.evidence);
-  return { ...link, frame: link.stack?.find(({ source }) => !isShared(source)) ?? link.frame };
-}
-
 /** Whether the process whose call has failed has still sent the message. */
 function goesOnTo(scene: Scene, call: Placed<object>, message: Message | undefined): boolean {
   if (message?.host !== call.host || message.place < call.place) return false;
@@ -64,7 +55,7 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
     return { ...link, place: scene.on(host, atUs, atUs, 'state').at(-1)?.place ?? link.place };
   };
   const message = messageOf(scene, broken);
-  const sent = message && messageLink(scene, message);
+  const sent = message && callLink(scene, message, RANK.evidence);
   const sinceUs = Math.min(earlier?.atUs ?? Infinity, message?.atUs ?? Infinity, last.atUs);
   const hosts = [...new Set([broken.host, last.host, earlier?.host ?? last.host])];
   const { meaning } = STATE_RULES.find(({ name }) => name === site)!;
@@ -74,7 +65,7 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
     facts: [
       `This breaks the rule "${site}". ${meaning}`,
       ...(sent?.stack?.length
-        ? [`The message of ${scene.names(sent.host)} was sent in ${stackText(sent.stack)}.`]
+        ? [`The message of ${scene.names(sent.host)} was sent in ${stackText(withoutTransport(scene, sent.stack))}.`]
         : []),
     ],
     links: [

@@ -8,6 +8,7 @@ import { durationText } from '../../../report/duration.ts';
 import { cut } from '../../../report/explain/words.ts';
 import type { CodeStack, TraceEvent } from '../../../sim/events.ts';
 import { hasValue } from '../story.ts';
+import { withoutTransport } from './message-frames.ts';
 import type { Scene } from './scene.ts';
 
 type Call = Placed<TraceEvent>;
@@ -64,7 +65,7 @@ function kindsByLine(scene: Scene): Map<string | undefined, Set<string>> {
 function tellingFrame(scene: Scene, call: Call): CodeStack[number] | undefined {
   const stack = stackOf(call);
   const kind = kindOf(call);
-  if (kind === '') return stack[0];
+  if (kind === '') return (isOfType(call.event, 'send', 'answer') ? withoutTransport(scene, stack) : stack)[0];
   const isShared = ({ source }: CodeStack[number]): boolean =>
     [...(kindsByLine(scene).get(source) ?? [])].some((each) => each !== kind);
   return stack.find((frame) => !isShared(frame)) ?? stack[0];
@@ -87,11 +88,20 @@ export function errorIn({ run }: Scene, { place, event }: Placed<EventOf<'outcom
   return run.records[place]!.text.split(ending).slice(1).join(ending);
 }
 
+export function requestOf(
+  scene: Scene,
+  client: number,
+  sent: Pick<EventOf<'outcome'>, 'node' | 'callUs'>,
+): Link['request'] {
+  return { hosts: [client, scene.hostOf(sent.node) ?? client], sentUs: sent.callUs };
+}
+
 /** The end of a client's operation, with the adapter's error if there was one. */
 export function answerLink(scene: Scene, outcome: Placed<EventOf<'outcome'>>, rank: number): Link {
   const [request, ending] = outcome.event.label;
   const error = errorIn(scene, outcome);
-  return scene.linkOf(outcome, `${request}: ${ending}${error && `, "${cut(error, ERROR_MAX)}"`}`, rank);
+  const link = scene.linkOf(outcome, `${request}: ${ending}${error && `, "${cut(error, ERROR_MAX)}"`}`, rank);
+  return { ...link, request: requestOf(scene, outcome.host, outcome.event) };
 }
 
 export function writeLink(scene: Scene, write: Placed<EventOf<'write'>>, what: string, mark?: string): Link {

@@ -13,6 +13,7 @@ import { ofExit } from './exits.ts';
 import { markedCalls, withLosses } from './files.ts';
 import { installs } from './first-wrong/acts.ts';
 import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
+import { withLastDiskError } from './last-disk-error.ts';
 import { withMembers } from './members.ts';
 import { objectHistory } from './objects.ts';
 import { messageIn, printLink, withOwnWords } from './printed.ts';
@@ -124,7 +125,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
     ];
     const told = withOwnWords(scene, withMembers(scene, { ...allowingHintOf(run), ...chain, links }));
     const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
-    return { ...whole, ...objectHistory(scene, whole), cause: causeOf(scene, whole) };
+    return { ...withLastDiskError(scene, whole), ...objectHistory(scene, whole), cause: causeOf(scene, whole) };
   }
   return undefined;
 }
