@@ -128,10 +128,7 @@ export function faultLinks(
   );
   add(clocks.findLast(isNear), RANK.context);
   if ([...ranks.values()].every((rank) => rank === RANK.aside))
-    add(
-      faults.findLast((each) => isNear(each) && each.traits.disturbs !== 'clock'),
-      RANK.detail,
-    );
+    add(faults.filter((each) => isNear(each) && each.traits.disturbs !== 'clock').at(-1), RANK.detail);
   return [...ranks].map(([fault, rank]) => {
     const [{ place, host }, atUs] = [fault, timeOf(fault)];
     const mark = needed?.has(fault.fault.label) ? 'needed' : undefined;

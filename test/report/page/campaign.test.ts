@@ -23,7 +23,12 @@ describe('a campaign of 5,000 runs in Chromium', () => {
 
   it('opens with its worst failures before the table of the scenarios', async () => {
     const { page, heard } = await opened(model);
-    expect(await page.locator('main h2').allTextContents()).toEqual(['Verdicts', 'Failures', 'Runs by scenario']);
+    expect(await page.locator('main h2').allTextContents()).toEqual([
+      'Verdicts',
+      'Failures',
+      'What was tested',
+      'Runs by scenario',
+    ]);
     expect(await page.locator('dd').first().textContent()).toBe('5,000');
     const tones = await page.locator('section:last-of-type tbody td:nth-child(7)').allTextContents();
     expect(tones.map((tone) => tone.startsWith('✓'))).toEqual([...tones].map((tone) => tone.startsWith('✓')).sort());
