@@ -111,20 +111,9 @@ describe('with Linux programs', () => {
     expectSameFailure(projectOf(commit, unsynced), commit),
   );
 
-  it('an attested build is verified, and another one is not', async () => {
+  it.each(['fad6499', 'ee4f22b'])('the attestation of %s opens, and asks for a new gate', async (commit) => {
     const line = 'gate --verify attestation.json --config idle.config.js';
-    await printed(projectOf('fad6499'), line, 0);
-    const other = projectOf('fad6499');
-    writeFileSync(join(other, 'idle'), '\0', { flag: 'a' });
-    expect(await printed(other, line, 1)).toContain('/app/idle');
-  });
-
-  it('an attestation of 0.5.0 holds for its build, and not for other code', async () => {
-    const line = 'gate --verify attestation.json --config idle.config.js';
-    expect(await printed(projectOf('ee4f22b'), line, 0)).toContain('did not record how Node programs found');
-    const other = projectOf('ee4f22b');
-    writeFileSync(join(other, 'idle.cjs'), ';', { flag: 'a' });
-    expect(await printed(other, line, 1)).toContain('/app/idle.cjs');
+    expect(await printed(projectOf(commit), line, 2)).toContain('run the gate again');
   });
 
   it('no report repeats the settings that 0.5.0 has stored', async () => {

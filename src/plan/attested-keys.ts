@@ -15,7 +15,7 @@ export const [LOOKED_FOR, LISTED] = [' (looked for)', ' (listed)'];
 export const RESOLVED = ' (resolved)';
 export const isLookup = (name: string): boolean => [LOOKED_FOR, LISTED, RESOLVED].some((use) => name.endsWith(use));
 
-/** Joins the parts of the answer to a lookup. Attestations without `hasModes` have only one of them. */
+/** Joins the parts of the answer to a lookup. */
 export const ANSWER_PARTS = '; ';
 
 /** These take the place of a digest. No build matches a file of which the runs have seen two versions. */

@@ -28,11 +28,7 @@ export interface Build {
   readonly parts: Readonly<Record<string, string>>;
   /** What any run has read, host by host. Absent in attestations of earlier releases. */
   readonly files?: FilesRead;
-  /** `files` also has what programs outside images have looked for. Earlier releases did not record that. */
-  readonly hasLookups?: true;
-  /** Its lookups have all that programs can see of a file, such as its mode, also for the files that were read. */
-  readonly hasModes?: true;
-  /** It has what the requests of Node programs for modules have led to, and their lookups in packages. */
+  /** It has all that programs have looked for, and the modules that they got. 0.5.0 and earlier recorded less. */
   readonly hasModules?: true;
   /** The digest of all files that git tracks. Absent outside a repository, and in attestations of earlier releases. */
   readonly tracked?: string | undefined;

@@ -29,8 +29,6 @@ export function buildOf({ id, own }: System, role: Build['role'], release: strin
     release,
     parts: own!.digests(release),
     files: own!.filesRead(release),
-    hasLookups: true,
-    hasModes: true,
     hasModules: true,
   });
 }

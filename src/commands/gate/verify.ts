@@ -4,20 +4,8 @@ import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { failuresOf, waives } from '../../campaign/known-failures/waivers.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
-import {
-  ANSWER_PARTS,
-  CODE_PART,
-  isKey,
-  isLookup,
-  LOOKED_FOR,
-  MISSING,
-  MODULES_PART,
-  NOT_SIMULATED,
-  POD_PART,
-  RESOLVED,
-} from '../../plan/attested-keys.ts';
+import { CODE_PART, isKey, isLookup, LOOKED_FOR, MISSING, MODULES_PART, RESOLVED } from '../../plan/attested-keys.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { isLoader } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -29,16 +17,6 @@ import { buildOf, runOfRelease } from './builds.ts';
 import { keepingWrites } from './durability.ts';
 import { trackedDifferences } from './tracked-files.ts';
 
-const isOfPods = (name: string): boolean => name.startsWith(POD_PART) || name.startsWith(NOT_SIMULATED);
-/** An earlier release recorded the key `pod`, and nothing of its context. */
-const lacksPods = (names: readonly string[]): boolean =>
-  names.some((name) => isKey(name) && name.endsWith('.pod')) && !names.some(isOfPods);
-
-/** Earlier releases showed a link in the project as the file that it leads to, so that file had the link's path. */
-function isRelinked({ hasModes }: Build, was: object, now: object, digest: string): boolean {
-  return !hasModes && Object.values(was).includes(digest) && Object.values(now).includes(digest);
-}
-
 function changeOf(was: string | undefined, now: string, path: string): string {
   if (was === undefined || was === MISSING) return 'new';
   if (now === MISSING) return now;
@@ -46,48 +24,35 @@ function changeOf(was: string | undefined, now: string, path: string): string {
 }
 
 function differencesFrom(build: Build, system: System): string[] {
-  const { system: id, release, parts, files, hasModes } = build;
+  const { system: id, release, parts, files } = build;
   // The attestation is masked, and a Secret may hold a word that is also the name of an object.
   const now = maskedData(buildOf(system, 'candidate', release));
-  const hasKeys = Object.keys(parts).some(isKey);
-  // A program makes a further lookup only after some other difference, or else the attestation has no lookups at all.
-  const isUnrecorded = (path: string): boolean => isLookup(path) || (!hasKeys && !(path in parts) && isLoader(path));
   const ofFiles = Object.entries(system.own!.filesRead(release, files)).flatMap(([host, digests]) =>
     Object.entries(digests).flatMap(([path, atPath]) => {
       // No file has a path in which a secret has been masked.
       const digest = now.files![host]?.[path] ?? maskedData(atPath);
-      // An earlier release recorded one digest for each path, and only for Linux services.
-      const was = files === undefined ? (parts[path] ?? digest) : files[host]?.[path];
-      const isSame =
-        was === undefined
-          ? isUnrecorded(path) || isRelinked(build, files?.[host] ?? {}, digests, digest)
-          : was === digest || (!hasModes && digest.split(ANSWER_PARTS).includes(was));
+      const was = files?.[host]?.[path];
+      // A program makes a further lookup only after some other difference.
+      const isSame = was === undefined ? isLookup(path) : was === digest;
       return isSame ? [] : [{ host, path, text: `${path} on ${host}: ${changeOf(was, digest, path)}` }];
     }),
   );
-  const isMoved = (name: string): boolean =>
-    name.startsWith('/') &&
-    name in parts !== name in now.parts &&
-    isRelinked(build, parts, now.parts, parts[name] ?? now.parts[name]!);
   // Other code mostly asks for other modules, which needs no line of its own.
   const isAboutModules = (name: string): boolean => {
     const code = name.replace(MODULES_PART, CODE_PART);
-    return code !== name && (!build.hasModules || parts[code] !== now.parts[code]);
+    return code !== name && parts[code] !== now.parts[code];
   };
   const ofParts = Object.keys({ ...parts, ...now.parts })
-    .filter((name) => !(isOfPods(name) && lacksPods(Object.keys(parts))) && !isMoved(name) && !isAboutModules(name))
-    .filter(
-      (name) => parts[name] !== now.parts[name] && !isUnrecorded(name) && !ofFiles.some(({ path }) => path === name),
-    )
+    .filter((name) => !isAboutModules(name))
+    .filter((name) => parts[name] !== now.parts[name] && !isLookup(name) && !ofFiles.some(({ path }) => path === name))
     .map((name) => `${name}: ${name in parts ? (name in now.parts ? 'changed' : 'no longer used') : 'new'}`);
   // A file whose contents have changed needs no second line about its size.
   const distinct = ofFiles.filter(
     ({ host, path }) => !ofFiles.some((read) => read.host === host && read.path + LOOKED_FOR === path),
   );
   const ofPrograms = [...distinct.map(({ text }) => text), ...ofParts.filter((text) => !isKey(text))];
-  // A changed program mostly has a changed key too. An earlier release recorded no keys.
-  const areKeysTold = ofPrograms.length === 0 && hasKeys;
-  return (areKeysTold ? ofParts : ofPrograms).map((text) => `${id}: ${text}`);
+  // A changed program mostly has a changed key too.
+  return (ofPrograms.length === 0 ? ofParts : ofPrograms).map((text) => `${id}: ${text}`);
 }
 
 /** The run without faults of an attested release, if it has failed. That of the first release was made with the system. */
@@ -102,10 +67,9 @@ async function failedRunOf(system: System, release: string, engine: Engine): Pro
 }
 
 /** Its gate has had the same run, so any failure that the gate has not accepted shows a difference. */
-async function failedChecksOf(system: System, { release, hasModes }: Build, attestation: Attestation, engine: Engine) {
+async function failedChecksOf(system: System, { release }: Build, attestation: Attestation, engine: Engine) {
   const accepted = await Accepted.read(activeConfig()?.file);
-  // Earlier releases did not record whether the policy promises durability.
-  const mayLoseWrites = attestation.policy.durability === 'none' || !hasModes;
+  const mayLoseWrites = attestation.policy.durability === 'none';
   const signatures = new Set<string>();
   for (const failed of await failedRunOf(system, release, engine)) {
     const again = mayLoseWrites
@@ -136,7 +100,9 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
   if (builds.length === 0)
     throw new UserError(`${file} records no build`, 'run the gate again, on a system of Node or Linux programs');
   const problems = verdict === 'passed' ? [] : ['its gate did not pass'];
-  for (const build of builds)
+  const isComplete = builds.every(({ hasModules }) => hasModules);
+  if (!isComplete) problems.push('it is of 0.5.0 or earlier, which recorded too little of a build; run the gate again');
+  for (const build of isComplete ? builds : [])
     if (build.role === 'candidate') problems.push(...(await problemsOf(build, attestation, engine)));
   const { tracked } = builds[0]!;
   if (tracked !== undefined) problems.push(...trackedDifferences(tracked, attestation.commit));
@@ -148,20 +114,6 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
   const lines = [
     `${file} ${holds ? 'holds' : 'does NOT hold'} for this build of ${covered.join(', ')}`,
     ...problems,
-    ...(builds.every(({ parts }) => Object.keys(parts).some(isKey) && !lacksPods(Object.keys(parts)))
-      ? []
-      : ['it is of an earlier release, which did not record all keys of the definition']),
-    ...(builds.every(({ hasLookups }) => hasLookups)
-      ? []
-      : ['it is of an earlier release, which did not record the files that programs outside images only looked for']),
-    ...(builds.every(({ hasLookups, hasModes }) => hasModes || !hasLookups)
-      ? []
-      : ['it is of an earlier release, which did not record the modes of files']),
-    ...(builds.every(
-      ({ hasModules, parts }) => hasModules || !Object.keys(parts).some((name) => name.startsWith(CODE_PART)),
-    )
-      ? []
-      : ['it is of an earlier release, which did not record how Node programs found their modules']),
     ...(tracked === undefined
       ? ['it has no digest of the files that git tracks, so only those that its runs used were compared']
       : []),
@@ -170,5 +122,5 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
   out.stdout(
     `${json ? JSON.stringify({ version: 1, holds, problems, covered, notCovered }, null, 2) : lines.join('\n  ')}\n`,
   );
-  return holds ? EXIT.expected : EXIT.unexpected;
+  return holds ? EXIT.expected : isComplete || verdict !== 'passed' ? EXIT.unexpected : EXIT.inconclusive;
 }

@@ -84,5 +84,5 @@ it('an attestation does not hold once a module resolves to other code', { timeou
   );
   writeFileSync(path, JSON.stringify({ ...older, sha256: sha256(JSON.stringify(older)) }));
   const { code, out } = await inProcess(projectWith(), 'gate', '--verify', path);
-  expect([code, out]).toEqual([0, expect.stringContaining('did not record how Node programs found their modules')]);
+  expect([code, out]).toEqual([2, expect.stringContaining('run the gate again')]);
 });

@@ -110,7 +110,7 @@ it('an attestation covers the values of settings, the steps of the setup, and a 
   ]);
 });
 
-it('an attestation covers the mode of a tool that only a recovery starts, unless an earlier release wrote it', async () => {
+it('an attestation covers the mode of a tool that only a recovery starts', async () => {
   const projectWith = (mode: number) => {
     const folder = userProject({
       'tools/repair': '#!/bin/sh\n',
@@ -129,11 +129,6 @@ it('an attestation covers the mode of a tool that only a recovery starts, unless
     JSON.parse((await inProject(projectWith(mode), 'gate', '--verify', path, '--json')).out).problems;
   expect(await problemsWith(0o755)).toEqual([]);
   expect(await problemsWith(0o644)).toEqual([expect.stringMatching(/tools\/repair .*mode 755.*mode 644/)]);
-  const { sha256: _, ...earlier } = JSON.parse(
-    readFileSync(path, 'utf8').replace(/; mode \d+|,\s*"hasModes": true/g, ''),
-  );
-  writeFileSync(path, JSON.stringify({ ...earlier, sha256: sha256(JSON.stringify(earlier)) }));
-  expect(await problemsWith(0o644)).toEqual([]);
 });
 
 it('an attestation does not hold if the run without faults fails a check', async () => {
