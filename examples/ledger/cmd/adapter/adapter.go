@@ -28,6 +28,14 @@ func settle(op string) func(*generator) *api.Request {
 	}
 }
 
+// Jobs come only while a claim has lately found none. A backlog that grows without end would make each step slower.
+func enqueue(g *generator) *api.Request {
+	if claim := g.Pick("claim"); claim != nil && claim.Output.Job == "" {
+		return &api.Request{Op: "enqueue", ID: g.Token}
+	}
+	return nil
+}
+
 func ack(g *generator) *api.Request {
 	if claim := g.Pick("claim"); claim != nil && claim.Output.Job != "" {
 		return &api.Request{Op: "ack", ID: g.Token, Ref: claim.Output.Job}
@@ -51,7 +59,7 @@ func main() {
 			"pend":     move("pend"),
 			"post":     settle("post"),
 			"void":     settle("void"),
-			"enqueue":  func(g *generator) *api.Request { return &api.Request{Op: "enqueue", ID: g.Token} },
+			"enqueue":  enqueue,
 			"claim":    func(g *generator) *api.Request { return &api.Request{Op: "claim", ID: g.Token} },
 			"ack":      ack,
 		},
