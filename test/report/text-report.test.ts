@@ -22,7 +22,9 @@ it('has the steps of the terminal, the requests, and a fault for which there is 
   expect(out).toMatch(/\nThe requests: \d+ of \d+.*\n {2}\d\.\d{3} s {2}workload-1: /);
   expect(out).toContain('No standard tool does this to a process');
   expect(out).not.toMatch(/libc\.so|too old/);
-  expect(out.split('\n').length).toBeLessThan(70);
+  // How many faults are listed depends on how many further runs there was time for.
+  const [faults] = /^The faults, with standard tools\n.*?\n\n/ms.exec(out)!;
+  expect(out.replace(faults, '').split('\n').length).toBeLessThan(60);
 });
 
 it('gives a kill as a command, and says that it was not run', async () => {
