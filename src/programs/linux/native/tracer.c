@@ -334,16 +334,7 @@ static Value look_after(Env env, void *info) {
   return NULL;
 }
 
-// ---- the tracer's own process ----
-
-// Arguments: an address of this process, and a length. Where Linux has no huge pages, nothing changes.
-static Value advise_huge_pages(Env env, void *info) {
-  enum { COLLAPSE_USED_PAGES = 25 }; // This is MADV_COLLAPSE, which older headers lack.
-  struct call call = call_of(env, info);
-  void *start = (void *)integer(&call, 0);
-  if (madvise(start, integer(&call, 1), MADV_HUGEPAGE) == 0) madvise(start, integer(&call, 1), COLLAPSE_USED_PAGES);
-  return NULL;
-}
+// ---- the traps of the tracer's own thread ----
 
 static Value share_traps(Env env, void *info) {
   call_of(env, info).tracer->shares_traps = 1;
@@ -375,7 +366,6 @@ Value napi_register_module_v1(Env env, Value exports) {
       {"vectors", vectors},   {"identify", identify},      {"lookAfter", look_after},
       {"nextData", next_data}, {"memoryFile", memory_file}, {"debugRegister", debug_register},
       {"shareTraps", share_traps}, {"releaseTraps", release}, {"coarseMs", coarse_ms},
-      {"adviseHugePages", advise_huge_pages},
   };
   struct tracer *tracer = calloc(1, sizeof *tracer);
   Value value;

@@ -61,7 +61,6 @@ interface Exports extends Omit<Addon, 'spawn' | 'memoryFile'> {
   shareTraps(): void;
   releaseTraps(): void;
   coarseMs(): number;
-  adviseHugePages(address: number, length: number): void;
 }
 
 /** This machine or container does not let firedrill trace its children. */
@@ -89,15 +88,6 @@ function shareTraps(native: Exports): void {
   };
 }
 
-/**
- * Switches between many processes keep emptying the processor's cache of page addresses, and in a virtual machine each
- * entry is dear to find again. The code that V8 compiles needs only a few entries if it lies in huge pages.
- */
-function moveCodeToHugePages(native: Exports): void {
-  for (const [, from, to] of readFileSync('/proc/self/maps', 'utf8').matchAll(/^(\w+)-(\w+) rwxp \S+ \S+ 0 /gm))
-    native.adviseHugePages(Number(`0x${from}`), Number(`0x${to}`) - Number(`0x${from}`));
-}
-
 /** The tracer in this process. `emptyProgram` is the path of the executable with which every real process begins. */
 export function loadAddon(addonPath: string, vdsoPath: string, emptyProgram: string): Addon {
   const module = { exports: {} as Exports };
@@ -111,7 +101,6 @@ export function loadAddon(addonPath: string, vdsoPath: string, emptyProgram: str
   fillShared(shared, vdsoPath);
   lookAfter(FIRST_LOOK_MS);
   if (process.env['FIREDRILL_SHARE_TRAPS'] !== '0') shareTraps(module.exports);
-  moveCodeToHugePages(module.exports);
   const memoryFds = new Map<number, number>();
   return {
     ...module.exports,
