@@ -1,6 +1,6 @@
 # To change this incident, copy the file to scenarios/<system> in your project.
 id: slow-writer
-title: A write reaches the store only after something has been deleted
+title: A write reaches the store only after an object of its sender has been deleted
 severity: P1
 why: The collector must spare an object that a slow write is about to name.
 fault_phase: 3m

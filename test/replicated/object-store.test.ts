@@ -101,7 +101,7 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
     expect(brief!.objects!.join('\n')).toMatch(
       /PutObject \/set\/parts\/.*DeleteObject.*PutObject \/set\/index .*\(names .*after it was sent.*-> 404/s,
     );
-    expect(brief!.steps.map(({ text }) => text).join()).toContain('held until something has been deleted');
+    expect(brief!.steps.map(({ text }) => text).join()).toContain('held until an object that it wrote is deleted');
   });
 
   it('hears of the key for a log without a quorum', async () => {

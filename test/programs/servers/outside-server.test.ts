@@ -77,6 +77,12 @@ describe.runIf(needsPrograms('cc'))('a real server under outside', { timeout: 12
     expect(answers).toEqual([expect.stringContaining(sumOf(PUT)), expect.stringMatching(/200 OK.*<Error>/)]);
   });
 
+  it('holds a write until its own object is deleted, and not just any', async () => {
+    const [other, own] = [request('DELETE /log/wal/0000.sst'), request('DELETE /log/wal/0001.sst')];
+    const { served } = await sent([PUT, other, own], ['hold-for-delete']);
+    expect(served).toEqual([other, own, PUT].map(sumOf));
+  });
+
   it('has a 409 only for a conditional write that overlaps another', async () => {
     expect((await sent([PUT, PUT], ['409'])).served).toHaveLength(2);
     const { answers } = await sent([PUT, PUT], ['409', 'slow-before']);

@@ -107,7 +107,7 @@ export const OUTSIDE_FAULTS: readonly OutsideFault[] = [
     ...at(BEFORE_ASSEMBLY, ['s3'], { status: 200 }),
   },
   { kind: HOLD_FOR_RIVAL, words: 'its writes are held until another node has made such a write', ...held },
-  { kind: HOLD_FOR_DELETE, words: 'its writes are held until something has been deleted', ...held },
+  { kind: HOLD_FOR_DELETE, words: 'its writes are held until an object that it wrote is deleted', ...held },
   {
     kind: CUT_OFF,
     words: 'the way to the outside host is cut',

@@ -1,6 +1,6 @@
 /**
- * Holds a write until a rival has made one like it, or until something has been deleted. The later writes of its sender wait
- * behind it. Otherwise a retry would overtake it, and no rival would ever have a reason to take over.
+ * Holds a write until a rival has made one like it, or until an object of its sender has been deleted. The later writes of
+ * its sender wait behind it. Otherwise a retry would overtake it, and no rival would ever have a reason to take over.
  */
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { HOLD_FOR_RIVAL, OBJECT_DELETED, RIVAL_WROTE } from '../../../plan/requests.ts';
@@ -11,6 +11,7 @@ import type { AroundOutside } from './hits.ts';
 export interface Holdable {
   readonly sender: number;
   readonly kind: HttpClass;
+  readonly objects: readonly string[];
 }
 
 interface Hold {
@@ -18,12 +19,16 @@ interface Hold {
   readonly untilUs: Us;
   /** In the order in which they go on. Each leaves the list when the server has answered it. */
   readonly queue: Holdable[];
+  /** The write's own object, and its sender's last one of each shape. A collector that deletes other garbage does not race with it. */
+  readonly awaited: readonly string[];
   isReleased: boolean;
 }
 
 export class Holds {
   private readonly around: AroundOutside;
   private holds: Hold[] = [];
+  /** By their senders and shapes, the last writes that have succeeded. */
+  private readonly written = new Map<string, Holdable>();
 
   constructor(around: AroundOutside) {
     this.around = around;
@@ -31,7 +36,9 @@ export class Holds {
 
   begin(request: Holdable, fault: FaultPlan): void {
     const untilUs = this.around.world.nowUs + Number(fault.params['ms']) * MS;
-    this.holds.push({ fault, untilUs, queue: [request], isReleased: false });
+    const own = [...this.written.values(), request].filter(({ sender }) => sender === request.sender);
+    const awaited = own.flatMap(({ objects }) => objects);
+    this.holds.push({ fault, untilUs, queue: [request], awaited, isReleased: false });
   }
 
   /** Returns the fault behind whose write this request has to wait, if any. */
@@ -48,16 +55,18 @@ export class Holds {
   }
 
   onAnswer(request: Holdable, status: number): void {
-    const { sender, kind } = request;
+    const { sender, kind, objects } = request;
     for (const { queue } of this.holds) if (queue[0] === request) queue.shift();
     this.holds = this.holds.filter(({ queue }) => queue.length > 0);
     if (status >= 300) return;
+    if (kind.isWrite) this.written.set(`${sender} ${kind.shape}`, request);
     const isDelete = kind.sort === 'delete' && kind.operation !== 'AbortMultipartUpload';
     if (isDelete) this.around.world.mark(OBJECT_DELETED, -1);
     for (const hold of this.holds.filter((each) => !this.isOver(each))) {
       const [first] = hold.queue;
       const isRival = sender !== first!.sender && kind.shape === first!.kind.shape && kind.isWrite;
-      hold.isReleased = hold.fault.kind === HOLD_FOR_RIVAL ? isRival : isDelete;
+      const isAwaited = isDelete && objects.some((each) => hold.awaited.includes(each));
+      hold.isReleased = hold.fault.kind === HOLD_FOR_RIVAL ? isRival : isAwaited;
       if (hold.isReleased && !isDelete) this.around.world.mark(RIVAL_WROTE, -1);
     }
   }

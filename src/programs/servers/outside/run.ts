@@ -7,7 +7,7 @@ import type { Protocol } from './faults.ts';
 import { type AroundOutside, Hits } from './hits.ts';
 import { type Holdable, Holds } from './holds.ts';
 import type { Instruction, OutsideRequest, Question } from './protocol.ts';
-import { consequenceOf, eventOf, lineOf, Namings } from './words.ts';
+import { consequenceOf, eventOf, lineOf, Namings, objectsOf } from './words.ts';
 
 type Entry = { -readonly [Key in keyof OutsideRequest]: OutsideRequest[Key] };
 
@@ -79,7 +79,8 @@ export class OutsideRun {
     const [client, path] = [machines[sender]?.name ?? '', new URL(url).pathname];
     const entry: Entry = { method, url, path, headers, body, client, atUs: 0, response: null, fault: null };
     const kind = classOf(entry, this.protocol);
-    const exchange: Exchange = { entry, sender, kind, arrivedUs: nowUs, faults: [] };
+    const objects = objectsOf(entry, kind.operation);
+    const exchange: Exchange = { entry, sender, kind, objects, arrivedUs: nowUs, faults: [] };
     const id = this.arrived.push(exchange) - 1;
     exchange.behind = this.holds.join(exchange);
     const isOverlapping = kind.sort === 'conditional write' && [...this.changing].some((each) => each.path === path);

@@ -40,7 +40,7 @@ export function consequenceOf({ delayMs, status, connection }: Instruction): str
 }
 
 /** The objects that a request is about. `DeleteObjects` lists them in its body. */
-function objectsOf({ path, body }: OutsideRequest, operation: string): string[] {
+export function objectsOf({ path, body }: OutsideRequest, operation: string): string[] {
   if (operation !== 'DeleteObjects') return [path];
   return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key]) => `${path.replace(/\/$/, '')}/${key}`);
 }
