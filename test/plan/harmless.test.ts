@@ -41,7 +41,8 @@ it.each([
 });
 
 it.each([
-  [['--join', 'admin:opensesame@n2:7000'], '--join <left out>'],
+  [['--join', 'admin:opensesame@n2:7000'], '--join admin:<secret:>@n2:7000'],
+  [['--join', 'admin:sesames@n2:7000'], '--join <left out>'],
   [
     ['--motto', 'my dog has fleas', 'blue-fish-tree', '4111-1111-1111', '48213377'],
     `--motto${' <left out>'.repeat(4)}`,
