@@ -69,7 +69,7 @@ function stepText(step: ListStep, list: unknown, conflict: Conflict): string {
 }
 
 /** It leaves out a field that only repeats the name of the operation. */
-export function jsonText(value: unknown, name?: string): string {
+function jsonText(value: unknown, name?: string): string {
   const text = JSON.stringify(value ?? null, (key, each) =>
     /^(op|kind|type)$/i.test(key) && each === name ? undefined : each,
   );
