@@ -174,7 +174,7 @@ function ticking(state: (id: number, ticks: number) => NodeState, more: object =
 it.each<[string, Parameters<typeof ticking>[0]]>([
   ['commit_number <= op_number', (_, ticks) => ({ commit_number: Math.min(ticks, 4), op_number: 3 })],
   ['commit_number never falls', (_, ticks) => ({ commit_number: ticks % 3 })],
-  ['commit_number never falls', (_, ticks) => ({ commit_number: ticks < 3 ? 9 : ticks < 5 ? undefined : 3 })],
+  ['commit_number never falls', (_, ticks) => ({ term: 1, ...(ticks !== 3 && { commit_number: ticks < 3 ? 9 : 3 }) })],
   ['term never falls', (_, ticks) => ({ term: ticks % 3 })],
   [
     'one leader in a term',
