@@ -26,18 +26,6 @@ const PAGES = [
 ];
 const SOURCE_PAGES = FOLDERS.map((folder) => `src/${folder}/README.md`);
 const FOLDER_PAGES = ['examples/orders/README.md', 'reports/README.md', 'scripts/README.md', ...SOURCE_PAGES];
-/** Users' files, reports and links name these paths. Each page only points to another. */
-const POINTERS = [
-  'docs/checks.md',
-  'docs/fidelity.md',
-  'docs/policy.md',
-  'docs/guides/inside-binaries.md',
-  'docs/guides/races.md',
-  'docs/guides/reading-a-trace.md',
-  'docs/guides/terminal-view.md',
-  'docs/reference/retests.md',
-  ...filesUnder('docs/models'),
-];
 const INDEXES = [
   'docs/README.md',
   'docs/web-services.md',
@@ -152,7 +140,7 @@ describe('the pages', () => {
 
   it('every page is linked from an index, and the main index from the README', () => {
     const linked = INDEXES.flatMap((index) => pagesLinkedIn(index));
-    const listed = PAGES.filter((path) => !['README.md', 'docs/README.md', ...POINTERS].includes(path));
+    const listed = PAGES.filter((path) => !['README.md', 'docs/README.md'].includes(path));
     expect(listed.filter((path) => !linked.includes(path))).toEqual([]);
     expect(pageText('README.md')).toContain('](docs/README.md)');
   });
@@ -174,13 +162,15 @@ describe('the pages', () => {
   });
 
   it("paths that are named in users' projects and reports still resolve", () => {
-    const named = [...POINTERS, 'docs/report.schema.json', 'examples/ci/gate.yaml', 'scenarios/scenario.schema.json'];
+    const named = ['docs/report.schema.json', 'examples/ci/gate.yaml', 'scenarios/scenario.schema.json'];
     expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
-  it('no message sends its reader to a page that only points to another', () => {
-    const namesPointer = (text: string): boolean => POINTERS.some((pointer) => text.includes(pointer));
-    expect(filesUnder('src').filter((path) => namesPointer(pageText(path)))).toEqual([]);
+  it('each page that a message or a template names is there', () => {
+    const named = ['src', 'examples/adapters', 'examples/ci']
+      .flatMap(filesUnder)
+      .flatMap((path) => pageText(path).match(/\bdocs\/(?:guides|reference|internals)\/[a-z-]+\.md/g) ?? []);
+    expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
   it.each([...new Set(typed)])('%s can be typed', async (line) => {
