@@ -145,10 +145,14 @@ describe('the pages', () => {
     expect(pageText('README.md')).toContain('](docs/README.md)');
   });
 
-  it('the main manual has at most 34,000 words without its generated pages', () => {
+  it('the main manual has at most 28,000 words without its generated pages', () => {
     const [written] = pageText('docs/README.md').split('## Generated lists');
     const words = pagesLinkedIn('docs/README.md', written).flatMap((path) => pageText(path).trim().split(/\s+/));
-    expect(words.length).toBeLessThanOrEqual(34_000);
+    expect(words.length).toBeLessThanOrEqual(28_000);
+  });
+
+  it('the glossary has at most 40 terms', () => {
+    expect(pageText('docs/reference/glossary.md').match(/\*\*[^*]+\*\*/g)!.length).toBeLessThanOrEqual(40);
   });
 
   it.each(['ARCHITECTURE.md', 'CONTRIBUTING.md'])('%s has at most 1,800 words', (path) => {

@@ -33,6 +33,11 @@ const imports = all.flatMap(importsOf);
 const srcImports = imports.filter(({ from }) => from.startsWith('src/'));
 const isIn = (folders: readonly string[], path: string): boolean => folders.some((folder) => path.startsWith(folder));
 
+const glossaries = (): string =>
+  ['docs/reference/glossary.md', 'docs/internals/terms.md']
+    .map((path) => readFileSync(join(ROOT, path), 'utf8'))
+    .join('');
+
 describe('layers', () => {
   it('the table itself has no cycle and names only its own rows', () => {
     const rows = LAYERS.map(({ layer }) => layer);
@@ -181,7 +186,7 @@ describe('shape', () => {
   });
 
   it('the glossary defines each of our words once', () => {
-    expect(glossaryFindings(readFileSync(join(ROOT, 'docs/reference/glossary.md'), 'utf8'))).toEqual([]);
+    expect(glossaryFindings(glossaries())).toEqual([]);
   });
 });
 
@@ -288,12 +293,10 @@ describe('the shape tests refuse', () => {
   });
 
   it('a glossary that misses a word or defines one twice', () => {
-    const page = readFileSync(join(ROOT, 'docs/reference/glossary.md'), 'utf8');
-    expect(glossaryFindings(page.replace('**Mutant**', '**Mutation**'))).toEqual([
-      'docs/reference/glossary.md does not define **mutant**',
-    ]);
+    const page = glossaries();
+    expect(glossaryFindings(page.replace('**Mutant**', '**Mutation**'))).toEqual(['no glossary defines **mutant**']);
     expect(glossaryFindings(`${page}\n- **Mutant** again`)).toEqual([
-      'docs/reference/glossary.md defines **mutant** 2 times: one meaning, one entry',
+      '**mutant** is defined 2 times: one meaning, one entry',
     ]);
   });
 });

@@ -45,6 +45,7 @@ const REPETITIONS = [
   'members-and-upgrades',
   'object-stores',
   'own-operations',
+  'queue-workers',
   'runbooks',
 ].map((name) => `docs/guides/${name}.md`);
 

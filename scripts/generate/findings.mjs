@@ -71,7 +71,7 @@ on the shipped software.
 
 A scenario that follows a runbook as written (a literal variant) is a finding only if it meets [four conditions](../guides/verdicts.md#the-standing).
 The others rest on an assumption (\`what-if\`) or on a mistake of the simulated operator, and \`npx firedrill explain ID\` gives the reason.
-The symptoms, assumptions and sources that the scenarios state are [model-labelled](../reference/glossary.md#measurements).
+The symptoms, assumptions and sources that the scenarios state are [model-labelled](../reference/figures.md).
 
 ${table(['system', 'literal variants', ...STANDINGS], counts)}
 

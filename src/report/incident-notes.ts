@@ -27,7 +27,7 @@ function missingFault({ plan, reason, faultsFired }: RunResult): string[] {
 }
 
 const APPROVAL =
-  'A restore may lose only the writes after its backup, and only after `approve --what data-loss`. docs/reference/members.md says how `loses_data` names the steps.';
+  'A restore may lose only the writes after its backup, and only after `approve --what data-loss`. docs/reference/cluster-scenarios.md says how `loses_data` names the steps.';
 
 function approvalNote({ plan, property }: RunResult): string[] {
   return plan.budget === 'declared-loss' && property === 'INV-WORKLOAD' ? [APPROVAL] : [];

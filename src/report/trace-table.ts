@@ -9,7 +9,7 @@ export interface TraceLine {
   readonly detail: string;
 }
 
-/** Columns of a printed trace: the legend in docs/guides/explaining-failures.md is tested against this list. */
+/** Columns of a printed trace: the legend in docs/reference/views.md is tested against this list. */
 export const TRACE_COLUMNS = [
   { name: 'event', width: 9 },
   { name: 'time', width: 14 },

@@ -210,7 +210,7 @@ describe('where traces part', () => {
   });
 
   it('and the legend explains each column in its order', () => {
-    const page = readFileSync(new URL('../../docs/guides/explaining-failures.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../docs/reference/views.md', import.meta.url), 'utf8');
     const legend = [...page.matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name);
     expect(legend.slice(0, TRACE_COLUMNS.length)).toEqual(TRACE_COLUMNS.map(({ name }) => name));
   });

@@ -1,4 +1,4 @@
-/** The project's own words (one meaning each), which the glossary must define exactly once. */
+/** The project's own words (one meaning each), which the glossary or the terms of the sources must define exactly once. */
 const WORDS = [
   'scenario',
   'plan',
@@ -25,12 +25,11 @@ export function glossaryFindings(markdown: string): string[] {
   const terms = definedTerms(markdown);
   const problems: string[] = [];
   for (const word of WORDS) {
-    if (!terms.includes(word)) problems.push(`docs/reference/glossary.md does not define **${word}**`);
+    if (!terms.includes(word)) problems.push(`no glossary defines **${word}**`);
   }
   for (const term of new Set(terms)) {
     const count = terms.filter((each) => each === term).length;
-    if (count > 1)
-      problems.push(`docs/reference/glossary.md defines **${term}** ${count} times: one meaning, one entry`);
+    if (count > 1) problems.push(`**${term}** is defined ${count} times: one meaning, one entry`);
   }
   return problems;
 }

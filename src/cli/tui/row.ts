@@ -23,7 +23,7 @@ export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = 
     ['$0 tui reports/runs/b.json --compare', 'compare the failing run with the most similar one that passes'],
   ],
   notes: [
-    'The terminal must have at least 60 columns and 17 rows. Press ? for the keys. docs/guides/explaining-failures.md explains the',
+    'The terminal must have at least 60 columns and 17 rows. Press ? for the keys. docs/reference/views.md explains the',
     'screen.',
   ].join(' '),
   read: (values) => ({

@@ -107,7 +107,7 @@ export interface StateVariables {
   readonly updateMsMax?: number;
 }
 
-/** Reads the state from the memory of a C, C++ or Go binary at every message (docs/reference/members.md). */
+/** Reads the state from the memory of a C, C++ or Go binary at every message (docs/reference/reading-state.md). */
 export interface StateInMemory {
   readonly memory: 'hashicorp/raft' | 'etcd/raft' | StateVariables;
   /** Completes what was read, for example with a role that follows from several variables. */

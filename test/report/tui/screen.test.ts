@@ -191,10 +191,7 @@ describe('the screen', () => {
   });
 
   it('lists every key that the page explains', () => {
-    const page = readFileSync(
-      fileURLToPath(new URL('../../../docs/guides/explaining-failures.md', import.meta.url)),
-      'utf8',
-    );
+    const page = readFileSync(fileURLToPath(new URL('../../../docs/reference/views.md', import.meta.url)), 'utf8');
     const keys = KEYS.slice(0, 4).flatMap(([, rows]) => rows.flatMap(([key]) => key.split(' ')));
     const capital = (key: string): boolean => /^[A-Z]$/.test(key) && page.includes(`\`${key.toLowerCase()}\``);
     expect(keys.filter((key) => !page.includes(key.length === 1 ? `\`${key}\`` : key) && !capital(key))).toEqual([]);

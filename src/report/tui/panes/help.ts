@@ -1,7 +1,7 @@
 import { fitLine, type Line, line, ruled } from '../line.ts';
 import { LINK_SIGNS } from './links.ts';
 
-/** Every key, in groups; docs/guides/explaining-failures.md repeats them. */
+/** Every key, in groups; docs/reference/views.md repeats them. */
 export const KEYS: readonly (readonly [title: string, keys: readonly (readonly [key: string, what: string])[]])[] = [
   [
     'move (capitals: the other way)',
