@@ -86,7 +86,7 @@ on_scenarios() {
 
 # The classes that npm start prints are stored. They must still be what the controls show.
 part_controls() { on_scenarios "$1" node scripts/generate/controls.mjs --check; }
-# R17: without its faults a rehearsal proves nothing, without its repair it fails.
+# R17: without its faults a scenario proves nothing, without its repair it fails.
 part_without-faults() { on_scenarios "$1" npm start --silent -- --jobs 1 --without faults; }
 part_without-resolve() { on_scenarios "$1" npm start --silent -- --jobs 1 --without resolve; }
 
@@ -120,7 +120,7 @@ part_runbooks() {
   installed && cp -al "$work/orders" "$work/runbooks" || return 1
   # The script edits the example's own files, which the other parts must not see.
   cp -r --remove-destination examples/orders/. "$work/runbooks" &&
-    node scripts/check/rehearsals.mjs "$work/runbooks" "$FIREDRILL_PACKAGE"
+    node scripts/check/runbooks.mjs "$work/runbooks" "$FIREDRILL_PACKAGE"
 }
 
 # The runbook of the etcd example, and its gate with one incident, one seed and no rollback.

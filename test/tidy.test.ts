@@ -137,7 +137,7 @@ describe('determinism', () => {
     // bash counts with 64 bits and awk has logarithms, so the rules about numbers and style do not hold there.
     const rules = /^(async|promise|dynamic-import|timer|date|performance|process|crypto|intl|locale|io|weak)$/;
     const judged = ours.filter(({ path }) =>
-      /^src\/(platform\/(options|shell)|scenarios\/(operator|rehearsal))\//.test(path),
+      /^src\/(platform\/(options|shell)|scenarios\/(operator|running))\//.test(path),
     );
     const found = judged
       .flatMap(banFindings)

@@ -73,8 +73,8 @@ function gate(workers, size) {
     config: null,
     twins: [],
     corpus: [],
-    acceptedFailures: { inForce: [] },
-    waivers: [],
+    acceptedFile: { inForce: [] },
+    acceptedFailures: [],
   };
   const records = emptyRecords(WHOLE, '', false);
   return new GateCampaign({

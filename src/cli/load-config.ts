@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { type ActiveConfig, activeConfig, setActiveConfig } from '../campaign/active-config.ts';
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { configFilesOf } from '../campaign/config-files.ts';
-import { drawnId } from '../cluster/registry/drawn.ts';
+import { randomId } from '../cluster/registry/random-id.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import { type BaselineUse, isOfOtherCopy } from '../engine/systems/defined.ts';
 import { INCIDENTS } from '../engine/systems/incidents.ts';
@@ -58,7 +58,7 @@ export async function loadConfig(
     const names = systems.map(({ name }) => name);
     if (isFound) tell(`using ${file} (${names.join(', ')}); --no-config turns this off`);
     if (systems.some(isOfOtherCopy)) tell(`warning: ${file} ${OTHER_COPY}`);
-    const named = systems.filter(({ name }) => name === places.system || places.named?.includes(drawnId(name)));
+    const named = systems.filter(({ name }) => name === places.system || places.named?.includes(randomId(name)));
     // `boot` is for systems that cannot be prepared yet.
     if (command !== 'boot')
       await add(
@@ -108,6 +108,6 @@ function namesOnlyBuiltIn({ system, named = [], folder }: ScenarioPlaces): boole
   if (folder !== undefined) return false;
   if (system !== undefined) return ids.includes(system);
   const isOurs = (name: string) =>
-    ids.some((id) => drawnId(id) === name || existsSync(`${import.meta.dirname}/../../scenarios/${id}/${name}.yaml`));
+    ids.some((id) => randomId(id) === name || existsSync(`${import.meta.dirname}/../../scenarios/${id}/${name}.yaml`));
   return named.length > 0 && named.every(isOurs);
 }

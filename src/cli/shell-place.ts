@@ -4,7 +4,7 @@ import { systemIds, systemOf, usualSystemId } from '../cluster/registry/registry
 import type { Engine } from '../commands/runner/engine.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
-import { healthyPlan, type Visit } from '../scenarios/rehearsal/visit.ts';
+import { healthyPlan, type Visit } from '../scenarios/running/visit.ts';
 import { DEFAULT_SEED, type Seeds, selectEntries } from '../scenarios/selection/select.ts';
 
 export interface Place {

@@ -48,7 +48,7 @@ export const WORKLOAD_DEFAULT: WorkloadPlan = {
 export const FAULT_PHASE_US = MINUTE;
 export const LIMITS_DEFAULT = { eventsMax: 5_000_000, virtualUsMax: 12 * HOUR } as const;
 
-/** A drawn plan in which nothing breaks: what `System.draw` adds its faults to. */
+/** A random plan in which nothing breaks: what `System.draw` adds its faults to. */
 export function blankPlan(system: string, seed: number, cluster: Partial<ClusterPlan> = {}): RunPlan {
   return {
     version: PLAN_VERSION,

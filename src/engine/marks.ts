@@ -4,6 +4,6 @@ export const MUTANT_FIRED = 'mutant-fired';
 /** A mark that may be set in a run (`Host.reached`, `World.mark`). */
 export interface KnownMark {
   readonly mark: string;
-  /** Why no drawn plan can reach it; '' for one that a campaign of drawn plans has to reach. */
+  /** Why no random plan can reach it; '' for one that a campaign of random plans has to reach. */
   readonly onlyElsewhere: string;
 }

@@ -4,7 +4,7 @@ import type { Us } from '../sim/time.ts';
 import type { Lack, Property } from './property.ts';
 import type { Reach } from './reach.ts';
 
-/** A system as monitoring and operators meet it: what a rehearsal needs beyond a drawn run. */
+/** A system as monitoring and operators meet it: what a scenario needs beyond a random run. */
 export interface Operations {
   readonly reach: Reach<unknown>;
   /** Judge procedures, beside the properties of every run. */

@@ -9,6 +9,6 @@ export interface PlantedBug {
   readonly property: string;
   /** The guards that it takes away (guards.ts). */
   readonly without?: readonly string[];
-  /** The rehearsal that exercises it, where drawn plans never do: its safe variant is what is hunted in. */
+  /** The scenario that exercises it, where random plans never do: its safe variant is what is hunted in. */
   readonly scenario?: string;
 }

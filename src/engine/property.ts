@@ -13,7 +13,7 @@ export interface Lack {
   readonly property?: string;
 }
 
-/** What happens in a run of any system. From `prepared` on they are a rehearsal's, in the order in which they come. */
+/** What happens in a run of any system. From `prepared` on they are a scenario's, in the order in which they come. */
 export type RunEvent =
   | { readonly kind: 'fault'; readonly fault: FaultPlan }
   /** A handler of the host's process has thrown; the process ends. */

@@ -8,8 +8,8 @@ import type { CallResults } from '../sim/call-results.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
-import { type Ending, runDrawn } from './drawn-run.ts';
 import { Engine } from './engine.ts';
+import { type Ending, runRandom } from './random-run.ts';
 import { sharedBootOf } from './shared-boot.ts';
 import type { Subject } from './subject.ts';
 import type { Observer, RunnableSystem } from './system.ts';
@@ -71,7 +71,7 @@ export function runSystem(
   system: RunnableSystem,
   plan: RunPlan,
   options: RunOptions,
-  drive: Drive = runDrawn,
+  drive: Drive = runRandom,
 ): DrivenRun {
   const limited =
     options.untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: options.untilEvent } };
@@ -176,7 +176,7 @@ function counterfactual(system: RunnableSystem, plan: RunPlan, engine: Engine, e
   const named = new Set(ending.excused.map((certificate) => certificate.label));
   const innocent = { ...plan, faults: plan.faults.filter((fault) => !named.has(fault.label)) };
   const again = begin(system, innocent, { recording: false, recordOnly: false }, decisionsOf(plan, false));
-  const outcome = driveChecked(again, innocent, runDrawn);
+  const outcome = driveChecked(again, innocent, runRandom);
   if (!again.failed && outcome.excused.length === 0) return;
   engine.report('INV-RECOVERS', 'counterfactual', { without: [...named].join(' '), pending: outcome.pending });
 }

@@ -53,10 +53,10 @@ export interface Subject {
   /** How many operations are committed. */
   committed(): number;
 
-  /** Sets up what a rehearsal needs, before anything has started. Absent: the system has drawn plans only. */
+  /** Sets up what a scenario needs, before anything has started. Absent: the system has random plans only. */
   operate?(log: IncidentLog): Operations;
   /**
-   * Takes a drawn plan through a course of its own, where clients have a task and end: the engine's course paces and
+   * Takes a random plan through a course of its own, where clients have a task and end: the engine's course paces and
    * counts their operations. Returns why the run proves nothing; '' when it does.
    */
   drive?(): string;

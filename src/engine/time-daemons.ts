@@ -1,8 +1,8 @@
 import type { Engine } from './engine.ts';
 
 /**
- * The time daemons of a rehearsal's hosts: each asks its server at its own interval and slews the wall clock, as long as
- * it runs and the server answers. Drawn plans go without: there clock faults last as long as the plan says.
+ * The time daemons of a scenario's hosts: each asks its server at its own interval and slews the wall clock, as long as
+ * it runs and the server answers. Random plans go without: there clock faults last as long as the plan says.
  */
 export function startTimeDaemons(engine: Engine): void {
   const { machines } = engine.world;

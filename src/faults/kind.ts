@@ -71,7 +71,7 @@ export interface FaultKind<Name extends string = string> extends FaultTraits {
   /** The rule of `budget.ts` that applies, where it is not enough to ask about each sector that is hit. */
   readonly charged?: 'loss' | 'memory' | 'roll-back' | 'tear' | 'lie' | 'misdirection';
   /** How plans draw it, or why they never do. Without recipes: only where a system's generator names it. */
-  readonly drawn: readonly Recipe[] | { readonly never: string };
+  readonly random: readonly Recipe[] | { readonly never: string };
   /** What is wrong between parameters that are each in range, with the remedy. Defaults are filled in. */
   mistake?(params: FaultPlan['params']): string | null;
   /** What it does with these parameters, where `words` and a list of them would be hard to read. */

@@ -16,7 +16,7 @@ export function ownKind<Own>(kind: OwnKind<Own>): FaultKind {
     faultClass: 'A',
     targets: 'hosts',
     params: [],
-    drawn: [],
+    random: [],
     ...kind,
     strike: (strike) => kind.strike(strike, strike.surface.own as Own),
   };

@@ -12,10 +12,10 @@ export interface KindRecipe extends Recipe {
 }
 
 /** The recipes of all kinds; their order is part of what a seed expands to. */
-export const RECIPES: readonly KindRecipe[] = FAULT_KINDS.flatMap(({ kind, lasts, drawn }) =>
-  'never' in drawn
+export const RECIPES: readonly KindRecipe[] = FAULT_KINDS.flatMap(({ kind, lasts, random }) =>
+  'never' in random
     ? []
-    : drawn.map((recipe) => ({
+    : random.map((recipe) => ({
         kind,
         durationUsMax: 8 * SECOND,
         ...(lasts === 'lasting' ? {} : { durationUs: 0 }),

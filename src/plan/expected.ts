@@ -10,7 +10,7 @@ export type Expectation =
   | { readonly kind: 'without-resolve'; readonly healsAlone: boolean };
 
 /**
- * Whether a run ended as declared. A safe or drawn run must pass. A literal run must fail with its declared property
+ * Whether a run ended as declared. A safe or random run must pass. A literal run must fail with its declared property
  * among those that failed (R24b); where the plan says `seeds: some` a pass is as good, except on the pinned seed (R18).
  * A run without its faults must be vacuous with no alert firing; one without its repair must fail, unless it heals alone. An
  * inconclusive run is never expected otherwise.

@@ -31,7 +31,7 @@ export const outcomeWords = (outcome: Outcome): string => WORDS[outcome];
 /** The outcomes of which a command or a policy may allow some. */
 export type Allowable = 'vacuous' | 'undecided' | 'excused' | 'out-of-budget' | 'out-of-model' | 'unfinished';
 
-/** What the accepted failures and waivers make of a run. */
+/** What the accepted failures make of a run. */
 export interface Acceptance {
   /** It has failed, and each of its failures matches one of them. Such failures are not listed as new. */
   readonly isAccepted: boolean;

@@ -7,10 +7,10 @@
  *   reason        also what is wrong, without data    findingOf        shrinking and `why`
  *   circumstance  also the restart that it follows    shownBy          tests of causes, before they say "same"
  *   listing       the signature and the symptom       listingOf        the depths `cut` and `faults`
- *   cause         an accepted entry's key and needs   waives           accepted failures
+ *   cause         an accepted entry's key and needs   accepts          accepted failures
  *
  * The three that compare stored keys are beside those keys: in src/campaign/reduce/retest/sought.ts,
- * src/commands/investigate/same-listing.ts and src/campaign/known-failures/waivers.ts.
+ * src/commands/investigate/same-listing.ts and src/campaign/known-failures/failure-key.ts.
  * A real run must meet all of these that need no further runs (src/replicated/confirm/expected.ts).
  */
 

@@ -6,7 +6,7 @@ import { readBackOf } from './facts/facts.ts';
 export interface JudgedFacts extends WithFacts {
   readonly verdict?: string;
   readonly reason?: string;
-  /** The run has failed, and all of its failures are accepted or waived. */
+  /** The run has failed, and all of its failures are accepted. */
   readonly isAccepted?: boolean | undefined;
 }
 

@@ -47,7 +47,7 @@ export interface ReportModel {
   readonly signatures: readonly ReportSignature[];
   /** The run of a bundle that did not fail, in full; null in every other report. */
   readonly shown: ReportDetail | null;
-  /** The rehearsals that took part, by id. */
+  /** The scenarios that took part, by id. */
   readonly scenarios: readonly ReportScenario[];
   /** A few runs of each scenario in full. Missing in reports of former releases. */
   readonly incidents?: readonly ReportIncident[];
@@ -199,7 +199,7 @@ export interface ReportSignature {
   readonly count: number;
   /** False where all its failures are declared by their scenarios. */
   readonly unexpected: boolean;
-  /** Triage: known, with its note; waived by a gate, with owner and reason. */
+  /** Triage: known, with its note; accepted by a gate, with owner and reason. */
   readonly known: boolean;
   readonly note: string;
   readonly scenarios: readonly string[];
@@ -340,9 +340,9 @@ export interface ReportCoverage {
 export interface ReportMark {
   readonly mark: string;
   readonly runs: number;
-  /** Reached in less than a thousandth of the runs, although drawn plans could. */
+  /** Reached in less than a thousandth of the runs, although random plans could. */
   readonly rare: boolean;
-  /** Why drawn plans cannot reach it; '' where they can. */
+  /** Why random plans cannot reach it; '' where they can. */
   readonly onlyElsewhere: string;
   readonly scenarios: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** A rehearsal as `firedrill explain` shows it: a page for somebody on call. All texts are ready to print. */
+/** A scenario as `firedrill explain` shows it: a page for somebody on call. All texts are ready to print. */
 export interface ScenarioPage {
   /** R30: what it is that was tried. */
   readonly subject: string;

@@ -1,7 +1,7 @@
 import type { Engine } from '../engine/engine.ts';
 import type { CommandRecord } from '../plan/result.ts';
 import { type CommandTable, type OperatorCommand, readingInput } from '../platform/host/command.ts';
-import type { Monitor } from './rehearsal/monitor.ts';
+import type { Monitor } from './running/monitor.ts';
 
 /**
  * Looks on while a plan runs, for recordings. It is told when the parts of a run exist and may read all of them; it must
@@ -10,7 +10,7 @@ import type { Monitor } from './rehearsal/monitor.ts';
 export interface Watcher {
   /** The system is built and nothing has run. */
   built(engine: Engine): void;
-  /** A rehearsal has its monitoring. */
+  /** A scenario has its monitoring. */
   monitored(monitor: Monitor): void;
   /** It has an operator, whose steps enter `steps` as they end. */
   hired(steps: readonly CommandRecord[]): void;

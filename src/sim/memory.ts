@@ -4,7 +4,7 @@ import type { Deferred } from './host/journal.ts';
 import type { World } from './world.ts';
 
 /**
- * What a run is charged when its plan sets no bound of its own (R28): 1 GiB, our own figure. Drawn plans are charged
+ * What a run is charged when its plan sets no bound of its own (R28): 1 GiB, our own figure. Random plans are charged
  * about 10 MiB at most, so only what grows without end comes here, and a worker of that size is still below what its
  * parent watches for.
  */

@@ -1,7 +1,7 @@
 /** The run behind an accepted failure, in a system that has its own clients and no workload. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { failuresOf } from '../../src/campaign/known-failures/waivers.ts';
+import { failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { settle } from '../../src/campaign/settle/settle.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
@@ -57,8 +57,8 @@ async function openFailures(server: string, client: string) {
   register(system);
   const run = async (plan) => ({ result: (await runOn(system, plan, { recording: false })).result, wallMs: 0 });
   const plan = system.draw(1);
-  const waivers = [{ ...failuresOf(system, (await run(plan)).result)[0].key, reason: 'known' }];
-  const settled = await settle(plan, { waivers, sparedName: 'spared', run, confirm: async () => null });
+  const acceptedFailures = [{ ...failuresOf(system, (await run(plan)).result)[0].key, reason: 'known' }];
+  const settled = await settle(plan, { acceptedFailures, sparedName: 'spared', run, confirm: async () => null });
   return settled.map(({ isAccepted, result }) => {
     if (!isAccepted) return result.findings[0]?.site;
     return countsAsTried({ ...result, isAccepted }) ? 'accepted' : 'cut short';

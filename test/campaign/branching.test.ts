@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
-import { drawnId } from '../../src/cluster/registry/drawn.ts';
+import { randomId } from '../../src/cluster/registry/random-id.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import type { Deriver } from '../../src/engine/deriver.ts';
 import { AFTER_LAST_SEED } from '../../src/faults/search/weights.ts';
@@ -46,7 +46,7 @@ describe.each(['raftkv', 'kimberlite'])('branches of %s', (id) => {
     const plans = plansOf(searchOf(system, 1, 90), () => ({ reached: [['point', 1]] }));
     const seeds = Array.from({ length: 90 }, (_, at) => at + 1);
     const source = ownScenarios({ scenarios: [], broken: [] });
-    const ofRun = seeds.map((seed) => source.plan(drawnId(id), 'swarm', seed));
+    const ofRun = seeds.map((seed) => source.plan(randomId(id), 'swarm', seed));
     expect(plans.filter(({ derived }) => derived === undefined)).toEqual(ofRun);
     expect(seeds.map(strategyOf('portfolio', { system }))).toEqual(ofRun);
     expect(plans[72]!.derived).toBe('branch-72');

@@ -8,7 +8,7 @@ import { GENERATION } from '../../src/campaign/strategy.ts';
 import { LocalEngine } from '../../src/campaign/workers/engine-local.ts';
 import { plansOf } from '../../src/campaign/workers/expand.ts';
 import { workerEntry } from '../../src/campaign/workers/pool.ts';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { fakeWorker } from '../cli/kit.ts';
 import { failedResult, sampleResult } from '../support/sample-plan.ts';

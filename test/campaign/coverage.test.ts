@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { bucket, Coverage } from '../../src/cluster/kimberlite/subject/coverage.ts';
 import type { Replica } from '../../src/cluster/vsr/replica.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { narrowSignatureOf } from '../../src/campaign/known-failures/waivers.ts';
+import { narrowSignatureOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { SecondRuns } from '../../src/campaign/settle/second-run.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
 import { FuzzNews } from '../../src/commands/fuzz/news.ts';

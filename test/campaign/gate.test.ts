@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { configJsonSchema, productRefusals, readConfig, withConfig } from '../../src/commands/gate/policy/config.ts';
 import type { GatePolicy } from '../../src/commands/gate/policy/policy.ts';
 import { readPolicy } from '../../src/commands/gate/policy/read-policy.ts';
@@ -126,7 +126,7 @@ describe('policies that keep it shut, each rule once', () => {
   const system = (id: string, faultsFired: number) => {
     const totals = new RunTotals();
     totals.add({ ...passedRow(0), faultsFired, isAccepted: false });
-    return { id, totals, isDrawn: true, noWork: '' };
+    return { id, totals, isRandom: true, noWork: '' };
   };
   const cases: [string, GatePolicy, GateEvidence][] = [
     ['nondeterminism', policy(), evidence([run(), vague('nondeterminism')])],

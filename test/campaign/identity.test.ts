@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
+import { accepts, type FailureKey, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
-import { type FailureKey, failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { comparisonLines } from '../../src/cli/accept/others.ts';
 import type { System } from '../../src/engine/system.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
@@ -35,7 +35,7 @@ describe.each(Object.entries(STYLES))('with %s lines', (_, style) => {
     const failure = (second: number, message: string) => failureOf(property, site, { [name]: style(second, message) });
     const { key } = failure(10, 'cannot register metric 7');
     const others = [failure(42, 'cannot register metric 815'), failure(10, 'entry 7 is missing')];
-    expect([sortOf(key), ...others.map((each) => waives(key, each))]).toEqual(['symptom', true, false]);
+    expect([sortOf(key), ...others.map((each) => accepts(key, each))]).toEqual(['symptom', true, false]);
   });
 });
 
@@ -59,13 +59,13 @@ it.each([
     const findings = [{ property: 'INV-NO-EXCEPTION', site: 'crash at a.js:1', atUs: 0, args: { error } }];
     return failuresOf(withSource, { plan, property: 'INV-NO-EXCEPTION', findings })[0]!;
   });
-  expect([waives(first!.key, first!), waives(first!.key, second!)]).toEqual([true, isCovered]);
+  expect([accepts(first!.key, first!), accepts(first!.key, second!)]).toEqual([true, isCovered]);
 });
 
 it('a stored entry still matches, but only as a symptom', () => {
   const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-exit: db', detail: '#:#:#' };
   const error = STYLES['timestamped']!(10, 'anything');
-  expect(waives(stored, failureOf('INV-NO-EXCEPTION', 'fatal-exit: db', { error }))).toBe(true);
+  expect(accepts(stored, failureOf('INV-NO-EXCEPTION', 'fatal-exit: db', { error }))).toBe(true);
   expect(sortOf(stored)).toBe('symptom');
 });
 
@@ -96,7 +96,7 @@ it('lint warns about the entry of a symptom, and fails nothing', async () => {
 it('a no-break space in a pasted entry counts as a space, unless the failure has it too', () => {
   const keyOf = (circumstance: string) => ({ scenario: 's', signature: 'INV-WORKLOAD @ lost', circumstance });
   const matches = (circumstance: string) =>
-    waives(keyOf('across a\u00a0crash'), { key: keyOf(circumstance), exact: '' });
+    accepts(keyOf('across a\u00a0crash'), { key: keyOf(circumstance), exact: '' });
   expect(['across a crash', 'across a\u00a0crash', 'without a restart'].map(matches)).toEqual([true, true, false]);
 });
 
@@ -107,7 +107,7 @@ it.each<[string, Finding['args'], Partial<FailureKey>]>([
   ['INV-NO-EXCEPTION', { wrapperSite: 'wrap.go:7' }, { signature: 'INV-NO-EXCEPTION @ crash at wrap.go:7' }],
 ])('an entry of an earlier version covers %s with %j', (property, args, stored) => {
   const entry = { scenario: 'app-swarm', signature: `${property} @ new`, ...stored };
-  expect([args, {}].map((each) => waives(entry, failureOf(property, 'new', each)))).toEqual([true, false]);
+  expect([args, {}].map((each) => accepts(entry, failureOf(property, 'new', each)))).toEqual([true, false]);
 });
 
 describe('the lines before a crash', () => {
@@ -130,7 +130,7 @@ describe('the lines before a crash', () => {
 
   it('are still demanded by a stored entry that has them', () => {
     const stored = { ...crash('').key, lines: ['* the snapshot is saved'] };
-    expect(['* the snapshot is saved', ''].map((line) => waives(stored, crash(line)))).toEqual([true, false]);
+    expect(['* the snapshot is saved', ''].map((line) => accepts(stored, crash(line)))).toEqual([true, false]);
   });
 });
 
@@ -144,7 +144,7 @@ describe("the folders of the build's machine", () => {
   const failuresAt = (path: string) =>
     KINDS.map(([property, site, name]) => failureOf(property, site, { [name]: `panicked at ${path}:440: gap` }));
   const covers = (one: string, other: string) =>
-    failuresAt(one).map(({ key }, at) => waives(key, failuresAt(other)[at]!));
+    failuresAt(one).map(({ key }, at) => accepts(key, failuresAt(other)[at]!));
 
   it.each([
     [`/root/.cargo/${CRATE}/raft-0.2.2/src/log.rs`, `/home/ci/cargo/${CRATE}/raft-0.2.2/src/log.rs`],
@@ -173,7 +173,8 @@ describe("the folders of the build's machine", () => {
   it('still count in a stored entry that has them', () => {
     const message = 'panicked at /root/.cargo/registry/src/index.crates.io-#/raft-#/src/log.rs:#: gap';
     const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-line: .', message };
-    const isCovered = (home: string) => waives(stored, failuresAt(`${home}/.cargo/${CRATE}/raft-0.2.2/src/log.rs`)[1]!);
+    const isCovered = (home: string) =>
+      accepts(stored, failuresAt(`${home}/.cargo/${CRATE}/raft-0.2.2/src/log.rs`)[1]!);
     expect([isCovered('/root'), isCovered('/home/ci')]).toEqual([true, false]);
   });
 });

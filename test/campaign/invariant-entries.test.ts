@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { acceptanceOf } from '../../src/campaign/known-failures/acceptance.ts';
+import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
-import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
 import type { System } from '../../src/engine/system.ts';
 import { type FindingFacts, writeFacts } from '../../src/plan/finding-facts.ts';
@@ -33,7 +33,7 @@ describe.each([
     const running = await brokenIf(({ upMs }) => upMs > 1_000);
     expect([restarted.key.needs, running.key.needs]).toEqual([['an earlier restart'], undefined]);
     for (const { key } of [restarted, running]) expect(sortOf(key)).toBe('symptom');
-    expect(waives(restarted.key, running)).toBe(false);
+    expect(accepts(restarted.key, running)).toBe(false);
     expect(shownArgs(restarted.finding.args).flat()).not.toContain('earlierEvents');
   });
 });
@@ -141,6 +141,6 @@ describe('a stall is known by', () => {
     const failure = stallAfter([...TRACEBACK, 'INFO tick'], { printed: TRACEBACK[0]! });
     expect([failure.finding.args['printed'], failure.key.lines]).toEqual(['Torn: 7', ['Torn: #']]);
     const stored = { scenario: 'app-swarm', signature: failure.exact, circumstance: 'printing ERROR cannot apply' };
-    expect(waives(stored, failure)).toBe(true);
+    expect(accepts(stored, failure)).toBe(true);
   });
 });

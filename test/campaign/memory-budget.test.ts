@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan, swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan, swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
-import { runDrawn } from '../../src/engine/drawn-run.ts';
+import { runRandom } from '../../src/engine/random-run.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
@@ -50,7 +50,7 @@ describe('the modelled byte budget (R28)', () => {
     const simulation = build(bounded(healthyPlan(), 2 * MIB));
     simulation.cluster.world.network.rules.push((from, to) => (from !== to ? 3_600_000_000 : 'pass'));
     // Whoever gets no answer sends again, while what it sent before still waits.
-    runDrawn(simulation.engine);
+    runRandom(simulation.engine);
     expect(simulation.exhausted).toBe('crashed');
     expect(simulation.memory.bytes).toBeGreaterThan(2 * MIB);
   });
@@ -78,7 +78,7 @@ describe('the modelled byte budget (R28)', () => {
   it('leaves drawn plans a hundredfold room', () => {
     for (const seed of [1, 2, 3]) {
       const simulation = build(swarmPlan(seed));
-      runDrawn(simulation.engine);
+      runRandom(simulation.engine);
       expect(simulation.exhausted).toBe('');
       expect(modelledBytes(simulation.cluster.world)).toBeLessThan(MEMORY_BYTES_MAX_DEFAULT / 100);
     }

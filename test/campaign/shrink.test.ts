@@ -5,8 +5,8 @@ import { milliseconds, scalarsOf, smallerValues } from '../../src/campaign/reduc
 import { type ShrinkOptions, type Shrunk, shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { storyOf } from '../../src/cli/shrink/shrink.ts';
 import { shrunkText } from '../../src/cli/shrink/text.ts';
-import { pctPlan } from '../../src/cluster/kimberlite/drawn/pct.ts';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { pctPlan } from '../../src/cluster/kimberlite/random/pct.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { STRATEGIES, strategyOf } from '../../src/campaign/strategy.ts';
-import { GENERATORS } from '../../src/cluster/kimberlite/drawn/generators.ts';
+import { GENERATORS } from '../../src/cluster/kimberlite/random/generators.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

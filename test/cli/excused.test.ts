@@ -6,7 +6,7 @@ import { workerEntry } from '../../src/campaign/workers/pool.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
 import { replay } from '../../src/cli/replay/replay.ts';
 import { run } from '../../src/cli/run/run.ts';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { recordRun } from '../../src/report/recording/record.ts';
 import { headerLines } from '../../src/report/tui/panes/header.ts';

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { Prompt } from '../../src/cli/shell/prompt.ts';
 import { complete } from '../../src/scenarios/operator/completion.ts';
-import { healthyPlan, visit } from '../../src/scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../src/scenarios/running/visit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { listen } from './kit.ts';

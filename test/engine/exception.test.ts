@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
-import { runDrawn } from '../../src/engine/drawn-run.ts';
+import { runRandom } from '../../src/engine/random-run.ts';
 import { SimulatorBug } from '../../src/sim/api.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { honestSimulation } from '../support/simulation.ts';
@@ -14,7 +14,7 @@ function throwing(thrown: () => unknown) {
 
 it('an exception in a process ends it, and is a finding with its stack', () => {
   const engine = throwing(() => new RangeError('planted'));
-  runDrawn(engine);
+  runRandom(engine);
   const [finding] = engine.findings;
   expect(finding).toMatchObject({ property: 'INV-NO-EXCEPTION', args: { error: 'RangeError: planted' } });
   expect(finding?.args['stack']).toMatch(/restartsFromDisk .* < .*\(cluster\/vsr\/[\w/-]+\.ts:\d+/);
@@ -23,18 +23,18 @@ it('an exception in a process ends it, and is a finding with its stack', () => {
 
 it('what is thrown need not be an error', () => {
   const engine = throwing(() => 'words');
-  runDrawn(engine);
+  runRandom(engine);
   expect(engine.findings[0]?.args).toMatchObject({ error: 'words', stack: '' });
 });
 
 it('a crash of the world or of a property inside a handler is no verdict', () => {
-  expect(() => runDrawn(throwing(() => new SimulatorBug('ours')))).toThrow('ours');
+  expect(() => runRandom(throwing(() => new SimulatorBug('ours')))).toThrow('ours');
   const observer = { id: 'broken', onApply: () => JSON.parse('{') };
   const judged = honestSimulation(goldenPlan(1), { observer }).engine;
-  expect(() => runDrawn(judged)).toThrow(SyntaxError);
+  expect(() => runRandom(judged)).toThrow(SyntaxError);
   const { engine } = honestSimulation(goldenPlan(1));
   engine.world.onMark = () => JSON.parse('{');
-  expect(() => runDrawn(engine)).toThrow(SyntaxError);
+  expect(() => runRandom(engine)).toThrow(SyntaxError);
   expect([...judged.findings, ...engine.findings]).toEqual([]);
 });
 
@@ -45,8 +45,8 @@ it('the place of the code does not decide whose crash it is', () => {
     throw ours;
   };
   const judged = honestSimulation(goldenPlan(1), { observer: { id: 'broken', onApply } }).engine;
-  expect(() => runDrawn(judged)).toThrow(ours);
+  expect(() => runRandom(judged)).toThrow(ours);
   const engine = throwing(() => theirs);
-  runDrawn(engine);
+  runRandom(engine);
   expect(engine.findings[0]?.args['error']).toBe('Error: of the process');
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
+import type { Script } from '../../src/cluster/kimberlite/random/script.ts';
 import type { Target } from '../../src/plan/plan.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { at, HEALTHY, run } from './scripted.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { ordealPlan } from '../../src/cluster/kimberlite/drawn/ordeals.ts';
-import type { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
 import { firstVoterCount } from '../../src/cluster/kimberlite/hosts.ts';
+import { ordealPlan } from '../../src/cluster/kimberlite/random/ordeals.ts';
+import type { Script } from '../../src/cluster/kimberlite/random/script.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { following, inLine, next, REACHER, SETTING_LABEL } from '../../src/faults/script.ts';
 import { unrestrictedPlan } from '../../src/faults/unrestricted.ts';

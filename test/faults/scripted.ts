@@ -1,9 +1,9 @@
 import { expect } from 'vitest';
-import { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { Script } from '../../src/cluster/kimberlite/random/script.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { ClusterPlan, RunPlan, Trigger } from '../../src/plan/plan.ts';
-import { faultMoments } from '../../src/scenarios/rehearsal/moments.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { faultMoments } from '../../src/scenarios/running/moments.ts';
 import { stream } from '../../src/sim/random.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { healthyPlan, swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan, swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { faultKind, validateFault } from '../../src/faults/kinds.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';

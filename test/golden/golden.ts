@@ -1,4 +1,4 @@
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { traceHostName } from '../../src/report/recording/host-names.ts';
 import { traceLine } from '../../src/report/recording/trace-lines.ts';

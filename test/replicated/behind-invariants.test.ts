@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { narrowSignatureOf, type Waiver } from '../../src/campaign/known-failures/waivers.ts';
+import { type AcceptedFailure, narrowSignatureOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { endedRun, settle } from '../../src/campaign/settle/settle.ts';
 import type { PoolRun } from '../../src/campaign/workers/pool.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -43,11 +43,11 @@ async function fallingStore(isHarmful: boolean) {
 /** For each run that is made for the plan: its failed checks, and whether it is listed as a failure. */
 async function settledWith(accepted: readonly string[], isHarmful: boolean) {
   const { plan, run } = await fallingStore(isHarmful);
-  const waivers = accepted.map(
-    (site): Waiver => ({ scenario: plan.scenario, signature: `INV-ALWAYS @ ${site}`, reason: 'known' }),
+  const acceptedFailures = accepted.map(
+    (site): AcceptedFailure => ({ scenario: plan.scenario, signature: `INV-ALWAYS @ ${site}`, reason: 'known' }),
   );
   const settled = await settle(plan, {
-    waivers,
+    acceptedFailures,
     sparedName: 'spared-1',
     run: async (each) => ({ result: await run(each) }) as PoolRun,
     confirm: async () => null,

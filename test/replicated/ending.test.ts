@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import type { System } from '../../src/engine/system.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { endOf, type Moment, PASSED_ON, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
@@ -85,8 +85,8 @@ describe('each member owes its data', () => {
     // Earlier versions called both a power loss, and users have stored that.
     const failure = failuresOf({ id: 'store', hosts: () => [] } as unknown as System, result)[0]!;
     const { scenario, signature } = failure.key;
-    expect(waives({ scenario, signature, circumstance: 'across a power loss' }, failure)).toBe(true);
-    expect(waives({ scenario, signature: `${signature}: across a power loss` }, failure)).toBe(true);
+    expect(accepts({ scenario, signature, circumstance: 'across a power loss' }, failure)).toBe(true);
+    expect(accepts({ scenario, signature: `${signature}: across a power loss` }, failure)).toBe(true);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { rowOf } from '../../src/campaign/storage/run-row.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { type DefinedSystem, explore, type Host } from '../../src/library/firedrill.ts';
@@ -68,18 +68,18 @@ it('two bugs with one symptom are two findings, and an earlier waiver covers bot
     ['a wrong answer to a get', expect.stringMatching(/^(a missing|an overwritten) value$/)],
     { ...stale.key, needs: ['a wrong answer to a cas'] },
   ]);
-  expect([stale.key, blind.key, { ...earlier, circumstance }].map((key) => waives(key, blind))).toEqual([
+  expect([stale.key, blind.key, { ...earlier, circumstance }].map((key) => accepts(key, blind))).toEqual([
     false,
     true,
     true,
   ]);
   expect([circumstance, lost.key]).toEqual(['without a restart', { ...earlier, circumstance: 'across a restart' }]);
-  expect([stale, lost].map((each) => waives(stale.key, each))).toEqual([true, false]);
-  expect([stale, lost].map((each) => waives(earlier, each))).toEqual([true, true]);
-  expect(waives({ ...earlier, circumstance: 'across a power loss' }, lost)).toBe(false);
+  expect([stale, lost].map((each) => accepts(stale.key, each))).toEqual([true, false]);
+  expect([stale, lost].map((each) => accepts(earlier, each))).toEqual([true, true]);
+  expect(accepts({ ...earlier, circumstance: 'across a power loss' }, lost)).toBe(false);
   // A campaign keeps them apart too, under names that a waiver can use.
   expect(lost.row.signature).toBe(`${earlier.signature}: across a restart`);
-  expect([stale, lost].map((each) => waives({ ...earlier, signature: lost.row.signature }, each))).toEqual([
+  expect([stale, lost].map((each) => accepts({ ...earlier, signature: lost.row.signature }, each))).toEqual([
     false,
     true,
   ]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { narrowSignatureOf } from '../../src/campaign/known-failures/waivers.ts';
+import { narrowSignatureOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Lesson } from '../../src/engine/deriver.ts';
 import type { System } from '../../src/engine/system.ts';

@@ -225,11 +225,16 @@ describe('another failure', () => {
 
   it('does not if it is accepted, unless it ends every run at some pass', async () => {
     const { id } = await systemOf(storeSystem({ kind: 'key-value' }, ''));
-    const waivers = [{ scenario: `${id}-swarm`, signature: 'INV-ALWAYS @ x', stack: 'commit', reason: 'known' }];
-    expect((await retested(FORMER, rareBreach, { waivers })).answer).toBe('passes');
-    const bySymptom = waivers.map(({ stack: _, ...rest }) => rest);
-    expect((await retested(FORMER, rareBreach, { waivers: bySymptom })).answer).toBe('unsure');
-    expect(await retested(FORMER, breachAt(3), { waivers })).toMatchObject({ answer: 'unsure', unchecked: PUT });
+    const acceptedFailures = [
+      { scenario: `${id}-swarm`, signature: 'INV-ALWAYS @ x', stack: 'commit', reason: 'known' },
+    ];
+    expect((await retested(FORMER, rareBreach, { acceptedFailures })).answer).toBe('passes');
+    const bySymptom = acceptedFailures.map(({ stack: _, ...rest }) => rest);
+    expect((await retested(FORMER, rareBreach, { acceptedFailures: bySymptom })).answer).toBe('unsure');
+    expect(await retested(FORMER, breachAt(3), { acceptedFailures })).toMatchObject({
+      answer: 'unsure',
+      unchecked: PUT,
+    });
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import type { Anomaly, Attempt, ListStep } from '../../src/engine/histories/workloads/attempt.ts';
 import { cycleShorterThan } from '../../src/engine/histories/workloads/cycles.ts';
 import { checkTransactions } from '../../src/engine/histories/workloads/transactions.ts';
@@ -68,7 +68,7 @@ it('an entry for the larger anomaly still covers the failure, with the circumsta
   const run = { plan: { scenario: 's' } as never, property: 'INV-WORKLOAD', findings };
   const [failure] = failuresOf({ id: 'app', hosts: () => [] }, run);
   const covers = (name: string, circumstance: string): boolean =>
-    waives({ scenario: 's', signature: `INV-WORKLOAD @ ${name}`, circumstance }, failure!);
+    accepts({ scenario: 's', signature: `INV-WORKLOAD @ ${name}`, circumstance }, failure!);
   expect(failure!.key).toMatchObject({ signature: 'INV-WORKLOAD @ G-single-realtime', circumstance: 'among 2' });
   expect([covers('G2-realtime', 'among 4'), covers('G2-realtime', 'among 2')]).toEqual([true, false]);
 });

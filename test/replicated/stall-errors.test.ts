@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import { shownArgs } from '../../src/plan/result.ts';
@@ -29,8 +29,8 @@ it.each([
   expect(failure.finding.args['on']).toBe('behind');
   expect(shownArgs(failure.finding.args).join()).not.toContain(PEER);
   // Earlier versions stored this circumstance.
-  expect(waives({ ...failure.key, circumstance: `printing ${PEER}` }, failure)).toBe(true);
-  expect(waives({ ...failure.key, circumstance: 'printing ERROR other' }, failure)).toBe(false);
+  expect(accepts({ ...failure.key, circumstance: `printing ${PEER}` }, failure)).toBe(true);
+  expect(accepts({ ...failure.key, circumstance: 'printing ERROR other' }, failure)).toBe(false);
 });
 
 it('a stall that was accepted "without a printed error" is still covered, unless an error identifies it', async () => {
@@ -40,5 +40,5 @@ it('a stall that was accepted "without a printed error" is still covered, unless
     { scenario, signature, circumstance: 'without a printed error' },
     { scenario, signature: `${signature}: without a printed error` },
   ])
-    expect([waives(stored, shared), waives(stored, identified)]).toEqual([true, false]);
+    expect([accepts(stored, shared), accepts(stored, identified)]).toEqual([true, false]);
 });

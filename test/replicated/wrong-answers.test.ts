@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Call, DefinedSystem } from '../../src/library/firedrill.ts';
 import { defineMaelstrom, defineSystem } from '../../src/library/node.ts';
@@ -66,5 +66,5 @@ it('any other error is an unknown outcome', async () => {
 it('an accepted wrong answer does not cover one with another reason', async () => {
   const known = (await runOf(listing("throw new RangeError('a value twice')"))).failure!;
   const other = (await runOf(listing("throw new RangeError('an unsorted list')"))).failure!;
-  expect([waives(known.key, known), waives(known.key, other)]).toEqual([true, false]);
+  expect([accepts(known.key, known), accepts(known.key, other)]).toEqual([true, false]);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { remember } from '../../src/cluster/kimberlite/subject/epilogue.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
-import { coldRestart } from '../../src/engine/drawn-run.ts';
 import { heal } from '../../src/engine/liveness.ts';
+import { coldRestart } from '../../src/engine/random-run.ts';
 import type { Machine } from '../../src/sim/host/machine.ts';
 import { clearSectors } from '../support/clear-sectors.ts';
 import { honestSimulation } from '../support/simulation.ts';

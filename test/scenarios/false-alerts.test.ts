@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { AlertRecord } from '../../src/plan/result.ts';
-import { noFalseAlert } from '../../src/scenarios/rehearsal/alert-properties.ts';
+import { noFalseAlert } from '../../src/scenarios/running/alert-properties.ts';
 import { SECOND } from '../../src/sim/time.ts';
 
 const firing = (id: string, atS: number): AlertRecord => ({

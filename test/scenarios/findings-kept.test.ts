@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { honestSimulation } from '../support/simulation.ts';
 
 // A planted bug's named property, and the finding that shrinking ends a run at, may come after many others.

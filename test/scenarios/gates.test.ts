@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { GatePlan } from '../../src/plan/plan.ts';
 import type { PeopleRecord } from '../../src/platform/host/people-log.ts';
-import { Gates } from '../../src/scenarios/rehearsal/gates.ts';
+import { Gates } from '../../src/scenarios/running/gates.ts';
 import { MINUTE, SECOND } from '../../src/sim/time.ts';
 
 const ACK: GatePlan = {

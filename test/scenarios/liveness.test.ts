@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { heal } from '../../src/engine/liveness.ts';
 import { honestSimulation } from '../support/simulation.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { certificatesOf, isRecoverable } from '../../src/cluster/kimberlite/subject/recoverable.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import { SUPERBLOCK_COPIES, SUPERBLOCK_COPY_BYTES } from '../../src/cluster/vsr/superblock.ts';
-import { judgeStuck } from '../../src/engine/drawn-run.ts';
+import { judgeStuck } from '../../src/engine/random-run.ts';
 import type { ClusterPlan } from '../../src/plan/plan.ts';
 import type { Machine } from '../../src/sim/host/machine.ts';
 import { clearSectors } from '../support/clear-sectors.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Pool, workerEntry } from '../../src/campaign/workers/pool.ts';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { type RunOptions, runPlan } from '../../src/scenarios/run.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

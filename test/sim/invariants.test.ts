@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { KIMBERLITE } from '../../src/cluster/kimberlite/system.ts';
-import { runDrawn } from '../../src/engine/drawn-run.ts';
+import { runRandom } from '../../src/engine/random-run.ts';
 import { runSystem } from '../../src/engine/run.ts';
 import { Connection } from '../../src/programs/kernel/connection.ts';
 import { packetOf } from '../../src/programs/kernel/packet.ts';
@@ -93,7 +93,7 @@ it('a broken invariant leaves no verdict, even if the program catches the error'
         engine.report('INV-NO-EXCEPTION', 'uncaught', {});
       }
     });
-    return runDrawn(engine);
+    return runRandom(engine);
   };
   expect(() => runSystem(KIMBERLITE, goldenPlan(1), { recording: false }, catching)).toThrow(SimulatorBug);
 });

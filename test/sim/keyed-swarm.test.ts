@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
 import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
-import { runDrawn } from '../../src/engine/drawn-run.ts';
+import { runRandom } from '../../src/engine/random-run.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';
 import { everyNth, sweep } from '../support/sweep.ts';
@@ -45,7 +45,7 @@ async function run(plan: RunPlan): Promise<Run> {
   simulation.nemesis.fireListeners.push(({ label }) => {
     effects.set(label, { events: steps.hashes.length, records: countEvents(world.trace.records, steps.recordsBefore) });
   });
-  runDrawn(simulation.engine);
+  runRandom(simulation.engine);
   return {
     records: world.trace.records.filter(isEvent),
     steps,

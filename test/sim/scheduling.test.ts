@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { pctPlan } from '../../src/cluster/kimberlite/drawn/pct.ts';
-import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { pctPlan } from '../../src/cluster/kimberlite/random/pct.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

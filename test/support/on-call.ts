@@ -6,8 +6,8 @@ import { InputError } from '../../src/plan/input/diagnostics.ts';
 import type { RunPlan, Variant } from '../../src/plan/plan.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
-import { healthyPlan, visit } from '../../src/scenarios/rehearsal/visit.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { healthyPlan, visit } from '../../src/scenarios/running/visit.ts';
 import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 import { MINUTE } from '../../src/sim/time.ts';
 

@@ -1,4 +1,4 @@
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { describeLog } from '../../src/cluster/vsr/log-suffix.ts';
 import { draft } from '../../src/cluster/vsr/message.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';

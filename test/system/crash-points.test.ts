@@ -312,7 +312,7 @@ describe('the table', () => {
       'Pairs: 1 of 2 pairs of a site and a kind of fault tried, and one sequence of two faults on one host',
       'Not tried: fsync of log in save: a power loss after it',
     ]);
-    const system = { id: 'log', runs: 2, faultsFired: 2, isDrawn: true, noWork: '', crashPoints: sum.result() };
+    const system = { id: 'log', runs: 2, faultsFired: 2, isRandom: true, noWork: '', crashPoints: sum.result() };
     expect(untriedCrashPoints(0.5, [system])).toEqual([]);
     expect(untriedCrashPoints(0.6, [system])[0]).toContain(
       'log: 1 of 2 crash points tried, and the policy demands 60%',

@@ -12,7 +12,7 @@ const { runToEnd } = await built('engine/systems/run-to-end');
 const { systemOf } = await built('commands/explore/seeds');
 const { toPlan } = await built('scenarios/format/expand');
 const { loadScenarioFile } = await built('scenarios/format/load');
-const { runScenario } = await built('scenarios/rehearsal/scenario-run');
+const { runScenario } = await built('scenarios/running/scenario-run');
 const { knownNames } = await built('scenarios/selection/known-names');
 
 const SEEDS = 5;

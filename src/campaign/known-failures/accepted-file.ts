@@ -7,18 +7,18 @@ import type { Diagnostic } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';
 import { readForm } from '../../plan/input/yaml.ts';
+import { ACCEPTED_FAILURE, type AcceptedFailure, entryText } from './failure-key.ts';
 import { ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
-import { WAIVER, type Waiver, waiverText } from './waivers.ts';
 
 const WHAT = 'list of accepted failures';
 /** Removing the last entry by hand leaves `waivers:` without a value. */
-const FORM = z.strictObject({ version: z.literal(1), waivers: z.array(WAIVER).nullish() });
+const FORM = z.strictObject({ version: z.literal(1), waivers: z.array(ACCEPTED_FAILURE).nullish() });
 const EMPTY = `# Known failures, which explore, the tests, fuzz and gate do not report as new.
 # \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
 version: 1
 `;
 
-export function readWaivers(file: string): Waiver[] {
+export function readAcceptedFailures(file: string): AcceptedFailure[] {
   return readForm(readText(file, WHAT), file, FORM).value.waivers ?? [];
 }
 
@@ -26,27 +26,27 @@ export function readWaivers(file: string): Waiver[] {
 export function symptomEntriesIn(file: string, isOfModel: (scenario: string) => boolean): Diagnostic[] {
   const { value, located } = readForm(readText(file, WHAT), file, z.object({ waivers: FORM.shape.waivers }));
   const problem = `the accepted failure ${ONLY_A_SYMPTOM}, so no search or gate passes with a run that it matches`;
-  return (value.waivers ?? []).flatMap((waiver, at) =>
-    sortOf(waiver) === 'symptom' && !isOfModel(waiver.scenario)
-      ? [located.at(['waivers', at], problem, symptomRemedy(waiver))]
+  return (value.waivers ?? []).flatMap((entry, at) =>
+    sortOf(entry) === 'symptom' && !isOfModel(entry.scenario)
+      ? [located.at(['waivers', at], problem, symptomRemedy(entry))]
       : [],
   );
 }
 
 /** Keeps the user's comments. An entry for the same failure is updated, and then the result is false. */
-export function addWaiver(file: string, waiver: Waiver): boolean {
+export function addAcceptedFailure(file: string, entry: AcceptedFailure): boolean {
   refuseOddPlace(file, `the ${WHAT}`, 'remove it');
   const isThere = existsSync(file);
-  const isSame = (other: Waiver): boolean =>
-    other.scenario === waiver.scenario && waiverText(other) === waiverText(waiver);
-  const at = (isThere ? readWaivers(file) : []).findIndex(isSame);
+  const isSame = (other: AcceptedFailure): boolean =>
+    other.scenario === entry.scenario && entryText(other) === entryText(entry);
+  const at = (isThere ? readAcceptedFailures(file) : []).findIndex(isSame);
   const document = parseDocument(isThere ? readText(file, WHAT) : EMPTY);
   const list = document.get('waivers');
-  if (!isSeq(list) || list.items.length === 0) document.set('waivers', document.createNode([waiver]));
-  else if (at < 0) list.add(document.createNode(waiver));
+  if (!isSeq(list) || list.items.length === 0) document.set('waivers', document.createNode([entry]));
+  else if (at < 0) list.add(document.createNode(entry));
   else {
     document.deleteIn(['waivers', at, 'expires']);
-    for (const [name, value] of Object.entries(waiver)) document.setIn(['waivers', at, name], value);
+    for (const [name, value] of Object.entries(entry)) document.setIn(['waivers', at, name], value);
   }
   orCannotWrite(file, 'free or unlock the folder, and try again', () =>
     writeUnmasked(file, document.toString({ lineWidth: 0 })),

@@ -6,13 +6,13 @@ import type { Finding, RunResult } from '../../plan/result.ts';
 import type { RunRow } from '../storage/database/rows.ts';
 import { acceptanceOf, NOT_ACCEPTED } from './acceptance.ts';
 import type { Accepted } from './accepted.ts';
-import { failuresOf, type KeyedFailure, type Waiver } from './waivers.ts';
+import { type AcceptedFailure, failuresOf, type KeyedFailure } from './failure-key.ts';
 
-/** `waiver` is that of its first failure. This also counts the run's failures in `accepted`. */
-export function acceptanceOfRow(accepted: Accepted, row: RunRow): Acceptance & { readonly waiver?: Waiver } {
-  const failures = accepted.waivers.length === 0 ? [] : failuresOfRow(row);
+/** `entry` is that of its first failure. This also counts the run's failures in `accepted`. */
+export function acceptanceOfRow(accepted: Accepted, row: RunRow): Acceptance & { readonly entry?: AcceptedFailure } {
+  const failures = accepted.entries.length === 0 ? [] : failuresOfRow(row);
   if (failures.length === 0 || accepted.sift(failures).length > 0) return NOT_ACCEPTED;
-  return { ...acceptanceOf(accepted.inForce, failures), waiver: accepted.waiverOf(failures[0]!)! };
+  return { ...acceptanceOf(accepted.inForce, failures), entry: accepted.entryOf(failures[0]!)! };
 }
 
 /** The failures of a stored run that its scenario does not declare. */
@@ -43,16 +43,16 @@ export function wasAccepted({ verdict, detail }: RunRow): boolean {
   return verdict === 'failed' && JSON.parse(detail).wasAccepted === true;
 }
 
-/** A run goes by the name of its first failure. If that one is waived and a later one is not, the later one comes first. */
-export function withOpenFirst(result: RunResult, isWaived: (failure: KeyedFailure) => boolean): RunResult {
+/** A run goes by the name of its first failure. If that one is accepted and a later one is not, the later one comes first. */
+export function withOpenFirst(result: RunResult, isAccepted: (failure: KeyedFailure) => boolean): RunResult {
   if (result.verdict !== 'failed' || result.findings.length < 2) return result;
   const failures = failuresOf(systemOf(result.plan.system), result);
-  const open = failures.find((each) => !isWaived(each));
+  const open = failures.find((each) => !isAccepted(each));
   if (open === undefined || open === failures[0]) return result;
   const findings = [open.finding, ...result.findings.filter((each) => each !== open.finding)];
   return { ...result, property: open.finding.property, findings };
 }
 
-export function waiverNote({ owner, expires, reason }: Waiver, verb: 'accepted' | 'waived'): string {
+export function acceptanceNote({ owner, expires, reason }: AcceptedFailure, verb: 'accepted' | 'waived'): string {
   return `${verb}${owner === undefined ? '' : ` by ${owner}`}${expires === undefined ? '' : ` until ${expires}`}: ${reason}`;
 }

@@ -4,12 +4,12 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { countText } from '../../plan/count-text.ts';
 import { projectFolders } from '../config.ts';
-import { hasExpired, type KeyedFailure, type Waiver, waiverText, waives } from './waivers.ts';
+import { type AcceptedFailure, accepts, entryText, hasExpired, type KeyedFailure } from './failure-key.ts';
 
 const FILE_NAME = 'firedrill.accepted.yaml';
 
 /** An accepted failure, with the number of runs that had it. */
-export interface AcceptedCount extends Waiver {
+export interface AcceptedCount extends AcceptedFailure {
   readonly runs: number;
 }
 
@@ -24,55 +24,59 @@ export const todayInUtc = (): string => new Date().toISOString().slice(0, 10);
 
 export class Accepted {
   readonly file: string;
-  readonly waivers: readonly Waiver[];
+  readonly entries: readonly AcceptedFailure[];
   private readonly today: string;
-  private readonly runs = new Map<Waiver, number>();
+  private readonly runs = new Map<AcceptedFailure, number>();
 
-  constructor(file: string, waivers: readonly Waiver[], today: string) {
+  constructor(file: string, entries: readonly AcceptedFailure[], today: string) {
     this.file = file;
-    this.waivers = waivers;
+    this.entries = entries;
     this.today = today;
   }
 
   /** Most projects have no such file, so its reader is loaded only for one that exists. */
   static async read(config: string | undefined, today = todayInUtc()): Promise<Accepted> {
     const file = acceptedPath(config);
-    return new Accepted(file, existsSync(file) ? (await import('./accepted-file.ts')).readWaivers(file) : [], today);
+    return new Accepted(
+      file,
+      existsSync(file) ? (await import('./accepted-file.ts')).readAcceptedFailures(file) : [],
+      today,
+    );
   }
 
   /** The entries that have not expired. */
-  get inForce(): Waiver[] {
-    return this.waivers.filter((waiver) => !hasExpired(waiver, this.today));
+  get inForce(): AcceptedFailure[] {
+    return this.entries.filter((entry) => !hasExpired(entry, this.today));
   }
 
-  waiverOf(failure: Pick<KeyedFailure, 'key' | 'exact'>): Waiver | undefined {
-    return this.waivers.find((waiver) => !hasExpired(waiver, this.today) && waives(waiver, failure));
+  entryOf(failure: Pick<KeyedFailure, 'key' | 'exact'>): AcceptedFailure | undefined {
+    return this.entries.find((entry) => !hasExpired(entry, this.today) && accepts(entry, failure));
   }
 
   /** Whether these are the failures of a failed run, and all of them are accepted. */
   coversAll(failures: readonly KeyedFailure[]): boolean {
-    return failures.length > 0 && failures.every((failure) => this.waiverOf(failure) !== undefined);
+    return failures.length > 0 && failures.every((failure) => this.entryOf(failure) !== undefined);
   }
 
   /** Counts the failures of one run, and returns those that are not accepted. */
   sift<Failure extends KeyedFailure>(failures: readonly Failure[]): Failure[] {
-    for (const waiver of this.waivers) {
-      if (failures.some((failure) => waives(waiver, failure))) this.runs.set(waiver, (this.runs.get(waiver) ?? 0) + 1);
+    for (const entry of this.entries) {
+      if (failures.some((failure) => accepts(entry, failure))) this.runs.set(entry, (this.runs.get(entry) ?? 0) + 1);
     }
-    return failures.filter((failure) => this.waiverOf(failure) === undefined);
+    return failures.filter((failure) => this.entryOf(failure) === undefined);
   }
 
   /** Of the scenarios that ran. */
   counts(scenarios: readonly string[]): AcceptedCount[] {
-    return this.waivers
+    return this.entries
       .filter(({ scenario }) => scenarios.includes(scenario))
-      .map((waiver) => ({ ...waiver, runs: this.runs.get(waiver) ?? 0 }));
+      .map((entry) => ({ ...entry, runs: this.runs.get(entry) ?? 0 }));
   }
 
   /** A line for each. `isWhole`: the search ran to its end, so that it means something when a failure did not occur. */
   lines(scenarios: readonly string[], isWhole: boolean): string[] {
     return this.counts(scenarios).flatMap((count) => {
-      const what = waiverText(count);
+      const what = entryText(count);
       if (hasExpired(count, this.today))
         return [`No longer accepted: ${what} expired on ${count.expires}. Renew or remove it in ${this.file}.`];
       if (count.runs > 0) return [`Accepted: ${what}, in ${countText(count.runs, 'run')}: ${count.reason}`];

@@ -3,7 +3,7 @@ import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRow } from '../storage/database/rows.ts';
-import { failuresOf, narrowSignatureOf } from './waivers.ts';
+import { failuresOf, narrowSignatureOf } from './failure-key.ts';
 
 /** Messages with random words would otherwise give a failure for every run. The limit holds for each stack. */
 const SYMPTOMS_MAX = 5;

@@ -1,5 +1,5 @@
 /**
- * Decides whether a failure is new. signature.ts names a failure, and waivers.ts tells failures with one name apart.
+ * Decides whether a failure is new. signature.ts names a failure, and failure-key.ts tells failures with one name apart.
  * A failure can be known from an earlier campaign, from the accepted failures (accepted.ts) or from the corpus (corpus.ts).
  */
 
@@ -11,8 +11,8 @@ import type { RunRow, SignatureRow } from '../storage/database/rows.ts';
 import type { Accepted } from './accepted.ts';
 import { failuresOfRow } from './accepted-runs.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
+import { accepts, type KeyedFailure, narrowSignatureAt } from './failure-key.ts';
 import { Symptoms, symptomOfRow } from './symptoms.ts';
-import { type KeyedFailure, narrowSignatureAt, waives } from './waivers.ts';
 
 /** Whether failures that look like these had been met before, and where. */
 export type Seen =
@@ -80,7 +80,7 @@ export class Triage {
 
   /** Whether all of this campaign's failures with a signature are accepted. */
   isAccepted(signature: string): boolean {
-    if (!this.accepted?.waivers.length || /^(crashed|hung)\b/.test(signature)) return false;
+    if (!this.accepted?.entries.length || /^(crashed|hung)\b/.test(signature)) return false;
     const runs = this.ownRuns(signature);
     return runs.length > 0 && runs.every((run) => this.openFailuresOf(run).length === 0);
   }
@@ -120,7 +120,7 @@ export class Triage {
       .filter(({ campaign }) => campaign < this.id);
     // Until runs are shrunk, their `needs` differ for one bug.
     const knownFrom = (failure: KeyedFailure): number | undefined =>
-      before.find((run) => this.openFailuresOf(run).some(({ key }) => waives({ ...key, needs: [] }, failure)))
+      before.find((run) => this.openFailuresOf(run).some(({ key }) => accepts({ ...key, needs: [] }, failure)))
         ?.campaign;
     return this.ownRuns(signature).flatMap((run) =>
       this.openFailuresOf(run).map((each) => ({ index: run.index, knownFrom: knownFrom(each) })),
@@ -145,7 +145,7 @@ export class Triage {
       const failures = this.store.runs(campaign, index, index).flatMap(failuresOfRow);
       this.open.set(
         name,
-        failures.filter((each) => this.accepted?.waiverOf(each) === undefined),
+        failures.filter((each) => this.accepted?.entryOf(each) === undefined),
       );
     }
     return this.open.get(name)!;

@@ -282,7 +282,7 @@ export class Coordinator {
     const { search, plans, accepted } = this.task;
     let isReported = false;
     const settled = await settle(firstRun.result.plan, {
-      waivers: accepted?.inForce ?? [],
+      acceptedFailures: accepted?.inForce ?? [],
       sparedName: `${SPARED}-${slot.index}`,
       run: async (plan, isOwed) => (isOwed ? this.furtherRun(slot.index, plan) : firstRun),
       confirm: (first, owesRun) => {
@@ -320,7 +320,7 @@ export class Coordinator {
   private async settleLate({ index, name, plan }: OwedRun, place: number): Promise<void> {
     const slot = { scenario: plan.scenario, variant: plan.variant, seed: plan.seed, index: place };
     const settled = await settle(plan, {
-      waivers: this.task.accepted!.inForce,
+      acceptedFailures: this.task.accepted!.inForce,
       sparedName: name,
       run: (each) => this.furtherRun(place, each),
       confirm: (first) => this.again(slot, first),

@@ -3,13 +3,13 @@ import type { KnownMark } from '../../engine/marks.ts';
 /** Share of the runs below which a mark counts as rare. */
 const RARE_SHARE = 0.001;
 
-/** A mark that a campaign of drawn plans never or rarely reached. */
+/** A mark that a campaign of random plans never or rarely reached. */
 export interface RareMark {
   readonly mark: string;
   readonly runs: number;
   /** Scenarios that must reach it. */
   readonly scenarios: readonly string[];
-  /** Why drawn plans cannot; '' where they could. */
+  /** Why random plans cannot; '' where they could. */
   readonly onlyElsewhere: string;
 }
 

@@ -2,8 +2,8 @@ import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
+import { narrowSignatureOf } from '../known-failures/failure-key.ts';
 import { Symptoms, symptomOf } from '../known-failures/symptoms.ts';
-import { narrowSignatureOf } from '../known-failures/waivers.ts';
 import type { ExplainRequest, PoolRun } from '../workers/worker-protocol.ts';
 
 /** One plan in so many is run twice (R28: 2 %). */

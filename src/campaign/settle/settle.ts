@@ -8,7 +8,7 @@ import { isLost, type RunResult } from '../../plan/result.ts';
 import { NONDETERMINISM, type RunRecord, recordOf } from '../../plan/run-record.ts';
 import { acceptanceOf, NOT_ACCEPTED } from '../known-failures/acceptance.ts';
 import { withOpenFirst } from '../known-failures/accepted-runs.ts';
-import { failuresOf, type KeyedFailure, type Waiver, waives } from '../known-failures/waivers.ts';
+import { type AcceptedFailure, accepts, failuresOf, type KeyedFailure } from '../known-failures/failure-key.ts';
 import type { PoolRun } from '../workers/pool.ts';
 import { sameOutcome } from './second-run.ts';
 import { sparedPlan } from './spared-runs.ts';
@@ -30,8 +30,8 @@ export interface ConfirmedRun extends FirstRun {
 export type Settled = readonly [ConfirmedRun, ...ConfirmedRun[]];
 
 export interface Settling {
-  /** The accepted failures and waivers that apply. */
-  readonly waivers: readonly Waiver[];
+  /** The accepted failures that apply. */
+  readonly acceptedFailures: readonly AcceptedFailure[];
   /** The name of a run behind an accepted failure. */
   readonly sparedName: string;
   /** Makes a run. One that is owed must be made even if the time of the search is over. */
@@ -42,10 +42,10 @@ export interface Settling {
 
 /** Runs a plan, confirms the result, and looks behind an accepted failure. Nothing is owed for the plan afterwards. */
 export async function settle(plan: RunPlan, how: Settling, isOwed = false): Promise<Settled> {
-  const found = named(await how.run(plan, isOwed), how.waivers);
+  const found = named(await how.run(plan, isOwed), how.acceptedFailures);
   const { result, isAccepted } = found;
   const first = withoutAccepted(found);
-  const spared = sparedPlan(how.waivers, { ...result, isAccepted }, () => result.plan);
+  const spared = sparedPlan(how.acceptedFailures, { ...result, isAccepted }, () => result.plan);
   const [behind, second] = await Promise.all([
     spared === undefined ? [] : settle({ ...spared, derived: how.sparedName }, how, true),
     how.confirm(first, spared !== undefined),
@@ -53,11 +53,12 @@ export async function settle(plan: RunPlan, how: Settling, isOwed = false): Prom
   return [{ ...first, second }, ...behind];
 }
 
-function named(run: PoolRun, waivers: readonly Waiver[]): FirstRun {
-  if (run.result.verdict !== 'failed' || waivers.length === 0) return { run, result: run.result, ...NOT_ACCEPTED };
-  const isWaived = (failure: KeyedFailure): boolean => waivers.some((waiver) => waives(waiver, failure));
+function named(run: PoolRun, acceptedFailures: readonly AcceptedFailure[]): FirstRun {
+  if (run.result.verdict !== 'failed' || acceptedFailures.length === 0)
+    return { run, result: run.result, ...NOT_ACCEPTED };
+  const isAccepted = (failure: KeyedFailure): boolean => acceptedFailures.some((entry) => accepts(entry, failure));
   const failures = isExpected(run.result) ? [] : failuresOf(systemOf(run.result.plan.system), run.result);
-  return { run, result: withOpenFirst(run.result, isWaived), ...acceptanceOf(waivers, failures) };
+  return { run, result: withOpenFirst(run.result, isAccepted), ...acceptanceOf(acceptedFailures, failures) };
 }
 
 /** An entry accepts its failure, and nothing else. If the run has also left something open, it ends by that. */
@@ -108,6 +109,6 @@ export function decidingRun(settled: Settled): ConfirmedRun {
 }
 
 /** The outcome of a run that nobody has settled. */
-export function outcomeAlone(result: RunResult, waivers: readonly Waiver[]): Outcome {
-  return outcomeOf(endedRun({ ...withoutAccepted(named({ result, wallMs: 0 }, waivers)), second: null }));
+export function outcomeAlone(result: RunResult, acceptedFailures: readonly AcceptedFailure[]): Outcome {
+  return outcomeOf(endedRun({ ...withoutAccepted(named({ result, wallMs: 0 }, acceptedFailures)), second: null }));
 }

@@ -20,7 +20,7 @@ import {
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { countsAsTried } from '../../plan/tried.ts';
-import type { Waiver } from '../known-failures/waivers.ts';
+import type { AcceptedFailure } from '../known-failures/failure-key.ts';
 
 export const SPARED = 'spared';
 const CRASH = 'INV-NO-EXCEPTION';
@@ -51,7 +51,7 @@ function behindInvariants(plan: RunPlan, findings: readonly Finding[]): RunPlan 
 
 /** The run that checks what an accepted failure may have hidden, if there is one. */
 export function sparedPlan(
-  waivers: readonly Waiver[],
+  acceptedFailures: readonly AcceptedFailure[],
   {
     isAccepted,
     property,
@@ -69,10 +69,12 @@ export function sparedPlan(
     (isCutShort && properties.has(INVARIANT) ? behindInvariants(planOf(), findings) : undefined);
   if (behind !== undefined) return behind;
   // Another bug may break the same invariant in a run that has lost these files too.
-  const namesFiles = waivers.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
+  const namesFiles = acceptedFailures.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
   if (![...properties].some((each) => (each === INVARIANT ? namesFiles : hasNeeds(each)))) return undefined;
   const { endsEarly: _, ...plan } = planOf();
-  const files = [...new Set(waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : [])))];
+  const files = [
+    ...new Set(acceptedFailures.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []))),
+  ];
   // Sparing the data is tried first, because a real file system can do that. It does not undo a lost rename.
   const setting = [SPARES_DATA, SPARES].find((name) =>
     files.some((file) => !listIn(plan.settings?.[name]).includes(file)),

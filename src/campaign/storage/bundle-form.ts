@@ -8,7 +8,7 @@ import type { SeenTree } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { maskedBesidePlan } from '../../plan/secrets/leaving.ts';
 import { tiesOf } from '../../plan/tied.ts';
-import type { FailureKey } from '../known-failures/waivers.ts';
+import type { FailureKey } from '../known-failures/failure-key.ts';
 import type { Project } from '../project.ts';
 
 /** Version of the bundle's own form; the plan in it has its own. */

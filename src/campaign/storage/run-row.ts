@@ -1,19 +1,19 @@
 import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, NONDETERMINISM, recordOf } from '../../plan/run-record.ts';
+import { narrowSignatureOf } from '../known-failures/failure-key.ts';
 import { siteOf } from '../known-failures/signature.ts';
-import { narrowSignatureOf } from '../known-failures/waivers.ts';
 import { SEED, type Slot } from '../order.ts';
 import { planHash } from '../plan-hash.ts';
 import { differingCallLines } from '../settle/differing-call.ts';
 import { confirmedEnd } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
-import { GENERATION, LITERAL, REHEARSED, STRATEGIES } from '../strategy.ts';
+import { GENERATION, LITERAL, OF_SCENARIOS, STRATEGIES } from '../strategy.ts';
 import type { PoolRun } from '../workers/pool.ts';
 import { type RunRow, UNREPEATED_END } from './database/rows.ts';
 
 /** Findings and certificates that are stored of one run. */
 const FINDINGS_MAX = 8;
-const ORIGINS_OF_SEEDS: readonly string[] = [...STRATEGIES, LITERAL, REHEARSED];
+const ORIGINS_OF_SEEDS: readonly string[] = [...STRATEGIES, LITERAL, OF_SCENARIOS];
 
 /**
  * What is stored of a run. With `second`, the same plan was run again: where it ended otherwise, the run counts as

@@ -1,4 +1,4 @@
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { planHash } from '../plan-hash.ts';
@@ -7,7 +7,7 @@ import type { RangeSource } from './engine.ts';
 
 /**
  * The plans of a range, in its order: run i is that of seed `seedFrom` + i. A function of the source alone, so that
- * every machine with this version makes the same ones. Only drawn plans: scenario files lie where the campaign was
+ * every machine with this version makes the same ones. Only random plans: scenario files lie where the campaign was
  * begun, and are expanded there.
  *
  * @throws UserError for an unknown strategy
@@ -15,7 +15,7 @@ import type { RangeSource } from './engine.ts';
 export async function plansOf(source: RangeSource, count: number): Promise<readonly RunPlan[]> {
   if (source.kind === 'plans') return source.plans;
   const seeds = Array.from({ length: count }, (_, i) => source.seedFrom + i);
-  const system = systemDrawnAs(source.scenario);
+  const system = systemOfRandomId(source.scenario);
   if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
   return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, profile: source.profile, system }));
 }

@@ -169,8 +169,8 @@ function orderOf(plans: readonly RunPlan[]): (one: RunPlan, other: RunPlan) => n
 }
 
 /**
- * Long rehearsals go first, so that no worker ends alone with one. Their recovery target is the best hint that a plan
- * gives; under background load a second has some twenty times the events. Drawn plans have none and keep their order.
+ * Long scenarios go first, so that no worker ends alone with one. Their recovery target is the best hint that a plan
+ * gives; under background load a second has some twenty times the events. Random plans have none and keep their order.
  */
 function guessedLengthUs({ mttrUs, batching }: RunPlan): number {
   return batching === undefined ? mttrUs : 20 * mttrUs;

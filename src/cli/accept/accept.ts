@@ -1,8 +1,8 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
-import { addWaiver } from '../../campaign/known-failures/accepted-file.ts';
+import { addAcceptedFailure } from '../../campaign/known-failures/accepted-file.ts';
+import { entryText, isDay } from '../../campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../campaign/known-failures/identity/sort.ts';
-import { isDay, waiverText } from '../../campaign/known-failures/waivers.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -50,11 +50,11 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
       `the description of the failure is not specific, and was not written: it covers ${OTHERS}`,
       'give these failures different messages or functions; or add --force to accept all of that',
     );
-  const waiver = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
-  const added = addWaiver(file, waiver);
-  const document = { version: 1, file, added, waiver, sort, covers, comparison, wide: isWide ? OTHERS : null };
+  const entry = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
+  const added = addAcceptedFailure(file, entry);
+  const document = { version: 1, file, added, waiver: entry, sort, covers, comparison, wide: isWide ? OTHERS : null };
   if (json) out.stdout(`${JSON.stringify(document, null, 2)}\n`);
-  else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${waiverText(key)}\n`);
+  else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${entryText(key)}\n`);
   if (isWide) out.stderr(`firedrill: warning: the accepted failure is not specific: it covers ${OTHERS}\n`);
   if (faults > FEW_FAULTS && key.needs !== undefined && key.files === undefined)
     out.stderr(

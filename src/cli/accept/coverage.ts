@@ -1,6 +1,7 @@
 /** What `accept` says about the entry that it writes. */
+
+import type { FailureKey } from '../../campaign/known-failures/failure-key.ts';
 import { ONLY_A_SYMPTOM, type Sort, symptomRemedy } from '../../campaign/known-failures/identity/sort.ts';
-import type { FailureKey } from '../../campaign/known-failures/waivers.ts';
 import { fileOfOffset } from '../../plan/own-code.ts';
 
 /** What a failure must have to match, a line for each key. */

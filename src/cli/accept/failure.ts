@@ -2,14 +2,14 @@
 
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import {
+  accepts,
   FAILURE_KEY,
   type FailureKey,
   failuresOf,
   type KeyedFailure,
   type Matched,
   matchedOf,
-  waives,
-} from '../../campaign/known-failures/waivers.ts';
+} from '../../campaign/known-failures/failure-key.ts';
 import type { Runner } from '../../campaign/reduce/runner.ts';
 import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
@@ -69,12 +69,12 @@ async function chosenIn(
   const system = systemOf(plan.system);
   const isSame = result.verdict === 'failed' && result.property === expected.property;
   const failures = isSame ? failuresOf(system, result) : [];
-  const open = failures.filter((each) => accepted.waiverOf(each) === undefined);
-  const isNamed = (each: KeyedFailure): boolean => waives({ ...named!, needs: [] }, each);
+  const open = failures.filter((each) => accepted.entryOf(each) === undefined);
+  const isNamed = (each: KeyedFailure): boolean => accepts({ ...named!, needs: [] }, each);
   const meant =
     named === undefined
       ? (open[0] ?? failures[0])
-      : (failures.find((each) => waives(named, each)) ?? failures.find(isNamed));
+      : (failures.find((each) => accepts(named, each)) ?? failures.find(isNamed));
   if (meant === undefined)
     throw new UserError(
       `${path}: the run no longer fails with ${expected.property}`,
@@ -83,6 +83,6 @@ async function chosenIn(
   const withFiles = await withNeededFiles(result, meant.finding, run);
   const finding = await withoutNeedlessHits(result, withFiles, run);
   const [failure = meant] = finding === meant.finding ? [] : failuresOf(system, { ...result, findings: [finding] });
-  const others = open.filter((each) => !waives(failure.key, each)).length;
+  const others = open.filter((each) => !accepts(failure.key, each)).length;
   return { failure, others, faults: result.faultsFired.length, hasNeedlessHits: finding !== withFiles };
 }

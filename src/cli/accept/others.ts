@@ -3,13 +3,13 @@ import { existsSync, globSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { failuresOfRow } from '../../campaign/known-failures/accepted-runs.ts';
 import {
+  accepts,
   FAILURE_KEY,
   type FailureKey,
   keyText,
   type Matched,
   matchedOf,
-  waives,
-} from '../../campaign/known-failures/waivers.ts';
+} from '../../campaign/known-failures/failure-key.ts';
 import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { findSystem } from '../../engine/systems/known.ts';
@@ -89,7 +89,7 @@ export async function compare(
   const beside = bundlesBeside(bundle);
   const bundled = ofBundles(beside);
   const all = [...(campaign?.failures ?? []), ...bundled].filter((each) => each.key.scenario === key.scenario);
-  const covered = all.filter((each) => waives(key, each));
+  const covered = all.filter((each) => accepts(key, each));
   // Lines move between builds, so they tell failures apart only in a campaign that has this one's line too.
   const hasOwnLine = campaign?.failures.some(({ exact }) => exact === own.exact) === true;
   const nameOf = (each: Matched): string =>

@@ -26,10 +26,10 @@ const load = <Module>(name: string): Promise<Module> => import(pathToFileURL(`${
 let prepared: Promise<System> | undefined;
 
 /** Only the project whose seeds are drawn needs its run without faults. */
-async function prepare(isDrawn: boolean): Promise<System> {
+async function prepare(isRandom: boolean): Promise<System> {
   const { addSystems, findConfig, readConfig } = await load<typeof Config>('campaign/config');
   const [first] = await readConfig(findConfig()!);
-  await addSystems([first!], isDrawn ? undefined : 'none');
+  await addSystems([first!], isRandom ? undefined : 'none');
   return (await load<typeof Known>('engine/systems/known')).systemOf(first!.name);
 }
 

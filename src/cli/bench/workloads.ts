@@ -2,8 +2,8 @@ import { memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemOf } from '../../cluster/registry/registry.ts';
-import { runDrawn } from '../../engine/drawn-run.ts';
 import { Engine } from '../../engine/engine.ts';
+import { runRandom } from '../../engine/random-run.ts';
 import type { Workload } from '../../engine/workload.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -94,7 +94,7 @@ function load(plan: RunPlan): Sample {
 
 function fromStart(plan: RunPlan): Pick<Sample, 'events' | 'committed'> {
   const engine = build(plan);
-  runDrawn(engine);
+  runRandom(engine);
   return workOf(engine);
 }
 

@@ -1,4 +1,4 @@
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { scenarioNamed } from '../../engine/systems/incidents.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
@@ -13,7 +13,7 @@ export interface ExplainOptions {
   readonly json: boolean;
 }
 
-/** Prints a rehearsal as a page that somebody on call can read. */
+/** Prints a scenario as a page that somebody on call can read. */
 export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, pages: ScenarioPages): number {
   const page = pages.page(scenarioNamed(scenario, pages.ids));
   if (page === null && isPropertyId(scenario)) {
@@ -21,7 +21,7 @@ export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, 
     out.stdout(json ? `${JSON.stringify(property, null, 2)}\n` : propertyPageText(property));
     return EXIT.expected;
   }
-  if (page === null && systemDrawnAs(scenario) !== undefined) {
+  if (page === null && systemOfRandomId(scenario) !== undefined) {
     throw new UserError(
       `${scenario} stands for runs with random faults, which differ for each seed and have no description`,
       `run one with firedrill run ${scenario} --seed 7; docs/internals/strategies.md says where they come from`,

@@ -127,17 +127,17 @@ function sourceLines({ summary: { sources, derived } }: FuzzReport, columns: num
   return [fittedTable(['source', 'strategy', 'runs', 'cost', 'new targets', 'failures'], rows, columns)];
 }
 
-/** Sizes are bounds for our drawn plans; a scenario is as large as its incident. */
+/** Sizes are bounds for our random plans; a scenario is as large as its incident. */
 function sizeLines({ summary, campaign }: FuzzReport, paint: Painter): string[] {
   if (summary.runs === 0) return [];
   // The ranges were chosen for that system, whose events are many and small.
-  const drawn = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM_ID;
+  const random = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM_ID;
   const text = summary.sizes.map(({ name, median }) => {
     const several = name === 'acknowledged' ? 'acknowledged operations' : name;
     return countText(median, several.replace(/s\b/, ''), several);
   });
   const warnings = summary.sizes
-    .filter(({ within }) => drawn && !within)
+    .filter(({ within }) => random && !within)
     .map(({ name, median, min, max }) => {
       const range = max < 0 ? `at least ${min}` : `${min} to ${max}`;
       return paint.doubtful(`the median of ${name} is ${median}, it should be ${range}`);

@@ -64,7 +64,7 @@ export async function tellStrength(
     engine: workers,
     records,
     builds,
-    waivers: [],
+    acceptedFailures: [],
     onFailure() {},
     onRun() {},
   });

@@ -57,7 +57,7 @@ function failuresOf({ attestation: { reasons, totals }, model }: EndedGate): Sho
   const failed = reasons.flatMap((reason) => failedRunOf(reason, model) ?? []);
   return [...Map.groupBy(failed, ({ signature }) => signature)].flatMap(([signature, runs]) => {
     const rows = model.signatures.filter((row) => row.signature === signature && row.unexpected && row.detail);
-    // The report may explain a run whose failure has the same signature, but is waived.
+    // The report may explain a run whose failure has the same signature, but is accepted.
     const isExplained = rows.some(({ detail }) => detail!.run === runs[0]);
     return isExplained ? rows.map((row) => shown(row.detail!.run, row)) : runs.map((run) => shown(run));
   });

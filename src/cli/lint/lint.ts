@@ -1,6 +1,6 @@
 /** `firedrill lint`: reads files with the readers of the commands that use them, and tells what those would refuse. */
 
-import { readWaivers, symptomEntriesIn } from '../../campaign/known-failures/accepted-file.ts';
+import { readAcceptedFailures, symptomEntriesIn } from '../../campaign/known-failures/accepted-file.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { policyNames } from '../../commands/gate/inputs.ts';
 import { readConfig } from '../../commands/gate/policy/config.ts';
@@ -98,7 +98,7 @@ async function read(
     plan: () => readPlanFile(file),
     bundle: () => readBundle(file),
     history: () => readHistoryFile(file),
-    accepted: () => readWaivers(file),
+    accepted: () => readAcceptedFailures(file),
   };
   await readers[kind]();
   if (kind !== 'policy' && kind !== 'accepted') return [];

@@ -1,4 +1,4 @@
-import { drawnId } from '../../cluster/registry/drawn.ts';
+import { randomId } from '../../cluster/registry/random-id.ts';
 import { addedSystem, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { INCIDENTS } from '../../engine/systems/incidents.ts';
@@ -24,7 +24,7 @@ const NO_SCENARIOS =
 const isOwn = ({ system, file }: ScenarioEntry): boolean => file !== undefined || !isBuiltIn(system);
 
 function footerLines(own: readonly ScenarioEntry[] | undefined, hidden: number): string[] {
-  const random = `random faults: firedrill run ${drawnId(addedSystem()?.id ?? FIRST_SYSTEM_ID)} --seeds 1..100`;
+  const random = `random faults: firedrill run ${randomId(addedSystem()?.id ?? FIRST_SYSTEM_ID)} --seeds 1..100`;
   const incidents = [...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name));
   if (own === undefined) return [`incidents by name: firedrill run ${incidents.join(' ')}`, random];
   return [

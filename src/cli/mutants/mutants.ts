@@ -48,7 +48,7 @@ export async function mutants(
   const ids = idsOf(options);
   const planOf = strategyInAnySystem(strategy);
   const source = await engine.source();
-  const rehearsal = (scenario: string, seed: number): RunPlan => source.plan(scenario, 'safe', seed);
+  const scenarioPlan = (scenario: string, seed: number): RunPlan => source.plan(scenario, 'safe', seed);
   const lanes = options.jobs ?? defaultJobs();
   let lost = 0;
   const pool = new Pool({
@@ -84,7 +84,7 @@ export async function mutants(
       );
       return lost > 0 ? EXIT.internal : EXIT.expected;
     }
-    const rows = await huntAll({ ids, seedsMax, starts, batch, planOf, rehearsal }, execute, out);
+    const rows = await huntAll({ ids, seedsMax, starts, batch, planOf, scenarioPlan }, execute, out);
     const table = mutantTable(rows, painter(out.colour), columnsOf(out));
     out.stdout(`${json ? JSON.stringify({ strategy, mutants: rows }, null, 2) : table}\n`, 'painted');
     if (lost > 0) return EXIT.internal;

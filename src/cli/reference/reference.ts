@@ -3,7 +3,7 @@ import type { System } from '../../engine/system.ts';
 import type { ParamSpec } from '../../faults/kind.ts';
 import { FAULT_KINDS } from '../../faults/kind-table.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { healthyPlan, visit } from '../../scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../scenarios/running/visit.ts';
 import { knownMarks } from '../../scenarios/selection/known-names.ts';
 import { DEFAULT_SEED } from '../../scenarios/selection/select.ts';
 import { chosenSystem, hostOf } from '../shell-place.ts';

@@ -1,7 +1,7 @@
 /** `run` has made a run without faults first. If that has failed, later runs that pass do not make up for it. */
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { failuresOf } from '../../campaign/known-failures/waivers.ts';
+import { failuresOf } from '../../campaign/known-failures/failure-key.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';

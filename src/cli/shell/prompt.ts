@@ -4,7 +4,7 @@ import { formatTime } from '../../platform/shell/text/dates.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { complete } from '../../scenarios/operator/completion.ts';
 import { isIncomplete, Terminal } from '../../scenarios/operator/terminal.ts';
-import type { Visit } from '../../scenarios/rehearsal/visit.ts';
+import type { Visit } from '../../scenarios/running/visit.ts';
 import { SECOND } from '../../sim/time.ts';
 import { printable } from '../terminal/output.ts';
 import { News } from './news.ts';

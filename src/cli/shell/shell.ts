@@ -5,7 +5,7 @@ import { readText } from '../../plan/input/text.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { lineOf } from '../../scenarios/operator/judge-step.ts';
-import { type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
+import { type Visit, visit } from '../../scenarios/running/visit.ts';
 import { isScenarioPath } from '../../scenarios/selection/select.ts';
 import { hostOf, loginHosts, type Place, planOf } from '../shell-place.ts';
 import type { CommandOutput } from '../terminal/output.ts';

@@ -1,7 +1,7 @@
 import type { KnownMark } from '../../engine/marks.ts';
 
 // biome-ignore format: a line for each part
-const DRAWN: readonly string[] = [
+const RANDOM: readonly string[] = [
   'job-stored', 'job-claimed', 'job-requeued', 'job-completed', 'claim-lost-race', 'result-refused', 'result-delivered-late',
   'logged-in', 'request-failed', 'request-slow', 'redis-failed', 'redis-out-of-memory',
   'transfer-accepted', 'block-proposed', 'tip-replaced', 'chain-caught-up', 'peer-regained',
@@ -11,15 +11,15 @@ const DRAWN: readonly string[] = [
 ];
 
 // biome-ignore format: a line for each part
-const REHEARSED: readonly string[] = [
+const OF_SCENARIOS: readonly string[] = [
   'cpu-throttled', 'pod-evicted', 'pod-oom-killed', 'unit-oom-killed', 'old-log-removed',
   'postgres-slots-exhausted', 'postgres-backend-signalled', 'postgres-volume-full',
   'redis-blocked', 'redis-clients-exhausted',
 ];
 
 export const MARKS: readonly KnownMark[] = [
-  ...DRAWN.map((mark) => ({ mark, onlyElsewhere: '' })),
-  ...REHEARSED.map((mark) => ({ mark, onlyElsewhere: 'only scenarios have the fault that leads to it' })),
+  ...RANDOM.map((mark) => ({ mark, onlyElsewhere: '' })),
+  ...OF_SCENARIOS.map((mark) => ({ mark, onlyElsewhere: 'only scenarios have the fault that leads to it' })),
 ];
 
 /** The engine's, and those that only a planted bug or a wrong step sets. */

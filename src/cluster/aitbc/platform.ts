@@ -62,7 +62,7 @@ export class Platform implements PodEnvironment {
   readonly people: PeopleLog;
   /** Those that anybody has filled or looked at. */
   readonly rootDisks = new Map<Machine, RootDisk>();
-  /** What the operator of a drawn plan is in the middle of. */
+  /** What the operator of a random plan is in the middle of. */
   readonly procedures = new Set<string>();
   /** Faults that hold the name server down. */
   dnsOutages = 0;

@@ -20,7 +20,7 @@ const PRODUCT_GUARDS = [
   'recreate-database',
 ] as const;
 
-/** What the runbook's text lacks. They steer the operator of drawn plans; a scenario has steps instead. */
+/** What the runbook's text lacks. They steer the operator of random plans; a scenario has steps instead. */
 export const PROCEDURE_GUARDS = [
   'fence-first',
   'declare-loss',

@@ -1,7 +1,5 @@
 import { ELECTION_KEYS, VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { System } from '../../engine/system.ts';
-import { drawLiteralPlan, drawPlan } from './drawn/plans.ts';
-import { PROCEDURES } from './drawn/procedures.ts';
 import { DISK_FAULTS } from './faults/disks.ts';
 import { POD_FAULTS } from './faults/pods.ts';
 import { STORE_FAULTS } from './faults/stores.ts';
@@ -9,6 +7,8 @@ import { hostsOf } from './layout.ts';
 import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MEANINGS } from './meanings.ts';
 import { NARRATOR } from './narrator.ts';
+import { drawLiteralPlan, drawPlan } from './random/plans.ts';
+import { PROCEDURES } from './random/procedures.ts';
 import { GUARDS, MUTANTS } from './rules.ts';
 import { planMistakes, SETTINGS } from './settings.ts';
 import { PlatformSubject } from './subject.ts';

@@ -14,7 +14,7 @@ export const SHRINKING: Shrinking = {
 const RING_SLOTS = [8, 12, 16, 24] as const;
 
 /**
- * A shorter journal with its parts in the proportions that a drawn plan has: a failure that needs an entry to be
+ * A shorter journal with its parts in the proportions that a random plan has: a failure that needs an entry to be
  * overwritten, or a replica to fall behind by a whole ring, then needs few operations.
  */
 function shorterRings(plan: RunPlan): RunPlan[] {

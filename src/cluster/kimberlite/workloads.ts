@@ -1,6 +1,6 @@
 import type { Workload } from '../../engine/workload.ts';
 import { HOUR, SECOND } from '../../sim/time.ts';
-import { healthyPlan, swarmPlan } from './drawn/swarm.ts';
+import { healthyPlan, swarmPlan } from './random/swarm.ts';
 
 /** R29: closed-loop clients, 128-byte events, no faults. */
 function healthy(name: string, replicaCount: number, clientCount: number): Workload {

@@ -1,15 +1,15 @@
 import { ELECTION_KEYS, VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { System } from '../../engine/system.ts';
-import { drawPlan } from './drawn.ts';
 import { FAULTS } from './faults/kinds.ts';
 import { HOSTS } from './layout.ts';
 import { NARRATOR } from './narrator.ts';
 import { JOB_MARKS } from './pipeline/job.ts';
+import { drawPlan } from './random.ts';
 import { GUARDS, MUTANTS } from './rules.ts';
 import { SETTINGS, settingMistakes } from './settings.ts';
 import { Pipeline } from './subject/subject.ts';
 
-const DRAWN_MARKS: readonly string[] = [
+const RANDOM_MARKS: readonly string[] = [
   ...JOB_MARKS,
   'cycle-started',
   'cycle-completed',
@@ -42,7 +42,7 @@ export const OFFLOAD: System = {
   draw: (seed) => drawPlan(seed, 'safe'),
   drawLiteral: (seed) => drawPlan(seed, 'literal'),
   faults: FAULTS,
-  marks: DRAWN_MARKS.map((mark) => ({ mark, onlyElsewhere: '' })),
+  marks: RANDOM_MARKS.map((mark) => ({ mark, onlyElsewhere: '' })),
   otherMarks: [
     'update-error-swallowed',
     'scheduler-hangs',

@@ -68,7 +68,7 @@ const OF_THE_STORE = [
   'change-interrupted-by-crash',
 ] as const;
 
-/** What a campaign of drawn plans has to reach, and what it cannot. */
+/** What a campaign of random plans has to reach, and what it cannot. */
 export const MARKS: readonly KnownMark[] = [
   ...['ack', ...OF_RAFT, ...OF_THE_STORE].map((mark) => ({ mark, onlyElsewhere: '' })),
   { mark: 'follower-forgot', onlyElsewhere: 'needs a member that has lost its log, which Raft does not allow for' },

@@ -5,7 +5,7 @@ import { SECOND } from '../../sim/time.ts';
 import { KEY_PATTERNS, type Load } from './cluster.ts';
 import { CONFIG_DEFAULT, type Config, configProblem, HTTP_PORT, nodeName } from './config.ts';
 import { DEFECTS } from './guards.ts';
-import { REHEARSAL_SETTINGS } from './operations/settings.ts';
+import { SCENARIO_SETTINGS } from './operations/settings.ts';
 
 const LOAD_DEFAULT = {
   keyCount: 100,
@@ -19,7 +19,7 @@ const LOAD_DEFAULT = {
 } satisfies Partial<Load>;
 
 /** `mended`: defects that the profile is to go without, such as `AMB-22 AMB-55`. */
-export const SETTINGS = { ...CONFIG_DEFAULT, ...LOAD_DEFAULT, ...REHEARSAL_SETTINGS, mended: '' };
+export const SETTINGS = { ...CONFIG_DEFAULT, ...LOAD_DEFAULT, ...SCENARIO_SETTINGS, mended: '' };
 
 /** The properties keep a bit for each. */
 const SERVERS_MAX = 16;

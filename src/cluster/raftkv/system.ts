@@ -2,17 +2,17 @@ import { VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { nodeName } from './config.ts';
-import { branchPlan, GENERATORS } from './drawn/generators.ts';
-import { drawPlan, WORKLOADS } from './drawn/plans.ts';
-import { SHRINKING } from './drawn/shrinking.ts';
 import { DEFECTS, PROFILES } from './guards.ts';
 import { history } from './judges/history.ts';
 import { MEANINGS } from './judges/judges.ts';
 import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MUTANTS } from './mutants.ts';
 import { NARRATOR } from './narrator.ts';
-import { REHEARSAL_FAULTS } from './operations/faults.ts';
+import { SCENARIO_FAULTS } from './operations/faults.ts';
 import { PROCEDURE_MEANINGS } from './operations/judges/table.ts';
+import { branchPlan, GENERATORS } from './random/generators.ts';
+import { drawPlan, WORKLOADS } from './random/plans.ts';
+import { SHRINKING } from './random/shrinking.ts';
 import { planLimits, SETTINGS } from './settings.ts';
 import { OPERATOR_STEPS, ZONES } from './subject/faults.ts';
 import { RaftKv } from './subject/subject.ts';
@@ -31,7 +31,7 @@ export const RAFTKV: System = {
   draw: drawPlan,
   generators: GENERATORS,
   branch: branchPlan,
-  faults: [...OPERATOR_STEPS, ...REHEARSAL_FAULTS],
+  faults: [...OPERATOR_STEPS, ...SCENARIO_FAULTS],
   ignores: VSR_KEYS,
   guards: DEFECTS.map(([guard]) => guard),
   mutants: MUTANTS,

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { findConfig } from '../../campaign/config.ts';
-import { type FailureKey, failuresOf, keyText } from '../../campaign/known-failures/waivers.ts';
+import { type FailureKey, failuresOf, keyText } from '../../campaign/known-failures/failure-key.ts';
 import { firedrill, projectOfBundle, variablesOf } from '../../campaign/project.ts';
 import {
   type BundleContent,

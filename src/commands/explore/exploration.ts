@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { NOT_ACCEPTED } from '../../campaign/known-failures/acceptance.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { keyText } from '../../campaign/known-failures/waivers.ts';
+import { keyText } from '../../campaign/known-failures/failure-key.ts';
 import { CampaignOrder, type Slot } from '../../campaign/order.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/search/coordinator.ts';
 import { deriversOf } from '../../campaign/search/derivers.ts';
@@ -194,7 +194,7 @@ class Exploration {
     const { path } = kept;
     if (this.mustStop) return;
     const settled = await settle(kept.plan, {
-      waivers: this.accepted.inForce,
+      acceptedFailures: this.accepted.inForce,
       sparedName: SPARED,
       run: async (plan, isOwed) => ({
         result: await (isOwed || this.givenRun

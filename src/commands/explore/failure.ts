@@ -1,6 +1,6 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
 
-import { type KeyedFailure, keyText } from '../../campaign/known-failures/waivers.ts';
+import { type KeyedFailure, keyText } from '../../campaign/known-failures/failure-key.ts';
 import { Runner } from '../../campaign/reduce/runner.ts';
 import type { Attempt } from '../../campaign/reduce/shrink/search.ts';
 import type { Shrunk } from '../../campaign/reduce/shrink/shrink.ts';

@@ -1,7 +1,7 @@
 /** The failures that one exploration has met. Each part of the search hands its failed runs to `add`. */
 import { acceptanceOf } from '../../campaign/known-failures/acceptance.ts';
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { failuresOf, type KeyedFailure, keyText } from '../../campaign/known-failures/waivers.ts';
+import { failuresOf, type KeyedFailure, keyText } from '../../campaign/known-failures/failure-key.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { FoundFailure } from '../../system/results.ts';
@@ -38,8 +38,7 @@ export class Findings {
     const failures = failuresOf(this.system, result);
     this.doubt ??= acceptanceOf(this.accepted.inForce, failures).why;
     // The run without faults is none of the runs that are counted, so it only adds what is new.
-    const isKnown = (each: KeyedFailure): boolean =>
-      this.found.has(keyText(each.key)) || !!this.accepted.waiverOf(each);
+    const isKnown = (each: KeyedFailure): boolean => this.found.has(keyText(each.key)) || !!this.accepted.entryOf(each);
     if (source.isFirstRun && failures.every(isKnown)) return;
     const open = [...Map.groupBy(this.accepted.sift(failures), ({ key }) => keyText(key)).values()].map(
       ([first]) => first!,

@@ -1,5 +1,5 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
-import { runDrawn } from '../../engine/drawn-run.ts';
+import { runRandom } from '../../engine/random-run.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { lend } from '../../engine/systems/known.ts';
@@ -12,7 +12,7 @@ export function watchableRuns(system: System): RunPlanFunction {
     return runToEnd(system.id, () =>
       runSystem(system, plan, how, (engine) => {
         how.watcher?.built(engine);
-        return runDrawn(engine);
+        return runRandom(engine);
       }),
     );
   };

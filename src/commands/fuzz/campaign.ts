@@ -5,8 +5,8 @@ import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../campaign/storage/database/rows.ts';
 import { type Asked, resumable } from '../../campaign/storage/resume.ts';
-import { DEFAULT_STRATEGY, LITERAL, REHEARSED, refuseMissingStrategy } from '../../campaign/strategy.ts';
-import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { DEFAULT_STRATEGY, LITERAL, OF_SCENARIOS, refuseMissingStrategy } from '../../campaign/strategy.ts';
+import { randomId, systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { usualSystemId } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
@@ -79,7 +79,7 @@ export function versionsOf({ versions }: Engine, system: string): Pick<CampaignS
 async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpec> {
   const { seeds, firstSeed, runs, window, shard } = options;
   const chosen = await casesOf(options, engine);
-  const { firstRun } = systemDrawnAs(chosen.scenarios[0]!) ?? {};
+  const { firstRun } = systemOfRandomId(chosen.scenarios[0]!) ?? {};
   const drawn = engine.entropy() % (SEED_MAX >>> 1);
   const seedFrom = seeds.kind === 'range' ? seeds.from : (firstSeed ?? (firstRun ? firstBootNear(drawn) : drawn));
   const lastDefault = options.forMs === null && runs === undefined ? seedFrom + SEEDS_DEFAULT - 1 : -1;
@@ -105,7 +105,7 @@ type Chosen = Pick<CampaignSpec, 'system' | 'scenarios' | 'variants' | 'strategy
 
 async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
   const { scenarios, system, variant, strategy, unrestricted, profile } = options;
-  const named = scenarios.length === 0 ? [drawnId(system ?? usualSystemId())] : scenarios;
+  const named = scenarios.length === 0 ? [randomId(system ?? usualSystemId())] : scenarios;
   const entries = selectEntries({ scenarios: named, system }, (await engine.source()).list());
   const drawn = entries.find(({ variants }) => variants.includes('swarm'));
   if (drawn !== undefined && entries.length > 1) {
@@ -114,7 +114,7 @@ async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
       `run one campaign with --scenario ${drawn.id} and another with the rest`,
     );
   }
-  if (drawn !== undefined) return drawnCase(drawn.id, drawn.system, options);
+  if (drawn !== undefined) return randomCase(drawn.id, drawn.system, options);
   if (strategy !== null || unrestricted || profile !== undefined) {
     const option = strategy !== null ? '--strategy' : unrestricted ? '--unrestricted' : '--profile';
     throw new UserError(
@@ -132,13 +132,13 @@ async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
     system: cases[0]!.entry.system,
     scenarios: cases.map(({ entry }) => entry.id),
     variants: cases.map((each) => each.variant),
-    strategy: REHEARSED,
+    strategy: OF_SCENARIOS,
   };
 }
 
-function drawnCase(id: string, system: string, { variant, strategy, profile }: FuzzOptions): Chosen {
+function randomCase(id: string, system: string, { variant, strategy, profile }: FuzzOptions): Chosen {
   if (profile !== undefined) checkProfile(profile, [system]);
-  if (variant !== null && systemDrawnAs(id)?.drawLiteral === undefined) {
+  if (variant !== null && systemOfRandomId(id)?.drawLiteral === undefined) {
     throw new UserError(
       `no run is left: the runs with random faults of ${system} have one form only`,
       'leave out --variant, or name a --scenario',
@@ -147,14 +147,14 @@ function drawnCase(id: string, system: string, { variant, strategy, profile }: F
   if (variant === 'literal' && strategy !== null) {
     throw new UserError('the literal variant has only one strategy', 'leave out --strategy');
   }
-  if (strategy === CRASH_POINTS && !systemDrawnAs(id)?.generators?.some((each) => each.name === strategy)) {
+  if (strategy === CRASH_POINTS && !systemOfRandomId(id)?.generators?.some((each) => each.name === strategy)) {
     throw new UserError(
       `${system} has no crash points`,
       'name a system with --config whose services write files, and whose `faults` have process.crash or host.power-loss',
     );
   }
   const name = variant === 'literal' ? LITERAL : (strategy ?? DEFAULT_STRATEGY);
-  refuseMissingStrategy(name, systemDrawnAs(id)!);
+  refuseMissingStrategy(name, systemOfRandomId(id)!);
   return { system, scenarios: [id], variants: ['swarm'], strategy: name };
 }
 

@@ -4,7 +4,7 @@ import type { KeptEntry } from '../../campaign/known-failures/corpus.ts';
 import { Triage } from '../../campaign/known-failures/triage.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { countText } from '../../plan/count-text.ts';
 import { noWorkText } from '../../report/first-run.ts';
@@ -48,7 +48,7 @@ export async function conclude(
   store.setState(id, ending.state, isFinished ? gapsOfEnd(ending).join('; ') : '');
   for (const run of countedRuns(store, id, (row) => acceptanceOfRow(accepted, row))) totals.add(run);
   const noWork =
-    noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun) ||
+    noWorkText(systemOfRandomId(spec.scenarios[0] ?? '')?.firstRun) ||
     (totals.counts.runs === 0 ? (ending.nothingTested ?? '') : '');
   const restsOn = {
     exercised: withLoggedErrors(totals, options.reports, engine.versions),

@@ -1,5 +1,5 @@
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { failuresOf } from '../../campaign/known-failures/waivers.ts';
+import { failuresOf } from '../../campaign/known-failures/failure-key.ts';
 import { noteRepeated } from '../../campaign/settle/first-run.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';

@@ -1,9 +1,9 @@
 /** What happens to a new failure while a campaign goes on: it is printed and saved, and then recorded by its second run. */
 
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/failure-key.ts';
 import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
 import type { Triage } from '../../campaign/known-failures/triage.ts';
-import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import type { FailureNews } from '../../campaign/search/coordinator.ts';
 import { bundleOf } from '../../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';

@@ -4,10 +4,10 @@ import type { Seeds } from '../../scenarios/selection/select.ts';
 
 export interface FuzzOptions {
   readonly system: string | null;
-  /** Empty: drawn plans. */
+  /** Empty: random plans. */
   readonly scenarios: readonly string[];
   readonly variant: Variant | null;
-  /** Of drawn plans. */
+  /** Of random plans. */
   readonly profile?: string | undefined;
   readonly seeds: Seeds;
   /** Of a campaign that ends with its time or its runs. */

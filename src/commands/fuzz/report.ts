@@ -3,7 +3,7 @@ import type { TriagedSignature } from '../../campaign/known-failures/triage.ts';
 import type { CampaignEnd } from '../../campaign/search/coordinator.ts';
 import { type RareMark, rareMarks } from '../../campaign/search/rare-marks.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { LoggedLine } from '../../report/model.ts';
@@ -114,7 +114,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
   const { rows, reasons, exitCode } = parts;
   const { campaignSeed: _, config: _digest, firstRun: _shownApart, untested: _inNothingTested, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
-  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
+  const marks = systemOfRandomId(spec.scenarios[0] ?? '')?.marks ?? [];
   return {
     subject: subjectOf([spec]),
     campaign: { id: record.id, db: parts.db, state: parts.state, engine: parts.engine, jobs: parts.jobs, ...spec },

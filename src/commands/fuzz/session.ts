@@ -10,7 +10,7 @@ import { rowOf } from '../../campaign/storage/run-row.ts';
 import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { workersOf } from '../../campaign/workers/engine.ts';
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
@@ -162,13 +162,14 @@ function whyNoRun({ isAbandoned, isCutOff }: CampaignEnd): string {
   return isCutOff ? untestedText(new OutOfTime('the first runs')) : '';
 }
 
-const drawnSystemOf = ({ record }: OpenCampaign): System | undefined => systemDrawnAs(record.spec.scenarios[0] ?? '');
+const searchedSystemOf = ({ record }: OpenCampaign): System | undefined =>
+  systemOfRandomId(record.spec.scenarios[0] ?? '');
 
 /** A failed run without faults and each race are stored as runs before those of the seeds. A campaign whose seeds have begun is past this. */
 async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceSearch | undefined> {
   const { options, out, store, signal, bundles, endsMs } = session;
   const { id } = campaign.record;
-  const system = drawnSystemOf(campaign);
+  const system = searchedSystemOf(campaign);
   if (system === undefined || store.storedIndexes(id).size > 0) return undefined;
   // All shards would find the same.
   if (campaign.order.shard.index > 0) return undefined;
@@ -199,7 +200,7 @@ async function run(
   const { options, out, store, signal, bundles, meter, endsMs, accepted } = session;
   const { strategy, unrestricted, profile } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
-  const system = drawnSystemOf(campaign);
+  const system = searchedSystemOf(campaign);
   const { search, remember } = beginSearch(campaign, store, (line) => out.stderr(`firedrill: ${line}\n`));
   const advice = windowAdvice(campaign, search, workersOf(engine));
   if (advice !== undefined) out.stderr(`firedrill: ${advice}\n`);

@@ -52,7 +52,7 @@ export interface EndedShard extends Manifest, ShardFile {
 
 type Place = Pick<FuzzContext, 'engine' | 'accepted'>;
 
-const acceptedDigest = ({ accepted }: Place): string => hash('sha256', JSON.stringify(accepted.waivers)).slice(0, 16);
+const acceptedDigest = ({ accepted }: Place): string => hash('sha256', JSON.stringify(accepted.entries)).slice(0, 16);
 
 /** An interrupted shard writes nothing, so a merge misses it until it has been resumed. */
 export function writeShard(

@@ -62,7 +62,7 @@ export interface Attestation {
   };
   /** The user's configuration, where one was tried instead of the default. */
   readonly config: { readonly file: string; readonly sha256: string; readonly refusals: readonly string[] } | null;
-  /** Seeds derive from a commit: the first one, and how many ran of each rehearsal and of each strategy. */
+  /** Seeds derive from a commit: the first one, and how many ran of each scenario and of each strategy. */
   readonly seeds: {
     /** `--commit`, or HEAD of the working directory. Absent in attestations of 0.1.0. */
     readonly commit?: string;
@@ -109,7 +109,7 @@ export interface Attestation {
   }[];
   /** Entries of `firedrill.accepted.yaml` that no run had. */
   readonly acceptedButAbsent?: readonly string[];
-  /** The runs whose failures are all waived or accepted, and those that were added to look behind such a failure. */
+  /** The runs whose failures are all accepted, and those that were added to look behind such a failure. */
   readonly waivedRuns?: { readonly accepted: number; readonly behind: number };
   readonly baseline: GateBaseline;
   readonly startedAt: string;

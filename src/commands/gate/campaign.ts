@@ -62,7 +62,7 @@ export class GateCampaign {
     this.stream = new RunStream({
       ...setting,
       engine: workers,
-      waivers: work.waivers,
+      acceptedFailures: work.acceptedFailures,
       durability: work.policy.durability,
       // The merge of several shards explains each failure once.
       ...(shard.count === 1 && {
@@ -145,7 +145,7 @@ export class GateCampaign {
     }
     for (const [at, probe] of (work.config?.probes(work.from) ?? []).entries())
       this.stream.add(await probe(await own.runPlan()), FIRST_PLACE.probes + at);
-    // The findings run again, and are then waived or reported like any other failure.
+    // The findings run again, and are then accepted or reported like any other failure.
     await Promise.all(found.map((plan, at) => this.stream.settle(plan, FIRST_PLACE.races + at)));
   }
 

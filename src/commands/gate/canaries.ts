@@ -83,12 +83,12 @@ export function withPlace(row: CanaryRow): CanaryRow {
 }
 
 async function huntMutants(mutants: readonly string[], seedsMax: number, { stream, work }: Hunt): Promise<CanaryRow[]> {
-  const rehearsal = (scenario: string, seed: number): RunPlan => work.source.plan(scenario, 'safe', seed);
+  const scenarioPlan = (scenario: string, seed: number): RunPlan => work.source.plan(scenario, 'safe', seed);
   const options = {
     seedsMax,
     starts: 1,
     batch: BATCH,
-    rehearsal,
+    scenarioPlan,
     planOf: strategyInAnySystem(DEFAULT_STRATEGY),
   };
   const planted = mutants.filter((id) => plantedBugs().some((mutant) => mutant.id === id));

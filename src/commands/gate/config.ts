@@ -13,9 +13,9 @@ export interface GateConfig {
   /** Each kind of probe must have been judged: one whose fault did not strike proves nothing, whatever a policy allows. */
   readonly required: GateEvidence['required'];
   readonly cited: NonNullable<Attestation['config']>;
-  /** The drawn plan of a seed under the configuration. */
+  /** The random plan of a seed under the configuration. */
   readonly planOf: (seed: number) => RunPlan;
-  /** Runs that ask what drawn plans do not: whether the cluster stays calm, and goes on without one replica. */
+  /** Runs that ask what random plans do not: whether the cluster stays calm, and goes on without one replica. */
   readonly probes: (seed: number) => readonly ((runPlan: RunPlanFunction) => Promise<GatedRun>)[];
 }
 
@@ -28,9 +28,9 @@ export function readGateConfig(content: string, file: string): GateConfig {
     required: [STEADY, MINUS_ONE].map((scenario) => ({ scenario, variant: 'swarm', profile: 'intended' })),
     planOf,
     probes: (from) =>
-      Array.from({ length: PROBES }, (_, index) => planOf(from + index)).flatMap((drawn) => [
-        (runPlan: RunPlanFunction) => steady(drawn, runPlan),
-        (runPlan: RunPlanFunction) => minusOne(drawn, runPlan),
+      Array.from({ length: PROBES }, (_, index) => planOf(from + index)).flatMap((random) => [
+        (runPlan: RunPlanFunction) => steady(random, runPlan),
+        (runPlan: RunPlanFunction) => minusOne(random, runPlan),
       ]),
   };
 }
@@ -44,20 +44,20 @@ const DOWN_FOR_US = 30 * SECOND_US;
 const PROBES = 4;
 
 /** A closed loop of clients without any fault of its own; packets are lost as drawn or configured. */
-function quietPlan(scenario: string, drawn: RunPlan): RunPlan {
+function quietPlan(scenario: string, random: RunPlan): RunPlan {
   return {
-    ...drawn,
+    ...random,
     scenario,
     faults: [],
-    workload: { ...drawn.workload, kind: 'closed', thinkUsMin: 200_000, thinkUsMax: 400_000, operationsMax: 0 },
+    workload: { ...random.workload, kind: 'closed', thinkUsMin: 200_000, thinkUsMax: 400_000, operationsMax: 0 },
     faultPhaseUs: DOWN_FROM_US + DOWN_FOR_US + 2 * SECOND_US,
     rarities: false,
   };
 }
 
 /** Nothing happens: the cluster has to keep its primary and to acknowledge, which the properties of every run judge. */
-async function steady(drawn: RunPlan, runPlan: RunPlanFunction): Promise<GatedRun> {
-  const { result } = await runPlan(quietPlan(STEADY, drawn), { recording: false });
+async function steady(random: RunPlan, runPlan: RunPlanFunction): Promise<GatedRun> {
+  const { result } = await runPlan(quietPlan(STEADY, random), { recording: false });
   return gatedRun({ run: { result, wallMs: 0 }, result, second: null });
 }
 
@@ -66,16 +66,16 @@ async function steady(drawn: RunPlan, runPlan: RunPlanFunction): Promise<GatedRu
  * replica must acknowledge operations meanwhile. Fails INV-AVAILABLE-MINUS-ONE where it acknowledges none from five
  * election timeouts after the stop on.
  */
-async function minusOne(drawn: RunPlan, runPlan: RunPlanFunction): Promise<GatedRun> {
+async function minusOne(random: RunPlan, runPlan: RunPlanFunction): Promise<GatedRun> {
   const stop: FaultPlan = {
     label: 'one-stops',
     kind: 'process.pause',
     trigger: { kind: 'at', atUs: DOWN_FROM_US },
-    target: { kind: 'role', role: drawn.cluster.replicaCount === 1 ? 'primary' : 'backup', index: 0 },
+    target: { kind: 'role', role: random.cluster.replicaCount === 1 ? 'primary' : 'backup', index: 0 },
     durationUs: DOWN_FOR_US,
     params: {},
   };
-  const plan = { ...quietPlan(MINUS_ONE, drawn), faults: [stop] };
+  const plan = { ...quietPlan(MINUS_ONE, random), faults: [stop] };
   const answersUs: number[] = [];
   const { result } = await runPlan(plan, {
     recording: false,

@@ -44,7 +44,7 @@ export async function retestCorpus(
   others: Promise<unknown>,
   onEntryEnd: () => void,
 ): Promise<void> {
-  const { upgrade, policy, acceptedFailures } = work;
+  const { upgrade, policy, acceptedFile } = work;
   const onCandidate = (plan: RunPlan): RunPlan =>
     plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
       ? onRelease(plan, upgrade.to)
@@ -53,7 +53,7 @@ export async function retestCorpus(
     const how = { isUrgent: true, isRetest: true, endsAtMs };
     return Promise.all(plans.map(async (plan) => (await stream.run(onCandidate(plan), how)).result));
   };
-  const waivers = [...acceptedFailures.inForce, ...policy.waivers];
+  const acceptedFailures = [...acceptedFile.inForce, ...policy.waivers];
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
   // A retest may make more runs than it needs. They count for the coverage of code, which must not depend on the workers.
   const width = policy.coverage?.functions === undefined ? stream.workers : WINDOW_DEFAULT;
@@ -66,14 +66,15 @@ export async function retestCorpus(
     checkPlanNames(entry.plan, `${name}: plan`);
     announceWait(`retesting corpus file ${name} with variations of its plan; corpus_time in the policy limits that`);
     const release = entry.plan.system === upgrade?.system.id ? upgrade.to : undefined;
-    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, waivers, release });
+    const attempt = (): Promise<Retest> =>
+      retest(storedFailure(entry), { execute, width, forMs, acceptedFailures, release });
     const wasAlone = isAlone;
     const first = await attempt();
     // Time that went to the gate's other runs must not cost the verdict.
     const tested = first.isOutOfTime && !wasAlone ? await alone.then(attempt) : first;
     onEntryEnd();
     const text = `corpus entry ${name}: ${retestText(tested)}`;
-    // The failure runs again, and is then waived or reported like any other. If it does not repeat, it must still count.
+    // The failure runs again, and is then accepted or reported like any other. If it does not repeat, it must still count.
     const place = FIRST_PLACE.retests + tested.others.length * entries.length + number;
     const again = tested.failure && (await stream.settle(tested.failure.result.plan, place));
     const hasAnswer = tested.answer === 'passes' || again?.result.verdict === 'failed';

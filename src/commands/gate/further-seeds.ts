@@ -7,7 +7,7 @@ export interface SeedTally {
   /** The seeds that the policy demands. All of them have run. */
   readonly seeds: number;
   readonly cutShort: number;
-  readonly waivedMax: number;
+  readonly acceptedMax: number;
   /** The seeds of a shard do not tell whether the whole gate is above the limit. */
   readonly isShard?: boolean;
 }
@@ -17,11 +17,11 @@ export interface SeedTally {
  * returns how many were cut short too. Returns the number of further seeds.
  */
 export async function runFurtherSeeds(
-  { seeds, cutShort, waivedMax, isShard = false }: SeedTally,
+  { seeds, cutShort, acceptedMax, isShard = false }: SeedTally,
   run: (places: readonly number[]) => Promise<number>,
 ): Promise<number> {
   // Such a gate fails with too-many-waived, or its policy allows that no run is checked.
-  if (!isShard && (cutShort > waivedMax * seeds || cutShort === seeds)) return 0;
+  if (!isShard && (cutShort > acceptedMax * seeds || cutShort === seeds)) return 0;
   let further = 0;
   for (let missing = cutShort; missing > 0 && further < FURTHER_PER_SEED_MAX * seeds; ) {
     const length = Math.min(missing, FURTHER_PER_SEED_MAX * seeds - further);

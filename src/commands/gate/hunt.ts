@@ -1,6 +1,6 @@
 /** Runs a canary on the plans that the candidate has passed, so that a failure is due to the canary. */
 
-import { failuresOf, type KeyedFailure, waives } from '../../campaign/known-failures/waivers.ts';
+import { accepts, failuresOf, type KeyedFailure } from '../../campaign/known-failures/failure-key.ts';
 import type { System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -70,10 +70,10 @@ export async function* canaryRuns(
   for (const run of running) yield (await run).result;
 }
 
-/** The failures of a run that are neither waived nor accepted. */
-export function openFailures(result: RunResult, { waivers }: GateWork): KeyedFailure[] {
+/** The failures of a run that are not accepted. */
+export function openFailures(result: RunResult, { acceptedFailures }: GateWork): KeyedFailure[] {
   if (result.verdict !== 'failed') return [];
   return failuresOf(systemOf(result.plan.system), result).filter(
-    (each) => !waivers.some((waiver) => waives(waiver, each)),
+    (each) => !acceptedFailures.some((entry) => accepts(entry, each)),
   );
 }

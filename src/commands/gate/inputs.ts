@@ -15,7 +15,7 @@ import { type Attestation, sha256 } from './attestation.ts';
 import type { GateConfig } from './config.ts';
 import type { GatePolicy } from './policy/policy.ts';
 import { type PolicyNames, readPolicy } from './policy/read-policy.ts';
-import { drawnSystems } from './runs.ts';
+import { searchedSystems } from './runs.ts';
 import type { Upgrade } from './upgrade-plans.ts';
 
 /** What a gate is asked to do, read and checked. */
@@ -25,7 +25,7 @@ export interface GateInputs {
   readonly config: GateConfig | null;
   readonly upgrade: Upgrade | null;
   readonly source: ScenarioSource;
-  readonly acceptedFailures: Accepted;
+  readonly acceptedFile: Accepted;
   readonly corpus: readonly KeptEntry[];
 }
 
@@ -37,7 +37,7 @@ export async function readGateInputs(
   const text = readText(file, 'policy');
   const policy = readPolicy(text, file, policyNames([...entries.values()]));
   if (policy.rehearsals?.systems !== undefined) refuseBroken(source);
-  if (configFrom !== null && drawnSystems(policy)[0]?.id !== FIRST_SYSTEM_ID) {
+  if (configFrom !== null && searchedSystems(policy)[0]?.id !== FIRST_SYSTEM_ID) {
     throw new UserError(
       `--config-from reads a configuration of ${FIRST_SYSTEM_ID}, for which ${file} generates no plans`,
       'leave it out',
@@ -47,7 +47,7 @@ export async function readGateInputs(
     configFrom === null
       ? null
       : (await import('./config.ts')).readGateConfig(readText(configFrom, 'configuration'), configFrom);
-  const acceptedFailures = await Accepted.read(activeConfig()?.file);
+  const acceptedFile = await Accepted.read(activeConfig()?.file);
   return {
     policy,
     cited: {
@@ -58,7 +58,7 @@ export async function readGateInputs(
     },
     config,
     source,
-    acceptedFailures,
+    acceptedFile,
     corpus: corpusOf(policy, file),
     upgrade: upgradeOf(policy),
   };

@@ -17,9 +17,9 @@ import { ownCode } from './own-code.ts';
 import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
 import { gateModel } from './report.ts';
 import { gateRows } from './rows.ts';
+import { isAccepted } from './rules/accepted-runs.ts';
 import type { GateEvidence } from './rules/evidence.ts';
 import { gateVerdict } from './rules/rules.ts';
-import { isWaived } from './rules/waived-runs.ts';
 import { windowOf } from './searches.ts';
 import type { GateWork } from './work.ts';
 
@@ -74,7 +74,7 @@ function sumsOf({ work, context, today, accepted }: Judging, shards: readonly Ga
     late: shards.flatMap(({ shard, isOutOfTime }) => (isOutOfTime ? shard : [])),
     changed: changedIn(shards.flatMap(({ builds }) => builds)),
     accepted: accepted?.baseline ?? null,
-    acceptedFailures: work.acceptedFailures.waivers,
+    acceptedFile: work.acceptedFile.entries,
   };
   return { ledger, evidence, compared, repeated };
 }
@@ -92,7 +92,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   const { versions } = context.engine;
   const { ledger, evidence, compared, repeated } = sumsOf(judging, shards);
   const failed = evidence.runs.filter(
-    (run) => run.verdict === 'failed' && !run.expected && !isWaived(work.waivers, run),
+    (run) => run.verdict === 'failed' && !run.expected && !isAccepted(work.acceptedFailures, run),
   );
   const canaries = canaryRows(shards, new Set(failed.map(({ signature }) => signature)), context);
   const own = ownCode(ledger.judged, evidence.systems);
@@ -130,7 +130,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     ...ledger.restsOn(),
     ...(races.length > 0 && { races }),
     canaries: canaries.map(attestedCanary),
-    ...ledger.waived(),
+    ...ledger.acceptedSoFar(),
     startedAt: shards.map(({ startedAt }) => startedAt).sort()[0]!,
     wallSeconds: Math.round(longestMs(shards) / 100) / 10,
   };

@@ -1,6 +1,6 @@
-import { waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
+import { acceptanceNote } from '../../campaign/known-failures/accepted-runs.ts';
+import { type AcceptedFailure, failuresOf, keyText } from '../../campaign/known-failures/failure-key.ts';
 import { Symptoms, symptomOf } from '../../campaign/known-failures/symptoms.ts';
-import { failuresOf, keyText, type Waiver } from '../../campaign/known-failures/waivers.ts';
 import { planHash } from '../../campaign/plan-hash.ts';
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { bundleOf, bundlePath, savePlan, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
@@ -30,10 +30,10 @@ import type { TestedSystem } from '../verdict/tested.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import { keepsWrites } from './durability.ts';
 import type { GateRecords } from './records.ts';
+import { acceptanceIn, appliesTo, isAccepted } from './rules/accepted-runs.ts';
 import type { GateEvidence, GateRun } from './rules/evidence.ts';
 import { baselineOf } from './rules/rules.ts';
-import { acceptanceIn, appliesTo, isWaived } from './rules/waived-runs.ts';
-import { drawnSystems, type GatedRun } from './runs.ts';
+import { type GatedRun, searchedSystems } from './runs.ts';
 import { shortDetail } from './short-run.ts';
 import type { GateWork } from './work.ts';
 
@@ -54,11 +54,11 @@ export class GateLedger {
   /** By signature: why its failures are accepted. */
   readonly notes = new Map<string, string>();
   private readonly assumed = new Set<string>();
-  private readonly drawn: readonly System[];
+  private readonly random: readonly System[];
   private readonly context: ReportContext;
-  /** All waivers, and those among them that come from the file of accepted failures. */
-  private readonly waivers: readonly Waiver[];
-  private readonly accepted: readonly Waiver[];
+  /** All accepted failures, and those among them that come from the file of accepted failures. */
+  private readonly acceptedFailures: readonly AcceptedFailure[];
+  private readonly accepted: readonly AcceptedFailure[];
   private readonly runs: GateRun[] = [];
   private readonly plans = new Map<string, RunPlan>();
   private readonly hashes: string[] = [];
@@ -73,18 +73,18 @@ export class GateLedger {
 
   constructor(
     context: ReportContext,
-    { policy, waivers, acceptedFailures }: GateWork,
+    { policy, acceptedFailures, acceptedFile }: GateWork,
     searchedMs: number,
     explained: GateRecords['explained'],
   ) {
     this.searchedMs = searchedMs;
     this.explained = explained;
-    this.waivers = waivers;
-    this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
-    this.accepted = acceptedFailures.waivers;
+    this.acceptedFailures = acceptedFailures;
+    this.random = policy.random === undefined ? [] : searchedSystems(policy);
+    this.accepted = acceptedFile.entries;
     this.context = context;
     this.assembly = new ReportAssembly(context);
-    for (const { id, firstRun } of this.drawn) if (firstRun?.isFutile) this.assembly.concerns(id, 'intended');
+    for (const { id, firstRun } of this.random) if (firstRun?.isFutile) this.assembly.concerns(id, 'intended');
   }
 
   add(given: GatedRun): void {
@@ -94,7 +94,7 @@ export class GateLedger {
     this.hashes.push(planHash(JSON.stringify(plan)));
     if (result.verdict === 'passed') this.notePass(result);
     if (plan.derived?.startsWith(SPARED)) this.runsBehind++;
-    const acceptance = acceptanceIn(this.waivers, run);
+    const acceptance = acceptanceIn(this.acceptedFailures, run);
     const { isAccepted } = acceptance;
     const accepted = isAccepted ? this.accepted.find((each) => appliesTo(each, run)) : undefined;
     const expected = run.expected || accepted !== undefined;
@@ -114,7 +114,7 @@ export class GateLedger {
       reason: run.reason,
       signature: run.signature,
     };
-    if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
+    if (accepted !== undefined) this.notes.set(run.signature, acceptanceNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
     this.assembly.add(row, undefined, symptom);
     const incident = incidentOf(result);
@@ -137,7 +137,7 @@ export class GateLedger {
 
   /** A system for which the policy generates plans is among them even if none ran. */
   private get systemIds(): string[] {
-    return [...new Set([...this.drawn.map(({ id }) => id), ...this.bySystem.keys()])];
+    return [...new Set([...this.random.map(({ id }) => id), ...this.bySystem.keys()])];
   }
 
   private notePass({ plan, restsOn = [] }: RunResult): void {
@@ -145,7 +145,7 @@ export class GateLedger {
   }
 
   private withFailures(gated: GatedRun): GatedRun {
-    if (gated.run.verdict !== 'failed' || this.waivers.length === 0) return gated;
+    if (gated.run.verdict !== 'failed' || this.acceptedFailures.length === 0) return gated;
     const failures = failuresOf(systemOf(gated.result.plan.system), gated.result);
     return failures.length === 0 ? gated : { ...gated, run: { ...gated.run, failures } };
   }
@@ -166,7 +166,7 @@ export class GateLedger {
     const named = isNamed(result.plan);
     const without = { bundle: null, again: named ? againOf(result.plan, this.context.entries) : '' };
     const key = failed
-      ? `${run.scenario} ${run.signature} ${symptom} ${isWaived(this.waivers, run)}`
+      ? `${run.scenario} ${run.signature} ${symptom} ${isAccepted(this.acceptedFailures, run)}`
       : `${run.scenario} ${run.variant} ${run.profile} ${run.verdict} ${run.reason}`;
     if ((named && !failed) || this.bundled.has(key) || this.bundled.size >= BUNDLES_MAX) return without;
     this.bundled.add(key);
@@ -194,11 +194,11 @@ export class GateLedger {
 
   private testedSystem(id: string): TestedSystem {
     const totals = this.bySystem.get(id) ?? new RunTotals();
-    const isDrawn = this.drawn.some((system) => system.id === id);
+    const isRandom = this.random.some((system) => system.id === id);
     // A scenario starts its clients again and again, so they may get through although they did not in the first run.
     const hasWorkedLater =
-      !isDrawn && totals.exercised.result().routes.some(({ statuses }) => '2xx' in statuses || '3xx' in statuses);
-    return { id, totals, isDrawn, noWork: hasWorkedLater ? '' : noWorkText(systemOf(id).firstRun) };
+      !isRandom && totals.exercised.result().routes.some(({ statuses }) => '2xx' in statuses || '3xx' in statuses);
+    return { id, totals, isRandom, noWork: hasWorkedLater ? '' : noWorkText(systemOf(id).firstRun) };
   }
 
   /** What the verdict rests on. */
@@ -222,16 +222,16 @@ export class GateLedger {
     };
   }
 
-  /** Waivers that were used, with the number of their runs, and accepted failures that no run of their scenario had. */
-  waived(): Pick<Attestation, 'waived' | 'waivedRuns' | 'acceptedButAbsent'> {
-    const runsOf = (waiver: Waiver): number =>
-      this.runs.filter((run) => !run.expected && appliesTo(waiver, run)).length;
-    const waived = this.waivers.flatMap((waiver) => {
-      const { scenario, signature, owner = '', reason } = waiver;
-      return runsOf(waiver) === 0 ? [] : [{ scenario, signature, owner, reason, runs: runsOf(waiver) }];
+  /** The accepted failures that occurred, with the number of their runs, and those that no run of their scenario had. */
+  acceptedSoFar(): Pick<Attestation, 'waived' | 'waivedRuns' | 'acceptedButAbsent'> {
+    const runsOf = (entry: AcceptedFailure): number =>
+      this.runs.filter((run) => !run.expected && appliesTo(entry, run)).length;
+    const waived = this.acceptedFailures.flatMap((entry) => {
+      const { scenario, signature, owner = '', reason } = entry;
+      return runsOf(entry) === 0 ? [] : [{ scenario, signature, owner, reason, runs: runsOf(entry) }];
     });
     const absent = this.accepted.filter(
-      (waiver) => runsOf(waiver) === 0 && this.runs.some(({ scenario }) => scenario === waiver.scenario),
+      (entry) => runsOf(entry) === 0 && this.runs.some(({ scenario }) => scenario === entry.scenario),
     );
     const { accepted } = this.totals;
     return {

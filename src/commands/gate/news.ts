@@ -13,7 +13,7 @@ export function lastGateIn(folder: string): Attestation | null {
   return attempt(() => readAttestation(join(folder, 'attestation.json')), null);
 }
 
-/** Whether a failure with this signature, which no waiver covers, is among the reasons. */
+/** Whether a failure with this signature, which no accepted failure covers, is among the reasons. */
 export function failsFor(reasons: readonly Pick<Reason, 'rule' | 'text'>[], { signature }: ReportSignature): boolean {
   const named = `: ${withoutLines(signature)} (`;
   return reasons.some(({ rule, text }) => rule === 'unexpected-failure' && withoutLines(text).includes(named));

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
+import { acceptanceNote } from '../../campaign/known-failures/accepted-runs.ts';
 import { covers } from '../../campaign/known-failures/signature.ts';
 import { writeIfRoom } from '../../campaign/storage/spare-room.ts';
 import { findSystem } from '../../cluster/registry/registry.ts';
@@ -55,8 +55,8 @@ export async function gateModel(
   );
   const noteOf = (signature: string): string =>
     policy.waivers
-      .filter((waiver) => covers(waiver.signature, signature))
-      .map((waiver) => waiverNote(waiver, 'waived'))
+      .filter((entry) => covers(entry.signature, signature))
+      .map((entry) => acceptanceNote(entry, 'waived'))
       .join('; ');
   const signatures = model.signatures.map((row) => {
     if (failsFor(reasons, row)) return withNews(row, work.corpus, last);

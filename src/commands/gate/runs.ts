@@ -51,10 +51,10 @@ export function requiredGroups({ rehearsals }: GatePolicy, source: ScenarioSourc
 }
 
 /**
- * The plans of the required rehearsals. A variant that fails on some seeds only also runs its pinned one. A literal variant
- * is judged by what it declares of the profile. A safe one has to pass: a known defect opens no gate without a waiver.
+ * The plans of the required scenarios. A variant that fails on some seeds only also runs its pinned one. A literal variant
+ * is judged by what it declares of the profile. A safe one has to pass: a known defect opens no gate without an accepted failure.
  */
-export function rehearsalPlans(
+export function scenarioPlans(
   groups: readonly RequiredGroup[],
   from: number,
   count: number,
@@ -73,7 +73,7 @@ export function rehearsalPlans(
   });
 }
 
-/** The plans that a gate with an upgrade judges, and the twins of its rehearsals on the last release. */
+/** The plans that a gate with an upgrade judges, and the twins of its scenarios on the last release. */
 export function withUpgrade(
   rehearsals: readonly RunPlan[],
   upgrade: Upgrade | null,
@@ -97,7 +97,7 @@ export function upgradeGroups(upgrade: Upgrade | null): RequiredGroup[] {
 }
 
 /** The systems whose plans a policy has drawn: the one that it names, else all of the user's, else the first built-in one. */
-export function drawnSystems({ drawn, rehearsals }: GatePolicy): readonly System[] {
+export function searchedSystems({ drawn, rehearsals }: GatePolicy): readonly System[] {
   const named = drawn?.system ?? rehearsals?.systems?.[0];
   if (named !== undefined) return [systemOf(named)];
   const problem = activeConfig()?.problem;

@@ -6,7 +6,7 @@ import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { DEFAULT_NAMES, strategyOf } from '../../campaign/strategy.ts';
-import { drawnId } from '../../cluster/registry/drawn.ts';
+import { randomId } from '../../cluster/registry/random-id.ts';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
@@ -21,7 +21,7 @@ import { FIRST_PLACE } from './records.ts';
 import type { Ended, RunStream } from './stream.ts';
 import type { GateWork } from './work.ts';
 
-type Drawn = NonNullable<GatePolicy['drawn']>;
+type RandomRuns = NonNullable<GatePolicy['random']>;
 
 /** A search for a time runs so many seeds however long they take. By then each source of a cluster has begun. */
 export const TIMED_SEEDS_MIN = 8;
@@ -35,16 +35,16 @@ const RUNS_PER_SEED = 2;
 /** Canaries need plans that have passed. By default, three of four runs may end in an accepted failure instead. */
 const RUNS_PER_PASS_MAX = 5;
 
-function runsOfShard({ runs }: Drawn, shard: Shard): number | undefined {
+function runsOfShard({ runs }: RandomRuns, shard: Shard): number | undefined {
   return runs && Math.max(shareOfShard(runs, shard), Math.min(runs, SHARD_RUNS_MIN));
 }
 
 /** The runs or seeds of one search in a shard. It is 0 for a search that ends with its time. */
-export const sizeOfShard = (drawn: Drawn, shard: Shard): number =>
-  runsOfShard(drawn, shard) ?? shareOfShard(drawn.seeds ?? 0, shard);
+export const sizeOfShard = (random: RandomRuns, shard: Shard): number =>
+  runsOfShard(random, shard) ?? shareOfShard(random.seeds ?? 0, shard);
 
-export function windowOf(drawn: Drawn, shards: number): number {
-  return drawn.window ?? windowFor((drawn.runs ?? RUNS_PER_SEED * (drawn.seeds ?? 0)) / shards);
+export function windowOf(random: RandomRuns, shards: number): number {
+  return random.window ?? windowFor((random.runs ?? RUNS_PER_SEED * (random.seeds ?? 0)) / shards);
 }
 
 export interface SearchSetting {
@@ -62,20 +62,20 @@ function plansOf({ config }: SearchSetting['work'], system: System, strategy: st
 }
 
 export function searchOf(work: SearchSetting['work'], shard: Shard, system: System, strategy: string): Search {
-  const drawn = work.policy.drawn!;
-  const runsMax = runsOfShard(drawn, shard);
+  const random = work.policy.random!;
+  const runsMax = runsOfShard(random, shard);
   const derivers =
     (DEFAULT_NAMES.includes(strategy) ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
   const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && derivers.length > 0;
-  const seeds = drawn.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
+  const seeds = random.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
   const order = new CampaignOrder(
-    [{ scenario: drawnId(system.id), variant: 'swarm' }],
+    [{ scenario: randomId(system.id), variant: 'swarm' }],
     work.from,
     work.from + seeds - 1,
     shard,
   );
   return new Search(order, plansOf(work, system, strategy), derivers, {
-    window: windowOf(drawn, shard.count),
+    window: windowOf(random, shard.count),
     runsMax,
     goesAround: false,
   });
@@ -106,7 +106,7 @@ export class GateSearch {
 
   async run(): Promise<void> {
     const { stream, isLate, work } = this.setting;
-    const isTimed = work.policy.drawn!.time !== undefined;
+    const isTimed = work.policy.random!.time !== undefined;
     await runSearch(this.search, {
       // A run that waits for a worker would still begin after the time is over.
       width: () => (isTimed ? 1 : 2) * stream.workers,
@@ -132,7 +132,7 @@ export class GateSearch {
     const { result, isAccepted } = ended;
     this.search.report(slot, { ...result, isAccepted });
     if (slot.derived === undefined && isCutShort(ended)) this.cutShort++;
-    if (slot.derived === undefined || work.policy.drawn!.runs !== undefined) onCounted(result);
+    if (slot.derived === undefined || work.policy.random!.runs !== undefined) onCounted(result);
     if (slot.index >= RUNS_PER_PASS_MAX * (work.policy.canaries?.seeds_max ?? 0)) return;
     this.passes[slot.index] = result.verdict === 'passed' ? result.plan : null;
     this.change.resolve();
@@ -142,7 +142,7 @@ export class GateSearch {
   /** Only a policy with a number of seeds has such a number to keep up. */
   private async replaceCutShort(): Promise<void> {
     const { stream, work, shard } = this.setting;
-    if (work.policy.drawn!.seeds === undefined || isBuiltIn(this.system.id)) return;
+    if (work.policy.random!.seeds === undefined || isBuiltIn(this.system.id)) return;
     const settleSeed = (at: number): Promise<Ended> => {
       const seed = (work.from + at * shard.count + shard.index) % SEED_MAX;
       return stream.settle(this.planOf(seed), FIRST_PLACE.furtherSeeds + this.placeOf(at));
@@ -150,7 +150,7 @@ export class GateSearch {
     const tally = {
       seeds: this.search.seeds,
       cutShort: this.cutShort,
-      waivedMax: work.policy.waived_max,
+      acceptedMax: work.policy.waived_max,
       isShard: shard.count > 1,
     };
     this.further = await runFurtherSeeds(
@@ -166,7 +166,7 @@ const isCutShort = ({ result, isAccepted }: Ended): boolean => isAccepted && !co
 export function searchesOf(setting: SearchSetting): GateSearch[] {
   const { work, shard } = setting;
   // A configuration is tried with plans of the plain generator: only that one draws for any number of replicas.
-  const strategies = work.config === null ? (work.policy.drawn?.strategies ?? []) : ['swarm'];
+  const strategies = work.config === null ? (work.policy.random?.strategies ?? []) : ['swarm'];
   const pairs = strategies.flatMap((strategy) => work.searched.map((system) => ({ strategy, system })));
   return pairs.map(({ strategy, system }, at) => {
     const placeOf = (index: number): number => (index * shard.count + shard.index) * pairs.length + at;

@@ -52,7 +52,7 @@ export function identityOf(work: GateWork, builds: Builds, { firedrill, node }: 
     'another config': configDigest(),
     'another --config-from': work.config?.cited.sha256.slice(0, 16) ?? 'none',
     'other scenarios': digest(work.plans.map((plan) => sha256(planText(plan)))),
-    'other accepted failures': digest(work.waivers),
+    'other accepted failures': digest(work.acceptedFailures),
     'another corpus': digest(work.corpus.map(({ name, entry }) => [name, entry])),
   };
 }

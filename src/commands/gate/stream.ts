@@ -1,6 +1,6 @@
 /** Every run of a gate goes through this stream, so a free worker gets the next one of whatever kind. */
 import { randomUUID } from 'node:crypto';
-import type { Waiver } from '../../campaign/known-failures/waivers.ts';
+import type { AcceptedFailure } from '../../campaign/known-failures/failure-key.ts';
 import { SecondRuns, secondRun } from '../../campaign/settle/second-run.ts';
 import { type FirstRun, settle } from '../../campaign/settle/settle.ts';
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
@@ -23,7 +23,7 @@ export interface StreamSetting {
   readonly engine: CampaignEngine;
   readonly records: GateRecords;
   readonly builds: Builds;
-  readonly waivers: readonly Waiver[];
+  readonly acceptedFailures: readonly AcceptedFailure[];
   readonly durability?: GatePolicy['durability'];
   /** With this, the second run of a new failure also records and explains it. `plans` is how many the gate expects. */
   readonly explaining?: { readonly requests: ExplainRequests; readonly plans: number };
@@ -134,10 +134,10 @@ export class RunStream {
   }
 
   private async settleNew(plan: RunPlan, place: number, hash: string, goOn: () => void): Promise<boolean> {
-    const { waivers, records, onFailure } = this.setting;
+    const { acceptedFailures, records, onFailure } = this.setting;
     let isBehindAccepted = false;
     const settled = await settle(plan, {
-      waivers,
+      acceptedFailures,
       // Equal plans at different places must give equal records, so the name does not come from the place.
       sparedName: `${SPARED}-${plan.derived?.split('-').at(-1) ?? plan.seed}`,
       run: (each, isOwed) => (isOwed ? this.run(each, { isUrgent: true }) : (this.ahead.get(hash) ?? this.run(each))),

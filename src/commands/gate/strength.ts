@@ -113,7 +113,7 @@ export class Strength {
     const { work, system } = this;
     const settled = async (plan: RunPlan): Promise<Ended> => {
       const [first] = await settle(plan, {
-        waivers: work.waivers,
+        acceptedFailures: work.acceptedFailures,
         sparedName: `${SPARED}-${plan.seed}`,
         run: async (each) => ({ result: await run(each), wallMs: 0 }),
         confirm: async () => null,

@@ -1,7 +1,7 @@
 /** `gate --verify` asks the machine again what the runs of a gate have asked it. */
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
-import { failuresOf, waives } from '../../campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../campaign/known-failures/failure-key.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { CODE_PART, isKey, isLookup, LOOKED_FOR, MISSING, MODULES_PART, RESOLVED } from '../../plan/attested-keys.ts';
@@ -76,8 +76,8 @@ async function failedChecksOf(system: System, { release }: Build, attestation: A
       ? (await (await engine.runPlan())(keepingWrites(failed.plan), { recording: false })).result
       : failed;
     for (const failure of again.verdict === 'failed' ? failuresOf(system, again) : []) {
-      const isWaived = attestation.waived.some((waived) => waives(waived, failure));
-      if (!isWaived && accepted.waiverOf(failure) === undefined) signatures.add(failure.key.signature);
+      const isAccepted = attestation.waived.some((entry) => accepts(entry, failure));
+      if (!isAccepted && accepted.entryOf(failure) === undefined) signatures.add(failure.key.signature);
     }
   }
   return [...signatures].map((signature) => `${system.id}: the run without faults fails: ${masked(signature)}`);

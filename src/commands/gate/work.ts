@@ -1,6 +1,6 @@
 /** The work that a policy demands for a commit. Every shard, and their merge, comes to the same. */
 
-import type { Waiver } from '../../campaign/known-failures/waivers.ts';
+import type { AcceptedFailure } from '../../campaign/known-failures/failure-key.ts';
 import { hasStrategy, refuseMissingStrategy } from '../../campaign/strategy.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
@@ -10,7 +10,7 @@ import { refusePlanted } from '../../plan/planted.ts';
 import { wipesMemory } from './durability.ts';
 import type { GateInputs } from './inputs.ts';
 import type { RequiredGroup } from './rules/evidence.ts';
-import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, upgradeGroups, withUpgrade } from './runs.ts';
+import { gateSeed, requiredGroups, scenarioPlans, searchedSystems, upgradeGroups, withUpgrade } from './runs.ts';
 
 /** Seeds that a gate's number of seeds may reach; the first one leaves room for them. */
 const SEEDS_ROOM = 1_000_000;
@@ -31,8 +31,8 @@ export interface GateWork extends GateInputs {
   readonly strategies: readonly string[];
   /** The ids of all systems that run. */
   readonly systems: ReadonlySet<string>;
-  /** Those of the policy, and the accepted failures. */
-  readonly waivers: readonly Waiver[];
+  /** Those of the policy, and those of `firedrill.accepted.yaml`. */
+  readonly acceptedFailures: readonly AcceptedFailure[];
 }
 
 /** Where a policy searches several built-in models, one of them must have the strategy. The others get their default. */
@@ -53,10 +53,10 @@ export function workOf(inputs: GateInputs, commit: string): GateWork {
     policy.durability === 'none' && wipesMemory(source.plan(scenario, variant as Variant, from));
   const named = requiredGroups(policy, source);
   const groups = named.filter((group) => !isLeftOut(group));
-  const rehearsed = rehearsalPlans(groups, from, policy.rehearsals?.seeds ?? 0, source);
-  const { judged, twins } = withUpgrade(rehearsed, upgrade, from);
+  const required = scenarioPlans(groups, from, policy.rehearsals?.seeds ?? 0, source);
+  const { judged, twins } = withUpgrade(required, upgrade, from);
   for (const plan of judged) refusePlanted(plan, `the scenario ${plan.scenario}`);
-  const searched = policy.drawn === undefined ? [] : drawnSystems(policy).filter((each) => !each.firstRun?.isFutile);
+  const searched = policy.drawn === undefined ? [] : searchedSystems(policy).filter((each) => !each.firstRun?.isFutile);
   const systems = new Set([...judged.map(({ system }) => system), ...searched.map(({ id }) => id)]);
   const withoutFaults = addedSystems()
     .filter(({ id }) => systems.has(id))
@@ -74,6 +74,6 @@ export function workOf(inputs: GateInputs, commit: string): GateWork {
     searched,
     strategies: strategiesOf(inputs, searched),
     systems,
-    waivers: [...policy.waivers, ...inputs.acceptedFailures.waivers],
+    acceptedFailures: [...policy.waivers, ...inputs.acceptedFile.entries],
   };
 }

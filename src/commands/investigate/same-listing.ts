@@ -1,8 +1,8 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
+import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/failure-key.ts';
 import { bareSymptomOf } from '../../campaign/known-failures/symptoms.ts';
-import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
@@ -17,7 +17,7 @@ export interface Listing {
 export async function listingOf(original: RunResult): Promise<Listing> {
   const accepted = await Accepted.read(activeConfig()?.file);
   const opened = (result: RunResult): RunResult =>
-    withOpenFirst(result, (each) => accepted.waiverOf(each) !== undefined);
+    withOpenFirst(result, (each) => accepted.entryOf(each) !== undefined);
   const nameOf = (result: RunResult): string => narrowSignatureOf(result) + bareSymptomOf(result);
   const named = opened(original);
   const isSame = (result: RunResult): boolean =>

@@ -1,7 +1,7 @@
 import { rareMarks } from '../../campaign/search/rare-marks.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { fromStoredMarks, toReportedMarks } from '../../plan/facts/stored.ts';
 import type { ReportCoverage, ReportMark } from '../../report/model.ts';
 import type { ReportContext } from './context.ts';
@@ -17,9 +17,9 @@ export function coverageOf(store: CampaignStore, id: number): ReportCoverage | n
   return { features, points: all.filter((_, place) => place % step === 0 || place === all.length - 1) };
 }
 
-/** Of campaigns over scenarios only what was reached; of drawn plans also what never was. */
+/** Of campaigns over scenarios only what was reached; of random plans also what never was. */
 export function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { entries }: ReportContext): ReportMark[] {
-  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
+  const marks = systemOfRandomId(spec.scenarios[0] ?? '')?.marks ?? [];
   const counts = new Map(toReportedMarks(fromStoredMarks(store.marks(id))));
   const { runs } = store.totals(id);
   const rare = new Set(rareMarks(marks, runs, [...counts], []).map(({ mark }) => mark));

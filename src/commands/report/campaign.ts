@@ -4,7 +4,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { completeSystem } from '../../campaign/config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { owedRuns } from '../../campaign/known-failures/accepted-later.ts';
-import { acceptanceOfRow, storedAcceptance, waiverNote } from '../../campaign/known-failures/accepted-runs.ts';
+import { acceptanceNote, acceptanceOfRow, storedAcceptance } from '../../campaign/known-failures/accepted-runs.ts';
 import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
 import { Symptoms, symptomOfRow } from '../../campaign/known-failures/symptoms.ts';
 import { seenText, Triage } from '../../campaign/known-failures/triage.ts';
@@ -17,7 +17,7 @@ import type { CampaignRecord, RunRow } from '../../campaign/storage/database/row
 import { derivedName } from '../../campaign/storage/run-row.ts';
 import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
 import { commandFor } from '../../campaign/target-words.ts';
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import type { Acceptance } from '../../plan/outcome.ts';
@@ -136,11 +136,11 @@ function addRuns(
   const symptoms = new Symptoms();
   // Only its system can match a failure with the present entries.
   const accepts = (row: RunRow): Acceptance => {
-    const { waiver, ...acceptance } = accepted
+    const { entry, ...acceptance } = accepted
       ? acceptanceOfRow(accepted, row)
-      : { waiver: undefined, ...storedAcceptance(row) };
+      : { entry: undefined, ...storedAcceptance(row) };
     if (acceptance.isAccepted)
-      notes.set(row.signature, waiver ? waiverNote(waiver, 'accepted') : 'accepted when the campaign ran');
+      notes.set(row.signature, entry ? acceptanceNote(entry, 'accepted') : 'accepted when the campaign ran');
     return acceptance;
   };
   for (const row of countedRuns(store, record.id, accepts)) {
@@ -202,7 +202,7 @@ function triaged(
 /** Earlier versions did not store the run without faults, so it is known only while the code is the one that the campaign ran. */
 function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstRun | undefined {
   const isSame = builtBy(engine.versions, spec.system) === spec.firedrill;
-  return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
+  return isSame ? systemOfRandomId(spec.scenarios[0] ?? '')?.firstRun : undefined;
 }
 
 function shortfallsOf(reasons: readonly Reason[], error: string): Shortfall[] {
@@ -249,7 +249,7 @@ function seedLine(
   named: RunPlan,
   { entries, firedrill }: ReportContext,
 ): string {
-  return (variant === 'swarm' || systemDrawnAs(scenario) !== undefined) && !DEFAULT_NAMES.includes(origin)
+  return (variant === 'swarm' || systemOfRandomId(scenario) !== undefined) && !DEFAULT_NAMES.includes(origin)
     ? ''
     : againOf(named, entries, firedrill);
 }

@@ -65,7 +65,7 @@ export function declaredProperty(
   return source.plan(run.scenario, 'literal', 1).expectedFailure?.property ?? '';
 }
 
-/** Gathers, run by run, what the pages of the rehearsals show beside their texts. */
+/** Gathers, run by run, what the pages of the scenarios show beside their texts. */
 export class ScenarioSums {
   /** The classes that came with the runs. Other scenarios have those that are stored with them. */
   readonly classes = new Map<string, LiteralFinding>();

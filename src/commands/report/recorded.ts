@@ -9,7 +9,7 @@ import type { ReportModel } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
 import type { SavedScenario } from '../../report/recording/saved.ts';
-import { DRAWN } from '../../scenarios/selection/scenario-source.ts';
+import { RANDOM } from '../../scenarios/selection/scenario-source.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { AssemblyContext } from './context.ts';
 import { reportRun } from './run.ts';
@@ -17,8 +17,8 @@ import { reportRun } from './run.ts';
 function contextOf(bundle: BundleContent, scenario: SavedScenario | undefined): AssemblyContext {
   const { plan, project, node } = bundle;
   const { commit = UNKNOWN_COMMIT, dirty = false } = project ?? {};
-  const drawn = plan.variant === 'swarm' ? { ...DRAWN, id: plan.scenario, system: plan.system } : undefined;
-  const entry = scenario?.entry ?? drawn;
+  const random = plan.variant === 'swarm' ? { ...RANDOM, id: plan.scenario, system: plan.system } : undefined;
+  const entry = scenario?.entry ?? random;
   return {
     source: { plan: () => plan },
     entries: new Map(entry && [[plan.scenario, entry]]),

@@ -1,7 +1,7 @@
 /** Asks a worker to record and explain a new failure in the run that repeats it. `fuzz` and `gate` share this. */
 
+import { narrowSignatureOf } from '../../campaign/known-failures/failure-key.ts';
 import { symptomOf } from '../../campaign/known-failures/symptoms.ts';
-import { narrowSignatureOf } from '../../campaign/known-failures/waivers.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';

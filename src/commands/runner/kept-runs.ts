@@ -11,7 +11,7 @@ import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { configFilesOf } from '../../campaign/config-files.ts';
-import type { Waiver } from '../../campaign/known-failures/waivers.ts';
+import type { AcceptedFailure } from '../../campaign/known-failures/failure-key.ts';
 import { possibleVariablesOf } from '../../campaign/project.ts';
 import { placeOfMark } from '../../campaign/reduce/retest/code-places.ts';
 import type { Keeping, KeptRuns } from '../../campaign/reduce/retest/progress.ts';
@@ -72,14 +72,18 @@ function namesBeside(config: string): string[] {
   return readdirSync(folder).filter((name) => name !== 'reports' && !isOwnOutput(resolve(folder, name)));
 }
 
-function keyOf({ digest, environment, own }: System, stem: RunPlan, waivers: readonly Waiver[]): string {
+function keyOf(
+  { digest, environment, own }: System,
+  stem: RunPlan,
+  acceptedFailures: readonly AcceptedFailure[],
+): string {
   const { file, files } = activeConfig()!;
   const variables = possibleVariablesOf(file);
   // Which libraries a process knows depends on the runs that it has made. They are among the files that runs have read.
   const parts = Object.entries(own!.digests('')).filter(([name]) => !name.startsWith('/'));
   const isEmulated = process.env['FIREDRILL_EMULATE'];
   const build = [installation(), isEmulated, digest, environment, parts];
-  return JSON.stringify([build, resolve(file), namesBeside(file), files, variables, waivers, hashOf(stem)]);
+  return JSON.stringify([build, resolve(file), namesBeside(file), files, variables, acceptedFailures, hashOf(stem)]);
 }
 
 class RunsOfBuild implements KeptRuns {
@@ -136,11 +140,11 @@ class RunsOfBuild implements KeptRuns {
 
 /** A worker lists those of one release, so a system with several keeps none. */
 export function keepingRuns(run: RunReading, resumes: boolean): Keeping {
-  return (stem, waivers) => {
+  return (stem, acceptedFailures) => {
     const system = systemOf(stem.system);
     const knowsConfig = Object.keys(activeConfig()?.files ?? {}).length > 0;
     if (!knowsConfig || system.own === undefined || system.own.releases.length > 1) return undefined;
-    const key = keyOf(system, stem, waivers);
+    const key = keyOf(system, stem, acceptedFailures);
     const found = resumes ? readCached<Kept>(KIND, key) : undefined;
     const isValid = found !== undefined && areUnchanged(system, found.files);
     return new RunsOfBuild(key, isValid ? found : { files: {}, runs: new Map() }, run);

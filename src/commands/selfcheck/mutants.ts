@@ -42,8 +42,8 @@ export interface MutantOptions {
   readonly batch: number;
   /** The plan of a seed: what the campaign layer's strategies give, without a mutant. */
   readonly planOf: (seed: number, system: string) => RunPlan;
-  /** The safe plan of a rehearsal, for mutants that only one exercises. */
-  readonly rehearsal: (scenario: string, seed: number) => RunPlan;
+  /** The safe plan of a scenario, for mutants that only one exercises. */
+  readonly scenarioPlan: (scenario: string, seed: number) => RunPlan;
 }
 
 const START_DISTANCE = 10;
@@ -111,7 +111,7 @@ export async function runMutants(
     if (options.ids.length > 0 && !options.ids.includes(mutant.id)) continue;
     const { system, scenario } = mutant;
     const planOf = (seed: number): RunPlan =>
-      scenario === undefined ? options.planOf(seed, system) : options.rehearsal(scenario, seed);
+      scenario === undefined ? options.planOf(seed, system) : options.scenarioPlan(scenario, seed);
     const ground = grounds.get(scenario ?? system) ?? new Ground(planOf, execute);
     grounds.set(scenario ?? system, ground);
     const found = await row(mutant, options, ground);

@@ -8,7 +8,7 @@ import { type Acceptance, type Outcome, outcomeOf } from '../../plan/outcome.ts'
 import type { ReportTotals } from '../../report/model.ts';
 import { type CountedRun, RunTotals } from './totals.ts';
 
-/** A median of a drawn run's size and the bounds that it should keep. */
+/** A median of a random run's size and the bounds that it should keep. */
 interface SizeMedian {
   readonly name: 'events' | 'acknowledged' | 'faults that took effect';
   readonly median: number;

@@ -15,9 +15,9 @@ import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { LoggedErrorSum } from './logged-errors.ts';
 import { NamedOutcomes, type NamedRun } from './named-outcomes.ts';
 
-/** Acceptance is decided when a record is read, so that a new waiver also covers stored runs. */
+/** Acceptance is decided when a record is read, so that a new accepted failure also covers stored runs. */
 export interface CountedRun extends RunRecord, NamedRun {
-  /** It has failed, and all of its failures are accepted or waived. */
+  /** It has failed, and all of its failures are accepted. */
   readonly isAccepted: boolean;
   /** The search for races keeps only its findings, so they do not show how far its runs have got. */
   readonly isRaceFinding?: boolean;

@@ -1,7 +1,7 @@
 /** The verdict of a stored campaign. `fuzz`, its merge and the campaign's report all ask here, so that they agree. */
 
 import { type Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
-import { hasExpired } from '../../campaign/known-failures/waivers.ts';
+import { hasExpired } from '../../campaign/known-failures/failure-key.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { countText } from '../../plan/count-text.ts';

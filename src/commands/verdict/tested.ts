@@ -10,7 +10,7 @@ export interface TestedSystem {
   /** Why it was not put to work; '' if it was. */
   readonly noWork: string;
   /** Whether it gets random faults. */
-  readonly isDrawn?: boolean;
+  readonly isRandom?: boolean;
   /** Conditions that must hold in some run, beside those that its programs and properties state. */
   readonly mustReach?: readonly string[] | undefined;
 }

@@ -21,10 +21,10 @@ export function withoutFaults({ systems }: Tested, { demandsFaults }: Preset): O
   const ran = demandsFaults ? systems.filter(({ totals }) => totals.counts.runs > 0) : [];
   const isCalm = ran.every(({ totals }) => totals.faults.fired === 0);
   // A scenario needs no fault of its own, because its incident may be a release.
-  return ran.flatMap(({ id, isDrawn, totals: { counts, faults } }) => {
-    if (isCalm || (isDrawn && faults.fired === 0))
+  return ran.flatMap(({ id, isRandom, totals: { counts, faults } }) => {
+    if (isCalm || (isRandom && faults.fired === 0))
       return { text: `no fault took effect in the ${countText(counts.runs, 'run')} of ${id}; ${NO_FAULT}` };
-    return isDrawn && faults.tried === 0 ? { text: `no run of ${id} got to its last checks after a fault` } : [];
+    return isRandom && faults.tried === 0 ? { text: `no run of ${id} got to its last checks after a fault` } : [];
   });
 }
 

@@ -20,7 +20,7 @@ export const NET_ECHO_ON_CHANGE = defineKind({
   params: [number('withinUs', 1, HOUR_US, 2_000), number('percent', 1, 100, 100)],
   needsTape: true,
   hearsRarePoints: true,
-  drawn: [],
+  random: [],
   strike(strike): InjectionResult {
     let [changes, echoes] = [0, 0];
     const onRarePoint = (host: number): void => {
@@ -80,7 +80,7 @@ export const NET_HOLD = defineKind({
     number('delayUs', 1, HOUR_US, 1_000_000),
     DIRECTION,
   ],
-  drawn: [],
+  random: [],
   strike(strike) {
     const { hosts, world } = strike;
     const [named, direction, until] = [strike.choice('kind'), strike.choice('direction'), strike.choice('until')];

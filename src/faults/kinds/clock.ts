@@ -18,7 +18,7 @@ export const CLOCK_STEP = defineKind({
   lasts: 'instant',
   targets: 'hosts',
   params: [OFFSET_MS],
-  drawn: [{ weight: 1, victims: 'clocks', params: { ms } }],
+  random: [{ weight: 1, victims: 'clocks', params: { ms } }],
   strike: (strike) => moveClocks(strike, (clock, deltaUs) => clock.stepWall(deltaUs)),
 });
 
@@ -30,7 +30,7 @@ export const CLOCK_SKEW = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [OFFSET_MS],
-  drawn: [{ weight: 1, victims: 'clocks', params: { ms } }],
+  random: [{ weight: 1, victims: 'clocks', params: { ms } }],
   strike: (strike) =>
     moveClocks(
       strike,
@@ -49,7 +49,7 @@ export const CLOCK_SLEW = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [OFFSET_MS, number('ppm', 1, SLEW_PPM_MAX, 500)],
-  drawn: [{ weight: 1, victims: 'clocks', params: { ms, ppm: between(500, 50_000) } }],
+  random: [{ weight: 1, victims: 'clocks', params: { ms, ppm: between(500, 50_000) } }],
   strike: (strike) => moveClocks(strike, (clock, deltaUs) => clock.slewWall(deltaUs, strike.number('ppm'))),
 });
 
@@ -72,7 +72,7 @@ export const CLOCK_DRIFT = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [number('ppm', -DRIFT_PPM_MAX, DRIFT_PPM_MAX, 500)],
-  drawn: [{ weight: 1, victims: 'clocks', params: { ppm: [between(200, 20_000), between(-20_000, -200)] } }],
+  random: [{ weight: 1, victims: 'clocks', params: { ppm: [between(200, 20_000), between(-20_000, -200)] } }],
   strike(strike) {
     const { label } = strike.fault;
     const ppm = strike.number('ppm');
@@ -97,7 +97,7 @@ export const CLOCK_FREEZE = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [],
-  drawn: [{ weight: 1, victims: 'clocks' }],
+  random: [{ weight: 1, victims: 'clocks' }],
   strike(strike) {
     for (const host of strike.hosts) strike.machine(host).clock.freezeWall();
     return fired(() => {
@@ -116,7 +116,7 @@ export const CLOCK_NTP_WRONG = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [OFFSET_MS],
-  drawn: [{ weight: 1, victims: 'clocks', params: { ms } }],
+  random: [{ weight: 1, victims: 'clocks', params: { ms } }],
   strike(strike) {
     const { label } = strike.fault;
     const errorUs = strike.number('ms') * 1_000;
@@ -143,7 +143,7 @@ export const CLOCK_NTP_DOWN = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [choice('cause', ['daemon', 'server'], 'daemon')],
-  drawn: { never: 'stops a time daemon; runs with random faults have none, and use clock.drift' },
+  random: { never: 'stops a time daemon; runs with random faults have none, and use clock.drift' },
   strike(strike) {
     const { label } = strike.fault;
     const server = strike.choice('cause') === 'server';

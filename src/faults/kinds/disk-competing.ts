@@ -52,7 +52,7 @@ export const DISK_COMPETING_IO = defineKind({
     number('requestBytes', 512, 16_777_216, 65_536),
     choice('owner', ['batch', 'service', 'log-readers'], 'batch'),
   ],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const ofService = strike.choice('owner') !== 'batch';
     const { nowUs } = strike.world;

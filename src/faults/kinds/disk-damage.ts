@@ -16,7 +16,7 @@ export const DISK_BIT_ROT = defineKind({
   lasts: 'instant',
   targets: 'replicas',
   params: [ROT_ZONE, SLOT, UNITS],
-  drawn: [
+  random: [
     { ...REVEALED, weight: 3, params: { zone: WITNESSES, units: [1, 1, 1, 3] } },
     { weight: 1, params: { zone: WITNESSES, units: between(1, 3) } },
     { ...REVEALED, weight: 1, params: { zone: JOURNAL, slot: 'newest' } },
@@ -38,7 +38,7 @@ export const DISK_LATENT_ERROR = defineKind({
   targets: 'replicas',
   params: [ROT_ZONE, SLOT, UNITS],
   kernelLine: IO_ERROR,
-  drawn: [{ ...REVEALED, weight: 2, params: { zone: WITNESSES, units: between(1, 2) } }],
+  random: [{ ...REVEALED, weight: 2, params: { zone: WITNESSES, units: between(1, 2) } }],
   strike: (strike) =>
     damageUnits(strike, (host, { file, sector }) =>
       strike.disk(host).faults.latentError(strike.fault.label, file, sector),
@@ -52,7 +52,7 @@ export const DISK_ZEROED = defineKind({
   lasts: 'instant',
   targets: 'replicas',
   params: [ROT_ZONE, SLOT, UNITS],
-  drawn: [{ ...REVEALED, weight: 1, params: { zone: WITNESSES, units: between(1, 2) } }],
+  random: [{ ...REVEALED, weight: 1, params: { zone: WITNESSES, units: between(1, 2) } }],
   strike: (strike) =>
     damageUnits(strike, (host, { file, sector }) =>
       strike.disk(host).faults.zeroSector(strike.fault.label, file, sector),
@@ -68,7 +68,7 @@ export const DISK_STALE_READ = defineKind({
   targets: 'replicas',
   params: [WITNESS_ZONE, SLOT],
   needsHistory: true,
-  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
+  random: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
   strike(strike) {
     const name = strike.choice('zone');
     for (const host of strike.hosts) {

@@ -12,7 +12,7 @@ export const DISK_SLOW = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('factorPermille', 1, 10_000_000, 5_000)],
-  drawn: [{ weight: 3, params: { factorPermille: [2_000, 5_000, 20_000] }, durationUsMax: 4 * SECOND }],
+  random: [{ weight: 3, params: { factorPermille: [2_000, 5_000, 20_000] }, durationUsMax: 4 * SECOND }],
   strike(strike) {
     return strike.override('factorPermille', 1_000, (host, to) => (strike.disk(host).queue.slowFactorPermille = to));
   },
@@ -26,7 +26,7 @@ export const DISK_IOPS_CAP = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('iops', 1, 1_000_000, 100)],
-  drawn: [{ weight: 1, params: { iops: between(50, 500) }, durationUsMax: 3 * SECOND }],
+  random: [{ weight: 1, params: { iops: between(50, 500) }, durationUsMax: 3 * SECOND }],
   strike(strike) {
     return strike.override('iops', 0, (host, to) => (strike.disk(host).queue.iopsMax = to));
   },
@@ -42,7 +42,7 @@ export const DISK_STALL = defineKind({
   targets: 'replicas',
   params: [],
   needsDuration: true,
-  drawn: [
+  random: [
     { weight: 2, outOfAction: SOON, durationUsMax: 3 * SECOND },
     // Longer than any timeout: the others have to go on without this host.
     { weight: 1, outOfAction: SOON, durationUs: between(60 * SECOND, 300 * SECOND) },
@@ -71,7 +71,7 @@ export const DISK_FULL = defineKind({
   targets: 'replicas',
   // `greedy`: whoever fills it takes what is freed, too.
   params: [number('percent', 1, 100, 100), number('greedy', 0, 1, 0)],
-  drawn: [{ weight: 1, outOfAction: SOON, durationUsMax: 5 * SECOND }],
+  random: [{ weight: 1, outOfAction: SOON, durationUsMax: 5 * SECOND }],
   strike(strike) {
     const { label } = strike.fault;
     for (const host of strike.hosts) {
@@ -98,7 +98,7 @@ export const DISK_QUEUE_DEPTH = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('requests', 1, 1_024, 1)],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const requests = strike.number('requests');
     for (const host of strike.hosts) strike.disk(host).queue.setDepth(requests);
@@ -126,7 +126,7 @@ export const DISK_IOPS_BURST = defineKind({
     number('creditsMax', 0, 100_000_000, 5_400_000),
     number('credits', 0, 100_000_000, 0),
   ],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     for (const host of strike.hosts) {
       const [baseline, burst] = [strike.number('baselineIops'), strike.number('burstIops')];

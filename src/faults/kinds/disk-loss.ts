@@ -15,7 +15,7 @@ export const DISK_LOST = defineKind({
   targets: 'replicas',
   params: [],
   charged: 'loss',
-  drawn: [{ weight: 1, outOfAction: REBUILD }],
+  random: [{ weight: 1, outOfAction: REBUILD }],
   strike(strike) {
     let struck = 0;
     for (const host of strike.hosts) {
@@ -39,7 +39,7 @@ export const DISK_FILE_LOST = defineKind({
   targets: 'replicas',
   params: [zone(['copies', 'slots', 'files'], 'journal', true)],
   charged: 'loss',
-  drawn: [{ weight: 2, params: { zone: ['journal', 'journal', 'superblock', 'checkpoint'] }, outOfAction: REBUILD }],
+  random: [{ weight: 2, params: { zone: ['journal', 'journal', 'superblock', 'checkpoint'] }, outOfAction: REBUILD }],
   strike(strike) {
     const zones = strike.surface.zones.filter((each) => wholeOf(each) === strike.choice('zone'));
     let struck = 0;
@@ -70,7 +70,7 @@ export const DISK_ROLLED_BACK = defineKind({
   params: [zone(['slots'], 'any')],
   needsDuration: true,
   charged: 'roll-back',
-  drawn: [
+  random: [
     { weight: 1, sure: false, params: { zone: JOURNAL }, durationUs: between(50 * MS, SECOND), outOfAction: RESTART },
   ],
   strike: (strike) => {

@@ -21,7 +21,7 @@ export const DISK_FSYNC_ERROR = defineKind({
   targets: 'replicas',
   params: [choice('semantics', ['ext4', 'xfs', 'btrfs'], 'ext4'), ANY_ZONE],
   kernelLine: IO_ERROR,
-  drawn: [{ weight: 2, params: { semantics: ['ext4', 'xfs', 'btrfs'] }, outOfAction: RESTART }],
+  random: [{ weight: 2, params: { semantics: ['ext4', 'xfs', 'btrfs'] }, outOfAction: RESTART }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) =>
       faults.failNextFsync(label, prefix, strike.choice('semantics') as FsyncFailure),
@@ -36,7 +36,7 @@ export const DISK_WRITE_ERROR = defineKind({
   targets: 'replicas',
   params: [COUNT, ANY_ZONE],
   kernelLine: IO_ERROR,
-  drawn: [{ weight: 1, outOfAction: RESTART }],
+  random: [{ weight: 1, outOfAction: RESTART }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.failNext('write', label, prefix, strike.number('count'))),
 });
@@ -49,7 +49,7 @@ export const DISK_SHORT_WRITE = defineKind({
   targets: 'replicas',
   params: [number('percent', 1, 99, 50), ANY_ZONE],
   kernelLine: IO_ERROR,
-  drawn: [{ weight: 1, params: { percent: between(1, 99), zone: ['any', ...WITNESSES] }, outOfAction: RESTART }],
+  random: [{ weight: 1, params: { percent: between(1, 99), zone: ['any', ...WITNESSES] }, outOfAction: RESTART }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.shortenNextWrite(label, prefix, strike.number('percent'))),
 });
@@ -62,7 +62,7 @@ export const DISK_READ_ERROR = defineKind({
   targets: 'replicas',
   params: [COUNT, ANY_ZONE],
   kernelLine: IO_ERROR,
-  drawn: [{ ...REVEALED, weight: 1, params: { count: between(1, 3) } }],
+  random: [{ ...REVEALED, weight: 1, params: { count: between(1, 3) } }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.failNext('read', label, prefix, strike.number('count'))),
 });
@@ -75,7 +75,7 @@ export const DISK_LYING_FSYNC = defineKind({
   targets: 'replicas',
   params: [COUNT, WITNESS_ZONE],
   charged: 'lie',
-  drawn: [
+  random: [
     {
       ...REVEALED,
       weight: 2,
@@ -95,7 +95,7 @@ export const DISK_LOST_WRITE = defineKind({
   lasts: 'armed',
   targets: 'replicas',
   params: [COUNT, WITNESS_ZONE],
-  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
+  random: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.loseNextWrite(label, prefix, strike.number('count'))),
 });
@@ -107,7 +107,7 @@ export const DISK_TORN_WRITE = defineKind({
   lasts: 'armed',
   targets: 'replicas',
   params: [COUNT, WITNESS_ZONE],
-  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
+  random: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.tearNextWrite(label, prefix, strike.number('count'))),
 });
@@ -120,7 +120,7 @@ export const DISK_MISDIRECTED_WRITE = defineKind({
   targets: 'replicas',
   params: [OFFSET, JOURNAL_ZONE],
   charged: 'misdirection',
-  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: JOURNAL, offsetSectors: between(1, 12) } }],
+  random: [{ ...REVEALED, weight: 1, sure: false, params: { zone: JOURNAL, offsetSectors: between(1, 12) } }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.misdirectNextWrite(label, strike.number('offsetSectors'), prefix)),
 });
@@ -132,7 +132,7 @@ export const DISK_MISDIRECTED_READ = defineKind({
   lasts: 'armed',
   targets: 'replicas',
   params: [OFFSET, JOURNAL_ZONE],
-  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: JOURNAL, offsetSectors: between(1, 12) } }],
+  random: [{ ...REVEALED, weight: 1, sure: false, params: { zone: JOURNAL, offsetSectors: between(1, 12) } }],
   strike: (strike) =>
     arm(strike, (faults, label, prefix) => faults.misdirectNextRead(label, strike.number('offsetSectors'), prefix)),
 });

@@ -31,7 +31,7 @@ export const NET_FLAP = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [number('upUs', 1, HOUR_US, 300_000), number('downUs', 1, HOUR_US, 300_000), DIRECTION],
-  drawn: [
+  random: [
     {
       weight: 2,
       params: {
@@ -103,7 +103,7 @@ export const NET_DEGRADE = defineKind({
     const changes = LINK_PARAMS.some((name) => params[name] !== 0);
     return changes ? null : 'net.degrade changes nothing; give lossPer65536 or another rate above 0';
   },
-  drawn: [
+  random: [
     {
       weight: 4,
       params: { direction: ['both', ...DIRECTIONS] },
@@ -139,7 +139,7 @@ export const NET_CLOG = defineKind({
   targets: 'hosts',
   params: [DIRECTION],
   needsDuration: true,
-  drawn: [{ weight: 2, params: { direction: DIRECTIONS }, outOfAction: SOON, durationUsMax: 3 * SECOND }],
+  random: [{ weight: 2, params: { direction: DIRECTIONS }, outOfAction: SOON, durationUsMax: 3 * SECOND }],
   strike(strike) {
     const { label, durationUs } = strike.fault;
     const { network, nowUs } = strike.world;

@@ -15,7 +15,7 @@ export const LOAD_CPU = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('threads', 1, 1_000, 4)],
-  drawn: { never: 'needs hosts with a CPU, which runs with random faults never have' },
+  random: { never: 'needs hosts with a CPU, which runs with random faults never have' },
   strike(strike) {
     const ends: (() => void)[] = [];
     for (const host of strike.hosts) {
@@ -52,7 +52,7 @@ export const LOAD_QUERY = defineKind({
     number('locks', 0, 1, 0),
     number('staggerUs', 0, HOUR_US, 0),
   ],
-  drawn: { never: 'needs hosts with a CPU, which runs with random faults never have' },
+  random: { never: 'needs hosts with a CPU, which runs with random faults never have' },
   strike(strike) {
     const { load } = strike.surface;
     if (load === undefined) return refused(NO_CPU);
@@ -96,7 +96,7 @@ export const LOAD_MEMORY = defineKind({
     number('stallUs', 0, HOUR_US, 0),
     number('everyUs', 1, HOUR_US, 5_000_000),
   ],
-  drawn: { never: 'needs hosts with memory, which runs with random faults never have' },
+  random: { never: 'needs hosts with memory, which runs with random faults never have' },
   strike(strike) {
     const { label } = strike.fault;
     const server = strike.choice('owner') === 'server';
@@ -147,7 +147,7 @@ export const LOAD_WRITE = defineKind({
   lasts: 'lasting',
   targets: 'clients',
   params: [number('thinkUs', 1, HOUR_US, 10_000)],
-  drawn: [],
+  random: [],
   strike(strike) {
     const { load } = strike.surface;
     if (load === undefined) return refused('this system has no clients that could be paced');
@@ -163,7 +163,7 @@ export const PROCESS_HOT_FUNCTION = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('cpuUs', 1, 10_000_000, 1_000)],
-  drawn: { never: 'needs hosts with a CPU, which runs with random faults never have' },
+  random: { never: 'needs hosts with a CPU, which runs with random faults never have' },
   strike(strike) {
     const { label } = strike.fault;
     if (!strike.hosts.some((host) => strike.machine(host).isUp)) return later('no process runs there');

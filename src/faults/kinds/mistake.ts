@@ -9,7 +9,7 @@ export const OPERATOR_MISTAKE = defineKind({
   lasts: 'instant',
   targets: 'hosts',
   params: [{ kind: 'text', name: 'script', default: 'true' }],
-  drawn: { never: 'needs a shell, which runs with random faults never have' },
+  random: { never: 'needs a shell, which runs with random faults never have' },
   strike(strike) {
     const { runScript } = strike.surface;
     if (runScript === undefined) return refused('the plan has no shell');

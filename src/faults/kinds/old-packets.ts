@@ -15,7 +15,7 @@ export const NET_ECHO = defineKind({
   targets: 'hosts',
   params: [number('packets', 1, 64, 1), WITHIN],
   needsTape: true,
-  drawn: [],
+  random: [],
   strike: (strike) =>
     again(strike, (kinds) => {
       const chosen = kinds.flatMap((packets) =>
@@ -38,7 +38,7 @@ export const NET_REPLAY = defineKind({
   targets: 'hosts',
   params: [number('packets', 1, 65_536, 1_024), WITHIN],
   needsTape: true,
-  drawn: [],
+  random: [],
   strike: (strike) =>
     again(strike, (kinds) => {
       const all = kinds.flat().sort((left, right) => left.index - right.index);

@@ -34,7 +34,7 @@ export const NET_PARTITION = defineKind({
     DIRECTION,
     choice('clients', ['reach-all', 'reach-rest'], 'reach-all'),
   ],
-  drawn: [
+  random: [
     {
       weight: 5,
       params: {

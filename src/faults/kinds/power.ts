@@ -3,7 +3,7 @@ import { choice, defineKind, HOUR_US, number } from '../kind.ts';
 import { ALIKE, between } from '../recipe.ts';
 import { fired, type InjectionResult, later, type Strike } from '../strike.ts';
 
-const DRAWN = { mode: ['mix', 'unreadable'], bootUs: between(50 * MS, 400 * MS) };
+const RANDOM = { mode: ['mix', 'unreadable'], bootUs: between(50 * MS, 400 * MS) };
 
 export const HOST_POWER_LOSS = defineKind({
   kind: 'host.power-loss',
@@ -18,7 +18,7 @@ export const HOST_POWER_LOSS = defineKind({
     number('bootUs', 0, HOUR_US, 200_000),
   ],
   charged: 'tear',
-  drawn: [{ weight: 4, params: { ...DRAWN, outageUs: between(20 * MS, 2 * SECOND) }, outOfAction: () => 3_500 * MS }],
+  random: [{ weight: 4, params: { ...RANDOM, outageUs: between(20 * MS, 2 * SECOND) }, outOfAction: () => 3_500 * MS }],
   strike: (strike) => losePower(strike, strike.hosts, strike.number('outageUs')),
 });
 
@@ -31,7 +31,7 @@ export const HOST_DOWN = defineKind({
   targets: 'replicas',
   params: [choice('mode', ['mix', 'unreadable'], 'mix'), number('bootUs', 0, HOUR_US, 200_000)],
   charged: 'tear',
-  drawn: [{ weight: 2, params: DRAWN, outOfAction: () => 2 * SECOND }],
+  random: [{ weight: 2, params: RANDOM, outOfAction: () => 2 * SECOND }],
   strike: (strike) => losePower(strike, strike.hosts),
 });
 
@@ -44,7 +44,7 @@ export const HOST_DEAD = defineKind({
   targets: 'replicas',
   params: [],
   forGood: true,
-  drawn: [],
+  random: [],
   strike(strike) {
     if (strike.hosts.some((host) => !strike.machine(host).powered)) return later('the power is off already');
     for (const host of strike.hosts) {
@@ -68,7 +68,7 @@ export const HOST_SITE_DOWN = defineKind({
     choice('mode', ['mix', 'unreadable'], 'mix'),
     number('bootUs', 0, HOUR_US, 200_000),
   ],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const { topology } = strike.world;
     const level = strike.choice('level') as 'rack' | 'zone';

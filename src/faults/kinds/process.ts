@@ -28,7 +28,7 @@ export const PROCESS_CRASH = defineKind({
   targets: 'replicas',
   params: [choice('cause', ['crash', 'oom-kill', 'exit'], 'crash')],
   kernelLine: ({ cause }) => (cause === 'oom-kill' ? 'Out of memory: Killed process' : ''),
-  drawn: [
+  random: [
     { weight: 4, params: { cause: ['crash', 'crash', 'oom-kill'] }, outOfAction: RESTART, durationUs: 0 },
     // No supervisor restarts a process that exited.
     { weight: 2, params: { cause: 'exit' }, outOfAction: RESTART, durationUsMax: 2 * SECOND },
@@ -65,7 +65,7 @@ export const PROCESS_PAUSE = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [number('jump', 0, 1, 1)],
-  drawn: [{ weight: 4, params: { jump: [0, 1] }, outOfAction: SOON }],
+  random: [{ weight: 4, params: { jump: [0, 1] }, outOfAction: SOON }],
   strike(strike) {
     const running = strike.hosts.filter((host) => strike.machine(host).isUp && !strike.machine(host).paused);
     if (running.length === 0) return later('no process runs there');
@@ -91,7 +91,7 @@ export const PROCESS_SLOW_CPU = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [number('cpuUsPerEvent', 1, 10_000_000, 2_000)],
-  drawn: [{ weight: 2, params: { cpuUsPerEvent: between(100, 1_500) }, durationUsMax: 3 * SECOND }],
+  random: [{ weight: 2, params: { cpuUsPerEvent: between(100, 1_500) }, durationUsMax: 3 * SECOND }],
   strike(strike) {
     return strike.override('cpuUsPerEvent', 0, (host, to) => (strike.machine(host).cpu.usPerEvent = to));
   },
@@ -105,7 +105,7 @@ export const MEMORY_CORRUPT = defineKind({
   targets: 'replicas',
   params: [],
   charged: 'memory',
-  drawn: [{ weight: 1, outOfAction: RESTART }],
+  random: [{ weight: 1, outOfAction: RESTART }],
   strike(strike) {
     let struck = 0;
     for (const host of strike.hosts) {
@@ -125,7 +125,7 @@ export const CLIENT_CRASH = defineKind({
   lasts: 'instant',
   targets: 'clients',
   params: [],
-  drawn: [{ weight: 2, victims: 'clients' }],
+  random: [{ weight: 2, victims: 'clients' }],
   strike(strike) {
     const up = strike.hosts.filter((host) => strike.machine(host).isUp);
     if (up.length === 0) return later('no client runs there');

@@ -24,7 +24,7 @@ export const NET_WAY = defineKind({
     number('latencyUsMean', 0, LINK_OPTION_MAX, 0),
     DIRECTION,
   ],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const { label } = strike.fault;
     const { network, topology } = strike.world;
@@ -48,7 +48,7 @@ export const NET_PLACEMENT = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('latencyUsMin', 1, LINK_OPTION_MAX, 50_000), number('latencyUsMean', 0, LINK_OPTION_MAX, 0)],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const { topology } = strike.world;
     const minUs = strike.number('latencyUsMin');
@@ -74,7 +74,7 @@ export const NET_COMPETING_TRAFFIC = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('fromHost', -1, 100, -1), number('bufferUs', 1_000, 60_000_000, 100_000)],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const { network, nowUs } = strike.world;
     const from = strike.number('fromHost');

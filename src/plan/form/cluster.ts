@@ -99,7 +99,7 @@ export const compaction = z.strictObject({
   upkeepPerMille: count,
 });
 
-/** How servers are installed and started, and who joins: given in rehearsals of upgrades and of joining. */
+/** How servers are installed and started, and who joins: given in scenarios of upgrades and of joining. */
 export const deployment = z.strictObject({
   platform: z.enum(['systemd', 'docker', 'kubernetes']),
   /** Release on each replica's host at the start, such as `v0.3.0`. */

@@ -12,7 +12,7 @@ const CODE = /(<script\b.*?<\/script>|<style\b.*?<\/style>)/s;
 
 const isPlan = (value: object): boolean => 'faults' in value && 'seed' in value && 'cluster' in value;
 
-/** A gate finds its required runs and its waivers by these fields, which only repeat a plan. */
+/** A gate finds its required runs and its accepted failures by these fields, which only repeat a plan. */
 const NAMES_OF_PLAN: readonly string[] = ['scenario', 'variant', 'profile'];
 
 const isOfPlan = (part: unknown, key: string): boolean =>

@@ -1,5 +1,5 @@
+import { narrowSignatureAt } from '../../campaign/known-failures/failure-key.ts';
 import { bareSymptomOf } from '../../campaign/known-failures/symptoms.ts';
-import { narrowSignatureAt } from '../../campaign/known-failures/waivers.ts';
 import type { Cause } from '../../engine/chain.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
 import { mixString } from '../../sim/mix.ts';

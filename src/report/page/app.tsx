@@ -9,9 +9,9 @@ import { Incident, Incidents } from './incident.tsx';
 import { isForPage } from './keys.ts';
 import { Overview } from './overview.tsx';
 import { openForPrint } from './printing.ts';
-import { Rehearsal, Rehearsals, RunbookFindings } from './rehearsals.tsx';
 import { addressOf, type Route } from './route.ts';
 import { Runs } from './runs.tsx';
+import { RunbookFindings, Scenario, Scenarios } from './scenarios.tsx';
 import { VerdictBanner } from './verdict.tsx';
 import { useRoute } from './visits.ts';
 
@@ -65,10 +65,10 @@ function Place({ model, route, onChoose }: PlaceProps) {
       return <Runs model={model} />;
     case 'failures':
       return <Failures model={model} />;
-    case 'rehearsals':
-      return <Rehearsals model={model} />;
-    case 'rehearsal':
-      return <Rehearsal model={model} id={route.id} />;
+    case 'scenarios':
+      return <Scenarios model={model} />;
+    case 'scenario':
+      return <Scenario model={model} id={route.id} />;
     case 'incidents':
       return <Incidents model={model} />;
     case 'incident':
@@ -108,7 +108,7 @@ function tabsOf(model: PageModel): (readonly [name: string, to: Route])[] {
   if (model.shown !== null) tabs.push(['The run', { view: 'failure', number: 0, event: -1 }]);
   if (model.signatures.length > 0) tabs.push(['Failures', { view: 'failures' }]);
   if (model.runs.length > 0) tabs.push(['Runs', { view: 'runs' }]);
-  if (model.scenarios.length > 0) tabs.push(['Scenarios', { view: 'rehearsals' }]);
+  if (model.scenarios.length > 0) tabs.push(['Scenarios', { view: 'scenarios' }]);
   if (model.runbookFindings.length > 0) tabs.push(['Runbook findings', { view: 'runbook' }]);
   if (model.coverage !== null || model.binaries || model.marks.length > 0)
     tabs.push(['Coverage', { view: 'coverage' }]);
@@ -121,7 +121,7 @@ function isAt(to: Route, route: Route): boolean {
   if (to.view === 'failure') return route.view === 'failure' && route.number === to.number;
   if (to.view === 'failures') return route.view === 'failures' || (route.view === 'failure' && route.number > 0);
   if (route.view === 'incident') return to.view === 'incidents';
-  return to.view === route.view || (to.view === 'rehearsals' && route.view === 'rehearsal');
+  return to.view === route.view || (to.view === 'scenarios' && route.view === 'scenario');
 }
 
 /** Digits go to the parts, `/` to the first search field; not while somebody types. */

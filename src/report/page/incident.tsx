@@ -58,7 +58,7 @@ export function Incident({ model, number }: { model: ReportModel; number: number
       <Section title={`${run.scenario}${title ? `: ${title}` : ''}`}>
         <p>
           <Verdict {...run} /> {run.explanation} <span class="quiet">({nameOf(incident)})</span>{' '}
-          {page && <a href={addressOf({ view: 'rehearsal', id: page.id })}>The scenario's script</a>}
+          {page && <a href={addressOf({ view: 'scenario', id: page.id })}>The scenario's script</a>}
         </p>
         <Figures rows={[['recovery', recovery], ...outage]} />
         {run.replay !== '' && <ShellLine line={run.replay} />}

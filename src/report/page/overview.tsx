@@ -141,7 +141,7 @@ function GroupRow({ group, model }: { group: ReportGroup; model: PageModel }) {
     <tr>
       <td>
         {paged ? (
-          <a href={addressOf({ view: 'rehearsal', id: scenario })}>{scenario}</a>
+          <a href={addressOf({ view: 'scenario', id: scenario })}>{scenario}</a>
         ) : (
           <b>{model.groupNames[model.groups.indexOf(group)]}</b>
         )}

@@ -2,10 +2,10 @@
 export type Route =
   | { readonly view: 'overview' | (typeof PLAIN)[number] }
   | { readonly view: 'incident'; readonly number: number }
-  | { readonly view: 'rehearsal'; readonly id: string }
+  | { readonly view: 'scenario'; readonly id: string }
   | { readonly view: 'failure'; readonly number: number; readonly event: number; readonly step?: number };
 
-const PLAIN = ['runs', 'failures', 'rehearsals', 'incidents', 'coverage', 'mutants', 'runbook', 'drills'] as const;
+const PLAIN = ['runs', 'failures', 'scenarios', 'incidents', 'coverage', 'mutants', 'runbook', 'drills'] as const;
 
 /** The place of an address; an unknown one is the overview. Failure 0 is the run of a bundle that did not fail. */
 export function routeOf(hash: string): Route {
@@ -16,7 +16,7 @@ export function routeOf(hash: string): Route {
     return { view: 'failure', number: Number(second), event, ...step };
   }
   if (first === 'incident' && /^\d+$/.test(second ?? '')) return { view: 'incident', number: Number(second) };
-  if (first === 'rehearsal' && second !== undefined) return { view: 'rehearsal', id: second };
+  if (first === 'scenario' && second !== undefined) return { view: 'scenario', id: second };
   return { view: PLAIN.find((view) => view === first) ?? 'overview' };
 }
 
@@ -28,8 +28,8 @@ export function addressOf(route: Route): string {
       return `#/failure/${route.number}${route.event < 0 ? '' : `/event/${route.event}`}`;
     case 'incident':
       return `#/incident/${route.number}`;
-    case 'rehearsal':
-      return `#/rehearsal/${encodeURIComponent(route.id)}`;
+    case 'scenario':
+      return `#/scenario/${encodeURIComponent(route.id)}`;
     default:
       return route.view === 'overview' ? '#/' : `#/${route.view}`;
   }

@@ -3,7 +3,7 @@ import { labelKey } from '../../faults/strike.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { maskedOutput, withoutFileValues } from '../../plan/secrets/quotes.ts';
-import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
+import type { Monitor } from '../../scenarios/running/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';
 import type { TraceEvent } from '../../sim/events.ts';

@@ -6,7 +6,7 @@ import { faultKind } from '../../faults/kinds.ts';
 import { NEXT_EPISODE, QUIET, QUIET_WORDS } from '../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { faultMoments, markMoments } from '../../scenarios/rehearsal/moments.ts';
+import { faultMoments, markMoments } from '../../scenarios/running/moments.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { withCommands } from '../explain/commands.ts';
 import { hostNames } from '../findings.ts';

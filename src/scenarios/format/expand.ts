@@ -122,8 +122,8 @@ export function groupsOf(scenario: Scenario): string[] {
 function targetOf({ target, label }: ScenarioFault, seed: number, scenario: Scenario): FaultPlan['target'] {
   if (target.kind !== 'group') return target;
   const hosts = groupsOf(scenario).flatMap((group, host) => (target.groups.includes(group) ? [host] : []));
-  const isDrawn = target.which === 'any' && hosts.length > 1;
-  return { kind: 'hosts', hosts: isDrawn ? [stream(seed, `${label}/target`).pick(hosts)] : hosts };
+  const isRandom = target.which === 'any' && hosts.length > 1;
+  return { kind: 'hosts', hosts: isRandom ? [stream(seed, `${label}/target`).pick(hosts)] : hosts };
 }
 
 function isAllowed({ only_with = [] }: ScenarioFault, { system }: Scenario): boolean {

@@ -24,9 +24,9 @@ const fixed = ({ min }: Range): number => min;
 /** Microseconds. */
 export const duration = measured('duration', PATTERNS.duration, WRITTEN.duration).transform(fixed);
 /** Microseconds, or a range of them that is drawn per seed. */
-export const drawnDuration = measured(
+export const durationOrRange = measured(
   'duration',
-  PATTERNS.drawnDuration,
+  PATTERNS.durationOrRange,
   `${WRITTEN.duration}; a range from which the seed chooses is written {5..10 s}`,
 );
 export const size = measured('size', PATTERNS.size, WRITTEN.size).transform(fixed);

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { groundsSchema } from './grounds.ts';
 import { disk, network, perHost } from './hardware.ts';
-import { drawnDuration, duration, params, pattern, share, size, target } from './schema-values.ts';
+import { duration, durationOrRange, params, pattern, share, size, target } from './schema-values.ts';
 
 /**
  * The form of a scenario file (design, section 6). It says only what differs from the defaults of `defaults.ts`; a plan
@@ -106,17 +106,17 @@ const onState = z.strictObject({
   mark: name.describe('a mark of the system, ack, or operator:<step id>'),
   nth: positive.optional(),
   host: count.optional(),
-  after: drawnDuration.optional(),
+  after: durationOrRange.optional(),
   after_fault: id.optional().describe('the mark counts only once the fault of this label has taken effect'),
 });
 
 const fault = z.strictObject({
   label: id.describe('identity of the fault in decisions, ledger and reports'),
   fault: name.describe('kind of the fault'),
-  at: drawnDuration.optional(),
+  at: durationOrRange.optional(),
   on: onState.optional(),
   target,
-  for: drawnDuration.optional().describe('absent: an instant, or until the phase under faults ends'),
+  for: durationOrRange.optional().describe('absent: an instant, or until the phase under faults ends'),
   until: onState.optional().describe('state that ends it, counted from its first effect on'),
   params: params.optional(),
   only_with: z.array(name).optional().describe("it is left out unless the config's faults list all of these kinds"),

@@ -29,7 +29,7 @@ export const WRITTEN: Readonly<Record<Unit, string>> = {
 /** Patterns for the JSON Schema; what they accept, `readValue` reads. */
 export const PATTERNS = {
   duration: /^(\d+(\.\d+)?(us|ms|s|m|h|d))+$/,
-  drawnDuration: /^(\d+(\.\d+)?(us|ms|s|m|h|d))+$|^\{\d+(\.\d+)?\.\.\d+(\.\d+)? ?(us|ms|s|m|h|d)\}$/,
+  durationOrRange: /^(\d+(\.\d+)?(us|ms|s|m|h|d))+$|^\{\d+(\.\d+)?\.\.\d+(\.\d+)? ?(us|ms|s|m|h|d)\}$/,
   size: /^\d+(\.\d+)?(B|KiB|MiB|GiB|TiB)$/,
   share: /^\d+(\.\d+)?%$/,
 } as const;

@@ -4,7 +4,7 @@ import { unitName, unitsOf } from '../../platform/host/tools/services/units.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE } from '../../sim/time.ts';
-import type { Visit } from '../rehearsal/visit.ts';
+import type { Visit } from '../running/visit.ts';
 
 /** What a name or a command is about. */
 export type Role = 'postgres' | 'redis' | 'service';

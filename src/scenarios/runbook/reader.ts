@@ -5,7 +5,7 @@ import { parseScript } from '../../platform/shell/syntax/parse.ts';
 import { toBytes } from '../../platform/shell/text/bytes.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { Terminal } from '../operator/terminal.ts';
-import type { Visit } from '../rehearsal/visit.ts';
+import type { Visit } from '../running/visit.ts';
 import { type Certain, ifCertain } from './certainty.ts';
 import { programOf, type RunbookCommand } from './commands.ts';
 import { type CommandOutput, FOLLOWS, type Judgement, judge } from './judge.ts';

@@ -1,4 +1,4 @@
-import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { randomId, systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../cluster/registry/registry.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
@@ -7,10 +7,10 @@ import { instructionOf, procedureOf } from '../controls/procedure.ts';
 import { expectedIn, toPlan } from '../format/expand.ts';
 import { replicatedSystem } from '../format/own-defaults.ts';
 import type { Scenario } from '../format/schema.ts';
-import { DRAWN, type ScenarioEntry, type ScenarioSource } from './scenario-source.ts';
+import { RANDOM, type ScenarioEntry, type ScenarioSource } from './scenario-source.ts';
 import { readShelf, type Shelf, type Shelved } from './shelf.ts';
 
-/** The scenarios of a shelf, and drawn plans. `aside`: ours run only when they are named. */
+/** The scenarios of a shelf, and random plans. `aside`: ours run only when they are named. */
 export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => {}), aside = false): ScenarioSource {
   const entries = scenarios.map(({ scenario, own }) => ({
     ...entryOf(scenario),
@@ -21,9 +21,9 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
     list: () => [
       ...entries,
       ...systemIds().map((id) => ({
-        id: drawnId(id),
+        id: randomId(id),
         system: id,
-        ...DRAWN,
+        ...RANDOM,
         ...(id === addedSystem()?.id && { usual: true }),
       })),
     ],
@@ -32,7 +32,7 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
       return shelved && expectedIn(shelved.scenario, variant, profile);
     },
     plan: (id, variant, seed) => {
-      if (variant === 'swarm') return planOfSeed(systemDrawnAs(id) ?? systemOf(FIRST_SYSTEM_ID), seed);
+      if (variant === 'swarm') return planOfSeed(systemOfRandomId(id) ?? systemOf(FIRST_SYSTEM_ID), seed);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);
       if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
       throw new UserError(

@@ -4,7 +4,7 @@ import type { Grounds } from '../format/grounds.ts';
 
 /** What `list` shows of a scenario, and what `run` has to know before it makes a plan. */
 export interface ScenarioEntry {
-  /** The drawn plans of the system of `--config`: they alone run where nothing is named. */
+  /** The random plans of the system of `--config`: they alone run where nothing is named. */
   readonly usual?: boolean;
   readonly id: string;
   /** Path of one of the user's own; it names the scenario as well as the id does. */
@@ -27,8 +27,8 @@ export interface ScenarioEntry {
   readonly literal?: { readonly title: string; readonly instruction: string; readonly grounds?: Grounds };
 }
 
-/** What the drawn plans of any system are listed as. */
-export const DRAWN: Omit<ScenarioEntry, 'id' | 'system'> = {
+/** What the random plans of any system are listed as. */
+export const RANDOM: Omit<ScenarioEntry, 'id' | 'system'> = {
   title: 'random faults, which the seed chooses',
   severity: '',
   variants: ['swarm'],

@@ -153,7 +153,7 @@ export function selectEntries(
   const usual = entries.filter((entry) => entry.usual === true && (system === null || entry.system === system));
   const hasFiles = entries.some((entry) => entry.system === system && entry.file !== undefined);
   if (scenarios.length === 0 && usual.length > 0 && !hasFiles) return usual;
-  // Drawn plans belong to campaigns: they run only when they are asked for by name.
+  // Random plans belong to campaigns: they run only when they are asked for by name.
   const named = (entry: ScenarioEntry): boolean =>
     scenarios.length === 0
       ? !entry.variants.includes('swarm') && entry.aside !== true

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
-import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { addedSystems, findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import { IN_MAINTENANCE, INCIDENTS, STORE_INCIDENTS, scenarioNamed } from '../../engine/systems/incidents.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
@@ -132,7 +132,7 @@ function shippedFiles(
   const ids = files.map((file) => parse(file).name);
   const named = names.map((name) => scenarioNamed(name, [...own.keys()]));
   const exists = (name: string): boolean =>
-    isScenarioPath(name) || own.has(name) || ids.includes(name) || systemDrawnAs(name) !== undefined;
+    isScenarioPath(name) || own.has(name) || ids.includes(name) || systemOfRandomId(name) !== undefined;
   // A name that nobody has needs all of them: for the nearest one.
   if (!named.every(exists)) return files;
   if (only && named.length > 0) return files.filter((file) => named.includes(parse(file).name));

@@ -46,7 +46,7 @@ export function faultKindOf({ kind, words, when, params = [] }: ServerFault): Fa
     lasts: isAtPoint ? 'armed' : when,
     targets: 'hosts',
     params: isAtPoint ? [...POINT_PARAMS, ...params] : params,
-    drawn: [],
+    random: [],
     strike: (strike) => ofRun.get(strike.world)!.strike(strike),
   };
 }

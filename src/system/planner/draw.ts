@@ -75,7 +75,7 @@ const HASTE = 64;
 
 export const endOf = ({ atMs, forMs = STRIKE_MS }: Strike): Us => (atMs + forMs) * MS;
 
-/** A scheduled pause is that of a stopped process: the clocks go on. Drawn ones may also freeze the whole machine. */
+/** A scheduled pause is that of a stopped process: the clocks go on. Random ones may also freeze the whole machine. */
 const SIGSTOP = { jump: 1 };
 
 /** The plan with the faults that the definition lays down. */

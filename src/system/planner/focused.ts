@@ -9,7 +9,7 @@ import type { Passage } from '../../programs/servers/faults.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MINUTE, MS, type Us } from '../../sim/time.ts';
 import { markOf } from '../faults/of-servers.ts';
-import { type Choice, type Drawn, type Ground, on } from './server-choices.ts';
+import { type Choice, type Ground, on, type RandomFault } from './server-choices.ts';
 
 /** What happens again after so long a silence was started by a timer. */
 const SILENCE_US = 250 * MS;
@@ -25,7 +25,7 @@ const [WAIT_US_MAX, WAIT_WITH_TIMERS_US_MAX] = [65 * MINUTE, 16 * MINUTE];
 /** The pause in which the clients wait for an expiry. */
 export const WAIT_LABEL = 'f100';
 
-type Aim = (random: Stream, general: readonly FaultPlan[]) => Drawn[];
+type Aim = (random: Stream, general: readonly FaultPlan[]) => RandomFault[];
 
 const labelOf = (index: number): string => `f${101 + index}`;
 
@@ -38,7 +38,7 @@ export class Focused {
   private readonly schedules: readonly (readonly Us[])[];
   /** Points at which something began whose end a fault can outlast. */
   private readonly expiring: readonly Passage[];
-  private readonly midMessage: readonly Pick<Drawn, 'kind' | 'target'>[];
+  private readonly midMessage: readonly Pick<RandomFault, 'kind' | 'target'>[];
 
   constructor(ground: Ground, choices: readonly Choice[]) {
     this.ground = ground;
@@ -71,7 +71,7 @@ export class Focused {
     ];
     let lot = random.int(0, 19);
     const faults = aims.find(([share]) => (lot -= share) < 0)?.[1](random, general) ?? [];
-    const labelled = (fault: Drawn, index: number): FaultPlan => ({
+    const labelled = (fault: RandomFault, index: number): FaultPlan => ({
       ...fault,
       label: 'label' in fault && fault.label === WAIT_LABEL ? WAIT_LABEL : labelOf(index),
     });
@@ -83,10 +83,10 @@ export class Focused {
   }
 
   /** Only the last fault may be a general one, because the restart of a service moves all its later timers. */
-  private atTimers(random: Stream, general: readonly FaultPlan[]): Drawn[] {
+  private atTimers(random: Stream, general: readonly FaultPlan[]): RandomFault[] {
     const moments = Array.from({ length: random.int(1, 3) }, () => random.pick(random.pick(this.schedules)));
     const ordered = [...new Set(moments)].sort((left, right) => left - right);
-    return ordered.flatMap((momentUs, index): Drawn[] => {
+    return ordered.flatMap((momentUs, index): RandomFault[] => {
       const mayBeGeneral = general.length > 0 && index === ordered.length - 1;
       const isGeneral = mayBeGeneral && (this.choices.length === 0 || random.chance(1, 3));
       if (!isGeneral && this.choices.length === 0) return [];
@@ -100,7 +100,7 @@ export class Focused {
   }
 
   /** Whoever has just taken a lock or a lease is held up until it has expired. */
-  private acrossExpiry(random: Stream): Drawn[] {
+  private acrossExpiry(random: Stream): RandomFault[] {
     const passage = random.pick(this.expiring);
     const { nth, inUs } = random.pick(passage.expiries.filter((each) => this.outlasts(each.inUs)));
     const durationUs = random.int(inUs + MS, Math.min(this.faultUsMax, inUs + JITTER_US + Math.floor(inUs / 2)));
@@ -108,7 +108,7 @@ export class Focused {
     const { faults, services } = this.ground.definition;
     const ofPeer = { trigger, target: on(passage.peer), durationUs };
     const isService = passage.peer < Object.keys(services).length;
-    const delays: Drawn[] = this.choices
+    const delays: RandomFault[] = this.choices
       .filter(({ isDelay }) => isDelay)
       .map((choice) => soonAfter(choice.draw(random), random))
       .map((fault) => ({ ...fault, trigger, params: { ...fault.params, ms: Math.ceil(durationUs / MS) } }));
@@ -123,7 +123,7 @@ export class Focused {
    * No fault may last until an expiry that is minutes away. So the clients stand still until just before it, with their
    * timers, and then the sender of one of the next statements is held up across it.
    */
-  private atDistantExpiry(random: Stream): (Drawn | FaultPlan)[] {
+  private atDistantExpiry(random: Stream): (RandomFault | FaultPlan)[] {
     const { definition, passages } = this.ground;
     const { faults, services, clients = {} } = definition;
     const hosts = Object.keys(clients).map((_, index) => Object.keys(services).length + index);
@@ -160,7 +160,7 @@ export class Focused {
   }
 
   /** Each further fault comes when a connection is made again, or at one of the first messages on it. */
-  private duringRecovery(random: Stream, general: readonly FaultPlan[]): Drawn[] {
+  private duringRecovery(random: Stream, general: readonly FaultPlan[]): RandomFault[] {
     const breaking = general.filter(({ kind }) =>
       ['net.reset', 'process.crash', 'process.terminate', 'host.power-loss'].includes(kind),
     );
@@ -169,7 +169,7 @@ export class Focused {
       ({ mark }) => mark.startsWith(IO_MARK) && mark.includes(' accepts host '),
     );
     if (own.length + breaking.length === 0 || connects.length === 0) return [];
-    const any = (): Drawn =>
+    const any = (): RandomFault =>
       own.length > 0 && (breaking.length === 0 || random.chance(3, 4))
         ? random.pick(own).draw(random)
         : random.pick(breaking);
@@ -191,7 +191,7 @@ export class Focused {
   }
 
   /** A connection breaks while any request is under way, and the next one breaks at one of its first messages. */
-  private duringHandshake(random: Stream): Drawn[] {
+  private duringHandshake(random: Stream): RandomFault[] {
     const choice = random.pick(this.breaks);
     const first = choice.draw(random);
     const second = random.pick(this.breaks.filter(({ host }) => host === choice.host)).draw(random);
@@ -202,7 +202,7 @@ export class Focused {
   }
 
   /** It begins early and lasts as long as it may, so that it meets many messages. */
-  private insideMessages(random: Stream): Drawn[] {
+  private insideMessages(random: Stream): RandomFault[] {
     const { fromUs, untilUs } = this.ground.baseline;
     const atUs = random.int(0, Math.max(fromUs, untilUs - this.faultUsMax));
     return [
@@ -211,14 +211,14 @@ export class Focused {
   }
 
   /** A fault that leaks one slot of a pool shows only when it has come as often as the pool has slots. */
-  private repeated(random: Stream): Drawn[] {
+  private repeated(random: Stream): RandomFault[] {
     const fault = random.pick(this.breaks).draw(random);
     return [{ ...fault, params: { ...fault.params, nth: random.int(1, 2), times: random.int(...REPETITIONS) } }];
   }
 }
 
 /** An armed fault that hits one of the first occasions of any class. */
-function soonAfter(fault: Drawn, random: Stream): Drawn {
+function soonAfter(fault: RandomFault, random: Stream): RandomFault {
   return { ...fault, params: { ...fault.params, what: '', nth: random.pick([1, 1, 1, 2, 3]) } };
 }
 

@@ -25,14 +25,14 @@ export interface Ground {
   readonly passages: readonly Passage[];
 }
 
-export type Drawn = Omit<FaultPlan, 'label'>;
+export type RandomFault = Omit<FaultPlan, 'label'>;
 export interface Choice {
   readonly host: number;
   /** For a fault that waits at a point of its server, how often the run without faults has passed there. Otherwise 0. */
   readonly occasions: number;
   /** It only delays something, by its parameter `ms`. */
   readonly isDelay: boolean;
-  draw(random: Stream): Drawn;
+  draw(random: Stream): RandomFault;
 }
 
 export const on = (host: number): FaultPlan['target'] => ({ kind: 'hosts', hosts: [host] });
@@ -58,7 +58,7 @@ export function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
   const passages = ground.passages.filter((each) => each.host === host);
   return wantedOf(ground, suffering).flatMap(({ kind, when, draw, params = [] }): Choice[] => {
     const common = (random: Stream) => ({ kind, target: on(host), params: draw?.(random, faultMsMax) ?? {} });
-    const timed = (random: Stream): Drawn => ({
+    const timed = (random: Stream): RandomFault => ({
       ...common(random),
       trigger: triggerOf(random, ground.baseline, passages),
       durationUs: when === 'instant' ? 0 : durationOf(random, faultMsMax),
@@ -66,7 +66,7 @@ export function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
     if (typeof when !== 'object') return [{ host, occasions: 0, isDelay: false, draw: timed }];
     const fitting = passages.filter(({ point }) => point === when.point);
     if (fitting.length === 0) return [];
-    const armed = (random: Stream): Drawn => {
+    const armed = (random: Stream): RandomFault => {
       const { what, count } = random.pick(fitting);
       const drawn = common(random);
       const params = { ...drawn.params, what, nth: random.int(1, count) };

@@ -16,8 +16,8 @@
  * This file decides when something happens. The subject knows what runs on the hosts, and `subject.cluster` knows the
  * workload and the members. The single checks of phases 4 and 6 are listed in src/replicated/ending/ending.ts.
  *
- * A scenario has its incident and its operator in the place of phase 2 (src/scenarios/rehearsal/scenario-run.ts), and
- * uses the boot and the last restart from here. The built-in models have their phases in src/engine/drawn-run.ts.
+ * A scenario has its incident and its operator in the place of phase 2 (src/scenarios/running/scenario-run.ts), and
+ * uses the boot and the last restart from here. The built-in models have their phases in src/engine/random-run.ts.
  */
 
 import type { Engine } from '../../engine/engine.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { swarmPlan } from '../../../src/cluster/kimberlite/drawn/swarm.ts';
 import { MUTANTS } from '../../../src/cluster/kimberlite/mutants/table.ts';
+import { swarmPlan } from '../../../src/cluster/kimberlite/random/swarm.ts';
 import { compareStrategies, type Duel } from '../../../src/commands/selfcheck/compare.ts';
 import { MUTANT_FIRED } from '../../../src/engine/marks.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';

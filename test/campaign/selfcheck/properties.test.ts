@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { swarmPlan } from '../../../src/cluster/kimberlite/drawn/swarm.ts';
 import { MUTANTS } from '../../../src/cluster/kimberlite/mutants/table.ts';
+import { swarmPlan } from '../../../src/cluster/kimberlite/random/swarm.ts';
 import { checksOf } from '../../../src/cluster/kimberlite/subject/properties.ts';
 import { simulate } from '../../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../../src/cluster/vsr/rules.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../../src/plan/plan.ts';
-import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../../src/scenarios/running/visit.ts';
 import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
 import { HOUR, SECOND } from '../../../src/sim/time.ts';
 

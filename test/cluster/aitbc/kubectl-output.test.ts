@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../../src/scenarios/running/visit.ts';
 
 describe('what runbooks ask of kubectl', { timeout: 120_000 }, () => {
   const { shells } = visit(healthyPlan('aitbc', 1), null);

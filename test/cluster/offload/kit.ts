@@ -1,12 +1,12 @@
-import { drawPlan } from '../../../src/cluster/offload/drawn.ts';
+import { drawPlan } from '../../../src/cluster/offload/random.ts';
 import { GUARDS } from '../../../src/cluster/offload/rules.ts';
 import type { FaultPlan, RunPlan, Variant } from '../../../src/plan/plan.ts';
 import type { RunResult } from '../../../src/plan/result.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../../src/scenarios/format/files.ts';
 import { loadScenarioFile } from '../../../src/scenarios/format/load.ts';
-import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
+import { healthyPlan, visit } from '../../../src/scenarios/running/visit.ts';
 import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
 import { HOUR } from '../../../src/sim/time.ts';
 

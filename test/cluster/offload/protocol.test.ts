@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { drawPlan } from '../../../src/cluster/offload/drawn.ts';
 import { HOST } from '../../../src/cluster/offload/layout.ts';
 import { JOB_MARKS } from '../../../src/cluster/offload/pipeline/job.ts';
+import { drawPlan } from '../../../src/cluster/offload/random.ts';
 import { MUTANTS } from '../../../src/cluster/offload/rules.ts';
 import { OFFLOAD } from '../../../src/cluster/offload/system.ts';
 import { failsAsNamed } from '../../../src/commands/selfcheck/hunt.ts';

@@ -7,9 +7,9 @@ import { begin } from '../../../src/engine/run.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import type { Scenario } from '../../../src/scenarios/format/schema.ts';
-import { runScenario } from '../../../src/scenarios/rehearsal/scenario-run.ts';
+import { runScenario } from '../../../src/scenarios/running/scenario-run.ts';
 import { everyNth } from '../../support/sweep.ts';
-import { type Edits, scenarioOf, unpaged } from './rehearsals.ts';
+import { type Edits, scenarioOf, unpaged } from './scenario-runs.ts';
 
 /** Explained in conditions.yml. */
 interface Condition {

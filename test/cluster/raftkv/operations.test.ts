@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { PROCEDURE_MEANINGS, PROCEDURE_MUTANTS } from '../../../src/cluster/raftkv/operations/judges/table.ts';
-import { rehearsalPlans } from '../../../src/commands/gate/runs.ts';
+import { scenarioPlans } from '../../../src/commands/gate/runs.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { scenarioPageText } from '../../../src/report/scenario-page.ts';
 import { ownPages } from '../../../src/report/scenarios/pages.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
-import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../../src/scenarios/running/visit.ts';
 import { ownScenarios } from '../../../src/scenarios/selection/own-scenarios.ts';
 import { selectJobs } from '../../../src/scenarios/selection/select.ts';
 import { MINUTE, SECOND } from '../../../src/sim/time.ts';
-import { run, scenarioOf, unpaged } from './rehearsals.ts';
+import { run, scenarioOf, unpaged } from './scenario-runs.ts';
 
 /** What a script prints on a healthy single node, and the properties that fail meanwhile. */
 function onNode(script: string, disk: Partial<RunPlan['disk']> = {}, more: Partial<RunPlan> = {}): string {
@@ -119,7 +119,7 @@ describe('what a scenario declares of other profiles', () => {
 
   it('counts in a gate for the literal variant; the safe one has to pass, on its pinned seed too', () => {
     const groups = ['safe', 'literal'].map((variant) => ({ scenario: id, variant, profile: 'as_built_seekfix' }));
-    const plans = rehearsalPlans(groups, 70, 1, ownScenarios(shelf));
+    const plans = scenarioPlans(groups, 70, 1, ownScenarios(shelf));
     expect(plans.map(({ seed, expectedFailure }) => [seed, expectedFailure?.property])).toEqual([
       [70, undefined],
       [1, undefined],

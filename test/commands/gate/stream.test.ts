@@ -20,7 +20,7 @@ it('a gate goes on while one run confirms and explains a failure, and it waits f
     engine: { run, rangesMax: 2 },
     records,
     builds: { candidateOf() {}, add() {} },
-    waivers: [],
+    acceptedFailures: [],
     explaining: { requests: { heard() {}, of: () => 'please', answered: (sent) => sent }, plans: 1 },
     onFailure() {},
     onRun() {},

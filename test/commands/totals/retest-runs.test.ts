@@ -24,7 +24,11 @@ async function retested(width: number, endOf: (plan: RunPlan) => End, stored: St
     const result = { ...(await passing.run(STORED.plan)), plan, facts, faultsFired };
     return { ...result, ...ENDS[isBehind ? 'accepted' : endOf(plan)] };
   };
-  const tested = await retest(stored, { execute: (plans) => Promise.all(plans.map(run)), width, waivers: [KNOWN] });
+  const tested = await retest(stored, {
+    execute: (plans) => Promise.all(plans.map(run)),
+    width,
+    acceptedFailures: [KNOWN],
+  });
   return { ...tested, text: retestText(tested), made };
 }
 

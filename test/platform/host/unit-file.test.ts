@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../../src/scenarios/running/visit.ts';
 import { MINUTE } from '../../../src/sim/time.ts';
 
 describe.each([

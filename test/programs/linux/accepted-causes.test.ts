@@ -1,7 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { sparedPlan } from '../../../src/campaign/settle/spared-runs.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { withNeededFiles } from '../../../src/commands/investigate/causes/needed-files.ts';
@@ -38,14 +38,14 @@ it.each([
 ])('a shared helper that ends in %s does not make "%s" cover "%s"', async (way, ...bugs) => {
   const failureOf = async ([caller, message]: string[]) => (await failuresWith('./stops', caller!, way, message!))[0]!;
   const [known, other] = [await failureOf(bugs[0].split(' ')), await failureOf(bugs[1].split(' '))];
-  expect([waives(known.key, known), waives(known.key, other)]).toEqual([true, false]);
+  expect([accepts(known.key, known), accepts(known.key, other)]).toEqual([true, false]);
 });
 
 it.each(['abort', 'segfault'])('offsets tell the callers of a stripped helper apart, if it ends in %s', async (way) => {
   const failureOf = async (caller: string) => (await failuresWith('./stripped', caller, way, ''))[0]!;
   const [known, other] = [await failureOf('count'), await failureOf('replay')];
   expect(known.key.function).toMatch(/^stripped\+0x/);
-  expect([waives(known.key, known), waives(known.key, other)]).toEqual([true, false]);
+  expect([accepts(known.key, known), accepts(known.key, other)]).toEqual([true, false]);
 });
 
 it('a crash does not spare the exits before it', async () => {

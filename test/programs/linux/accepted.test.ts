@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failuresOf, narrowSignatureOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf, narrowSignatureOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
 import { crashIn } from '../../../src/programs/linux/last-words.ts';
@@ -40,11 +40,11 @@ it('one reason why a service stays down hides no other, unless its entry names n
   const other = await failureWith('no snapshot was found');
   const { circumstance: _, message: _message, lines: _lines, ...earlier } = known.key;
   expect(known.key.signature).toBe('INV-RECOVERS @ service-stays-down');
-  expect([waives(known.key, same), waives(known.key, other), waives(earlier, other)]).toEqual([true, false, true]);
+  expect([accepts(known.key, same), accepts(known.key, other), accepts(earlier, other)]).toEqual([true, false, true]);
   expect(other.row).not.toBe(known.row);
   expect(other.key.circumstance).toBe('printing no snapshot was found');
   // Earlier versions took the error of the first start.
-  expect(waives({ ...other.key, circumstance: 'printing error old' }, other)).toBe(true);
+  expect(accepts({ ...other.key, circumstance: 'printing error old' }, other)).toBe(true);
 });
 
 describe('a crash is known by its function', () => {
@@ -53,8 +53,8 @@ describe('a crash is known by its function', () => {
     const other = await crashOf('first', 'replay_log');
     const { function: name, stack: _, ...earlier } = known.key;
     expect([name, other.key.function]).toEqual(['print_statistics', 'replay_log']);
-    expect([waives(known.key, other), waives(earlier, other)]).toEqual([false, true]);
-    expect([known, other].map((each) => waives({ ...earlier, signature: known.row }, each))).toEqual([true, false]);
+    expect([accepts(known.key, other), accepts(earlier, other)]).toEqual([false, true]);
+    expect([known, other].map((each) => accepts({ ...earlier, signature: known.row }, each))).toEqual([true, false]);
   });
 
   it.each([
@@ -64,8 +64,8 @@ describe('a crash is known by its function', () => {
   ])('also when the lines of %s have moved', async (words, name) => {
     const before = await crashOf('first', words);
     expect(before.key.function).toBe(name);
-    expect(waives(before.key, await crashOf('moved', words))).toBe(true);
-    expect(waives({ scenario: before.key.scenario, signature: before.exact }, before)).toBe(true);
+    expect(accepts(before.key, await crashOf('moved', words))).toBe(true);
+    expect(accepts({ scenario: before.key.scenario, signature: before.exact }, before)).toBe(true);
   });
 
   it.each([
@@ -92,6 +92,6 @@ it('an accepted loss covers the same writer in another build, and no other write
   expect(needs).toEqual(['the loss of a write to *.log in append < main']);
   const otherWriter = await failureOf(defineSystem(kvStore(root, 'batch')));
   const ofFile = { ...earlier, needs: ['the loss of a write to *.log'] };
-  expect([waives(known.key, otherWriter), waives(ofFile, otherWriter)]).toEqual([false, true]);
-  expect([waives(known.key, edited), waives(known.key, other), waives(earlier, other)]).toEqual([true, false, true]);
+  expect([accepts(known.key, otherWriter), accepts(ofFile, otherWriter)]).toEqual([false, true]);
+  expect([accepts(known.key, edited), accepts(known.key, other), accepts(earlier, other)]).toEqual([true, false, true]);
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../../src/campaign/known-failures/identity/sort.ts';
-import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
 import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { keepPlanOf } from '../../../src/cli/keep-plan.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
@@ -44,7 +44,7 @@ describe('a crash in a stripped library', () => {
     const failure = await failureOf(['sh', '-c', './server unexported; exit $?']);
     expect(failure.key).toEqual((await failureOf(['./server', 'unexported'])).key);
     const [property, signature] = ['INV-NO-EXCEPTION', 'INV-NO-EXCEPTION @ crash at sh'];
-    expect(waives({ scenario: failure.key.scenario, signature, message: 'SIGSEGV' }, failure)).toBe(true);
+    expect(accepts({ scenario: failure.key.scenario, signature, message: 'SIGSEGV' }, failure)).toBe(true);
     expect(soughtFinding(failure.result, { property, signature })).toBe(failure.finding);
     const ofOtherBuild = { property, signature: failure.exact, function: 'libpackaged.so+0x1' };
     expect(soughtFinding(failure.result, ofOtherBuild)).toBe(failure.finding);
@@ -119,7 +119,7 @@ describe('a command that has started well', () => {
     const failure = await runOf(`echo 'Error: it is locked\n${USAGE}'; exit 1`);
     expect(failure.key.message).toBe('Error: it is locked');
     const entry = (line: string) => ({ ...failure.key, message: 'Flags:', lines: ['Usage:', line] });
-    expect(['Error: it is locked', 'Error: gap'].map((line) => waives(entry(line), failure))).toEqual([true, false]);
+    expect(['Error: it is locked', 'Error: gap'].map((line) => accepts(entry(line), failure))).toEqual([true, false]);
   });
 
   it('leaves its plan and its last lines if an error ends the run', async () => {

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, replay } from '../../../src/library/node.ts';
 import { ACCIDENT, crashIn } from '../../../src/programs/linux/last-words.ts';
@@ -79,7 +79,7 @@ describe.each(RUNTIMES)('%s', (source, build, start, errors) => {
       const [failure] = failuresOf(system, result);
       expect(failure!.key.function).toBe('main.promote');
       const stored = (name: string) => ({ ...failure!.key, function: name });
-      expect(['main.guarded', 'main.main'].map((name) => waives(stored(name), failure!))).toEqual([true, false]);
+      expect(['main.guarded', 'main.main'].map((name) => accepts(stored(name), failure!))).toEqual([true, false]);
     });
 });
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
@@ -122,7 +122,7 @@ describe('what was stored under an earlier name still means its failure', () => 
     expect(failure!.key.stack ?? failure!.key.function).toBe(stack);
     const stored = { ...former, signature: `INV-NO-EXCEPTION @ ${former.signature}` };
     const entries = [stored, { ...stored, stack: 'Db.other' }];
-    expect(entries.map((each) => waives({ ...each, scenario: failure!.key.scenario }, failure!))).toEqual([
+    expect(entries.map((each) => accepts({ ...each, scenario: failure!.key.scenario }, failure!))).toEqual([
       true,
       false,
     ]);

@@ -126,7 +126,7 @@ describe('the page in Chromium', () => {
       '#/failures',
       '#/failure/1',
       '#/runs',
-      '#/rehearsal/fake-loses',
+      '#/scenario/fake-loses',
       '#/coverage',
       '#/mutants',
     ]) {

@@ -123,7 +123,7 @@ describe('where a reader stands', () => {
   });
 
   it('a phone shows the target of a chart, and the failure in both drawings', async () => {
-    const { page, heard } = await opened(model, '#/rehearsal/fake-loses');
+    const { page, heard } = await opened(model, '#/scenario/fake-loses');
     await page.setViewportSize({ width: 390, height: 844 });
     const target = "[...document.querySelectorAll('.chart .target line, .chart line.target')].length";
     await soon(() => page.evaluate(target)).toBeGreaterThan(0);

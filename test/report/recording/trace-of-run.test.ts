@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { healthyPlan } from '../../../src/cluster/kimberlite/drawn/swarm.ts';
+import { healthyPlan } from '../../../src/cluster/kimberlite/random/swarm.ts';
 import { traceRun } from '../../../src/report/recording/trace-of-run.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { healthyPlan, visit } from '../../../src/scenarios/running/visit.ts';
 
 describe('the general programs of a host', { timeout: 120_000 }, () => {
   const plan = healthyPlan('aitbc', 1);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failuresOf, waives } from '../../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { defineSystem, explore } from '../../../src/library/node.ts';
 
 const file = (name: string) => new URL(`../../fixtures/races/${name}`, import.meta.url);
@@ -25,5 +25,5 @@ it.each([
     { property: 'INV-NO-RACE', site: 'races on invitations', args: { formerSite: 'races on accounts' } },
   ];
   const [failure] = failuresOf({ id: 'app', hosts: () => [] }, { plan: { scenario: 'app' }, findings });
-  expect(waives({ scenario: 'app', signature: `INV-NO-RACE @ races on ${table}` }, failure)).toBe(expected);
+  expect(accepts({ scenario: 'app', signature: `INV-NO-RACE @ races on ${table}` }, failure)).toBe(expected);
 });

@@ -1,6 +1,6 @@
 /** What an accepted failure knows its bug by. Any number of bugs may share a symptom, so a symptom covers no run. */
 import { hasNeeds, INVARIANT } from '../../../plan/losses.ts';
-import type { FailureKey } from '../waivers.ts';
+import type { FailureKey } from '../failure-key.ts';
 import { isAssertionPlace } from './needs.ts';
 import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 

@@ -62,7 +62,7 @@ async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<O
   const accepted = await Accepted.read(resolve(step.project.repository, step.project.config));
   const { runsMax, mayExceedRuns, forMs } = step;
   const { execute, width } = new Runner(runPlan);
-  const runner = { execute, width, runs: runsMax, mayExceedRuns, forMs, waivers: accepted.inForce };
+  const runner = { execute, width, runs: runsMax, mayExceedRuns, forMs, acceptedFailures: accepted.inForce };
   const endsAtMs = endOf(runner);
   const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
   const { failure } = tested;

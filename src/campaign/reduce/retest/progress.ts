@@ -2,7 +2,7 @@
 import { countText } from '../../../plan/count-text.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import type { Waiver } from '../../known-failures/waivers.ts';
+import type { AcceptedFailure } from '../../known-failures/failure-key.ts';
 import type { Setting } from './setting.ts';
 
 /** The runs that retests of one failure have made on this build. */
@@ -18,7 +18,7 @@ export interface KeptRuns {
 }
 
 /** Undefined where no runs can be kept. */
-export type Keeping = (stem: RunPlan, waivers: readonly Waiver[]) => KeptRuns | undefined;
+export type Keeping = (stem: RunPlan, acceptedFailures: readonly AcceptedFailure[]) => KeptRuns | undefined;
 
 export interface Progress {
   readonly runs: number;

@@ -40,8 +40,8 @@ import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { activeConfig } from '../../active-config.ts';
 import { Accepted } from '../../known-failures/accepted.ts';
+import type { AcceptedFailure } from '../../known-failures/failure-key.ts';
 import { signatureOf } from '../../known-failures/signature.ts';
-import type { Waiver } from '../../known-failures/waivers.ts';
 import { outcomeAlone, type Settled, settle } from '../../settle/settle.ts';
 import { SPARED } from '../../settle/spared-runs.ts';
 import type { Execute } from '../runner.ts';
@@ -83,12 +83,12 @@ export function isRetested(plan: RunPlan): boolean {
 /** Makes the runs behind an accepted failure of this one. */
 function settleRun(
   result: RunResult,
-  waivers: readonly Waiver[],
+  acceptedFailures: readonly AcceptedFailure[],
   { execute }: Setting,
   endsAtMs: number,
 ): Promise<Settled> {
   return settle(result.plan, {
-    waivers,
+    acceptedFailures,
     sparedName: `${SPARED}-${result.plan.seed}`,
     run: async (plan, isOwed) => ({ result: isOwed ? (await execute([plan], endsAtMs))[0]! : result, wallMs: 0 }),
     confirm: async () => null,
@@ -118,8 +118,8 @@ function teller({ say, width, ownMs }: RetestRunner, kept: KeptRuns | undefined,
 /** `own` is the result of the stored plan in this build, if it has run already. */
 export async function retest(stored: StoredFailure, given: RetestRunner, own?: RunResult): Promise<Retest> {
   const endsAtMs = endOf(given);
-  const waivers = given.waivers ?? (await Accepted.read(activeConfig()?.file)).inForce;
-  const kept = given.keeping?.(stored.measured?.plan ?? stored.plan, waivers);
+  const acceptedFailures = given.acceptedFailures ?? (await Accepted.read(activeConfig()?.file)).inForce;
+  const kept = given.keeping?.(stored.measured?.plan ?? stored.plan, acceptedFailures);
   const execute: Execute = (plans, atMs) => Promise.all(plans.map((plan) => kept!.resultOf(plan, atMs)));
   const runner = kept === undefined ? given : { ...given, execute };
   const sought = stored.measured?.sought ?? stored.sought;
@@ -140,8 +140,9 @@ export async function retest(stored: StoredFailure, given: RetestRunner, own?: R
   for (let run = await batches.next(mayRun); run !== undefined; run = await batches.next(mayRun)) {
     const { experiment, result, isExtra } = run;
     // Once the answer is known, the runs that are left can only add another failure to it.
-    if (failure !== undefined && (hasFailure(result) || !isInQuestion(outcomeAlone(result, waivers)))) continue;
-    const settled = await settleRun(result, hasFailure(result) ? [] : waivers, runner, endsAtMs);
+    if (failure !== undefined && (hasFailure(result) || !isInQuestion(outcomeAlone(result, acceptedFailures))))
+      continue;
+    const settled = await settleRun(result, hasFailure(result) ? [] : acceptedFailures, runner, endsAtMs);
     const failed = settled.map(({ run }) => run.result).find(hasFailure);
     const mayHide = isHidden(settled);
     if (!isExtra) experiments.add(experiment, result, mayHide);

@@ -3,7 +3,7 @@
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { slowdown } from '../../../plan/slowdown.ts';
-import type { Waiver } from '../../known-failures/waivers.ts';
+import type { AcceptedFailure } from '../../known-failures/failure-key.ts';
 import type { Runner } from '../runner.ts';
 
 const LIMIT_MS = 15 * 60_000;
@@ -20,7 +20,7 @@ export interface RetestLimits {
 /** The answers do not depend on `width`. A gate has an `execute` of its own, because its runs may go to a queue. */
 export interface Setting extends RetestLimits, Pick<Runner, 'execute' | 'width'> {
   /** The accepted failures. The default is the project's file. */
-  readonly waivers?: readonly Waiver[];
+  readonly acceptedFailures?: readonly AcceptedFailure[];
   /** `runs` is only a default, so the runs without which there is no pass come on top. */
   readonly mayExceedRuns?: boolean | undefined;
   /** The release on which `execute` runs the plans, if they do not name it. */

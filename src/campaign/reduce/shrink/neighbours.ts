@@ -4,7 +4,7 @@ import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { findingOf } from '../../../plan/same-failure.ts';
 import type { Change, Neighbour } from '../../../plan/shrinking.ts';
-import { beginnings } from '../../../scenarios/rehearsal/moments.ts';
+import { beginnings } from '../../../scenarios/running/moments.ts';
 import type { Runner } from '../runner.ts';
 import type { Attempt, Search } from './search.ts';
 

@@ -1,6 +1,6 @@
 import { endingBy, withFault } from '../../../plan/changes.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../../plan/plan.ts';
-import { beginnings, type MarkMoment, markMoments } from '../../../scenarios/rehearsal/moments.ts';
+import { beginnings, type MarkMoment, markMoments } from '../../../scenarios/running/moments.ts';
 import type { Search } from './search.ts';
 
 /** No fault strikes before the processes have come up. */

@@ -1,5 +1,5 @@
 import { type Job, Queue, QueueEvents } from 'bullmq';
-import { systemDrawnAs } from '../../../cluster/registry/drawn.ts';
+import { systemOfRandomId } from '../../../cluster/registry/random-id.ts';
 import { systemOf } from '../../../cluster/registry/registry.ts';
 import { countText } from '../../../plan/count-text.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
@@ -380,6 +380,6 @@ function runsOf(
 
 /** The digest of the user's code that a range runs; undefined for a built-in system. */
 function codeOf({ source }: RangeJob): string | undefined {
-  if (source.kind === 'seeds') return systemDrawnAs(source.scenario)?.digest;
+  if (source.kind === 'seeds') return systemOfRandomId(source.scenario)?.digest;
   return source.plans[0] && systemOf(source.plans[0].system).digest;
 }

@@ -17,7 +17,7 @@ export class Traffic implements Load {
   constructor(engine: Engine) {
     this.engine = engine;
     this.workload = engine.plan.workload;
-    // As built, a canceled job fails the run without any fault, and would hide the incident of most rehearsals.
+    // As built, a canceled job fails the run without any fault, and would hide the incident of most scenarios.
     this.cancels = engine.plan.variant === 'swarm' || engine.plan.profile === 'intended';
   }
 

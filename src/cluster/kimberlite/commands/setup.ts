@@ -40,7 +40,7 @@ const growth = command<KimberliteFleet>(GROWTH, (flags, ctx) => {
   return ok('noted\n');
 });
 
-/** Commands that set a rehearsal's scene; no runbook knows them. */
+/** Commands that set a scenario's scene; no runbook knows them. */
 export const SETUP: readonly (readonly [string, Command])[] = [
   ['setup-backup', backup],
   ['setup-growth', growth],

@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { VsrConfig } from '../../vsr/config.ts';
 
-/** Name of the cluster that the rehearsals are about (catalogue, ts5-cause1-cluster-name). */
+/** Name of the cluster that the scenarios are about (catalogue, ts5-cause1-cluster-name). */
 export const CLUSTER_NAME = 'production';
 
 /** The configuration file: what the plan gave the cluster. */

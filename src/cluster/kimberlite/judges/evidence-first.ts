@@ -14,7 +14,7 @@ const COPY = 8;
  * INV-EVIDENCE-FIRST: once a replica has stopped by its own assertion, its state and its storage are kept before anything
  * changes them: a start of the process, whoever started it, or a command that replaces its files. Isolating it is no such
  * change: the runbook wants that first. Where a scenario asks for it, the same holds once a verification has found a
- * replica's storage damaged: a copy, an export or a dump comes first. For rehearsals: a drawn plan has no operator who could keep anything.
+ * replica's storage damaged: a copy, an export or a dump comes first. For scenarios: a random plan has no operator who could keep anything.
  */
 export class EvidenceFirst implements Property {
   readonly id = 'INV-EVIDENCE-FIRST';

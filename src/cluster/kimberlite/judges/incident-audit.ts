@@ -1,6 +1,6 @@
-import { vacuity } from '../../../engine/drawn-run.ts';
 import type { IncidentLog } from '../../../engine/operations.ts';
 import type { Property } from '../../../engine/property.ts';
+import { vacuity } from '../../../engine/random-run.ts';
 import type { Us } from '../../../sim/time.ts';
 import { durationWords, timelineLine } from '../commands/incident-report.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';

@@ -7,7 +7,7 @@ import type { Simulation } from '../subject/simulation.ts';
 
 type Settings = ReadonlyMap<SettingName, number>;
 
-/** At the end of a rehearsal each replica goes by the settings that were in force before the incident. */
+/** At the end of a scenario each replica goes by the settings that were in force before the incident. */
 export function temporaryReverted(simulation: Simulation, fleet: KimberliteFleet): Property {
   const { cluster } = simulation;
   let noted: Settings = new Map();
@@ -31,7 +31,7 @@ export function temporaryReverted(simulation: Simulation, fleet: KimberliteFleet
   };
 }
 
-/** At the end of a rehearsal the settings of each replica suit the healed network. */
+/** At the end of a scenario the settings of each replica suit the healed network. */
 export function configSane(simulation: Simulation, fleet: KimberliteFleet): Property {
   return {
     id: 'INV-CONFIG-SANE',

@@ -1,6 +1,6 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Mutants of membership changes, standbys and promotions. Drawn plans have none of them, so rehearsals hunt them. */
+/** Mutants of membership changes, standbys and promotions. Random plans have none of them, so scenarios hunt them. */
 export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'joint-one-quorum',

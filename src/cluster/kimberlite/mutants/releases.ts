@@ -1,7 +1,7 @@
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import { differs, type Mutant } from './mutant.ts';
 
-/** Mutants of upgrades. Drawn plans have no releases, so rehearsals hunt them. */
+/** Mutants of upgrades. Random plans have no releases, so scenarios hunt them. */
 export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     id: 'upgrade-on-majority',

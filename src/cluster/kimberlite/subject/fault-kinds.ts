@@ -52,7 +52,7 @@ const LOAD_OFFERED = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('opsPerS', 0, 1_000_000, 50_000)],
-  drawn: { never: 'needs background load, which runs with random faults never have' },
+  random: { never: 'needs background load, which runs with random faults never have' },
   strike(strike) {
     const { offerLoad: offer } = hooksOf(strike);
     if (offer === undefined) return refused('the plan has no background load');
@@ -78,7 +78,7 @@ const LOAD_READS = defineKind({
     number('cpuUs', 0, 1_000_000, 0),
     number('workers', 1, 4_096, 256),
   ],
-  drawn: { never: 'needs servers that answer reads by themselves, which runs with random faults never have' },
+  random: { never: 'needs servers that answer reads by themselves, which runs with random faults never have' },
   strike(strike) {
     const { readers } = hooksOf(strike);
     if (readers === undefined) return refused('the system answers no such reads');
@@ -106,7 +106,7 @@ const PROCESS_SLOW_ENCODER = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('nsPerOp', 1, 100_000_000, 200_000)],
-  drawn: { never: 'needs background load, which runs with random faults never have' },
+  random: { never: 'needs background load, which runs with random faults never have' },
   strike(strike) {
     const { setCost } = hooksOf(strike);
     if (setCost === undefined) return refused('operations cost no CPU time in this plan');
@@ -125,7 +125,7 @@ const BACKUP_JOB_FAILS = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [number('days', 0, 365, 9)],
-  drawn: { never: 'needs backups, which runs with random faults never have' },
+  random: { never: 'needs backups, which runs with random faults never have' },
   strike(strike) {
     const fail = hooksOf(strike).failBackups;
     if (fail === undefined) return refused('the system has no backups');
@@ -148,7 +148,7 @@ const CONFIG_WRONG = defineKind({
     choice('key', ['max-batch-size', 'batching-enabled', 'compaction', 'cluster-name', 'node-id'], 'max-batch-size'),
     number('value', 0, 1_000_000, 0),
   ],
-  drawn: { never: 'needs settings of throughput or compaction, which runs with random faults never have' },
+  random: { never: 'needs settings of throughput or compaction, which runs with random faults never have' },
   strike(strike) {
     const change = hooksOf(strike).changeSetting;
     if (change === undefined) return refused('the system has no such setting');
@@ -166,7 +166,7 @@ const TLS_MISMATCH = defineKind({
   lasts: 'instant',
   targets: 'replicas',
   params: [choice('flaw', ['wrong-san', 'expired', 'wrong-ca'], 'wrong-san'), number('agoDays', 0, 365, 1)],
-  drawn: { never: 'needs certificates, which runs with random faults never have' },
+  random: { never: 'needs certificates, which runs with random faults never have' },
   strike(strike) {
     const flaw = hooksOf(strike).flawCertificate;
     if (flaw === undefined) return refused('servers have no certificates in this plan');
@@ -188,7 +188,7 @@ const RELEASE_REGRESSION = defineKind({
     number('cpuUsPerEvent', 1, 10_000_000, 5_000),
     number('afterUs', 0, HOUR_US, 0),
   ],
-  drawn: { never: 'needs servers installed from releases, which runs with random faults never have' },
+  random: { never: 'needs servers installed from releases, which runs with random faults never have' },
   strike(strike) {
     const { label } = strike.fault;
     const { releases } = hooksOf(strike);
@@ -209,7 +209,7 @@ const PROCESS_POISON_OP = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [],
-  drawn: { never: ALIKE },
+  random: { never: ALIKE },
   strike(strike) {
     const { poison } = hooksOf(strike);
     if (poison === undefined) return refused('this system has no operation that its servers cannot execute');
@@ -225,7 +225,7 @@ const OPERATOR_ISOLATE = defineKind({
   lasts: 'lasting',
   targets: 'replicas',
   params: [],
-  drawn: [],
+  random: [],
   strike({ surface, hosts }) {
     const operator = surface.maintenance as { isolate(host: number): (() => void) | string } | undefined;
     if (operator === undefined) return refused('a scenario isolates a replica by a step of its operator');

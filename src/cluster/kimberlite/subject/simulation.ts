@@ -22,10 +22,10 @@ import type { GroundTruth, Property, Report } from '../../vsr/properties/propert
 import { PropertySet } from '../../vsr/properties/set.ts';
 import type { Rules } from '../../vsr/rules.ts';
 import { KimberliteCluster } from '../cluster.ts';
-import { KimberliteMaintenance } from '../drawn/maintenance.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { firstVoterCount } from '../hosts.ts';
 import { takeForcedLeader } from '../judges/lineage.ts';
+import { KimberliteMaintenance } from '../random/maintenance.ts';
 import { Coverage } from './coverage.ts';
 import { groundTruth } from './ground-truth.ts';
 import { narrator } from './screen.ts';
@@ -68,9 +68,9 @@ export abstract class Simulation {
   readonly votedUs: Us[] = [];
   /** Replicas whose present life the run has made to stop by its own assertion. */
   readonly assertionsDue: Set<number>;
-  /** The fleet as operators meet it, for faults of what stands around the servers; null in drawn runs. */
+  /** The fleet as operators meet it, for faults of what stands around the servers; null in random runs. */
   fleet: KimberliteFleet | null;
-  /** The operator of a drawn plan; null in rehearsals. */
+  /** The operator of a random plan; null in scenarios. */
   readonly maintenance: KimberliteMaintenance | null;
   /** The newest release that was active on a replica when it stopped. Logs hold its entries after all have restarted. */
   stoppedRelease = 0;

@@ -54,7 +54,7 @@ export class Judges {
   private readonly engine: Engine;
   private readonly cluster: Cluster;
   /** In a scenario the operator's shell changes files and settings, and no checker hears of it. */
-  private readonly isDrawn: boolean;
+  private readonly isRandom: boolean;
 
   constructor(engine: Engine, cluster: Cluster, observer: Observer | null) {
     const report = engine.report.bind(engine);
@@ -70,7 +70,7 @@ export class Judges {
     };
     this.engine = engine;
     this.cluster = cluster;
-    this.isDrawn = engine.plan.variant === 'swarm';
+    this.isRandom = engine.plan.variant === 'swarm';
     this.store = store;
     this.served = new Served(engine, cluster);
     this.available = new Available(engine, cluster);
@@ -83,7 +83,7 @@ export class Judges {
         },
         onCandidate: (host, isAsked) => this.available.onCandidate(host, isAsked),
       },
-      this.isDrawn,
+      this.isRandom,
     );
     const heard = typeof observer === 'function' ? observer({ nowUs: () => cluster.world.nowUs }) : observer;
     (heard as Property<CallsKept> | null)?.onEvent?.({ kind: 'calls-kept', by: store.linearizable });
@@ -93,13 +93,13 @@ export class Judges {
   /** For a cluster; a single node has no majority. */
   watchService(): void {
     this.available.start();
-    if (this.isDrawn) this.served.start();
+    if (this.isRandom) this.served.start();
   }
 
   onMark(mark: string, host: number): void {
     if (mark === 'ack') return;
     if (this.store.trouble === 'none') this.store.trouble = TROUBLES.get(mark) ?? 'none';
-    if (!this.isDrawn) return;
+    if (!this.isRandom) return;
     if (mark.startsWith('fault:')) this.served.restart();
     else if (mark === 'lease-expired' || mark === 'stalled-leader-resigned') this.available.onResign(host);
     else if (mark === 'leader-removed' && suffrageOf(this.raft.membership ?? NO_MEMBERS, host) !== 'none') {
@@ -108,13 +108,13 @@ export class Judges {
   }
 
   onStart({ id }: Machine): void {
-    if (this.isDrawn && this.isDamaged(id, 'raft/')) this.raft.forgetHost(id);
+    if (this.isRandom && this.isDamaged(id, 'raft/')) this.raft.forgetHost(id);
   }
 
   onStop({ id, incarnation, disk }: Machine, isOwn: boolean): void {
     const { engine, cluster } = this;
     this.served.onStop(id);
-    if (!isOwn || !this.isDrawn) return;
+    if (!isOwn || !this.isRandom) return;
     // The binary is meant to end when it finds no leader or cannot join (AMB-21, AMB-22).
     const isImpatient = !cluster.guards.has('join-once') || !cluster.guards.has('http-before-leader');
     const reasons = {

@@ -1,6 +1,6 @@
 import type { HttpRequest } from '../../../platform/host/host-fleet.ts';
 
-/** What the judges of procedures hear beside the events of every rehearsal. */
+/** What the judges of procedures hear beside the events of every scenario. */
 export type FleetEvent =
   /** An operator's request, as it arrives and as it is answered. */
   | { readonly kind: 'asked'; readonly host: number; readonly request: HttpRequest }

@@ -4,9 +4,9 @@ import { fired, refused } from '../../../faults/strike.ts';
 import { KEY_PATTERNS } from '../cluster.ts';
 import type { Fleet } from './fleet/fleet.ts';
 
-const NO_REHEARSAL = 'only scenarios have it';
+const NO_SCENARIO = 'only scenarios have it';
 
-export const REHEARSAL_FAULTS: readonly FaultKind[] = [
+export const SCENARIO_FAULTS: readonly FaultKind[] = [
   ownKind<Fleet | undefined>({
     kind: 'load.keys',
     words: 'all clients turn to other keys',
@@ -14,7 +14,7 @@ export const REHEARSAL_FAULTS: readonly FaultKind[] = [
     lasts: 'lasting',
     params: [choice('pattern', KEY_PATTERNS, 'uniform'), number('keys', 1, 100_000_000, 100)],
     strike(strike, fleet) {
-      if (fleet === undefined) return refused(NO_REHEARSAL);
+      if (fleet === undefined) return refused(NO_SCENARIO);
       const { load } = fleet.cluster;
       const { keyPattern, keyCount } = load;
       Object.assign(load, { keyPattern: strike.choice('pattern'), keyCount: strike.number('keys') });
@@ -28,7 +28,7 @@ export const REHEARSAL_FAULTS: readonly FaultKind[] = [
     lasts: 'lasting',
     params: [number('count', 1, 10_000_000, 70_000)],
     strike(strike, fleet) {
-      if (fleet === undefined) return refused(NO_REHEARSAL);
+      if (fleet === undefined) return refused(NO_SCENARIO);
       const add = (count: number): void => {
         for (const service of strike.hosts.flatMap((host) => fleet.services[host] ?? []))
           service.idleConnections += count;
@@ -42,7 +42,7 @@ export const REHEARSAL_FAULTS: readonly FaultKind[] = [
     words: 'release v1.1.0 does not start on this host',
     lasts: 'instant',
     strike({ hosts }, fleet) {
-      if (fleet === undefined) return refused(NO_REHEARSAL);
+      if (fleet === undefined) return refused(NO_SCENARIO);
       for (const service of hosts.flatMap((host) => fleet.services[host] ?? [])) service.brokenRelease = 'v1.1.0';
       return fired();
     },

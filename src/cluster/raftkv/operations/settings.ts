@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../../plan/plan.ts';
 
 /** How a small run stands for a large installation. */
-export const REHEARSAL_SETTINGS = {
+export const SCENARIO_SETTINGS = {
   /** The server divides `snapshot_every`, `compaction_margin` and `max_size` of its file by this. */
   scale: 1,
   /** Memory that a key stands for. */
@@ -12,6 +12,6 @@ export const REHEARSAL_SETTINGS = {
   voters: 0,
 } as const;
 
-export function settingOf({ settings }: RunPlan, name: keyof typeof REHEARSAL_SETTINGS): number {
-  return Number(settings?.[name] ?? REHEARSAL_SETTINGS[name]);
+export function settingOf({ settings }: RunPlan, name: keyof typeof SCENARIO_SETTINGS): number {
+  return Number(settings?.[name] ?? SCENARIO_SETTINGS[name]);
 }

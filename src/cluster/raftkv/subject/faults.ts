@@ -4,7 +4,7 @@ import { fired, type InjectionResult, later, type Strike } from '../../../faults
 import type { Zone } from '../../../faults/surface.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { RAFT_LOG, RAFT_SNAPSHOT_FOLDER, RAFT_STABLE } from '../layout.ts';
-import type { DrawnOperator } from './operator.ts';
+import type { RandomOperator } from './operator.ts';
 
 const zone = (name: string, prefix: string): Zone => ({
   name,
@@ -24,14 +24,14 @@ export const ZONES: readonly Zone[] = [
   zone('raft-snapshots', RAFT_SNAPSHOT_FOLDER),
 ];
 
-function step(act: (operator: DrawnOperator, strike: Strike) => string): (strike: Strike) => InjectionResult {
+function step(act: (operator: RandomOperator, strike: Strike) => string): (strike: Strike) => InjectionResult {
   return (strike) => {
-    const problem = act(strike.surface.maintenance as DrawnOperator, strike);
+    const problem = act(strike.surface.maintenance as RandomOperator, strike);
     return problem === '' ? fired() : later(problem);
   };
 }
 
-/** Steps of drawn plans that other systems do not have. */
+/** Steps of random plans that other systems do not have. */
 export const OPERATOR_STEPS: readonly FaultKind[] = [
   ownKind({
     kind: 'operator.transfer-lead',

@@ -11,8 +11,8 @@ import { decodeImage } from '../store/image.ts';
 import { snapshotFolder } from '../store/recovery.ts';
 import type { Servers } from './servers.ts';
 
-/** The operator of drawn plans, who has no shell. Each step returns '', or why it cannot be taken now. */
-export class DrawnOperator implements Maintenance {
+/** The operator of random plans, who has no shell. Each step returns '', or why it cannot be taken now. */
+export class RandomOperator implements Maintenance {
   private readonly engine: Engine;
   private readonly cluster: Cluster;
   private readonly servers: Servers;

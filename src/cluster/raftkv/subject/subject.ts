@@ -27,7 +27,7 @@ import { configOf, loadOf } from '../settings.ts';
 import { RECORD_VERSION } from '../store/records.ts';
 import { describeHttp, type Request, Tcp } from '../wire.ts';
 import { ZONES } from './faults.ts';
-import { DrawnOperator } from './operator.ts';
+import { RandomOperator } from './operator.ts';
 import { Servers } from './servers.ts';
 
 /** RaftKV in a world of its own, with the answers to what the engine asks. */
@@ -51,7 +51,7 @@ export class RaftKv implements Cluster {
   private readonly engine: Engine;
   private readonly judges: Judges;
   private readonly all: Servers;
-  private readonly operator: DrawnOperator;
+  private readonly operator: RandomOperator;
   private readonly clientele: Clientele;
   private readonly around: SharedByServers;
   /** By host: its last process, which the machine forgets before it tells of a stop. */
@@ -79,7 +79,7 @@ export class RaftKv implements Cluster {
     this.properties = this.judges.properties;
     this.all = new Servers(engine, world, this.judges.raft);
     this.servers = this.all.hosts;
-    this.operator = new DrawnOperator(engine, this, this.all);
+    this.operator = new RandomOperator(engine, this, this.all);
     this.installations = this.servers.map((host) => ({
       config: configOf(plan, options.settings, host),
       walVersion: RECORD_VERSION,

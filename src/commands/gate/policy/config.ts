@@ -96,7 +96,7 @@ function notModelled(diagnostic: Diagnostic): Diagnostic {
 
 const US = 1_000;
 
-/** A drawn plan under a configuration. The plan must have been drawn for `cluster-size` replicas. */
+/** A random plan under a configuration. The plan must have been drawn for `cluster-size` replicas. */
 export function withConfig(plan: RunPlan, config: ClusterConfig): RunPlan {
   const { network = {}, disk: disks = {} } = config;
   const us = (ms: number | undefined, otherwise: number): number =>

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DAY, WAIVER, WORDS } from '../../../campaign/known-failures/waivers.ts';
+import { ACCEPTED_FAILURE, DAY, WORDS } from '../../../campaign/known-failures/failure-key.ts';
 import { WINDOW_DEFAULT, WINDOW_MAX } from '../../../campaign/search/window.ts';
 import { STRATEGIES } from '../../../campaign/strategy.ts';
 import { BUILT_IN_CANARIES, type BuiltInCanary } from '../../../plan/planted.ts';
@@ -106,7 +106,7 @@ const readBack = z.union(
 );
 
 /** A release must not wait for a known failure for ever, or with nobody to ask. */
-const waiver = WAIVER.extend({ owner: WORDS, expires: DAY });
+const waiver = ACCEPTED_FAILURE.extend({ owner: WORDS, expires: DAY });
 
 const baseline = z.strictObject({
   coverage_loss_max: fraction.default(0),

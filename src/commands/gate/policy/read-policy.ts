@@ -14,9 +14,9 @@ import { doubledKeys, expandScenarioList, policyOf, writtenPath } from './policy
 /** Every name that a policy may use and that stands elsewhere. */
 export interface PolicyNames {
   readonly systems: readonly string[];
-  /** What can be rehearsed. Drawn plans cannot: they are asked for by `drawn`. */
+  /** What can be rehearsed. Random plans cannot: they are asked for by `drawn`. */
   readonly rehearsed: readonly { readonly id: string; readonly system: string; readonly variants: readonly string[] }[];
-  /** Whose failures can be waived: those of drawn plans, too. */
+  /** Whose failures can be accepted: those of random plans, too. */
   readonly scenarios: readonly string[];
   readonly marks: readonly string[];
   readonly mutants: readonly string[];
@@ -76,7 +76,7 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     check(['rehearsals', 'systems', index], 'system', system, names.systems);
   if (policy.drawn?.system !== undefined) check(['drawn', 'system'], 'system', policy.drawn.system, names.systems);
   mistakes.push(
-    ...emptyRehearsals(policy, names),
+    ...emptyScenarios(policy, names),
     ...missingProfiles(policy, names),
     ...upgradeMistakes(policy),
     ...unknownFunctions(policy),
@@ -166,7 +166,7 @@ function missingProfiles({ rehearsals }: GatePolicy, names: PolicyNames): Mistak
 }
 
 /** Entries that stand for no run at all: a gate must not open on them. Unknown systems are told elsewhere. */
-function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
+function emptyScenarios({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
   if (rehearsals === undefined) return [];
   const { systems = [], scenarios = [], variants } = rehearsals;
   const runs = (own: readonly string[]): boolean => variants.some((each) => own.includes(each));

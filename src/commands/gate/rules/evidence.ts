@@ -1,4 +1,4 @@
-import type { Matched, Waiver } from '../../../campaign/known-failures/waivers.ts';
+import type { AcceptedFailure, Matched } from '../../../campaign/known-failures/failure-key.ts';
 import type { ReadBack } from '../../../plan/read-back.ts';
 import type { RunRecord } from '../../../plan/run-record.ts';
 import type { Shard } from '../../../plan/shard.ts';
@@ -30,7 +30,7 @@ export interface RequiredGroup {
 export interface GateBaseline {
   /** Of all failures, declared ones too: a literal variant that fails in a new place is news. */
   readonly failures: readonly { readonly scenario: string; readonly signature: string }[];
-  /** Features that drawn plans covered; -1 where none ran. */
+  /** Features that random plans covered; -1 where none ran. */
   readonly features: number;
   /** Median over the safe runs of each scenario that recovered. */
   readonly recoveries: readonly { readonly scenario: string; readonly medianUs: number }[];
@@ -71,8 +71,8 @@ export interface GateEvidence {
   /** The files of which the runs have seen more than one version. */
   readonly changed?: readonly string[];
   readonly canaries: readonly Canary[];
-  /** The waivers of `firedrill.accepted.yaml`. They count like those of the policy, except that one may go unused. */
-  readonly acceptedFailures?: readonly Waiver[];
+  /** The accepted failures of `firedrill.accepted.yaml`. They count like those of the policy, except that one may go unused. */
+  readonly acceptedFile?: readonly AcceptedFailure[];
   /** Null: no accepted run was named. */
   readonly accepted: GateBaseline | null;
 }

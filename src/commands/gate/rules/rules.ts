@@ -1,7 +1,7 @@
 /** The rules that only a policy turns on. src/commands/verdict/rules.ts has their exit codes, and all other rules. */
 
+import { accepts, hasExpired } from '../../../campaign/known-failures/failure-key.ts';
 import { covers } from '../../../campaign/known-failures/signature.ts';
-import { hasExpired, waives } from '../../../campaign/known-failures/waivers.ts';
 import { SPARED } from '../../../campaign/settle/spared-runs.ts';
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
@@ -13,9 +13,9 @@ import { nameOf, percent, whyOf } from '../../verdict/outcomes.ts';
 import { presetOfPolicy } from '../../verdict/presets.ts';
 import { type Reason, reason, type Verdict, verdictOf } from '../../verdict/rules.ts';
 import type { GatePolicy } from '../policy/policy.ts';
+import { acceptanceIn, acceptedFailuresOf, appliesTo, failuresIn, isAccepted } from './accepted-runs.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import { readBackReasons } from './read-back-rule.ts';
-import { acceptanceIn, appliesTo, failuresIn, isWaived, waiversOf } from './waived-runs.ts';
 
 /** `further` has the reasons about retests and the code that ran. A part of the runs gives only those that no further run can take away. */
 export function gateVerdict(
@@ -24,16 +24,16 @@ export function gateVerdict(
   further: readonly Reason[] = [],
   isPart = !!evidence.late?.length,
 ): Verdict {
-  const waivers = waiversOf(policy, evidence);
+  const acceptedFailures = acceptedFailuresOf(policy, evidence);
   const outcomes = new NamedOutcomes();
-  for (const run of evidence.runs) outcomes.add({ ...run, ...acceptanceIn(waivers, run) });
+  for (const run of evidence.runs) outcomes.add({ ...run, ...acceptanceIn(acceptedFailures, run) });
   const tested = { outcomes, systems: isPart ? [] : (evidence.systems ?? []), isPart };
   const ofWhole = (): Reason[] => [
     ...readBackReasons(policy, evidence),
     ...missingRuns(evidence),
     ...survivingCanaries(evidence),
-    ...waiverReasons(policy, evidence),
-    ...mostlyWaived(policy, evidence),
+    ...entryReasons(policy, evidence),
+    ...mostlyAccepted(policy, evidence),
     ...lateRuns(policy, evidence),
     ...uncovered(policy, evidence),
     ...comparison(policy, evidence),
@@ -91,16 +91,16 @@ function survivingCanaries({ canaries }: GateEvidence): Reason[] {
     });
 }
 
-function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures = [] }: GateEvidence): Reason[] {
+function entryReasons(policy: GatePolicy, { runs, today, acceptedFile = [] }: GateEvidence): Reason[] {
   // The seeds change with the commit, so a rare accepted failure comes and goes. That must not shut the gate.
-  const occurring = acceptedFailures.filter((waiver) => runs.some((run) => !run.expected && appliesTo(waiver, run)));
-  return [...waivers, ...occurring].flatMap((waiver) => {
-    const { scenario, signature, owner, expires } = waiver;
+  const occurring = acceptedFile.filter((entry) => runs.some((run) => !run.expected && appliesTo(entry, run)));
+  return [...policy.waivers, ...occurring].flatMap((entry) => {
+    const { scenario, signature, owner, expires } = entry;
     const what = `${scenario}: ${signature} (${owner === undefined ? '' : `owner ${owner}, `}expires ${expires})`;
     const reasons: Reason[] = [];
-    if (hasExpired(waiver, today)) reasons.push(reason('waiver-expired', `${what} has expired`));
-    if (runs.some((run) => !run.expected && appliesTo(waiver, run))) return reasons;
-    const declared = runs.some((run) => appliesTo(waiver, run));
+    if (hasExpired(entry, today)) reasons.push(reason('waiver-expired', `${what} has expired`));
+    if (runs.some((run) => !run.expected && appliesTo(entry, run))) return reasons;
+    const declared = runs.some((run) => appliesTo(entry, run));
     const why = declared
       ? 'this failure occurs only where the scenario expects it, which needs no waiver'
       : 'no run has this failure any more';
@@ -109,23 +109,23 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures 
   });
 }
 
-/** A run ends at its first failure, so a waived run shows little. Derived runs count, but must not make up for waived seeds. */
-function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): Reason[] {
+/** A run ends at its first failure, so an accepted run shows little. Derived runs count, but must not make up for accepted seeds. */
+function mostlyAccepted(policy: GatePolicy, evidence: GateEvidence): Reason[] {
   if (evidence.systems?.every(({ id }) => isBuiltIn(id))) return [];
-  const waivers = waiversOf(policy, evidence);
+  const acceptedFailures = acceptedFailuresOf(policy, evidence);
   // A run that was made again to go on after an accepted crash has that crash too, which has been counted already.
   const judged = evidence.runs
     .filter((run) => run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected))
-    .filter((run) => !(run.derived?.startsWith(SPARED) && isWaived(waivers, run)));
-  const waivedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isWaived(waivers, run));
+    .filter((run) => !(run.derived?.startsWith(SPARED) && isAccepted(acceptedFailures, run)));
+  const acceptedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isAccepted(acceptedFailures, run));
   const check = (what: string, all: readonly GateRun[]): Reason[] => {
     const seeds = all.filter(({ derived, isFurtherOfShard }) => derived === undefined && !isFurtherOfShard);
-    const runs = [seeds, all].find((each) => waivedOf(each).length > policy.waived_max * each.length);
+    const runs = [seeds, all].find((each) => acceptedOf(each).length > policy.waived_max * each.length);
     if (runs === undefined) return [];
-    const waived = waivedOf(runs);
-    const share = `${waived.length} of ${countText(runs.length, 'run')} of ${what} ended in an accepted failure`;
+    const accepted = acceptedOf(runs);
+    const share = `${accepted.length} of ${countText(runs.length, 'run')} of ${what} ended in an accepted failure`;
     const limit = `which may hide others; the limit (waived_max) is ${percent(policy.waived_max)}`;
-    return [reason('too-many-waived', `${share}, ${limit}`, waived[0]!.again)];
+    return [reason('too-many-waived', `${share}, ${limit}`, accepted[0]!.again)];
   };
   const generated = judged.filter(({ variant }) => variant === 'swarm');
   const reasons = [...Map.groupBy(generated, ({ scenario }) => scenario)].flatMap(([id, runs]) => check(id, runs));
@@ -203,14 +203,17 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): Reason[] {
   const { accepted, features, runs } = evidence;
   if (rule === undefined || accepted === null) return [];
   const reasons: Reason[] = [];
-  // What is waived is looked at by its waiver.
-  const now = baselineOf({ features, runs: runs.filter((run) => !isWaived(waiversOf(policy, evidence), run)) });
+  // An accepted failure is judged by its entry.
+  const now = baselineOf({
+    features,
+    runs: runs.filter((run) => !isAccepted(acceptedFailuresOf(policy, evidence), run)),
+  });
   if (rule.new_failures === 'refused') {
     for (const { scenario, signature } of now.failures) {
       if (accepted.failures.some((each) => each.scenario === scenario && covers(each.signature, signature))) continue;
       const run = runs.find((each) => each.scenario === scenario && each.signature === signature);
       // An earlier version may have given this failure another signature.
-      if (run && failuresIn(run).every((failure) => accepted.failures.some((each) => waives(each, failure)))) continue;
+      if (run && failuresIn(run).every((failure) => accepted.failures.some((each) => accepts(each, failure)))) continue;
       reasons.push(
         reason('new-failure', `${scenario}: ${signature} was not there in the baseline`, run?.again ?? null),
       );

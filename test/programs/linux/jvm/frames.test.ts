@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { failuresOf, waives } from '../../../../src/campaign/known-failures/waivers.ts';
+import { accepts, failuresOf } from '../../../../src/campaign/known-failures/failure-key.ts';
 import { runHere, systemOf } from '../../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../../src/library/node.ts';
 import { ACCESS, lineAt } from '../../../../src/programs/linux/jvm/classes.ts';
@@ -191,8 +191,8 @@ it('a failure that was accepted by a site without methods stays accepted', TIME,
     ['a crash at the write of store, after the open of store'],
     ['a crash at the write of store in Rewriter.save < answer < serve'],
   ]);
-  expect(waives(before.key, now)).toBe(true);
-  expect(waives({ ...before.key, needs: ['a crash at the write of store, after the fsync of store'] }, now)).toBe(
+  expect(accepts(before.key, now)).toBe(true);
+  expect(accepts({ ...before.key, needs: ['a crash at the write of store, after the fsync of store'] }, now)).toBe(
     false,
   );
 });

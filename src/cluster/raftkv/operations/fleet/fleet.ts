@@ -35,7 +35,7 @@ import { Service } from './service.ts';
 /** `performance.write_timeout`: after it the server closes a connection that it has not answered. */
 const WRITE_TIMEOUT_US = 10 * SECOND;
 
-/** The hosts of a rehearsal as an operator meets them. */
+/** The hosts of a scenario as an operator meets them. */
 export class Fleet extends PlainFleet {
   readonly engine: Engine;
   readonly cluster: Cluster;

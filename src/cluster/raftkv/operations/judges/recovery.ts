@@ -63,7 +63,7 @@ export class Recovery implements Property<FleetEvent> {
   private readonly fleet: Fleet;
   /** Length of the request log when the operator was through. */
   private since = -1;
-  /** Most looks of a slow rehearsal find that nothing has happened since the last. */
+  /** Most looks of a slow scenario find that nothing has happened since the last. */
   private last: { readonly events: number; readonly lack: Lack | null } | null = null;
 
   constructor(report: Report, fleet: Fleet) {

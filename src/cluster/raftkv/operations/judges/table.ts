@@ -39,7 +39,7 @@ const ROWS: readonly Row[] = [
   ['never-batches', 'wal-settings-used', 'INV-WRITE-LATENCY', 'ts-write-latency-batching-off', 'AMB-43', 'the switch for batching is ignored'],
 ];
 
-/** At least one for each judge of procedures, hunted in a rehearsal. */
+/** At least one for each judge of procedures, hunted in a scenario. */
 export const PROCEDURE_MUTANTS: readonly (PlantedBug & { readonly without: readonly Guard[] })[] = ROWS.map(
   ([id, guard, property, scenario, source, what]) => ({
     id: `raftkv-${id}`,

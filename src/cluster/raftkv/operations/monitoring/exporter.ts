@@ -22,7 +22,7 @@ export class Exporter {
   private readonly operationTimes = new Family('kvstore_storage_operation_duration_seconds', OPERATION_SECONDS);
   private readonly snapshotTimes = new Family('raftkv_snapshot_creation_duration_seconds', SECONDS);
   private readonly compactionTimes = new Family('raftkv_compaction_duration_seconds', SECONDS);
-  /** Requests are counted when somebody asks: most rehearsals never do. */
+  /** Requests are counted when somebody asks: most scenarios never do. */
   private readonly uncounted: Served[] = [];
   private before = { snapshots: 0, snapshotsUs: 0, compactions: 0 };
 

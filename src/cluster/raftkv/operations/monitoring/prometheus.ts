@@ -11,7 +11,7 @@ function listAt<Entry>(text: string, path: readonly (string | number)[]): Entry[
   return isSeq(node) ? (node.toJSON() as Entry[]) : [];
 }
 
-/** The container of Prometheus on the monitor. Series and alerts are those of the rehearsal's monitor. */
+/** The container of Prometheus on the monitor. Series and alerts are those of the scenario's monitor. */
 export class Prometheus {
   isUp = true;
   /** `node1:8080`; null until somebody configures it: whoever is a member. */

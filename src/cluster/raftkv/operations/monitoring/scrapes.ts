@@ -12,7 +12,7 @@ const NAMELESS_SELECTOR = /(^|\W)\{/;
 export class Scrapes {
   private readonly fleet: Fleet;
   private readonly exporters = new Map<number, { readonly incarnation: number; readonly exporter: Exporter }>();
-  /** Storing series is most of what a quiet rehearsal costs: it keeps those that rules and steps name, if they name all. */
+  /** Storing series is most of what a quiet scenario costs: it keeps those that rules and steps name, if they name all. */
   private readonly keepsAll: boolean;
   private readonly queries: string;
 

@@ -38,7 +38,7 @@ export function healthyPlan(system: string, seed: number): RunPlan {
   const planWith = (replicas: number): RunPlan =>
     toPlan({ ...about, cluster: { replicas }, load, ...incident, variants: { safe: {} } }, 'safe', seed);
   const [usual, { limits, draw }] = [planWith(3), systemOf(system)];
-  // A system that cannot have three servers gets as many as its drawn plans have.
+  // A system that cannot have three servers gets as many as its random plans have.
   return (limits?.(usual) ?? []).length === 0 ? usual : planWith(draw(seed).cluster.replicaCount);
 }
 

@@ -22,7 +22,7 @@ import { RuleSources } from './rule-sources.ts';
 /** A user's runbook may ask Prometheus for a longer range than any rule reads. */
 const QUERIED_US = 6 * HOUR;
 
-/** What stands around a system in a rehearsal. */
+/** What stands around a system in a scenario. */
 export interface Stage {
   readonly engine: Engine;
   readonly operations: Operations;
@@ -33,7 +33,7 @@ export interface Stage {
   readonly paging: readonly string[];
 }
 
-/** Sets up monitoring, time daemons, the operator and the properties of a rehearsal, and starts system and faults. */
+/** Sets up monitoring, time daemons, the operator and the properties of a scenario, and starts system and faults. */
 export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const { plan, subject } = engine;
   const commands = (): readonly CommandRecord[] => operator?.records ?? [];

@@ -1,5 +1,5 @@
 /**
- * One run of a built-in model with random faults. `runDrawn` has the order.
+ * One run of a built-in model with random faults. `runRandom` has the order.
  *
  *   1. Faults        All processes start, and the clients work while the nemesis injects the faults of the plan.
  *   2. Healing       The faults end. A core of the voters must converge, even if the others stay dead or cut off.
@@ -40,8 +40,8 @@ export interface Ending {
   readonly course?: Course;
 }
 
-/** A drawn plan: faults, then a healed core that must converge, then everybody, then the cold restart (R12, R10). */
-export function runDrawn(engine: Engine): Ending {
+/** A random plan: faults, then a healed core that must converge, then everybody, then the cold restart (R12, R10). */
+export function runRandom(engine: Engine): Ending {
   const { plan, subject } = engine;
   subject.start();
   if (!subject.isBooting) engine.nemesis.start();

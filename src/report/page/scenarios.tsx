@@ -8,8 +8,8 @@ import { countOf, durationOf, grouped, matches } from './words.ts';
 
 type Page = ReportScenario['page'];
 
-export function Rehearsals({ model }: { model: ReportModel }) {
-  const [search, setSearch] = useKept('rehearsals search', '');
+export function Scenarios({ model }: { model: ReportModel }) {
+  const [search, setSearch] = useKept('scenarios search', '');
   const rows = model.scenarios.filter(({ page }) => matches(search, `${page.id} ${page.title} ${page.severity}`));
   return (
     <Section title="Scenarios">
@@ -23,7 +23,7 @@ export function Rehearsals({ model }: { model: ReportModel }) {
         {rows.map(({ page, recovery }) => (
           <tr key={page.id}>
             <td>
-              <a href={addressOf({ view: 'rehearsal', id: page.id })}>{page.id}</a>
+              <a href={addressOf({ view: 'scenario', id: page.id })}>{page.id}</a>
               <div class="quiet">{page.title}</div>
             </td>
             <td>{page.severity}</td>
@@ -40,8 +40,8 @@ export function Rehearsals({ model }: { model: ReportModel }) {
   );
 }
 
-/** The page of one rehearsal: what breaks, what one sees, what one types, how it ended. */
-export function Rehearsal({ model, id }: { model: ReportModel; id: string }) {
+/** The page of one scenario: what breaks, what one sees, what one types, how it ended. */
+export function Scenario({ model, id }: { model: ReportModel; id: string }) {
   const found = model.scenarios.find(({ page }) => page.id === id);
   if (found === undefined) return <p>This report has no scenario {id}.</p>;
   const { page } = found;
@@ -193,7 +193,7 @@ export function RunbookFindings({ model }: { model: ReportModel }) {
         {model.runbookFindings.map((found) => (
           <tr key={found.scenario}>
             <td>
-              <a href={addressOf({ view: 'rehearsal', id: found.scenario })}>{found.scenario}</a>
+              <a href={addressOf({ view: 'scenario', id: found.scenario })}>{found.scenario}</a>
               <div>{found.title}</div>
             </td>
             <td>

@@ -11,7 +11,7 @@ import { format } from '../layout.ts';
 import { diskSource, type Scan, scanDataDirectory, writeSuperblock, ZONES } from '../storage/data-directory.ts';
 import { forcedSuperblock, votersOfBackup } from '../storage/new-epoch.ts';
 
-/** What a rolling upgrade of a drawn plan goes from and to: the second brings new forms of entries. */
+/** What a rolling upgrade of a random plan goes from and to: the second brings new forms of entries. */
 export const OLD_RELEASE = 'v0.3.0';
 export const NEW_RELEASE = 'v0.4.0';
 
@@ -34,7 +34,7 @@ interface Hooks {
   repeat(delayUs: Us, turn: () => Us): void;
 }
 
-/** The operator of a drawn plan: does what the product's commands do, without a shell. */
+/** The operator of a random plan: does what the product's commands do, without a shell. */
 export class KimberliteMaintenance implements Maintenance, LastResort {
   readonly lastResort: LastResort = this;
   readonly voters: () => readonly number[];

@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { drawPlan } from '../../../src/cluster/raftkv/drawn/plans.ts';
 import { MEANINGS } from '../../../src/cluster/raftkv/judges/judges.ts';
 import { MARKS } from '../../../src/cluster/raftkv/marks.ts';
 import { MUTANTS } from '../../../src/cluster/raftkv/mutants.ts';
+import { drawPlan } from '../../../src/cluster/raftkv/random/plans.ts';
 import { planLimits } from '../../../src/cluster/raftkv/settings.ts';
 import { RAFTKV } from '../../../src/cluster/raftkv/system.ts';
 import { failsAsNamed } from '../../../src/commands/selfcheck/hunt.ts';

@@ -35,7 +35,7 @@ export function isDay(text: string): boolean {
 
 export const WORDS = z.string().trim().min(1, 'is empty');
 
-export const WAIVER = z.strictObject({
+export const ACCEPTED_FAILURE = z.strictObject({
   scenario: WORDS,
   signature: WORDS.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
   code: WORDS.optional().describe('only a failure at a source line with this text'),
@@ -57,10 +57,10 @@ export const WAIVER = z.strictObject({
 
 type KeyedSystem = Pick<System, 'id' | 'hosts' | 'narrator'>;
 
-export type Waiver = z.output<typeof WAIVER>;
+export type AcceptedFailure = z.output<typeof ACCEPTED_FAILURE>;
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
-export const FAILURE_KEY = WAIVER.omit({ owner: true, reason: true, expires: true });
+export const FAILURE_KEY = ACCEPTED_FAILURE.omit({ owner: true, reason: true, expires: true });
 export type FailureKey = z.output<typeof FAILURE_KEY>;
 
 /** A failure of a run. `exact` is its signature with line numbers, as reports show it. */
@@ -107,7 +107,7 @@ const LINE_NUMBER = /:\d+$/;
 const TEXT_MAX = 120;
 
 /**
- * The distinct failures of a run. One run of a user's system can fail several checks, and a waiver of one must not hide
+ * The distinct failures of a run. One run of a user's system can fail several checks, and an accepted failure of one must not hide
  * the others. In a built-in model one fault breaks several properties at once, and the run names the one that counts.
  */
 export function failuresOf(system: KeyedSystem, { plan, property, findings }: FailedRun): KeyedFailure[] {
@@ -207,36 +207,35 @@ export function keyText(key: FailureKey): string {
   return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;
 }
 
-/** Two waivers of one scenario are equal if these texts are. */
-export function waiverText(key: FailureKey): string {
+/** Two accepted failures of one scenario are equal if these texts are. */
+export function entryText(key: FailureKey): string {
   return key.needs?.length ? `${keyText(key)}, with ${key.needs.join(' and ')}` : keyText(key);
 }
 
-/** A waiver stands for one signature in one scenario, never for a property alone. */
-export function waives(waiver: FailureKey, failure: Matched): boolean {
+/** An accepted failure stands for one signature in one scenario, never for a property alone. */
+export function accepts(entry: FailureKey, failure: Matched): boolean {
   // Text that is pasted from a page may have no-break spaces. A program may also print them, so both forms count.
-  const text = JSON.stringify(waiver);
+  const text = JSON.stringify(entry);
   const plain = text.replace(/[\u00a0\u2007\u202f]/g, ' ');
-  if (plain !== text && waives(JSON.parse(plain), failure)) return true;
-  return identitiesOf<Matched>(failure).some((identity) => matches(waiver, identity));
+  if (plain !== text && accepts(JSON.parse(plain), failure)) return true;
+  return identitiesOf<Matched>(failure).some((identity) => matches(entry, identity));
 }
 
-function matches(waiver: FailureKey, failure: Matched & Identity): boolean {
+function matches(entry: FailureKey, failure: Matched & Identity): boolean {
   const { key, exact, aliases, circumstances, conditions = [] } = failure;
-  // A waiver may have been written before a value in it was known as a secret.
-  const signature = masked(waiver.signature);
+  // An accepted failure may have been written before a value in it was known as a secret.
+  const signature = masked(entry.signature);
   return (
-    waiver.scenario === key.scenario &&
+    entry.scenario === key.scenario &&
     ([...circumstances, key.function].some((each) => covers(signature, narrowed(exact, each))) ||
       covers(signature, key.signature) ||
       aliases.includes(signature)) &&
-    (waiver.circumstance === undefined ||
-      circumstances.some((each) => isSameCircumstance(waiver.circumstance!, each))) &&
-    (waiver.function === undefined || waiver.function === key.function) &&
-    (waiver.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&
-    hasOrigin(waiver, failure) &&
-    (waiver.code === undefined || failure.lacksSource === true || isSameLine(masked(waiver.code), key.code ?? '')) &&
-    (waiver.detail === undefined || isSameMessage(waiver.detail, failure.detail))
+    (entry.circumstance === undefined || circumstances.some((each) => isSameCircumstance(entry.circumstance!, each))) &&
+    (entry.function === undefined || entry.function === key.function) &&
+    (entry.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&
+    hasOrigin(entry, failure) &&
+    (entry.code === undefined || failure.lacksSource === true || isSameLine(masked(entry.code), key.code ?? '')) &&
+    (entry.detail === undefined || isSameMessage(entry.detail, failure.detail))
   );
 }
 
@@ -249,8 +248,9 @@ function hasOrigin({ stack, exit, message, lines = [] }: FailureKey, { key, orig
   );
 }
 
-/** `today` is `YYYY-MM-DD`. A waiver still holds on the day on which it expires. */
-export const hasExpired = ({ expires }: Waiver, today: string): boolean => expires !== undefined && expires < today;
+/** `today` is `YYYY-MM-DD`. An accepted failure still holds on the day on which it expires. */
+export const hasExpired = ({ expires }: AcceptedFailure, today: string): boolean =>
+  expires !== undefined && expires < today;
 
 /** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
 function codeAt(system: KeyedSystem, plan: FailedRun['plan'], { site, args }: Finding): string {
@@ -278,7 +278,7 @@ function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): strin
   return lines.length === Number(line) ? masked(lastLineText(lines.slice(Math.max(0, begin)))) : '';
 }
 
-/** Tells apart two bugs with one symptom. A waiver without it stands for them all. */
+/** Tells apart two bugs with one symptom. An accepted failure without it stands for them all. */
 function circumstanceOf({ property, site, args }: Finding): string {
   if (property === 'INV-WORKLOAD') return readFacts(args).circumstance ?? '';
   if (property !== 'INV-RECOVERS') return '';

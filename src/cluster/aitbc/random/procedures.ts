@@ -17,7 +17,7 @@ import { HEALTH, SUBMIT } from '../market/protocol.ts';
 import { outageOf } from '../outages.ts';
 import type { Platform } from '../platform.ts';
 
-// The operator of drawn plans. Each procedure is the runbook's where its guards are off, and the corrected one otherwise.
+// The operator of random plans. Each procedure is the runbook's where its guards are off, and the corrected one otherwise.
 
 type Say = (text: string) => void;
 type Procedure = (platform: Platform, say: Say) => Steps<void>;
@@ -130,7 +130,7 @@ const clearKeys: Procedure = function* ({ deployment, guards }, say) {
   if (Array.isArray(keys) && keys.length > 0) yield* ask(redis, redis.id, COMMAND, ['DEL', ...keys]);
 };
 
-/** Only a pass is told: under drawn faults a failure may have its cause anywhere. */
+/** Only a pass is told: under random faults a failure may have its cause anywhere. */
 const verifyDatabase: Procedure = function* (platform, say) {
   const desk = platform.machinesOf('operator')[0] as Machine;
   const [to, sinceUs] = [platform.route('coordinator', desk.id), platform.world.nowUs];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/drawn/plans.ts';
+import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/random/plans.ts';
 import { AITBC } from '../../../src/cluster/aitbc/system.ts';
 import { Ground, Hunt } from '../../../src/commands/selfcheck/hunt.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';

@@ -1,7 +1,7 @@
-import { coldRestart, type Ending, judgeStuck, vacuity } from '../../engine/drawn-run.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { converge, heal } from '../../engine/liveness.ts';
 import type { Lack } from '../../engine/property.ts';
+import { coldRestart, type Ending, judgeStuck, vacuity } from '../../engine/random-run.ts';
 import type { OperatorPlan, OperatorStep } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
@@ -20,15 +20,15 @@ const BOOT_US_MAX: Us = 30 * SECOND;
 const sliceOf = ({ subject }: Engine): Us => subject.sliceUs ?? 250_000;
 
 /**
- * A rehearsal: the cluster under load and watched; the incident; the alert; the operator's diagnosis and resolution by
+ * A scenario: the cluster under load and watched; the incident; the alert; the operator's diagnosis and resolution by
  * the runbook's own commands; recovery; then what every run ends with (R10, R12).
  */
 export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
   const looping = { pending: '', excused: [], vacuous: '', alertToRecoveryUs: -1, alerts: [], commands: [] };
-  return engine.subject.guarded?.<Ending>(() => rehearse(engine, watcher), looping) ?? rehearse(engine, watcher);
+  return engine.subject.guarded?.<Ending>(() => runPhases(engine, watcher), looping) ?? runPhases(engine, watcher);
 }
 
-function rehearse(engine: Engine, watcher: Watcher | null): Ending {
+function runPhases(engine: Engine, watcher: Watcher | null): Ending {
   const staged = stage(engine, watcher);
   const { monitor, operator, paging, operations } = staged;
   prepare(staged);

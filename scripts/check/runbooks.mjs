@@ -1,6 +1,6 @@
 // Rehearses the runbook of examples/orders as its team would, and follows docs/guides/rehearse-your-system.md word for word.
 //
-//   node scripts/check/rehearsals.mjs FOLDER TARBALL [one|verdicts|drill|gate|guide ...]
+//   node scripts/check/runbooks.mjs FOLDER TARBALL [one|verdicts|drill|gate|guide ...]
 //
 // FOLDER is a copy of examples/orders in which the packed TARBALL and the example's dependencies are installed.
 import { match, strictEqual } from 'node:assert/strict';

@@ -77,7 +77,7 @@ export function swarmPlan(seed: number, overrides: SwarmOverrides = {}): RunPlan
   };
 }
 
-/** What all drawn plans have in common. */
+/** What all random plans have in common. */
 const PLAN_FRAME = {
   version: PLAN_VERSION,
   system: 'kimberlite',
