@@ -26,7 +26,7 @@ function firedrill(line, code = 0) {
 function gateWith(scenario, file, from, to) {
   const [path, policy] = [join(folder, file), join(folder, 'one.gate.yaml')];
   const text = readFileSync(path, 'utf8');
-  writeFileSync(policy, `version: 1\nname: one\nrehearsals: {scenarios: [${scenario}], variants: [safe]}\n`);
+  writeFileSync(policy, `version: 1\nname: one\nscenarios: {names: [${scenario}], variants: [safe]}\n`);
   writeFileSync(path, text.replace(from, to));
   try {
     return firedrill('gate --policy one.gate.yaml --commit test --jobs 1 --verbose', 1);

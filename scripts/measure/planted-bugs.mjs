@@ -67,7 +67,7 @@ const bundleOf = (bug) => failureOf(bug).bundle;
 function writePolicy(bug) {
   const { plan } = readJson(project.path(bundleOf(bug)));
   writeUnmeasured({ ...entryOf(bug), plan });
-  writeFileSync(project.path('policy.yaml'), `version: 1\nname: ${bug.name}\ndrawn: {seeds: 1}\ncorpus: unmeasured\n`);
+  writeFileSync(project.path('policy.yaml'), `version: 1\nname: ${bug.name}\nrandom: {seeds: 1}\ncorpus: unmeasured\n`);
 }
 
 const corpusOf = ({ name }) => `corpora/${round}/${name}`;

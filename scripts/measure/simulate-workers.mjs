@@ -65,7 +65,7 @@ function gate(workers, size) {
   const system = { id: 'fake', derivers: () => sources('branch'), generators: [{ name: 'portfolio', draw: planOf }] };
   const strategies = ['portfolio'];
   const work = {
-    policy: { drawn: { ...size, strategies, races: false }, waivers: [] },
+    policy: { random: { ...size, strategies, races: false }, waivers: [] },
     from: 1,
     plans: ['a', 'b', 'c', 'd'].map((scenario) => planOf(1, scenario)),
     searched: [system],

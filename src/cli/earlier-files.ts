@@ -43,7 +43,7 @@ async function withoutLastGate(options: GateOptions): Promise<GateOptions> {
   const { lastGateIn } = await import('../commands/gate/news.ts');
   const { withdrawAttestation } = await import('../commands/gate/withdraw.ts');
   const last = lastGateIn(options.out);
-  return { ...options, last, accepted: withdrawAttestation(options.out, options.accepted) };
+  return { ...options, last, baseline: withdrawAttestation(options.out, options.baseline) };
 }
 
 /** Returns the command to run. A gate keeps what it needs of the last one. */

@@ -12,7 +12,7 @@ import { passedRow } from './store/rows.ts';
 
 const NAMES = {
   systems: ['kimberlite', 'raftkv'],
-  rehearsed: [
+  written: [
     { id: 'raft', system: 'raftkv', variants: ['safe'] },
     { id: 'scn1', system: 'kimberlite', variants: ['safe', 'literal'] },
     { id: 'scn2', system: 'kimberlite', variants: ['safe'] },
@@ -23,7 +23,7 @@ const NAMES = {
   severities: ['P0', 'P1'],
 };
 
-function policy(rest = '', what = 'rehearsals:\n  scenarios: [scn1]\n'): GatePolicy {
+function policy(rest = '', what = 'scenarios:\n  names: [scn1]\n'): GatePolicy {
   return readPolicy(`version: 1\nname: a test\n${what}${rest}`, 'gate.yaml', NAMES);
 }
 
@@ -87,15 +87,15 @@ function evidence(runs: readonly GateRun[] = [run()], changes: Partial<GateEvide
     features: 1_000,
     marks: new Map([['view-started', 3]]),
     canaries: [],
-    accepted: null,
+    baseline: null,
     ...changes,
   };
 }
 
 const WAIVER =
   'waivers:\n  - {scenario: scn1, signature: INV-A @ here, owner: ops, reason: mended next week, expires: ';
-const DRAWN = 'drawn:\n  seeds: 10\n';
-const accepted = { failures: [], features: 1_000, recoveries: [{ scenario: 'scn1', medianUs: 30_000_000 }] };
+const DRAWN = 'random:\n  seeds: 10\n';
+const baseline = { failures: [], features: 1_000, recoveries: [{ scenario: 'scn1', medianUs: 30_000_000 }] };
 
 describe('policies that open the gate', () => {
   it.each<[string, GatePolicy, GateEvidence]>([
@@ -112,9 +112,9 @@ describe('policies that open the gate', () => {
     ],
     ['a waived failure that still fails', policy(`${WAIVER}2026-11-21}\n`), evidence([run(), failure])],
     [
-      'some inconclusive runs, and no worse than the accepted run',
-      policy('inconclusive_max: 50%\nallow: [vacuous]\naccepted: {recovery_slower_max: 10%}\n'),
-      evidence([run(), vague('vacuous')], { accepted }),
+      'some inconclusive runs, and no worse than the baseline',
+      policy('inconclusive_max: 50%\nallow: [vacuous]\nbaseline: {recovery_slower_max: 10%}\n'),
+      evidence([run(), vague('vacuous')], { baseline }),
     ],
   ])('%s', (_name, given, found) => {
     expect(gateReasons(given, found)).toEqual([]);
@@ -122,7 +122,7 @@ describe('policies that open the gate', () => {
 });
 
 describe('policies that keep it shut, each rule once', () => {
-  const ACCEPTED = 'accepted: {recovery_slower_max: 10%, coverage_loss_max: 5%}\n';
+  const ACCEPTED = 'baseline: {recovery_slower_max: 10%, coverage_loss_max: 5%}\n';
   const system = (id: string, faultsFired: number) => {
     const totals = new RunTotals();
     totals.add({ ...passedRow(0), faultsFired, isAccepted: false });
@@ -164,10 +164,10 @@ describe('policies that keep it shut, each rule once', () => {
     [
       'new-failure',
       policy(ACCEPTED),
-      evidence([run(), run({ ...failure, variant: 'literal', expected: true })], { accepted }),
+      evidence([run(), run({ ...failure, variant: 'literal', expected: true })], { baseline }),
     ],
-    ['coverage-lost', policy(ACCEPTED), evidence([run()], { accepted, features: 949 })],
-    ['recovery-slower', policy(ACCEPTED), evidence([run({ recoveryUs: 33_000_001 })], { accepted })],
+    ['coverage-lost', policy(ACCEPTED), evidence([run()], { baseline, features: 949 })],
+    ['recovery-slower', policy(ACCEPTED), evidence([run({ recoveryUs: 33_000_001 })], { baseline })],
   ];
 
   it.each(cases)('%s', (rule, given, found) => {
@@ -228,7 +228,7 @@ describe('a policy with a mistake is refused with its place', () => {
     }
     return 'was read';
   };
-  const HEAD = 'version: 1\nname: a test\nrehearsals:\n  scenarios: [scn1]\n';
+  const HEAD = 'version: 1\nname: a test\nscenarios:\n  names: [scn1]\n';
 
   it.each([
     [
@@ -236,30 +236,30 @@ describe('a policy with a mistake is refused with its place', () => {
       'gate.yaml:5:1: canarys: key canarys is not known here; did you mean canaries?',
     ],
     [
-      'version: 1\nname: a\nrehearsals:\n  scenarios: [scm1]\n',
-      'gate.yaml:4:15: rehearsals.scenarios[0]: there is no scenario scm1; did you mean scn1?',
+      'version: 1\nname: a\nscenarios:\n  names: [scm1]\n',
+      'gate.yaml:4:11: scenarios.names[0]: there is no scenario scm1; did you mean scn1?',
     ],
     [
-      'version: 1\nname: a\nrehearsals:\n  scenarios: [scn1, swarm]\n',
-      'gate.yaml:4:21: rehearsals.scenarios[1]: swarm stands for runs with random faults and is not a scenario; leave it out and add',
+      'version: 1\nname: a\nscenarios:\n  names: [scn1, swarm]\n',
+      'gate.yaml:4:17: scenarios.names[1]: swarm stands for runs with random faults and is not a scenario; leave it out and add',
     ],
     [
-      'version: 1\nname: a\nrehearsals:\n  scenarios: [scn1, scn2]\n  variants: [literal]\n',
-      'gate.yaml:4:21: rehearsals.scenarios[1]: scn2 has no variant literal; it has safe',
+      'version: 1\nname: a\nscenarios:\n  names: [scn1, scn2]\n  variants: [literal]\n',
+      'gate.yaml:4:17: scenarios.names[1]: scn2 has no variant literal; it has safe',
     ],
     [
-      'version: 1\nname: a\nrehearsals:\n  systems: [raftkv]\n  variants: [literal]\n',
-      'gate.yaml:4:13: rehearsals.systems[0]: no scenario of raftkv has a variant literal; correct variants',
+      'version: 1\nname: a\nscenarios:\n  systems: [raftkv]\n  variants: [literal]\n',
+      'gate.yaml:4:13: scenarios.systems[0]: no scenario of raftkv has a variant literal; correct variants',
     ],
-    ['version: 1\nname: a\ndrawn: {time: 0s}\n', 'gate.yaml:3:15: drawn.time: is shorter than a second'],
+    ['version: 1\nname: a\nrandom: {time: 0s}\n', 'gate.yaml:3:16: random.time: is shorter than a second'],
     [`${HEAD}${WAIVER}2026-02-30}\n`, 'gate.yaml:6:94: waivers[0].expires: is not a date such as 2027-03-31'],
     [`${HEAD}inconclusive_max: 5\n`, 'gate.yaml:5:19: inconclusive_max: is not a share such as 5% or 0.1%'],
     ['version: 1\nname: a\n', 'gate.yaml:1:1: requires nothing to run'],
     [`${HEAD}canaries: {mutants: [ack-before-synk]}\n`, 'did you mean ack-before-sync?'],
     [`${HEAD}bounds: [{severity: P9, recovery: 1m}]\n`, 'there is no severity P9'],
     [
-      `${HEAD}drawn: {seeds: 5, time: 1m}\n`,
-      'gate.yaml:5:8: drawn: is without a size, or has two: give one of runs, seeds and time',
+      `${HEAD}random: {seeds: 5, time: 1m}\n`,
+      'gate.yaml:5:9: random: is without a size, or has two: give one of runs, seeds and time',
     ],
     [
       `${HEAD}waivers:\n  - {scenario: scn1, signature: INV-A, owner: o, reason: r, expires: 2027-01-01}\n`,

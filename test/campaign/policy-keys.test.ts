@@ -4,7 +4,7 @@ import { kindOfText } from '../../src/plan/input/file-kind.ts';
 
 const NAMES: PolicyNames = {
   systems: ['log'],
-  rehearsed: [{ id: 'one', system: 'log', variants: ['safe'] }],
+  written: [{ id: 'one', system: 'log', variants: ['safe'] }],
   scenarios: ['one'],
   marks: [],
   mutants: [],
@@ -29,14 +29,14 @@ it.each([
   ['scenarios: [one]\naccepted: {}\nbaseline: {}', '4:1: accepted: is the former name of baseline'],
   ['scenarios: {names: [one], scenarios: [one]}', '3:27: scenarios.scenarios: is the former name of names'],
   ['scenarios: {names: [one, two]}', '3:26: scenarios.names[1]: there is no scenario two'],
-  ['rehearsals: {scenarios: [two]}', '3:26: rehearsals.scenarios[0]: there is no scenario two'],
+  ['rehearsals: {scenarios: [two]}', '3:26: scenarios.names[0]: there is no scenario two'],
   ['scenarios: []', '3:12: scenarios.names: is below 1'],
   ['random: {runs: 1, system: lag}', '3:27: random.system: there is no system lag'],
   ['xxxxxxxx: 1', 'use one of allow, baseline, bounds'],
-])('%j is an error at the key that the file has', (keys, message) => {
+])('%j is an error at its place in the file', (keys, message) => {
   expect(() => read(keys)).toThrow(message);
 });
 
 it.each(['random', 'drawn'])('lint warns of %s.time', (key) => {
-  expect(policyWarnings(file(`${key}: {time: 5m}`), 'gate.yaml')).toMatchObject([{ line: 3, path: `${key}.time` }]);
+  expect(policyWarnings(file(`${key}: {time: 5m}`), 'gate.yaml')).toMatchObject([{ line: 3, path: 'random.time' }]);
 });

@@ -78,7 +78,7 @@ it('fuzz, explore and a gate give the steps of `shrink` at their depths', async 
   expect(explored.code, explored.out + explored.err).toBe(1);
   expect(stepsIn(await shrunkTo('coarse'))).toEqual(stepsIn(bundlesIn(cwd, 'reports')[0]!));
 
-  writeFileSync(join(cwd, 'policy.yaml'), 'version: 1\nname: x\ndrawn: {runs: 1}\n');
+  writeFileSync(join(cwd, 'policy.yaml'), 'version: 1\nname: x\nrandom: {runs: 1}\n');
   const gate = await inProcess(cwd, 'gate', '--policy', 'policy.yaml', '--jobs', '1', '--reports', 'gated');
   expect(gate.code, gate.out + gate.err).toBe(1);
   const ofGate = bundlesIn(cwd, 'gated');

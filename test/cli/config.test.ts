@@ -50,8 +50,8 @@ it('a broken config stops fuzz, but no command that names a built-in system', ()
 });
 
 it("a gate attests the user's commit and code only where that code ran", REPETITION, () => {
-  const other = 'version: 1\nname: x\ndrawn: {seeds: 1, system: raftkv}\n';
-  const own = 'version: 1\nname: x\ndrawn: {seeds: 4}\ninconclusive_max: 50%\n';
+  const other = 'version: 1\nname: x\nrandom: {seeds: 1, system: raftkv}\n';
+  const own = 'version: 1\nname: x\nrandom: {seeds: 4}\ninconclusive_max: 50%\n';
   const config = "import { shopWith } from './shop.ts';\nexport default shopWith('./bank-corrected.ts');";
   const cwd = userProject({ 'other.yaml': other, 'own.yaml': own, 'firedrill.config.ts': config }, 'shop');
   const gate = (words: string) => {

@@ -22,7 +22,7 @@ const yaml = (name: string): unknown => parse(readFileSync(join(ROOT, 'examples/
 /** A gate small enough for a test; the commands are those of the examples. */
 const SMALL = `version: 1
 name: a small gate
-drawn: {seeds: 20}
+random: {seeds: 20}
 inconclusive_max: 100%
 `;
 

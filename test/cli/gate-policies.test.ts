@@ -27,7 +27,7 @@ const source: ScenarioSource = {
 
 let folder = '';
 /** The attestation of a run in which all was well. */
-let accepted = '';
+let baseline = '';
 let tries = 0;
 
 interface Tried {
@@ -43,7 +43,7 @@ async function tryGate(policy: string, changes: Partial<GateOptions> = {}): Prom
   writeFileSync(file, `version: 1\nname: a test\n${policy}\n`);
   const options: GateOptions = {
     policy: file,
-    accepted: null,
+    baseline: null,
     commit: 'c0ffee',
     configFrom: null,
     configSchema: false,
@@ -67,14 +67,14 @@ async function tryGate(policy: string, changes: Partial<GateOptions> = {}): Prom
 }
 
 const safe = (scenario: string, seeds = 1): string =>
-  `rehearsals: {scenarios: [gate-${scenario}], variants: [safe], seeds: ${seeds}}`;
+  `scenarios: {names: [gate-${scenario}], variants: [safe], seeds: ${seeds}}`;
 const waiver = (expires: string): string =>
   `waivers: [{scenario: gate-broken, signature: INV-DURABLE-ACK @ sample-site, owner: ops, reason: a ticket, expires: ${expires}}]`;
-const DRAWN = 'drawn: {seeds: 3, strategies: [swarm]}';
+const DRAWN = 'random: {seeds: 3, strategies: [swarm]}';
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'firedrill-policies-'));
-  accepted = (await tryGate(`${safe('good')}\n${DRAWN}`)).attestation;
+  baseline = (await tryGate(`${safe('good')}\n${DRAWN}`)).attestation;
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -82,15 +82,15 @@ describe('policies that open the gate', () => {
   it.each([
     [
       'a system that is required, in both profiles',
-      'rehearsals: {systems: [raftkv], variants: [safe], profiles: [intended, as_built]}',
+      'scenarios: {systems: [raftkv], variants: [safe], profiles: [intended, as_built]}',
     ],
     [
       'a declared failure, within the bounds',
-      'rehearsals: {scenarios: [gate-loses]}\nbounds: [{severity: P1, alert: 20s, recovery: 30s}]',
+      'scenarios: {names: [gate-loses]}\nbounds: [{severity: P1, alert: 20s, recovery: 30s}]',
     ],
     [
       'drawn plans by time, with coverage, marks and a canary',
-      'drawn: {time: 1s, strategies: [swarm, uniform]}\ncoverage: {features: 10, marks: [view-started]}\n' +
+      'random: {time: 1s, strategies: [swarm, uniform]}\ncoverage: {features: 10, marks: [view-started]}\n' +
         'canaries: {mutants: [ack-before-sync], seeds_max: 1}',
     ],
     ['a waived failure that still fails', `${safe('broken')}\n${waiver('2026-11-21')}`],
@@ -111,18 +111,18 @@ describe('policies that open the gate', () => {
     expect(readFileSync(join(attestation, '../report.json'), 'utf8')).toContain('waived by ops');
   });
 
-  it('what is no worse than the accepted run', async () => {
-    const policy = `${safe('good')}\n${DRAWN}\naccepted: {recovery_slower_max: 0%}`;
-    expect(await tryGate(policy, { accepted })).toMatchObject({ code: 0, rules: [] });
+  it('what is no worse than the baseline', async () => {
+    const policy = `${safe('good')}\n${DRAWN}\nbaseline: {recovery_slower_max: 0%}`;
+    expect(await tryGate(policy, { baseline })).toMatchObject({ code: 0, rules: [] });
   });
 });
 
 describe('policies that keep it shut, each rule once', () => {
-  const cases: [rule: string, code: number, policy: string, changes?: 'accepted'][] = [
+  const cases: [rule: string, code: number, policy: string, changes?: 'baseline'][] = [
     ['nondeterminism', 3, safe('drifts', 2)],
     ['lost-run', 70, safe('lost', 2)],
     ['unexpected-failure', 1, safe('broken')],
-    ['unexpected-pass', 1, 'rehearsals: {scenarios: [gate-passes], variants: [literal]}'],
+    ['unexpected-pass', 1, 'scenarios: {names: [gate-passes], variants: [literal]}'],
     ['out-of-time', 2, `${safe('endless')}\ntime_max: 1s`],
     ['required-run-missing', 1, `${safe('excused')}\ninconclusive_max: 100%`],
     ['no-fault', 2, safe('calm')],
@@ -135,14 +135,14 @@ describe('policies that keep it shut, each rule once', () => {
     ['alert-too-late', 1, `${safe('good')}\nbounds: [{severity: P1, alert: 19s}]`],
     ['mark-not-reached', 1, `${DRAWN}\ncoverage: {marks: [recovery-complete]}`],
     ['coverage-too-low', 1, `${DRAWN}\ncoverage: {features: 11}`],
-    ['new-failure', 1, `rehearsals: {scenarios: [gate-loses]}\n${DRAWN}\naccepted: {}`, 'accepted'],
-    ['coverage-lost', 1, `${safe('good')}\naccepted: {}`, 'accepted'],
+    ['new-failure', 1, `scenarios: {names: [gate-loses]}\n${DRAWN}\nbaseline: {}`, 'baseline'],
+    ['coverage-lost', 1, `${safe('good')}\nbaseline: {}`, 'baseline'],
     [
       'recovery-slower',
       1,
-      `rehearsals: {scenarios: [gate-good], variants: [safe], profiles: [as_built]}\n${DRAWN}\n` +
-        'accepted: {recovery_slower_max: 19%}',
-      'accepted',
+      `scenarios: {names: [gate-good], variants: [safe], profiles: [as_built]}\n${DRAWN}\n` +
+        'baseline: {recovery_slower_max: 19%}',
+      'baseline',
     ],
   ];
 
@@ -162,7 +162,7 @@ describe('policies that keep it shut, each rule once', () => {
   });
 
   it.each(cases)('%s: exit code %i', async (rule, wanted, policy, changes) => {
-    const { code, rules, said } = await tryGate(policy, changes === undefined ? {} : { accepted });
+    const { code, rules, said } = await tryGate(policy, changes === undefined ? {} : { baseline });
     expect([code, rules], said).toEqual([wanted, [rule]]);
     expect(said).toMatch(
       new RegExp(
@@ -171,13 +171,13 @@ describe('policies that keep it shut, each rule once', () => {
     );
   });
 
-  it('what the accepted run had and drawn plans no longer show', async () => {
-    const { said } = await tryGate(`${safe('good')}\naccepted: {}`, { accepted });
+  it('what the baseline had and drawn plans no longer show', async () => {
+    const { said } = await tryGate(`${safe('good')}\nbaseline: {}`, { baseline });
     expect(said).toContain('coverage-lost: no runs with random faults, the baseline had 10 features');
   });
 
   it('a waiver of what is declared says so', async () => {
-    const policy = `rehearsals: {scenarios: [gate-loses]}\n${waiver('2026-11-21').replace('gate-broken', 'gate-loses')}`;
+    const policy = `scenarios: {names: [gate-loses]}\n${waiver('2026-11-21').replace('gate-broken', 'gate-loses')}`;
     const { rules, said } = await tryGate(policy);
     expect(rules).toEqual(['waiver-unused']);
     expect(said).toContain(
@@ -188,7 +188,7 @@ describe('policies that keep it shut, each rule once', () => {
   it('an unsafe configuration, with what the product would have refused', async () => {
     const configFrom = join(folder, 'cluster.yaml');
     writeFileSync(configFrom, 'fsync: false\n');
-    const { code, rules, said, attestation } = await tryGate('drawn: {seeds: 1}', { configFrom });
+    const { code, rules, said, attestation } = await tryGate('random: {seeds: 1}', { configFrom });
     expect([code, new Set(rules)]).toEqual([1, new Set(['unexpected-failure'])]);
     expect(said).toContain('unexpected-failure: config-steady swarm: INV-DURABLE-ACK @ ');
     // No command line draws a configured plan: each line is one that shows it, or there is none.

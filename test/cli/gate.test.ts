@@ -46,7 +46,7 @@ async function tryGate(policy: string, changes: Partial<GateOptions> = {}): Prom
   writeFileSync(file, policy);
   const options: GateOptions = {
     policy: file,
-    accepted: null,
+    baseline: null,
     commit: null,
     configFrom: null,
     configSchema: false,
@@ -60,7 +60,7 @@ async function tryGate(policy: string, changes: Partial<GateOptions> = {}): Prom
   return { code, out: heard.out, err: heard.err, folder };
 }
 
-const HEAD = 'version: 1\nname: a test\nrehearsals:\n  seeds: 2\n  scenarios: ';
+const HEAD = 'version: 1\nname: a test\nscenarios:\n  seeds: 2\n  names: ';
 
 describe('firedrill gate', () => {
   it('opens, and attests what it tried', async () => {
@@ -118,32 +118,32 @@ describe('firedrill gate', () => {
     expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain('**unexpected** new');
   });
 
-  it('tells unused waivers, and what is new beside the accepted run', async () => {
+  it('tells unused waivers, and what is new beside the baseline', async () => {
     const unused = await tryGate(
       `${HEAD}[fake-broken]\nwaivers:\n  - {scenario: fake-broken, signature: INV-DURABLE-ACK @ x, owner: o, reason: r, expires: 2027-01-01}\n`,
     );
     expect(unused.out).toContain('waiver-unused');
     const first = await tryGate(`${HEAD}[fake-raft]\n`);
-    const accepted = join(first.folder, 'out', 'attestation.json');
-    const second = await tryGate(`${HEAD}[fake-raft, fake-loses]\naccepted: {}\n`, { accepted });
+    const baseline = join(first.folder, 'out', 'attestation.json');
+    const second = await tryGate(`${HEAD}[fake-raft, fake-loses]\nbaseline: {}\n`, { baseline });
     expect(second.out).toContain('new-failure: fake-loses: INV-DURABLE-ACK');
     expect(second.code).toBe(1);
   });
 
-  it('compares with an accepted run only where the policy says how, and only with one that passed', async () => {
+  it('compares with a baseline only where the policy says how, and only with one that passed', async () => {
     const passed = await tryGate(`${HEAD}[fake-raft]\n`);
     const failed = await tryGate(`${HEAD}[fake-broken]\n`);
     const attestation = ({ folder }: Tried): string => join(folder, 'out', 'attestation.json');
-    await expect(tryGate(`${HEAD}[fake-raft]\n`, { accepted: attestation(passed) })).rejects.toThrow(
+    await expect(tryGate(`${HEAD}[fake-raft]\n`, { baseline: attestation(passed) })).rejects.toThrow(
       /no key baseline[\s\S]*add baseline: \{\}/,
     );
-    const policy = `${HEAD}[fake-raft]\naccepted: {}\n`;
-    await expect(tryGate(policy, { accepted: attestation(failed) })).rejects.toThrow('did not pass');
+    const policy = `${HEAD}[fake-raft]\nbaseline: {}\n`;
+    await expect(tryGate(policy, { baseline: attestation(failed) })).rejects.toThrow('did not pass');
     const path = join(passed.folder, 'bare.json');
     const { baseline: _, ...bare } = readAttestation(attestation(passed));
     writeFileSync(path, attestationText(bare as Attestation));
-    await expect(tryGate(policy, { accepted: path })).rejects.toThrow('no baseline');
-    expect((await tryGate(policy, { accepted: attestation(passed) })).code).toBe(0);
+    await expect(tryGate(policy, { baseline: path })).rejects.toThrow('no baseline');
+    expect((await tryGate(policy, { baseline: attestation(passed) })).code).toBe(0);
   });
 
   it('says before it runs anything that its folder cannot be written', async () => {
@@ -167,7 +167,7 @@ describe('firedrill gate', () => {
   });
 
   it('shows a drawn run again by a line that does, or by none', async () => {
-    const { folder } = await tryGate('version: 1\nname: a\ndrawn: {seeds: 3, strategies: [uniform, portfolio]}\n');
+    const { folder } = await tryGate('version: 1\nname: a\nrandom: {seeds: 3, strategies: [uniform, portfolio]}\n');
     const { runs } = JSON.parse(readFileSync(join(folder, 'out', 'report.json'), 'utf8')) as ReportModel;
     const lines = runs.map(({ replay }) => replay.replace(/\d+$/, 'N'));
     expect(lines.filter((line) => line === 'npx firedrill run swarm --seed N')).toHaveLength(3);
@@ -276,13 +276,12 @@ it("finds the project's policy, and says when there is none", async () => {
     code: 64,
     err: expect.stringContaining('examples/ci/gate.yaml is one to start from'),
   });
-  writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: found\ndrawn: {seeds: 1}\n');
+  writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: found\nrandom: {seeds: 1}\n');
   expect((await inProcess(folder, 'gate', '--verbose', '--jobs', '1')).out).toContain('found (firedrill.gate.yaml)');
 });
 
 it('does not count the second run of a plan as progress', async () => {
-  const policy =
-    'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
+  const policy = 'version: 1\nname: two\nscenarios: {names: [scn1-a-systemd], variants: [safe]}\nrandom: {seeds: 1}\n';
   const cwd = userProject({ 'firedrill.gate.yaml': policy });
   const shown = await progressOf(() => inProcess(cwd, 'gate', '--jobs', '1'));
   expect([...new Set(shown.match(/(?<=runs [12]\/2(?: \(.*?\))?: )[^,]+/g))].sort()).toEqual([

@@ -39,7 +39,7 @@ export default defineProtocol({
 const project = (): string =>
   userProject({
     'firedrill.config.js': CONFIG,
-    'firedrill.gate.yaml': 'version: 1\nname: g\ndrawn: { seeds: 12 }\n',
+    'firedrill.gate.yaml': 'version: 1\nname: g\nrandom: { seeds: 12 }\n',
   });
 
 async function interrupted(line: string, signal: NodeJS.Signals, jobs: number, cwd = project(), awaited?: RegExp) {

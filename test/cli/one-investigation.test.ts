@@ -45,7 +45,7 @@ describe.skipIf(!needs())('a failure', () => {
 
   it('gets the steps of `shrink` at their depths from fuzz, explore and a gate', async () => {
     const cwd = project();
-    writeFileSync(join(cwd, 'policy.yaml'), 'version: 1\nname: x\ndrawn: {runs: 1}\n');
+    writeFileSync(join(cwd, 'policy.yaml'), 'version: 1\nname: x\nrandom: {runs: 1}\n');
     const shrunkTo = async (depth: string, original: string) => {
       const out = join(cwd, `${depth}.json`);
       const { code, err } = await inProcess(cwd, 'shrink', original, '--depth', depth, '--for', '1h', '--out', out);

@@ -59,7 +59,7 @@ describe('lint', () => {
   it.each([
     [SCENARIO.replace('P1', 'high').replace('for: 30m', 'for: 30').replace('mark: ack', 'mark: akc'), [5, 15, 13]],
     [`${RULES.replace('15s', 'soon').replace('> 0.05', '>')}      - {alert: B, expr: up, fro: 1m}\n`, [6, 5, 10]],
-    ['version: 1\nname: n\nalow: []\nrehearsals: {systems: [kimberlit]}', [3, 4]],
+    ['version: 1\nname: n\nalow: []\nscenarios: {systems: [kimberlit]}', [3, 4]],
     ['cluster-size: three\ntls: true', [2, 1]],
     ['0\t:ok\t:read\t1\n1\t:invoke\t:cas\t1', [1, 2]],
   ])('tells all mistakes at once (%#)', async (text, lines) => {

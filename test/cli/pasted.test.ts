@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { program } from '../programs/node/programs.ts';
 import { firedrill } from '../support/firedrill.ts';
 
-const POLICY = 'version: 1\nname: x\ndrawn:\n  seeds: 3\n  system: raftkv\n';
+const POLICY = 'version: 1\nname: x\nrandom:\n  seeds: 3\n  system: raftkv\n';
 const SCENARIO = readFileSync(new URL('../../scenarios/raftkv/raftkv-op-remove-node.yaml', import.meta.url), 'utf8');
 const lint = (text: string) => firedrill('lint', program(text, 'file.yaml'));
 

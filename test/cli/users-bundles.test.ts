@@ -20,7 +20,7 @@ function project(onError: string, more: string): string {
       createServer((_, response) => appendFile('log', 'x'.repeat(1e5)).then(() => response.end(), () => {
         ${onError}
       })).listen(80);`,
-    'gate.yaml': 'version: 1\nname: x\ndrawn:\n  seeds: 1\n',
+    'gate.yaml': 'version: 1\nname: x\nrandom:\n  seeds: 1\n',
     'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
       const file = (path) => new URL(path, import.meta.url);
       const full = { fault: 'disk.full', host: 'api', atMs: 150, forMs: 200 };

@@ -180,9 +180,7 @@ describe('the gate', { timeout }, () => {
   });
 
   it('names what only the candidate fails, and attests one build', async () => {
-    const ended = await gate(
-      'rehearsals: {scenarios: [quorum-loss]}\nupgrade: {from: v1, to: answers-alone, seeds: 1}',
-    );
+    const ended = await gate('scenarios: {names: [quorum-loss]}\nupgrade: {from: v1, to: answers-alone, seeds: 1}');
     const line = 'only answers-alone failed quorum-loss: INV-WRITE-NEEDS-QUORUM';
     expect(ended).toMatchObject({ code: 1, out: expect.stringContaining(line) });
     expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain(line);

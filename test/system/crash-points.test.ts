@@ -328,7 +328,7 @@ describe('the commands', { timeout }, () => {
       'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
         export default defineSystem({ name: 'saver', services: { s: new URL('saver.js', import.meta.url) },
           faults: ['process.crash', 'host.power-loss'], durationMs: 500 });`,
-      'firedrill.gate.yaml': `{version: 1, name: test, inconclusive_max: 50%, drawn: {seeds: 6}, coverage: {crash_points: 70%}}`,
+      'firedrill.gate.yaml': `{version: 1, name: test, inconclusive_max: 50%, random: {seeds: 6}, coverage: {crash_points: 70%}}`,
     });
 
   it('run crash-points ends when all are tried', async () => {

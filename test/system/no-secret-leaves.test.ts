@@ -53,7 +53,7 @@ async function check(planted: Planted): Promise<void> {
     'server.js': readFileSync(join(ROOT, 'test/fixtures/secrets/server.js'), 'utf8'),
     'digests.js': `export const DIGESTS = ${JSON.stringify(Object.values(planted).map((each) => hash('sha256', each)))};`,
     'requests.js': requests(planted),
-    'gate.yaml': 'version: 1\nname: g\ndrawn:\n  seeds: 2\nallow: [vacuous]\n',
+    'gate.yaml': 'version: 1\nname: g\nrandom:\n  seeds: 2\nallow: [vacuous]\n',
     'no-masking.cjs': NO_MASKING,
   });
   const outputs = new Map<string, string>();

@@ -160,7 +160,7 @@ it('a fault meets work only while there is some', async () => {
 
 describe('the commands', () => {
   const GATE = ['gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'abc', '--jobs', '1'];
-  const POLICY = 'version: 1\nname: x\ndrawn: { seeds: 2 }\n';
+  const POLICY = 'version: 1\nname: x\nrandom: { seeds: 2 }\n';
   const project = (api) =>
     userProject({
       'api.js': api,

@@ -161,7 +161,7 @@ function check(runtime: keyof typeof PROGRAMS, fails: string): void {
     'idle.js': '',
     'app.conf': `requirepass ${SECRETS['file']}`,
     'firedrill.config.js': configOf(runtime, fails),
-    'firedrill.gate.yaml': 'version: 1\nname: g\ndrawn: { seeds: 1 }\nfaults: none\n',
+    'firedrill.gate.yaml': 'version: 1\nname: g\nrandom: { seeds: 1 }\nfaults: none\n',
   };
   const cwd = userProject(inputs);
   vi.stubEnv('GREETING', MOTTOS['shell']);

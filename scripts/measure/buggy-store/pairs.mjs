@@ -14,10 +14,10 @@ const SINGLE_SEEDS = 40;
 const ACCEPTED = 'firedrill.accepted.yaml';
 
 const POLICIES = {
-  seeds: 'drawn: { seeds: 6, strategies: [swarm] }\ninconclusive_max: 50%',
-  'more seeds': 'drawn: { seeds: 20, strategies: [swarm] }\ninconclusive_max: 50%',
+  seeds: 'random: { seeds: 6, strategies: [swarm] }\ninconclusive_max: 50%',
+  'more seeds': 'random: { seeds: 20, strategies: [swarm] }\ninconclusive_max: 50%',
   'crash points':
-    'drawn: { seeds: 2, strategies: [crash-points] }\ninconclusive_max: 50%\ncoverage: { crash_points: 90% }',
+    'random: { seeds: 2, strategies: [crash-points] }\ninconclusive_max: 50%\ncoverage: { crash_points: 90% }',
 };
 
 function combinationOf(seed) {

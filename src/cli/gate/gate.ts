@@ -4,7 +4,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { type Commit, commitAround } from '../../campaign/commit.ts';
 import { projectFolders } from '../../campaign/config.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
-import { type Attestation, attestationText, readAccepted } from '../../commands/gate/attestation.ts';
+import { type Attestation, attestationText, readBaseline } from '../../commands/gate/attestation.ts';
 import { buildsOf } from '../../commands/gate/builds.ts';
 import { GateCampaign } from '../../commands/gate/campaign.ts';
 import { type GateInputs, readGateInputs } from '../../commands/gate/inputs.ts';
@@ -36,7 +36,7 @@ export interface GateOptions {
   readonly policy: string;
   /** An attestation to check against the present build, in the place of running a policy. */
   readonly verify?: string;
-  readonly accepted: string | null;
+  readonly baseline: string | null;
   /** The last gate in `out`, if its attestation has been removed already. */
   readonly last?: Attestation | null;
   /** What is tried; null: firedrill's own commit, with seeds from HEAD of the working directory. */
@@ -110,11 +110,11 @@ export async function gate(
 }
 
 /** It is looked for as the config is, and then beside the config. */
-function findPolicy({ out, accepted }: GateOptions): string {
+function findPolicy({ out, baseline }: GateOptions): string {
   const folders = [...projectFolders(resolve()), dirname(activeConfig()?.file ?? '.')];
   const file = folders.map((folder) => relative('.', join(folder, 'firedrill.gate.yaml'))).find(existsSync);
   if (file !== undefined) return file;
-  withdrawAttestation(out, accepted);
+  withdrawAttestation(out, baseline);
   throw new UserError(
     'a gate needs a policy, and this project has no firedrill.gate.yaml',
     'write --policy FILE; firedrill init writes one, and examples/ci/gate.yaml is one to start from',
@@ -172,16 +172,16 @@ async function prepare(
   try {
     const context = await reportContext(engine, pages, options.out);
     const inputs = await readGateInputs(options, context);
-    const accepted = acceptedOf(options, inputs);
+    const baseline = baselineIn(options, inputs);
     // What cannot be written must be known before hours of runs.
     checkFolder(options.out);
-    const last = options.last ?? lastGateIn(options.out) ?? accepted;
+    const last = options.last ?? lastGateIn(options.out) ?? baseline;
     if (options.shard) withdrawShard('gate', options.out, options.shard);
     const builds = await buildsOf(inputs.upgrade, engine);
     const work = workOf(inputs, options.commit ?? commit.commit);
-    return { work, context, builds, today, accepted, last, isCommitNamed: options.commit !== null };
+    return { work, context, builds, today, baseline, last, isCommitNamed: options.commit !== null };
   } finally {
-    if (!options.strength) withdrawAttestation(options.out, options.accepted);
+    if (!options.strength) withdrawAttestation(options.out, options.baseline);
   }
 }
 
@@ -218,12 +218,12 @@ async function tell(
   return worstExit([attestation.exitCode, EXIT.usage]);
 }
 
-/** The accepted run, when one is named. Throws a `UserError` where the policy would not look at it. */
-function acceptedOf({ accepted, policy: file }: GateOptions, { policy }: GateInputs): Attestation | null {
-  if (accepted === null) return null;
-  if (policy.accepted !== undefined) return readAccepted(accepted);
+/** The baseline, when one is named. Throws a `UserError` where the policy would not look at it. */
+function baselineIn({ baseline, policy: file }: GateOptions, { policy }: GateInputs): Attestation | null {
+  if (baseline === null) return null;
+  if (policy.baseline !== undefined) return readBaseline(baseline);
   throw new UserError(
-    `${file} has no key baseline, so nothing would be compared with ${accepted}`,
+    `${file} has no key baseline, so nothing would be compared with ${baseline}`,
     'add baseline: {} to the policy (docs/reference/policy.md says what it may hold), or leave out --baseline',
   );
 }

@@ -68,7 +68,7 @@ function readOptions(values: Record<string, unknown>): GateOptions {
   return {
     policy,
     ...(verify !== undefined && { verify }),
-    accepted: text(values, 'baseline') ?? null,
+    baseline: text(values, 'baseline') ?? null,
     commit,
     configFrom: text(values, 'config-from') ?? null,
     configSchema,

@@ -132,22 +132,22 @@ export function attestationText(content: Attested): string {
 }
 
 /**
- * Reads the attestation of an accepted run. Throws a `UserError` for one that cannot be read, for one of a gate that stayed
+ * Reads the attestation of the baseline. Throws a `UserError` for one that cannot be read, for one of a gate that stayed
  * shut, and for one with which nothing can be compared.
  */
-export function readAccepted(path: string): Attestation {
+export function readBaseline(path: string): Attestation {
   const read = readAttestation(path);
   if (read.verdict !== 'passed') {
-    throw new UserError(`${path}: the gate that wrote it did not pass, so it accepts nothing`, ACCEPTED);
+    throw new UserError(`${path}: the gate that wrote it did not pass, so it accepts nothing`, BASELINE_REMEDY);
   }
   const { failures, features, recoveries } = (read.baseline ?? {}) as Partial<GateBaseline>;
   if (!Array.isArray(failures) || !Array.isArray(recoveries) || typeof features !== 'number') {
-    throw new UserError(`${path}: it has no baseline to compare with`, ACCEPTED);
+    throw new UserError(`${path}: it has no baseline to compare with`, BASELINE_REMEDY);
   }
   return read;
 }
 
-const ACCEPTED = 'name the attestation.json of a gate that passed, or leave out --baseline';
+const BASELINE_REMEDY = 'name the attestation.json of a gate that passed, or leave out --baseline';
 
 /** Reads an attestation. Throws a `UserError` for another document, or one whose hash does not match. */
 export function readAttestation(path: string): Attestation {

@@ -55,8 +55,8 @@ export class GateCampaign {
   constructor(setting: Setting) {
     const { work, records, workers } = setting;
     const { shard } = records;
-    const { drawn } = work.policy;
-    const searched = drawn ? sizeOfShard(drawn, shard) * work.strategies.length * work.searched.length : 0;
+    const { random } = work.policy;
+    const searched = random ? sizeOfShard(random, shard) * work.strategies.length * work.searched.length : 0;
     this.setting = setting;
     this.total = shareOfShard(work.plans.length + work.twins.length, shard) + searched;
     this.stream = new RunStream({
@@ -78,7 +78,7 @@ export class GateCampaign {
       },
     });
     // Workers behind a queue come and go.
-    const size = { runs: this.total, jobs: this.stream.workers, searchMs: (drawn?.time ?? 0) / 1_000 };
+    const size = { runs: this.total, jobs: this.stream.workers, searchMs: (random?.time ?? 0) / 1_000 };
     if (workers.name === 'local') this.estimate = new Estimate({ ...size, retests: plannedRetests(work, shard) });
     const isLate = (): boolean => performance.now() >= this.searchEndsMs;
     this.searches = searchesOf({ work, shard, stream: this.stream, isLate, onCounted: (result) => this.count(result) });
@@ -116,7 +116,7 @@ export class GateCampaign {
       isInShard(place, records.shard) ? this.passOf(plan, place) : undefined,
     );
     const beginTime = (): void => {
-      this.searchEndsMs = performance.now() + (work.policy.drawn?.time ?? Infinity) / 1_000;
+      this.searchEndsMs = performance.now() + (work.policy.random?.time ?? Infinity) / 1_000;
     };
     const others = Promise.all([
       Promise.all([...passes, this.runTwins()]).then(beginTime),
@@ -134,7 +134,7 @@ export class GateCampaign {
   private async runInThisProcess(): Promise<void> {
     const { work, records, out, own } = this.setting;
     const found: RunPlan[] = [];
-    for (const system of work.policy.drawn?.races === false ? [] : work.searched) {
+    for (const system of work.policy.random?.races === false ? [] : work.searched) {
       const search = await searchFirst(
         system,
         out,
@@ -166,7 +166,7 @@ export class GateCampaign {
       this.say(
         'with "durability: none", the run without faults counts only if it fails again when a power loss keeps all writes',
       );
-    const timeUs = work.policy.drawn?.time;
+    const timeUs = work.policy.random?.time;
     if (timeUs !== undefined)
       this.say(
         `the search will take ${durationText(timeUs)}, or as long as ${TIMED_SEEDS_MIN} seeds need, and then finish the runs that it has begun`,
@@ -190,7 +190,7 @@ export class GateCampaign {
 
   private showProgress(): void {
     const { done, total, latest, estimate } = this;
-    const timeMs = (this.setting.work.policy.drawn?.time ?? 0) / 1_000;
+    const timeMs = (this.setting.work.policy.random?.time ?? 0) / 1_000;
     const searchedMs = Math.max(0, timeMs - (this.searchEndsMs - performance.now()));
     this.say(estimate?.announcement(searchedMs));
     this.setting.onProgress({ done, total, latest, left: estimate?.leftText(searchedMs) ?? '' });

@@ -36,7 +36,7 @@ export async function readGateInputs(
 ): Promise<GateInputs> {
   const text = readText(file, 'policy');
   const policy = readPolicy(text, file, policyNames([...entries.values()]));
-  if (policy.rehearsals?.systems !== undefined) refuseBroken(source);
+  if (policy.scenarios?.systems !== undefined) refuseBroken(source);
   if (configFrom !== null && searchedSystems(policy)[0]?.id !== FIRST_SYSTEM_ID) {
     throw new UserError(
       `--config-from reads a configuration of ${FIRST_SYSTEM_ID}, for which ${file} generates no plans`,
@@ -104,7 +104,7 @@ function upgradeOf({ upgrade }: GatePolicy): Upgrade | null {
 export function policyNames(all: readonly ScenarioEntry[]): PolicyNames {
   return {
     systems: [...new Set(all.map(({ system }) => system))],
-    rehearsed: all.filter(({ variants }) => !variants.includes('swarm')),
+    written: all.filter(({ variants }) => !variants.includes('swarm')),
     scenarios: all.map(({ id }) => id),
     // These two load every system, so they are read only for a policy that names marks or mutants.
     get marks() {

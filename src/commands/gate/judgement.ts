@@ -32,7 +32,7 @@ export interface Judging {
   /** Without a config, `--commit` names the commit of a product that a built-in system models. */
   readonly isCommitNamed: boolean;
   /** The attestation to compare with, and that of the last gate. */
-  readonly accepted: Attestation | null;
+  readonly baseline: Attestation | null;
   readonly last: Attestation | null;
 }
 
@@ -52,7 +52,7 @@ interface Sums {
   readonly repeated: number;
 }
 
-function sumsOf({ work, context, today, accepted }: Judging, shards: readonly GateRecords[]): Sums {
+function sumsOf({ work, context, today, baseline }: Judging, shards: readonly GateRecords[]): Sums {
   const explained = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.explained)));
   const ledger = new GateLedger(context, work, longestMs(shards), explained);
   const { packed, repeated } = distinctRuns(shards);
@@ -73,7 +73,7 @@ function sumsOf({ work, context, today, accepted }: Judging, shards: readonly Ga
     canaries: [],
     late: shards.flatMap(({ shard, isOutOfTime }) => (isOutOfTime ? shard : [])),
     changed: changedIn(shards.flatMap(({ builds }) => builds)),
-    accepted: accepted?.baseline ?? null,
+    baseline: baseline?.baseline ?? null,
     acceptedFile: work.acceptedFile.entries,
   };
   return { ledger, evidence, compared, repeated };
@@ -155,11 +155,11 @@ function seedsOf(
 ): Attested['seeds'] {
   return {
     from,
-    rehearsals: policy.rehearsals?.seeds ?? 0,
+    rehearsals: policy.scenarios?.seeds ?? 0,
     drawn: shards.reduce((sum, { seeds }) => sum + seeds, 0),
     strategies,
     ...(repeated > 0 && { repeated }),
-    ...(policy.drawn && { window: windowOf(policy.drawn, shards.length) }),
+    ...(policy.random && { window: windowOf(policy.random, shards.length) }),
     ...(shards.length > 1 && { shards: shards.length }),
     commit,
   };

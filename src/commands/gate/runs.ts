@@ -33,11 +33,11 @@ export function gateSeed(commit: string, count: number): number {
 }
 
 /** The variants of the scenarios that a policy requires, in the order of the scenarios. */
-export function requiredGroups({ rehearsals }: GatePolicy, source: ScenarioSource): RequiredGroup[] {
-  if (rehearsals === undefined) return [];
-  const { systems = [], scenarios = [], variants, profiles } = rehearsals;
+export function requiredGroups({ scenarios }: GatePolicy, source: ScenarioSource): RequiredGroup[] {
+  if (scenarios === undefined) return [];
+  const { systems = [], names: ids = [], variants, profiles } = scenarios;
   const wanted = (entry: ScenarioEntry): boolean =>
-    !entry.variants.includes('swarm') && (systems.includes(entry.system) || scenarios.includes(entry.id));
+    !entry.variants.includes('swarm') && (systems.includes(entry.system) || ids.includes(entry.id));
   return source
     .list()
     .filter(wanted)
@@ -75,17 +75,17 @@ export function scenarioPlans(
 
 /** The plans that a gate with an upgrade judges, and the twins of its scenarios on the last release. */
 export function withUpgrade(
-  rehearsals: readonly RunPlan[],
+  scenarios: readonly RunPlan[],
   upgrade: Upgrade | null,
   from: number,
 ): { readonly judged: readonly RunPlan[]; readonly twins: readonly RunPlan[] } {
-  if (upgrade === null) return { judged: rehearsals, twins: [] };
+  if (upgrade === null) return { judged: scenarios, twins: [] };
   const { id, own } = upgrade.system;
   const ofCandidate = (plan: RunPlan): RunPlan =>
     plan.system === id && upgrade.to !== own!.replicated!.release ? onRelease(plan, upgrade.to) : plan;
-  const compared = rehearsals.filter(({ system, variant }) => system === id && variant === 'safe');
+  const compared = scenarios.filter(({ system, variant }) => system === id && variant === 'safe');
   return {
-    judged: [...rehearsals.map(ofCandidate), ...upgradePlans(upgrade, from)],
+    judged: [...scenarios.map(ofCandidate), ...upgradePlans(upgrade, from)],
     twins: compared.map((plan) => onRelease(plan, upgrade.from)),
   };
 }
@@ -96,12 +96,12 @@ export function upgradeGroups(upgrade: Upgrade | null): RequiredGroup[] {
   return plans.map(({ scenario, variant, profile }) => ({ scenario, variant, profile }));
 }
 
-/** The systems whose plans a policy has drawn: the one that it names, else all of the user's, else the first built-in one. */
-export function searchedSystems({ drawn, rehearsals }: GatePolicy): readonly System[] {
-  const named = drawn?.system ?? rehearsals?.systems?.[0];
+/** The systems that a policy gives random faults: the one that it names, else all of the user's, else the first built-in one. */
+export function searchedSystems({ random, scenarios }: GatePolicy): readonly System[] {
+  const named = random?.system ?? scenarios?.systems?.[0];
   if (named !== undefined) return [systemOf(named)];
   const problem = activeConfig()?.problem;
-  if (problem !== undefined && drawn !== undefined) throw problem;
+  if (problem !== undefined && random !== undefined) throw problem;
   return addedSystems().length > 0 ? addedSystems() : [systemOf(FIRST_SYSTEM_ID)];
 }
 

@@ -131,7 +131,7 @@ export class Strength {
       const search = searchOf(work, WHOLE, system, strategy);
       await runSearch(search, {
         width: () => width,
-        isOver: () => isOver() || (work.policy.drawn!.time !== undefined && search.seeds >= TIMED_SEEDS_MIN),
+        isOver: () => isOver() || (work.policy.random!.time !== undefined && search.seeds >= TIMED_SEEDS_MIN),
         async run([slot]) {
           const { result, isAccepted } = await settled(search.planOf(slot!));
           search.report(slot!, { ...result, isAccepted });

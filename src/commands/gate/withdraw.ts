@@ -11,23 +11,23 @@ const hasText = (path: string, text: string): boolean =>
 
 /**
  * Removes what an earlier gate wrote to this folder, so that a deploy cannot cite it when the present gate does not get to
- * its end. An attestation that is also the one to compare with is renamed instead. Returns where `accepted` is afterwards.
+ * its end. An attestation that is also the one to compare with is renamed instead. Returns where `baseline` is afterwards.
  */
-export function withdrawAttestation(folder: string, accepted: string | null): string | null {
+export function withdrawAttestation(folder: string, baseline: string | null): string | null {
   const path = join(folder, 'attestation.json');
   const isAttested = hasText(path, '"firedrill-attestation"');
   // A gate that was ended while it wrote its reports has left no attestation. Any other folder may have the user's files.
   if (isAttested || sameFile(folder, GATE_FOLDER) || hasText(join(folder, 'junit.xml'), '<testsuites name="firedrill"'))
     for (const name of REPORTS) removeFile(join(folder, name));
-  if (!isAttested) return accepted;
-  if (accepted === null || !sameFile(path, accepted)) {
+  if (!isAttested) return baseline;
+  if (baseline === null || !sameFile(path, baseline)) {
     removeFile(path);
-    return accepted;
+    return baseline;
   }
   const previous = join(folder, 'attestation.previous.json');
   // The gate reports a folder that cannot be written before it runs anything.
   return attempt(() => {
     renameSync(path, previous);
     return previous;
-  }, accepted);
+  }, baseline);
 }

@@ -38,7 +38,7 @@ export interface GateWork extends GateInputs {
 /** Where a policy searches several built-in models, one of them must have the strategy. The others get their default. */
 function strategiesOf({ policy, config }: GateInputs, systems: readonly System[]): string[] {
   if (config !== null) return ['swarm'];
-  const names = [...new Set(policy.drawn?.strategies)];
+  const names = [...new Set(policy.random?.strategies)];
   for (const name of names) {
     const isSearched = systems.some((system) => hasStrategy(name, system));
     for (const system of systems) if (!isSearched || !isBuiltIn(system.id)) refuseMissingStrategy(name, system);
@@ -53,10 +53,11 @@ export function workOf(inputs: GateInputs, commit: string): GateWork {
     policy.durability === 'none' && wipesMemory(source.plan(scenario, variant as Variant, from));
   const named = requiredGroups(policy, source);
   const groups = named.filter((group) => !isLeftOut(group));
-  const required = scenarioPlans(groups, from, policy.rehearsals?.seeds ?? 0, source);
+  const required = scenarioPlans(groups, from, policy.scenarios?.seeds ?? 0, source);
   const { judged, twins } = withUpgrade(required, upgrade, from);
   for (const plan of judged) refusePlanted(plan, `the scenario ${plan.scenario}`);
-  const searched = policy.drawn === undefined ? [] : searchedSystems(policy).filter((each) => !each.firstRun?.isFutile);
+  const searched =
+    policy.random === undefined ? [] : searchedSystems(policy).filter((each) => !each.firstRun?.isFutile);
   const systems = new Set([...judged.map(({ system }) => system), ...searched.map(({ id }) => id)]);
   const withoutFaults = addedSystems()
     .filter(({ id }) => systems.has(id))

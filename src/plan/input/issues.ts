@@ -81,8 +81,7 @@ function keysAt(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
     here = unwrap(here);
     const def = defOf(here);
     if (part === null) {
-      const fields = Object.entries((def.shape as Record<string, z.ZodType> | undefined) ?? {});
-      return fields.filter(([, field]) => !field.meta()?.deprecated).map(([key]) => key);
+      return Object.keys((def.shape as Record<string, z.ZodType> | undefined) ?? {});
     }
     if (def.type === 'array') here = def.element;
     else if (def.type === 'record') here = def.valueType;

@@ -108,9 +108,14 @@ export function sharedYamlNodes(text: string, file: string): Parsed<Document> {
   return parsed;
 }
 
+/** Brings a stored file of an earlier release into today's form, and returns what prevents that. */
+type Migration = (document: Document) => readonly Mistake[];
+
 /** The same as plain values. */
-export function parseYaml(text: string, file: string): Parsed {
+export function parseYaml(text: string, file: string, migrate?: Migration): Parsed {
   const { value, located } = parseYamlNodes(text, file);
+  const mistakes = migrate?.(value) ?? [];
+  if (mistakes.length > 0) throw located.error(mistakes);
   return { value: value.toJS({ maxAliasCount: -1 }), located };
 }
 
@@ -125,8 +130,9 @@ export function readForm<S extends z.ZodType>(
   relations: (value: z.output<S>) => readonly Mistake[] = () => [],
   standIns: Readonly<Record<string, unknown>> = {},
   fillDefaults: (value: unknown) => void = () => {},
+  migrate?: Migration,
 ): Parsed<z.output<S>> {
-  const { value, located } = parseYaml(text, file);
+  const { value, located } = parseYaml(text, file, migrate);
   fillDefaults(value);
   let whole = schema.safeParse(value, { reportInput: true });
   if (!whole.success && unquote(value, whole.error.issues, [])) whole = schema.safeParse(value, { reportInput: true });

@@ -27,7 +27,7 @@ const project = (more, files = {}) =>
     'client.js': CLIENT,
     'server.js': SERVER,
     'firedrill.config.js': `import { defineSystem } from 'firedrill/node';\nexport default ${system(more)};`,
-    'gate.yaml': 'version: 1\nname: x\ndrawn: { seeds: 3 }\ninconclusive_max: 70%\n',
+    'gate.yaml': 'version: 1\nname: x\nrandom: { seeds: 3 }\ninconclusive_max: 70%\n',
     ...files,
   });
 const EXPLORE = ['explore', '--seeds', '3', '--shrink-for', '0s'];

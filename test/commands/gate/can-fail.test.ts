@@ -21,7 +21,7 @@ const root = compiled({
 const DEMANDS = 'read_back: all\ncanaries: {built_in: [no-sync, old-disks]}';
 
 async function gateOf(definition: object, keys = DEMANDS, ...flags: string[]) {
-  const folder = projectOf(definition, { 'firedrill.gate.yaml': `version: 1\nname: x\ndrawn: {runs: 2}\n${keys}\n` });
+  const folder = projectOf(definition, { 'firedrill.gate.yaml': `version: 1\nname: x\nrandom: {runs: 2}\n${keys}\n` });
   const { code, out, err } = await inProcess(folder, 'gate', '--verbose', '--commit', 'a', '--jobs', '1', ...flags);
   return { code, out, said: out + err, folder };
 }
@@ -103,7 +103,7 @@ describe('a log whose writes return offsets, and which has dumps', () => {
     for (const [file, [pattern, text]] of Object.entries(changes))
       writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(pattern, text));
     const policy =
-      'version: 1\nname: x\ndrawn: {runs: 1}\nread_back: all\ncanaries: {built_in: [old-disks], seeds_max: 1}';
+      'version: 1\nname: x\nrandom: {runs: 1}\nread_back: all\ncanaries: {built_in: [old-disks], seeds_max: 1}';
     writeFileSync(join(folder, 'firedrill.gate.yaml'), policy);
     // With the seeds of this commit, a check sees the repeated offset before the last reads would begin.
     return inProcess(folder, 'gate', '--verbose', '--commit', 'b', '--jobs', '1');
@@ -147,7 +147,7 @@ it('data that a restart loses anyway does not count as finding old disks', async
 it('a store that promises no durability has to say so', async () => {
   const store = { ...lightKvStore(root, 'unsynced'), faults: ['process.crash'] };
   expect(await gateOf(store)).toMatchObject({ code: 1, out: expect.stringContaining('"durability: none"') });
-  const keys = `${DEMANDS}\ndurability: none\nrehearsals: {scenarios: [disk-full]}`;
+  const keys = `${DEMANDS}\ndurability: none\nscenarios: {names: [disk-full]}`;
   expect(await gateOf(lightKvStore(root, 'unsynced'), keys)).toMatchObject({
     code: 0,
     out: expect.stringMatching(/Canaries: found 1 of 1.*\nLeft out: .*power losses kept all writes/s),
@@ -156,7 +156,7 @@ it('a store that promises no durability has to say so', async () => {
 
 it('a store in memory is spared the scenarios that cut the power of its quorum', REPETITION, async () => {
   const store = { ...lightKvStore(root, 'forgetful'), faults: ['process.pause'], finalRestart: false };
-  expect(await gateOf(store, `${DEMANDS}\ndurability: none\nrehearsals: {scenarios: [torn-writes]}`)).toMatchObject({
+  expect(await gateOf(store, `${DEMANDS}\ndurability: none\nscenarios: {names: [torn-writes]}`)).toMatchObject({
     code: 0,
     out: expect.stringMatching(/Left out: .*; torn-writes, in which a store in memory/s),
   });

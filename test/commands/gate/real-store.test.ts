@@ -25,7 +25,7 @@ describe('behind an accepted crash', () => {
   };
   const files = {
     'firedrill.accepted.yaml': JSON.stringify({ version: 1, waivers: [waiver] }),
-    'firedrill.gate.yaml': 'version: 1\nname: x\ndrawn: {runs: 3}\nwaived_max: 100%\n',
+    'firedrill.gate.yaml': 'version: 1\nname: x\nrandom: {runs: 3}\nwaived_max: 100%\n',
   };
   const ending = async (binary: string, line: string) => {
     copyFileSync(join(root, binary), join(root, 'kv'));
@@ -50,7 +50,7 @@ describe('behind an accepted crash', () => {
 it.each(['fuzz --seeds 1', 'gate --commit a --policy ../firedrill.gate.yaml'])(
   '%s reads the corpus beside a config in another folder',
   async (line) => {
-    const policy = { 'firedrill.gate.yaml': 'version: 1\nname: x\ndrawn: {runs: 1}\n' };
+    const policy = { 'firedrill.gate.yaml': 'version: 1\nname: x\nrandom: {runs: 1}\n' };
     const project = projectOf(lightKvStore(root, 'sound'), policy);
     for (const name of ['corpus', 'below']) mkdirSync(join(project, name));
     writeFileSync(join(project, 'corpus/broken.json'), '{');
@@ -65,7 +65,7 @@ it('shards in folders of their own make every retest, find the canary, and give 
 }, async () => {
   const store = { ...lightKvStore(root, 'kv'), operations: { releases: { bad: { command: ['./unsynced'] } } } };
   const policy =
-    'version: 1\nname: x\ndrawn: {seeds: 2}\ncanaries: {releases: [bad]}\ncoverage: {functions: [append]}\n';
+    'version: 1\nname: x\nrandom: {seeds: 2}\ncanaries: {releases: [bad]}\ncoverage: {functions: [append]}\n';
   const [home, ...others] = [0, 1, 2].map(() => projectOf(store, { 'firedrill.gate.yaml': policy }));
   const run = (folder: string, line: string) => inProcess(folder, ...line.split(' '));
   copyFileSync(join(root, 'unsynced'), join(root, 'kv'));

@@ -53,7 +53,7 @@ const policyOf = (keys: object) =>
 async function run(policy: string, changes: Partial<GateOptions> = {}) {
   const options = {
     policy,
-    accepted: null,
+    baseline: null,
     commit: 'a',
     configFrom: null,
     configSchema: false,
@@ -115,8 +115,8 @@ it.each(GENERATED)(
   'workers, the queue and the order of shards change nothing: %j',
   async ({ key, size, window, strategies, scenarioSeeds, jobs, count, fails }) => {
     const policy = policyOf({
-      rehearsals: { scenarios: ['fake-raft'], seeds: scenarioSeeds },
-      drawn: { [key]: size, window, strategies },
+      scenarios: { names: ['fake-raft'], seeds: scenarioSeeds },
+      random: { [key]: size, window, strategies },
     });
     vi.stubEnv('FAILS_ONE_IN', fails ? '5' : '');
     const alone = attested(await run(policy));
@@ -145,7 +145,7 @@ it.each(GENERATED)(
 );
 
 it('a shard has no verdict, and a merge takes only the whole set of one gate', async () => {
-  const keys = { drawn: { seeds: 4 } };
+  const keys = { random: { seeds: 4 } };
   const policy = policyOf(keys);
   const shards = await runShards(policy, 2);
   const [one, two] = shards.map(({ folder }) => folder);
@@ -196,7 +196,7 @@ it('a gate without a run names its own system and commit', async () => {
   const silent = vi.spyOn(LocalEngine.prototype, 'run').mockReturnValue(new Promise(() => {}));
   onTestFinished(() => silent.mockRestore());
   register({ ...systemOf('toy'), subject: () => 'the toy' });
-  expect(attested(await run(policyOf({ drawn: { seeds: 1 }, time_max: '1s' })))).toMatchObject({
+  expect(attested(await run(policyOf({ random: { seeds: 1 }, time_max: '1s' })))).toMatchObject({
     subject: 'Subject: the toy',
     commit: 'a',
     totals: { runs: 0 },
@@ -206,7 +206,7 @@ it('a gate without a run names its own system and commit', async () => {
 it('a policy with a time runs eight seeds however slow the machine is, and lint suggests a number of runs', async () => {
   let nowMs = 0;
   fakeClock(() => (nowMs += 10_000));
-  const policy = policyOf({ drawn: { time: '1s' } });
+  const policy = policyOf({ random: { time: '1s' } });
   const { seeds, totals } = attested(await run(policy));
   expect([seeds.drawn, totals.runs > 8]).toEqual([8, true]);
   expect(await firedrill('lint', policy)).toMatchObject({ code: 0, out: expect.stringContaining('"runs: 100"') });

@@ -124,7 +124,7 @@ it('--exec runs a program of an image without a shell, as its user', REPETITION,
 });
 
 it('an attestation names the image, and holds for no other', () => {
-  const policy = 'version: 1\nname: test\ndrawn: {seeds: 2}\ncoverage: {functions: [count_start]}\n';
+  const policy = 'version: 1\nname: test\nrandom: {seeds: 2}\ncoverage: {functions: [count_start]}\n';
   const folder = projectOf(definitionOf({ image: 'image.tar' }), { 'policy.yaml': policy });
   const gateOn = (archive: Buffer, ...words: string[]) => {
     writeFileSync(join(folder, 'image.tar'), archive);
@@ -148,7 +148,7 @@ it.each(
 )('an attestation does not hold once a mounted folder has a file that was looked for (%#)', async (files, change) => {
   const source = scratch(files);
   const db = { image: layout, volumes: [{ target: '/data', source }] };
-  const folder = projectOf(definitionOf(db), { 'policy.yaml': 'version: 1\nname: test\ndrawn: {seeds: 2}\n' });
+  const folder = projectOf(definitionOf(db), { 'policy.yaml': 'version: 1\nname: test\nrandom: {seeds: 2}\n' });
   expect((await inProcess(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1')).code).toBe(0);
   const verify = () => inProcess(folder, 'gate', '--verify', 'reports/gate/attestation.json');
   expect(await verify()).toMatchObject({ code: 0 });

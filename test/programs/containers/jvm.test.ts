@@ -33,7 +33,7 @@ describe('a JVM in an image', REPETITION, () => {
       layers: [...debianImage().layers, library, tarOf(files, '.')],
       config,
     });
-    const policy = 'version: 1\nname: test\ndrawn: {seeds: 1}\ncoverage: {functions: [Ledger.append]}\n';
+    const policy = 'version: 1\nname: test\nrandom: {seeds: 1}\ncoverage: {functions: [Ledger.append]}\n';
     const definition = { services: { db: { image } }, faults: [], durationMs: 2_000, finalRestart: false };
     const { out, err } = firedrillIn(
       projectOf(definition, { 'policy.yaml': policy }),

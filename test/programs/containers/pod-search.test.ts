@@ -108,10 +108,7 @@ it('a store on an emptyDir loses its data', { timeout }, async () => {
 
 it('a pass lists what was not simulated, and --verify notices a change in it', { timeout }, async () => {
   const folder = projectOf({ hasClaim: false });
-  writeFileSync(
-    join(folder, 'gate.yaml'),
-    'version: 1\nname: small\nrehearsals: {scenarios: [clock-skew], seeds: 1}\n',
-  );
+  writeFileSync(join(folder, 'gate.yaml'), 'version: 1\nname: small\nscenarios: {names: [clock-skew], seeds: 1}\n');
   const { code, out } = await inProcess(
     folder,
     'gate',

@@ -88,7 +88,7 @@ it('no command writes a Secret', { timeout: 900_000 }, () => {
   const inputs = {
     'log.yaml': MANIFESTS,
     'firedrill.config.js': CONFIG,
-    'firedrill.gate.yaml': 'version: 1\nname: g\ndrawn: { seeds: 1 }\nfaults: none\n',
+    'firedrill.gate.yaml': 'version: 1\nname: g\nrandom: { seeds: 1 }\nfaults: none\n',
   };
   const cwd = userProject(inputs);
   const outputs = new Map<string, string>();

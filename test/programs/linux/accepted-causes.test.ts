@@ -87,7 +87,7 @@ it('accept says that an entry names only a symptom, and no gate passes with it',
   const definition = { services: { db: { command: ['sh', '-c', 'kill -ABRT $$'] } }, ...SHORT };
   const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
   const cwd = userProject({ 'firedrill.config.js': config });
-  writeFileSync(join(cwd, 'gate.yaml'), 'version: 1\nname: x\ndrawn: { seeds: 1 }\n');
+  writeFileSync(join(cwd, 'gate.yaml'), 'version: 1\nname: x\nrandom: { seeds: 1 }\n');
   const bundle = /firedrill replay (\S+)/.exec((await inProcess(cwd, 'fuzz', '--seeds', '1', '--jobs', '1')).out)![1]!;
   expect(await inProcess(cwd, 'accept', bundle, '--reason', 'x')).toMatchObject({
     code: 0,

@@ -246,7 +246,7 @@ describe('a refused system call', () => {
     };
     const folder = userProject({
       'firedrill.config.js': `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`,
-      'firedrill.gate.yaml': '{version: 1, name: test, drawn: {seeds: 1}}',
+      'firedrill.gate.yaml': '{version: 1, name: test, random: {seeds: 1}}',
     });
     expect((await inProcess(folder, ...words, '--jobs', '1')).err).toContain(
       'got an error for these calls and went on',

@@ -119,7 +119,7 @@ it('each rewrite gives a plan that a correct store passes, and the added faults 
 
 it('replay, corpus run and the gate give the same answers', { ...REPETITION, timeout: 900_000 }, async () => {
   const { plan } = await (await buildOf('faulty')).firstRun(({ verdict }) => verdict === 'failed');
-  const folder = projectOf(kvStore(root, 'kv'), { 'firedrill.gate.yaml': 'version: 1\nname: x\ndrawn: {seeds: 1}\n' });
+  const folder = projectOf(kvStore(root, 'kv'), { 'firedrill.gate.yaml': 'version: 1\nname: x\nrandom: {seeds: 1}\n' });
   const install = (binary: string) => copyFileSync(join(root, binary), join(root, 'kv'));
   const run = (line: string) => firedrillIn(folder, ...line.split(' '));
   install('faulty');

@@ -129,15 +129,12 @@ describe('what the commands write opens in Chromium', () => {
   it('the report that a gate leaves in its folder', async () => {
     const at = folder();
     const policy = join(at, 'gate.yaml');
-    writeFileSync(
-      policy,
-      'version: 1\nname: a test\nrehearsals:\n  seeds: 2\n  scenarios: [fake-broken, fake-loses]\n',
-    );
+    writeFileSync(policy, 'version: 1\nname: a test\nscenarios:\n  seeds: 2\n  names: [fake-broken, fake-loses]\n');
     const source: ScenarioSource = {
       list: () => [...fakeSource.list(), { ...fakeSource.list()[2]!, id: 'fake-broken' }],
       plan: fakeSource.plan,
     };
-    const options = { accepted: null, commit: null, configFrom: null, configSchema: false, jobs: 1, json: false };
+    const options = { baseline: null, commit: null, configFrom: null, configSchema: false, jobs: 1, json: false };
     const code = await gate({ ...options, policy, out: join(at, 'out') }, listen(), fakeEngine({ source }), PAGES, {
       today: '2026-11-21',
       startedAt: '2026-11-21T00:00:00.000Z',

@@ -29,7 +29,7 @@ function initialised(ci: string): string {
   execSync('SKIPS=0 sh firedrill.build.sh', { cwd });
   expect(firedrillIn(cwd, 'init', '--ci', ci).out).toMatch(/One\s+run\s+took/);
   expect(readFileSync(join(cwd, 'firedrill.gate.yaml'), 'utf8')).toMatch(/^ {2}runs: \d+0$/m);
-  writeFileSync(join(cwd, 'firedrill.gate.yaml'), 'version: 1\nname: x\ndrawn: {seeds: 2, strategies: [swarm]}\n');
+  writeFileSync(join(cwd, 'firedrill.gate.yaml'), 'version: 1\nname: x\nrandom: {seeds: 2, strategies: [swarm]}\n');
   rmSync(join(cwd, 'bin'), { recursive: true });
   return cwd;
 }

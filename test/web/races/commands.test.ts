@@ -25,7 +25,7 @@ write(
   'likes.http',
   'PUT http://api:3000/tags/news\n\n###\nPOST http://api:3000/posts/1/likes\nContent-Type: application/json\n\n{}\n',
 );
-write('gate.yaml', 'version: 1\nname: release\ndrawn: { seeds: 2 }\nfaults: none\nallow: [vacuous]\n');
+write('gate.yaml', 'version: 1\nname: release\nrandom: { seeds: 2 }\nfaults: none\nallow: [vacuous]\n');
 write(
   'firedrill.config.js',
   `import { defineSystem, postgres } from '${join(ROOT, 'src/library/node.ts')}';

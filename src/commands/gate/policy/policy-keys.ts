@@ -1,47 +1,30 @@
-/** Some keys of a policy have a former name, which stays valid. The gate and its stored files use the former names. */
+/** Policies are stored files, so the keys of earlier releases are renamed before the schema sees them. */
+import { type Document, isMap, isScalar, type Scalar, type YAMLMap } from 'yaml';
 import type { Mistake, Path } from '../../../plan/input/diagnostics.ts';
-import type { GatePolicy, WrittenPolicy } from './policy.ts';
 
-const RENAMED = [
-  { key: 'scenarios', former: 'rehearsals' },
-  { key: 'random', former: 'drawn' },
-  { key: 'baseline', former: 'accepted' },
-] as const;
+const RENAMED: readonly { readonly within: Path; readonly former: string; readonly key: string }[] = [
+  { within: [], former: 'rehearsals', key: 'scenarios' },
+  { within: [], former: 'drawn', key: 'random' },
+  { within: [], former: 'accepted', key: 'baseline' },
+  { within: ['scenarios'], former: 'scenarios', key: 'names' },
+];
 
-/** `scenarios: [a, b]` is short for `scenarios: {names: [a, b]}`. */
-export function expandScenarioList(value: unknown): void {
-  const policy: { scenarios?: unknown } = Object(value);
-  if (Array.isArray(policy.scenarios)) policy.scenarios = { names: policy.scenarios };
+function keyIn(map: YAMLMap, name: string): Scalar | undefined {
+  return map.items.map(({ key }) => key).find((key) => isScalar(key) && key.value === name) as Scalar | undefined;
 }
 
-export function policyOf({ scenarios, random, baseline, ...rest }: WrittenPolicy): GatePolicy {
-  const policy = { ...rest, ...(random && { drawn: random }), ...(baseline && { accepted: baseline }) };
-  const required = scenarios ?? rest.rehearsals;
-  if (required === undefined) return policy;
-  const { names, ...others } = required;
-  return { ...policy, rehearsals: { ...others, ...(names && { scenarios: names }) } };
-}
-
-/** Turns a path in a `GatePolicy` into the path that the user's file has. */
-export function writtenPath(written: WrittenPolicy, path: Path): Path {
-  const renamed = RENAMED.find(({ key, former }) => former === path[0] && written[key] !== undefined);
-  const outer = renamed === undefined ? path : path.with(0, renamed.key);
-  const hasNames = (written.scenarios ?? written.rehearsals)?.names !== undefined;
-  return hasNames && path[0] === 'rehearsals' && path[1] === 'scenarios' ? outer.with(1, 'names') : outer;
-}
-
-/** Keys that the file has under both names. One of the two demands would be dropped without a word. */
-export function doubledKeys(written: WrittenPolicy): Mistake[] {
-  const doubled = (path: Path, key: string): Mistake => ({
-    path,
-    problem: `is the former name of ${key}, and the policy has both`,
-    remedy: `keep only ${key}`,
-    atKey: true,
-  });
-  const outer = RENAMED.filter(({ key, former }) => written[key] && written[former]);
-  const inner = (['scenarios', 'rehearsals'] as const).filter((key) => written[key]?.names && written[key].scenarios);
-  return [
-    ...outer.map(({ key, former }) => doubled([former], key)),
-    ...inner.map((key) => doubled([key, 'scenarios'], 'names')),
-  ];
+/** The nodes keep their places in the file. Returns the keys that stand under both names, of which one would be lost. */
+export function renameFormerKeys(document: Document): Mistake[] {
+  const doubled: Mistake[] = [];
+  for (const { within, former, key } of RENAMED) {
+    const map = document.getIn(within);
+    const node = isMap(map) ? keyIn(map, former) : undefined;
+    if (node === undefined) continue;
+    if (keyIn(map as YAMLMap, key) === undefined) node.value = key;
+    else {
+      const problem = `is the former name of ${key}, and the policy has both`;
+      doubled.push({ path: [...within, former], problem, remedy: `keep only ${key}`, atKey: true });
+    }
+  }
+  return doubled;
 }

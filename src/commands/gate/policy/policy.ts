@@ -21,14 +21,10 @@ const fraction = z
     return z.NEVER;
   });
 
-/** Marks the former name of a key, which errors do not suggest. */
-const FORMER = { deprecated: true };
-
-const rehearsals = z
+const scenarios = z
   .strictObject({
     systems: z.array(WORDS.toLowerCase()).min(1).optional().describe('every scenario of these systems must run'),
     names: z.array(WORDS).min(1).optional().describe('these scenarios must run'),
-    scenarios: z.array(WORDS).min(1).optional().meta(FORMER),
     variants: z
       .array(z.enum(['safe', 'literal']))
       .min(1)
@@ -36,7 +32,7 @@ const rehearsals = z
     profiles: z.array(WORDS).min(1).optional().describe('default: the profiles that each scenario lists'),
     seeds: z.int().min(1).max(10_000).default(1).describe('seeds of each variant'),
   })
-  .refine(({ systems, names, scenarios }) => (systems ?? names ?? scenarios) !== undefined, {
+  .refine(({ systems, names }) => (systems ?? names) !== undefined, {
     error: 'is without systems and without names: say which scenarios must run',
   });
 
@@ -44,7 +40,7 @@ const rehearsals = z
 const TIME_US_MIN = 1_000_000;
 const realTime = duration.refine((us) => us >= TIME_US_MIN, 'is shorter than a second').optional();
 
-const drawn = z
+const random = z
   .strictObject({
     seeds: z.int().min(1).max(1_000_000).optional(),
     runs: z.int().min(1).max(1_000_000).optional().describe('the number of runs, of seeds and derived from them'),
@@ -106,7 +102,7 @@ const readBack = z.union(
 );
 
 /** A release must not wait for a known failure for ever, or with nobody to ask. */
-const waiver = ACCEPTED_FAILURE.extend({ owner: WORDS, expires: DAY });
+const acceptedFailure = ACCEPTED_FAILURE.extend({ owner: WORDS, expires: DAY });
 
 const baseline = z.strictObject({
   coverage_loss_max: fraction.default(0),
@@ -122,8 +118,8 @@ const baseline = z.strictObject({
 export const policySchema = z.strictObject({
   version: z.literal(1),
   name: WORDS,
-  scenarios: rehearsals.optional(),
-  random: drawn.optional(),
+  scenarios: scenarios.optional(),
+  random: random.optional(),
   upgrade: upgrade.optional(),
   time_max: realTime.describe('a limit of real time for all runs, at which the gate ends as inconclusive'),
   faults: z
@@ -183,14 +179,9 @@ export const policySchema = z.strictObject({
     .optional()
     .describe('the folder of the stored failures to retest, or false; default: corpus, if it exists'),
   corpus_time: realTime.describe('the limit of real time for the retest of each stored failure; default: 15m'),
-  waivers: z.array(waiver).default([]),
-  waived_max: fraction.default(0.75).describe('the share of runs that may end in a waived or accepted failure'),
+  waivers: z.array(acceptedFailure).default([]),
+  waived_max: fraction.default(0.75).describe('the share of runs that may end in an accepted failure'),
   baseline: baseline.optional().describe('comparison with the attestation of an earlier gate (--baseline FILE)'),
-  rehearsals: rehearsals.optional().meta(FORMER),
-  drawn: drawn.optional().meta(FORMER),
-  accepted: baseline.optional().meta(FORMER),
 });
 
-export type WrittenPolicy = z.output<typeof policySchema>;
-/** A policy with each key under one name (`policy-keys.ts`). */
-export type GatePolicy = Omit<WrittenPolicy, 'scenarios' | 'random' | 'baseline'>;
+export type GatePolicy = z.output<typeof policySchema>;

@@ -8,14 +8,14 @@ import { nearest } from '../../../plan/nearest.ts';
 import { functionMistakes } from '../../../plan/own-code.ts';
 import { replicatedSystem } from '../../../scenarios/format/own-defaults.ts';
 import { UPGRADE_SCENARIOS } from '../upgrade-plans.ts';
-import { type GatePolicy, policySchema, type WrittenPolicy } from './policy.ts';
-import { doubledKeys, expandScenarioList, policyOf, writtenPath } from './policy-keys.ts';
+import { type GatePolicy, policySchema } from './policy.ts';
+import { renameFormerKeys } from './policy-keys.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */
 export interface PolicyNames {
   readonly systems: readonly string[];
-  /** What can be rehearsed. Random plans cannot: they are asked for by `drawn`. */
-  readonly rehearsed: readonly { readonly id: string; readonly system: string; readonly variants: readonly string[] }[];
+  /** The scenarios that have a file. Runs with random faults are asked for by `random`. */
+  readonly written: readonly { readonly id: string; readonly system: string; readonly variants: readonly string[] }[];
   /** Whose failures can be accepted: those of random plans, too. */
   readonly scenarios: readonly string[];
   readonly marks: readonly string[];
@@ -25,29 +25,26 @@ export interface PolicyNames {
 
 /** Reads a policy. Throws an `InputError` with the place of each mistake. */
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
-  const relations = (written: WrittenPolicy): Mistake[] => [
-    ...doubledKeys(written),
-    ...relationMistakes(policyOf(written), names).map((each) => ({ ...each, path: writtenPath(written, each.path) })),
-  ];
-  return policyOf(readWritten(content, file, relations).value);
+  return parsePolicy(content, file, (policy) => relationMistakes(policy, names)).value;
 }
 
-function readWritten(
-  content: string,
-  file: string,
-  relations?: (written: WrittenPolicy) => Mistake[],
-): Parsed<WrittenPolicy> {
-  return readForm(content, file, policySchema, relations, { version: 1, name: '-' }, expandScenarioList);
+function parsePolicy(content: string, file: string, relations?: (policy: GatePolicy) => Mistake[]): Parsed<GatePolicy> {
+  const standIns = { version: 1, name: '-' };
+  return readForm(content, file, policySchema, relations, standIns, expandScenarioList, renameFormerKeys);
+}
+
+/** `scenarios: [a, b]` is short for `scenarios: {names: [a, b]}`. */
+function expandScenarioList(value: unknown): void {
+  const policy: { scenarios?: unknown } = Object(value);
+  if (Array.isArray(policy.scenarios)) policy.scenarios = { names: policy.scenarios };
 }
 
 /** What `lint` says about a policy that has no errors. */
 export function policyWarnings(content: string, file: string): Diagnostic[] {
-  const { value, located } = readWritten(content, file);
-  if (policyOf(value).drawn?.time === undefined) return [];
+  const { value, located } = parsePolicy(content, file);
+  if (value.random?.time === undefined) return [];
   const problem = 'a slower machine makes fewer runs in this time, so the same commit can fail once and then pass';
-  return [
-    located.at(writtenPath(value, ['drawn', 'time']), problem, 'write a number of runs instead, such as "runs: 100"'),
-  ];
+  return [located.at(['random', 'time'], problem, 'write a number of runs instead, such as "runs: 100"')];
 }
 
 function unknownFunctions({ coverage }: GatePolicy): Mistake[] {
@@ -72,9 +69,9 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   const check = (path: Path, what: string, name: string, known: readonly string[]): void => {
     if (!known.includes(name)) mistakes.push(mistake(path, `there is no ${what} ${name}`, suggestion(name, known)));
   };
-  for (const [index, system] of (policy.rehearsals?.systems ?? []).entries())
-    check(['rehearsals', 'systems', index], 'system', system, names.systems);
-  if (policy.drawn?.system !== undefined) check(['drawn', 'system'], 'system', policy.drawn.system, names.systems);
+  for (const [index, system] of (policy.scenarios?.systems ?? []).entries())
+    check(['scenarios', 'systems', index], 'system', system, names.systems);
+  if (policy.random?.system !== undefined) check(['random', 'system'], 'system', policy.random.system, names.systems);
   mistakes.push(
     ...emptyScenarios(policy, names),
     ...missingProfiles(policy, names),
@@ -103,10 +100,10 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
 
 function missingRuns(policy: GatePolicy): Mistake[] {
   const mistakes: Mistake[] = [];
-  if (policy.rehearsals === undefined && policy.drawn === undefined && policy.upgrade === undefined) {
+  if (policy.scenarios === undefined && policy.random === undefined && policy.upgrade === undefined) {
     mistakes.push(mistake([], 'requires nothing to run', 'add the key scenarios, the key random, or both'));
   }
-  if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
+  if (policy.coverage?.features !== undefined && policy.random === undefined) {
     mistakes.push(
       mistake(
         ['coverage', 'features'],
@@ -129,7 +126,7 @@ function canaryMistakes({ canaries }: GatePolicy): Mistake[] {
   });
 }
 
-function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
+function upgradeMistakes({ upgrade, random }: GatePolicy): Mistake[] {
   if (upgrade === undefined) return [];
   const system = replicatedSystem(upgrade.system);
   if (system === undefined) {
@@ -146,7 +143,7 @@ function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
   if (missing.length > 0)
     return missing.map(([key, tag]) => mistake(['upgrade', key], `${system.id} has no release ${tag}`, remedy));
   if (from === to) return [mistake(['upgrade', 'from'], 'is the candidate itself', 'name the last release')];
-  if (drawn === undefined || to === release) return [];
+  if (random === undefined || to === release) return [];
   const problem = `runs with random faults would test ${release}, and not ${to}`;
   return [
     mistake(['upgrade', 'to'], problem, 'put the candidate under services, or leave out the runs with random faults'),
@@ -154,42 +151,42 @@ function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
 }
 
 /** Every required scenario runs in every profile, so each of their systems must have them all. */
-function missingProfiles({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
-  const { systems = [], scenarios = [], profiles = [] } = rehearsals ?? {};
-  const required = names.rehearsed.filter(({ id, system }) => systems.includes(system) || scenarios.includes(id));
+function missingProfiles({ scenarios }: GatePolicy, names: PolicyNames): Mistake[] {
+  const { systems = [], names: ids = [], profiles = [] } = scenarios ?? {};
+  const required = names.written.filter(({ id, system }) => systems.includes(system) || ids.includes(id));
   return profiles.flatMap((profile, index) => {
     const system = required.find((each) => !profilesOf(each.system).includes(profile))?.system;
     if (system === undefined) return [];
     const remedy = suggestion(profile, profilesOf(system));
-    return [mistake(['rehearsals', 'profiles', index], `${system} has no profile ${profile}`, remedy)];
+    return [mistake(['scenarios', 'profiles', index], `${system} has no profile ${profile}`, remedy)];
   });
 }
 
 /** Entries that stand for no run at all: a gate must not open on them. Unknown systems are told elsewhere. */
-function emptyScenarios({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
-  if (rehearsals === undefined) return [];
-  const { systems = [], scenarios = [], variants } = rehearsals;
+function emptyScenarios({ scenarios }: GatePolicy, names: PolicyNames): Mistake[] {
+  if (scenarios === undefined) return [];
+  const { systems = [], names: ids = [], variants } = scenarios;
   const runs = (own: readonly string[]): boolean => variants.some((each) => own.includes(each));
   const wanted = variants.join(' or ');
-  const ids = names.rehearsed.map(({ id }) => id);
-  const ofScenarios = scenarios.flatMap((id, index): Mistake[] => {
+  const known = names.written.map(({ id }) => id);
+  const ofScenarios = ids.flatMap((id, index): Mistake[] => {
     const wrong = (problem: string, remedy: string): Mistake[] => [
-      mistake(['rehearsals', 'scenarios', index], problem, remedy),
+      mistake(['scenarios', 'names', index], problem, remedy),
     ];
-    const found = names.rehearsed.find((each) => each.id === id);
+    const found = names.written.find((each) => each.id === id);
     if (found !== undefined) {
       const own = found.variants.join(' and ');
       return runs(found.variants) ? [] : wrong(`${id} has no variant ${wanted}`, `it has ${own}: correct variants`);
     }
     return names.scenarios.includes(id)
       ? wrong(`${id} stands for runs with random faults and is not a scenario`, 'leave it out and add the key random')
-      : wrong(`there is no scenario ${id}`, scenarioRemedy(id, ids));
+      : wrong(`there is no scenario ${id}`, scenarioRemedy(id, known));
   });
   const ofSystems = systems.flatMap((system, index) => {
-    const own = names.rehearsed.filter((each) => each.system === system);
+    const own = names.written.filter((each) => each.system === system);
     if (!names.systems.includes(system) || own.some((each) => runs(each.variants))) return [];
     const problem = `no scenario of ${system} has a variant ${wanted}`;
-    return [mistake(['rehearsals', 'systems', index], problem, 'correct variants, or leave the system out')];
+    return [mistake(['scenarios', 'systems', index], problem, 'correct variants, or leave the system out')];
   });
   return [...ofScenarios, ...ofSystems];
 }

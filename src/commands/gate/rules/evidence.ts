@@ -73,6 +73,6 @@ export interface GateEvidence {
   readonly canaries: readonly Canary[];
   /** The accepted failures of `firedrill.accepted.yaml`. They count like those of the policy, except that one may go unused. */
   readonly acceptedFile?: readonly AcceptedFailure[];
-  /** Null: no accepted run was named. */
-  readonly accepted: GateBaseline | null;
+  /** Null: no baseline was named. */
+  readonly baseline: GateBaseline | null;
 }

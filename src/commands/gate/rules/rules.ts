@@ -199,9 +199,9 @@ function uncovered({ coverage }: GatePolicy, { features, marks, systems = [] }: 
 }
 
 function comparison(policy: GatePolicy, evidence: GateEvidence): Reason[] {
-  const { accepted: rule } = policy;
-  const { accepted, features, runs } = evidence;
-  if (rule === undefined || accepted === null) return [];
+  const { baseline: rule } = policy;
+  const { baseline, features, runs } = evidence;
+  if (rule === undefined || baseline === null) return [];
   const reasons: Reason[] = [];
   // An accepted failure is judged by its entry.
   const now = baselineOf({
@@ -210,22 +210,22 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): Reason[] {
   });
   if (rule.new_failures === 'refused') {
     for (const { scenario, signature } of now.failures) {
-      if (accepted.failures.some((each) => each.scenario === scenario && covers(each.signature, signature))) continue;
+      if (baseline.failures.some((each) => each.scenario === scenario && covers(each.signature, signature))) continue;
       const run = runs.find((each) => each.scenario === scenario && each.signature === signature);
       // An earlier version may have given this failure another signature.
-      if (run && failuresIn(run).every((failure) => accepted.failures.some((each) => accepts(each, failure)))) continue;
+      if (run && failuresIn(run).every((failure) => baseline.failures.some((each) => accepts(each, failure)))) continue;
       reasons.push(
         reason('new-failure', `${scenario}: ${signature} was not there in the baseline`, run?.again ?? null),
       );
     }
   }
-  const least = accepted.features * (1 - rule.coverage_loss_max);
-  if (accepted.features >= 0 && features < least) {
+  const least = baseline.features * (1 - rule.coverage_loss_max);
+  if (baseline.features >= 0 && features < least) {
     const words = features < 0 ? 'no runs with random faults' : `${features} features`;
-    reasons.push(reason('coverage-lost', `${words}, the baseline had ${accepted.features} features`));
+    reasons.push(reason('coverage-lost', `${words}, the baseline had ${baseline.features} features`));
   }
   for (const { scenario, medianUs } of rule.recovery_slower_max === undefined ? [] : now.recoveries) {
-    const before = accepted.recoveries.find((each) => each.scenario === scenario)?.medianUs ?? -1;
+    const before = baseline.recoveries.find((each) => each.scenario === scenario)?.medianUs ?? -1;
     if (before < 0 || medianUs <= before * (1 + rule.recovery_slower_max!)) continue;
     reasons.push(
       reason(

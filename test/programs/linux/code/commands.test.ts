@@ -45,7 +45,7 @@ it('coverage follows exec, fork and libraries, survives crashes, and does not ch
 it('a policy can demand functions', REPETITION, () => {
   const folder = project(APPENDING);
   const gate = (functions: string) => {
-    const policy = `version: 1\nname: test\ndrawn: {seeds: 2}\ncoverage: {functions: [${functions}]}\n`;
+    const policy = `version: 1\nname: test\nrandom: {seeds: 2}\ncoverage: {functions: [${functions}]}\n`;
     writeFileSync(join(folder, 'policy.yaml'), policy);
     return firedrillIn(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   };
@@ -70,7 +70,7 @@ it('a function counts only if a run that reached it was not cut short', async ()
   });
   writeFileSync(
     join(folder, 'policy.yaml'),
-    'version: 1\nname: test\ndrawn: {seeds: 1}\ncoverage: {functions: [install_snapshot]}\n',
+    'version: 1\nname: test\nrandom: {seeds: 1}\ncoverage: {functions: [install_snapshot]}\n',
   );
   const { out, err } = await inProcess(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   expect(out, err).toContain('coverage-too-low: install_snapshot was reached only in runs that failed before');

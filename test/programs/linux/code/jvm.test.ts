@@ -35,7 +35,7 @@ function classesWith(more: Partial<Jvm>, files = [jar]): JvmClasses {
 
 it('a gate has the coverage of a JVM that never exits in order', { timeout: 600_000 }, () => {
   const command = ['java', '-Xint', `-javaagent:${agent}=output=tcpserver`, '-cp', 'classes', MAIN];
-  const policy = 'version: 1\nname: test\ndrawn: {seeds: 1}\ncoverage: {functions: [Ledger.append, install]}\n';
+  const policy = 'version: 1\nname: test\nrandom: {seeds: 1}\ncoverage: {functions: [Ledger.append, install]}\n';
   const folder = projectOf(
     { root, services: { db: { command, mounts: [jacoco] } }, faults: [], durationMs: 2_000, finalRestart: false },
     { 'policy.yaml': policy },

@@ -51,7 +51,7 @@ function gatedProject(policy: string, more = ''): string {
 
 it('a gate counts each plan once, finds its own canary, and attests the files of every host and run', async () => {
   const folder = gatedProject(
-    'drawn: {system: log, seeds: 2, strategies: [portfolio, guided]}\ncanaries: {releases: [buggy]}',
+    'random: {system: log, seeds: 2, strategies: [portfolio, guided]}\ncanaries: {releases: [buggy]}',
   );
   const { code, out, err } = await gateIn(folder, withWorkers);
   expect(code, out + err).toBe(0);
@@ -71,7 +71,7 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
 
 it('a gate names the corpus entries that it leaves out, and rejects one of an unknown system', async () => {
   const corpus = scratch();
-  const folder = gatedProject(`drawn: {system: log, seeds: 1}\ncorpus: ${corpus}`);
+  const folder = gatedProject(`random: {system: log, seeds: 1}\ncorpus: ${corpus}`);
   const head = { version: 1, expect: 'passes', note: 'known', property: 'INV-RECOVERS', site: '', needs: [] } as const;
   const keep = (system: string) =>
     writeFileSync(join(corpus, `${system}.json`), entryText({ ...head, plan: samplePlan({ system }) }));
@@ -84,7 +84,7 @@ it('a gate names the corpus entries that it leaves out, and rejects one of an un
 });
 
 it('a canary that cannot start is not found', async () => {
-  const policy = 'drawn: {system: log, seeds: 1}\ncanaries: {releases: [dead]}';
+  const policy = 'random: {system: log, seeds: 1}\ncanaries: {releases: [dead]}';
   const { code, out } = await gateIn(gatedProject(policy, 'timeoutMs: 2000'));
   expect([code, out]).toEqual([1, expect.stringContaining('even without faults')]);
 });
@@ -93,7 +93,7 @@ it('an attestation covers the values of settings, the steps of the setup, and a 
   const projectWith = (sync: string) =>
     userProject({
       conf: sync,
-      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'gate.yaml': 'version: 1\nname: test\nrandom: {seeds: 1}',
       'firedrill.config.js': `${SHARED}
         const a = { command: ['sh', '-c', 'mv conf used; exec sleep 999', '{{sync}}'] };
         const [settings, setup] = [{ sync: ['${sync}'] }, { command: ['echo', '${sync}'] }];
@@ -114,7 +114,7 @@ it('an attestation covers the mode of a tool that only a recovery starts', async
   const projectWith = (mode: number) => {
     const folder = userProject({
       'tools/repair': '#!/bin/sh\n',
-      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'gate.yaml': 'version: 1\nname: test\nrandom: {seeds: 1}',
       'firedrill.config.js': `${SHARED}
         const a = { command: ['sh', '-c', '[ -e once ] && tools/repair; : >once; exec sleep 999'] };
         export default defineSystem({ ...shared, services: { a }, strikes });`,
@@ -135,7 +135,7 @@ it('an attestation does not hold if the run without faults fails a check', async
   const projectWith = (limit: string) =>
     userProject({
       limit,
-      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'gate.yaml': 'version: 1\nname: test\nrandom: {seeds: 1}',
       'firedrill.config.js': `import { readFileSync } from 'node:fs';${SHARED}
         const limit = readFileSync(new URL('limit', import.meta.url), 'utf8');
         const atEnd = () => { if (limit === 'low') throw new Error('above the limit'); };
@@ -180,7 +180,7 @@ describe.each([
     userProject({
       ...Object.fromEntries(['conf/other', 'flags/one', ...names].map((name) => [name, ''])),
       [file]: LOOKING[file],
-      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'gate.yaml': 'version: 1\nname: test\nrandom: {seeds: 1}',
       'firedrill.config.js': `import { appendFileSync } from 'node:fs';${SHARED}
         export default defineSystem({ ...shared, services: { a: ${program} }, strikes, ${more} });`,
     });
@@ -229,7 +229,7 @@ describe.each([
 
 it("a gate fails with a surviving canary or a failed run without faults, and sets a model's canary apart", async () => {
   const folder = gatedProject(
-    'drawn: {system: log, seeds: 1}\ncanaries: {releases: [sound]}',
+    'random: {system: log, seeds: 1}\ncanaries: {releases: [sound]}',
     "atEnd: ({ touched, fail }) => touched('a') || fail('only without faults')",
   );
   const { code, out } = await gateIn(folder);
