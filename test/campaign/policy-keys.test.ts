@@ -24,7 +24,7 @@ it.each([
 });
 
 it.each([
-  ['random: {runs: 4}\ndrawn: {runs: 4}', '4:1: drawn: is the former name of random, and the policy has both'],
+  ['random: {runs: 4}\ndrawn: {runs: 4}', '4:1: drawn: is the former name of random, and the file has both'],
   ['rehearsals: {systems: [log]}\nscenarios: [one]', '3:1: rehearsals: is the former name of scenarios'],
   ['scenarios: [one]\naccepted: {}\nbaseline: {}', '4:1: accepted: is the former name of baseline'],
   ['scenarios: {names: [one], scenarios: [one]}', '3:27: scenarios.scenarios: is the former name of names'],

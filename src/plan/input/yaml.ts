@@ -28,6 +28,7 @@ import {
   type Path,
   wholeFile,
 } from './diagnostics.ts';
+import { type FormerKey, renameFormerKeys } from './former-keys.ts';
 import { formMistakes } from './issues.ts';
 import { pastingErrors } from './pasted.ts';
 
@@ -108,13 +109,10 @@ export function sharedYamlNodes(text: string, file: string): Parsed<Document> {
   return parsed;
 }
 
-/** Brings a stored file of an earlier release into today's form, and returns what prevents that. */
-type Migration = (document: Document) => readonly Mistake[];
-
 /** The same as plain values. */
-export function parseYaml(text: string, file: string, migrate?: Migration): Parsed {
+export function parseYaml(text: string, file: string, formerKeys: readonly FormerKey[] = []): Parsed {
   const { value, located } = parseYamlNodes(text, file);
-  const mistakes = migrate?.(value) ?? [];
+  const mistakes = renameFormerKeys(value, formerKeys);
   if (mistakes.length > 0) throw located.error(mistakes);
   return { value: value.toJS({ maxAliasCount: -1 }), located };
 }
@@ -130,9 +128,9 @@ export function readForm<S extends z.ZodType>(
   relations: (value: z.output<S>) => readonly Mistake[] = () => [],
   standIns: Readonly<Record<string, unknown>> = {},
   fillDefaults: (value: unknown) => void = () => {},
-  migrate?: Migration,
+  formerKeys: readonly FormerKey[] = [],
 ): Parsed<z.output<S>> {
-  const { value, located } = parseYaml(text, file, migrate);
+  const { value, located } = parseYaml(text, file, formerKeys);
   fillDefaults(value);
   let whole = schema.safeParse(value, { reportInput: true });
   if (!whole.success && unquote(value, whole.error.issues, [])) whole = schema.safeParse(value, { reportInput: true });

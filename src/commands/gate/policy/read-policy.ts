@@ -2,6 +2,7 @@ import { activeConfig } from '../../../campaign/active-config.ts';
 import { profilesOf } from '../../../cluster/registry/profiles.ts';
 import { addedSystems } from '../../../engine/systems/known.ts';
 import type { Diagnostic, Mistake, Parsed, Path } from '../../../plan/input/diagnostics.ts';
+import type { FormerKey } from '../../../plan/input/former-keys.ts';
 import { suggestion } from '../../../plan/input/issues.ts';
 import { readForm } from '../../../plan/input/yaml.ts';
 import { nearest } from '../../../plan/nearest.ts';
@@ -9,7 +10,14 @@ import { functionMistakes } from '../../../plan/own-code.ts';
 import { replicatedSystem } from '../../../scenarios/format/own-defaults.ts';
 import { UPGRADE_SCENARIOS } from '../upgrade-plans.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
-import { renameFormerKeys } from './policy-keys.ts';
+
+/** A policy is a stored file, so those of earlier releases still open. */
+const FORMER_KEYS: readonly FormerKey[] = [
+  { within: [], former: 'rehearsals', key: 'scenarios' },
+  { within: [], former: 'drawn', key: 'random' },
+  { within: [], former: 'accepted', key: 'baseline' },
+  { within: ['scenarios'], former: 'scenarios', key: 'names' },
+];
 
 /** Every name that a policy may use and that stands elsewhere. */
 export interface PolicyNames {
@@ -30,7 +38,7 @@ export function readPolicy(content: string, file: string, names: PolicyNames): G
 
 function parsePolicy(content: string, file: string, relations?: (policy: GatePolicy) => Mistake[]): Parsed<GatePolicy> {
   const standIns = { version: 1, name: '-' };
-  return readForm(content, file, policySchema, relations, standIns, expandScenarioList, renameFormerKeys);
+  return readForm(content, file, policySchema, relations, standIns, expandScenarioList, FORMER_KEYS);
 }
 
 /** `scenarios: [a, b]` is short for `scenarios: {names: [a, b]}`. */
