@@ -6,6 +6,7 @@ import { NEXT_EPISODE, QUIET } from '../plan/cluster-episodes.ts';
 import { FIREWALL } from './between/firewall.ts';
 import { READER, stayAndRead } from './between/stale-reader.ts';
 import { sustainLoad } from './between/sustained-load.ts';
+import { beginTimeout, TIMEOUT_LOAD } from './between/timeouts.ts';
 import { clusterOf } from './cluster.ts';
 import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';
 import { SUSTAINED } from './further-lanes.ts';
@@ -75,5 +76,13 @@ export const WORKLOAD_KINDS: readonly FaultKind[] = [
       const { run, clients } = cluster;
       return clients === undefined ? refused('there are no clients') : sustainLoad(strike, run, cluster, clients);
     },
+  }),
+  ownKind({
+    kind: TIMEOUT_LOAD,
+    words: 'a client begins a timeout, and follows its operation up just before or after the end',
+    ordinary: 'load',
+    lasts: 'lasting',
+    params: [number('timeoutMs', 1, 3_600_000, 1_000)],
+    strike: (strike) => beginTimeout(strike, clusterOf(strike.world).clients),
   }),
 ];

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { strategyOf } from '../../src/campaign/strategy.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { NEVER_RETURNED } from '../../src/engine/histories/sequential-model.ts';
 import type { Attempt, ListStep } from '../../src/engine/histories/workloads/attempt.ts';
@@ -39,6 +40,15 @@ it.each<[WorkloadKind, string]>([
   [under('read-committed'), 'read committed'],
 ])('%j accepts a store that keeps its promise', async (kind, mode) => {
   expect(await endings(storeSystem(kind, mode), sweep(10, 500))).toEqual(['passed']);
+});
+
+it('pauses a queue until a message is due again, and accepts a store that keeps its promise', async () => {
+  const system = await systemOf(storeSystem(STRICT_QUEUE));
+  for (let seed = 1; seed <= sweep(3, 100); seed++) {
+    const { result } = await runOn(system, strategyOf('timeouts', { system })(seed), { recording: false });
+    const pauses = result.faultsFired.filter((label) => label.endsWith('process.pause'));
+    expect([result.verdict, pauses.length]).toEqual(['passed', 2]);
+  }
 });
 
 it.each<[WorkloadKind, string, string]>([

@@ -1,11 +1,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { strategyOf } from '../../src/campaign/strategy.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { NEVER_RETURNED } from '../../src/engine/histories/sequential-model.ts';
 import { defineSystem, explore } from '../../src/library/node.ts';
 import { Checker } from '../../src/replicated/own/check.ts';
 import { Connection, UNSUPPORTED } from '../../src/replicated/own/connection.ts';
+import { OwnScript } from '../../src/replicated/own/script.ts';
+import { stream } from '../../src/sim/random.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { folder } from '../programs/node/programs.ts';
 import { sweep } from '../support/sweep.ts';
 import { endings } from './runs.ts';
@@ -135,11 +139,25 @@ it.each([
   expect(() => connection.ask('step')).toThrow(words);
 });
 
+it('reads a write back with every read, and most often with those that name its data', () => {
+  const reads = { get: [...'abcdefgh'].map((key) => ({ key })) };
+  const { model } = checkerOf({ describe: () => ({ initial: 0, writes: ['add'], reads }) }).checker;
+  const script = new OwnScript(
+    model,
+    stream(1, 'shape'),
+    () => 'v1',
+    () => 0,
+  );
+  const keys = times(16, () => script.readOf(historyOf(['add', 1, { key: 'f' }])[0]).input.key);
+  expect(keys.join('')).toBe('fafbfcfdfefffgfh');
+});
+
 describe('a system with its own operations', () => {
   const example = (path) => readFileSync(join(import.meta.dirname, '../../examples', path), 'utf8');
   /** Tickets that can be used for 300 ms. It writes each request to its disk, and reads them again when it starts. */
   const SERVER = `import { appendFileSync, closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
     import { createServer } from 'node:http';
+    import { setTimeout } from 'node:timers/promises';
     const { BUG } = process.env, issued = new Map(), replies = new Map();
     let used = 0, last = 0;
     function apply(kind, id, ticket, at) {
@@ -156,7 +174,10 @@ describe('a system with its own operations', () => {
     fsyncSync(openSync('.', 'r'));
     for (const line of readFileSync('log', 'utf8').split('\\n').slice(0, -1)) apply(...JSON.parse(line));
     if (BUG === 'forgets') replies.clear();
-    createServer(({ url }, response) => {
+    if (BUG === 'prolongs') for (const [id, at] of issued) if (Date.now() < at + 400) issued.set(id, Date.now());
+    createServer(async ({ url }, response) => {
+      const id = url.split('/')[2];
+      if (BUG === 'looks early' && !replies.has(id)) await setTimeout(20).then(() => replies.delete(id));
       const entry = [...url.split('/').slice(1), Date.now()];
       appendFileSync('log', JSON.stringify(entry) + '\\n', { flush: true });
       response.end(JSON.stringify(apply(...entry)));
@@ -216,6 +237,26 @@ describe('a system with its own operations', () => {
 
   it('gets an old id again after a restart', async () => {
     expect(await endings(ticketsWith('forgets'), 1)).toEqual(['repeated write has another reply']);
+  });
+
+  it('gets an id again while its first attempt is under way', async () => {
+    const wanted = 'repeated write has another reply';
+    expect(await endings(ticketsWith('looks early'), 3, wanted)).toContain(wanted);
+  });
+
+  it('gets faults that end around its timeout', async () => {
+    const system = await systemOf(ticketsWith('prolongs', ['process.pause', 'process.crash']));
+    expect(system.firstRun?.failure).toBeUndefined();
+    const planOf = strategyOf('timeouts', { system });
+    const lengthsMs = [1, 2, 3, 4, 5, 6]
+      .flatMap((seed) => planOf(seed).faults.filter(({ kind }) => kind.startsWith('process.')))
+      .map(({ durationUs }) => durationUs / 1_000);
+    expect(lengthsMs.every((ms) => Math.abs(ms - 300) <= 150)).toBe(true);
+    expect([lengthsMs.some((ms) => ms < 300), lengthsMs.some((ms) => ms > 300)]).toEqual([true, true]);
+    let site: string | undefined;
+    for (let seed = 1; seed <= 6 && site === undefined; seed++)
+      site = (await runOn(system, planOf(seed), { recording: false })).result.findings[0]?.site;
+    expect(site).toBe('wrong reply to use');
   });
 
   it('gets a write just after a timeout, and shows both replies with the write that it refers to', async () => {

@@ -26,6 +26,7 @@ export const STRATEGY_NAMES = [
   'returns',
   'copies',
   'members',
+  'timeouts',
   'sleep',
   'messages',
   'requests',

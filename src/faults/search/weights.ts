@@ -25,6 +25,8 @@ export const OF_CLUSTERS = {
   // It runs only where rounds are not possible, as on one node.
   storm: { weight: 40, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
+  // It runs only where the workload names timeouts.
+  timeouts: { weight: 40, from: 4, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },

@@ -19,13 +19,32 @@ const WAIT_MS = 10;
 /** Clients send nothing else for so long before an aimed write, which must be the first to arrive after its timeout. */
 const SILENCE_US: Us = 500 * MS;
 
-/** A write that refers to an earlier one, and is due just before or after a timeout of that one has passed. */
+/** A fault that waits for a timeout gives the client so many writes to find one that another refers to. */
+const WRITES_TRIED = 12;
+/** So many old writes are repeated after each reading of all data. */
+const REPEATS = 3;
+
+/** A write that follows an earlier one up, and is due just before or after a timeout of that one has passed. */
 interface Aim {
   readonly earlier: Attempt;
   readonly write: Write;
   readonly atUs: Us;
+  readonly silentFromUs: Us;
   isTaken: boolean;
 }
+
+function aimOf(earlier: Attempt, write: Write, timeoutMs: number, draw: Stream): Aim {
+  const marginUs = draw.int(0, draw.pick([2, 20])) * MS;
+  const atUs = timeoutMs * MS + (draw.chance(2, 3) ? earlier.returnUs! + marginUs : earlier.callUs - marginUs);
+  return { earlier, write, atUs, silentFromUs: atUs - Math.min(SILENCE_US, (timeoutMs * MS) / 2), isTaken: false };
+}
+
+/** The timeout of a repeated write may have begun long before its answer. */
+const isNewWrite = (attempt: Attempt): boolean =>
+  isOk(attempt) && attempt.input.op === 'write' && !attempt.input.isRepeat;
+
+const leavesOf = (value: unknown): unknown[] =>
+  typeof value === 'object' && value !== null ? Object.values(value).flatMap(leavesOf) : [value];
 
 export class OwnScript implements Script {
   private readonly model: Model;
@@ -41,6 +60,8 @@ export class OwnScript implements Script {
   /** The number of those that cannot, and whether nothing has been answered since the last of them. */
   private lostAnswers = 0;
   private isInDoubt = false;
+  /** The writes that can be sent again, and whose first attempt is under way. */
+  private readonly open = new Set<Write>();
   private setUpCount = 0;
   private isSettingUp = false;
   private aim: Aim | undefined;
@@ -59,6 +80,7 @@ export class OwnScript implements Script {
     if (this.unanswered.length > 0 && draw.chance(2, 3)) yield* this.repeatUnanswered();
     else if (draw.chance(this.readsInSix, 6)) yield* this.send(draw.pick(this.queries));
     else if (draw.chance(1, 8)) yield* this.repeatOld(draw);
+    else if (this.open.size > 0 && draw.chance(1, 7)) yield* this.repeatOpen(draw);
     else this.takeAim(yield* this.write(draw), draw);
   }
 
@@ -76,6 +98,25 @@ export class OwnScript implements Script {
     return yield* this.send(this.anyWrite(draw));
   }
 
+  get timeoutsMs(): readonly number[] | undefined {
+    return this.model.described?.timeoutsMs;
+  }
+
+  /** Where no write refers to the first, a second one of its sort may want what that holds, as with a lease. */
+  *beginTimeout(draw: Stream, timeoutMs: number): Steps<Steps | undefined> {
+    const needsReference = draw.chance(3, 4);
+    for (let left = WRITES_TRIED; ; left--) {
+      const earlier = yield* this.write(draw);
+      if (!isNewWrite(earlier)) return undefined;
+      const reference = needsReference ? this.referenceTo(earlier, draw) : undefined;
+      if (needsReference && reference === undefined && left > 1) continue;
+      const aim = aimOf(earlier, reference ?? this.withNewToken(earlier.input as Write), timeoutMs, draw);
+      // Other requests would wait at a paused node too, and come before the aimed one.
+      this.aim = { ...aim, isTaken: true, ...(draw.chance(1, 2) && { silentFromUs: 0 }) };
+      return this.sendAimed(this.aim);
+    }
+  }
+
   trials(draw: Stream): Trial[] {
     const named = this.model.description.writes.map((name) => () => this.tryOne(name, draw));
     return [() => this.send(this.anyWrite(draw)), ...named];
@@ -85,14 +126,19 @@ export class OwnScript implements Script {
   *readAll(): Steps<Attempt[]> {
     const reads: Attempt[] = [];
     for (const query of this.queries) if (reads.every(isOk)) reads.push(yield* this.send(query));
-    if (reads.every(isOk)) yield* this.repeatOld(this.shape, 1);
+    for (let count = 0; count < REPEATS && reads.every(isOk); count++) yield* this.repeatOld(this.shape, 1);
     return reads;
   }
 
-  /** Nothing says which read shows a write, so they take turns. */
-  readOf(): WorkloadInput {
+  /** Nothing says which read shows a write, so they take turns. Every other turn goes to those that share a value with it. */
+  readOf({ input }: Attempt): WorkloadInput {
     const { queries } = this;
-    return queries[this.reads++ % queries.length]!;
+    const written = leavesOf((input as Write).input);
+    const related = queries.filter((query) => leavesOf(query.input).some((each) => written.includes(each)));
+    const turn = this.reads++;
+    if (related.length === 0) return queries[turn % queries.length]!;
+    const choices = turn % 2 === 0 ? related : queries;
+    return choices[(turn >> 1) % choices.length]!;
   }
 
   continueAfter(): boolean {
@@ -101,10 +147,7 @@ export class OwnScript implements Script {
   }
 
   again(input: WorkloadInput): WorkloadInput {
-    if (input.op !== 'write' || this.isRepeatable(input)) return input;
-    const value = this.fresh();
-    const own = canonical(input.input).replace(new RegExp(`\\b${input.value}\\b`, 'g'), value);
-    return { ...input, value, input: JSON.parse(own) };
+    return input.op !== 'write' || this.isRepeatable(input) ? input : this.withNewToken(input);
   }
 
   /** A node may answer a repeated write from its memory. */
@@ -166,7 +209,9 @@ export class OwnScript implements Script {
   }
 
   private *send(input: Write | Query): Steps<Attempt> {
+    if (input.op === 'write' && !input.isRepeat && this.isRepeatable(input)) this.open.add(input);
     const attempt = yield input;
+    this.open.delete(input as Write);
     if (isOk(attempt)) this.isInDoubt = false;
     if (input.op === 'query' || input.isRepeat || attempt.outcome === 'not-done') return attempt;
     if (isOk(attempt)) this.acknowledged.push(attempt);
@@ -199,36 +244,56 @@ export class OwnScript implements Script {
     if (this.isRepeatable(write)) yield* this.insist({ ...write, isRepeat: true }, tries);
   }
 
+  /** The same id reaches a node while the first attempt is still on its way through the log. */
+  private *repeatOpen(draw: Stream): Steps {
+    const write = draw.pick([...this.open]);
+    if ((yield* this.send({ ...write, isRepeat: true })).outcome === 'unknown') this.unanswered.push(write);
+  }
+
+  private withNewToken(write: Write): Write {
+    const value = this.fresh();
+    const own = canonical(write.input).replace(new RegExp(`\\b${write.value}\\b`, 'g'), value);
+    return { ...write, value, input: JSON.parse(own) };
+  }
+
   /** A write refers to an earlier one if its generator gives something else without that. */
-  private takeAim(earlier: Attempt, draw: Stream): void {
-    const { writes, timeoutsMs } = this.model.description;
-    if (timeoutsMs.length === 0 || this.aim !== undefined || !isOk(earlier) || earlier.input.op !== 'write') return;
-    if (!draw.chance(1, 2)) return;
+  private referenceTo(earlier: Attempt, draw: Stream): Write | undefined {
     const [value, seed] = [this.fresh(), draw.int(0, 2 ** 30)];
-    for (const name of draw.shuffle([...writes])) {
+    for (const name of draw.shuffle([...this.model.description.writes])) {
       const input = this.model.generate(name, seed, value, [earlier]);
-      if (input === null || canonical(input) === canonical(this.model.generate(name, seed, value, []))) continue;
-      const [timeoutUs, marginUs] = [draw.pick(timeoutsMs) * MS, draw.int(0, draw.pick([2, 20])) * MS];
-      const atUs = timeoutUs + (draw.chance(2, 3) ? earlier.returnUs! + marginUs : earlier.callUs - marginUs);
-      this.aim = { earlier, write: { op: 'write', name, value, input }, atUs, isTaken: false };
-      return;
+      if (input !== null && canonical(input) !== canonical(this.model.generate(name, seed, value, [])))
+        return { op: 'write', name, value, input };
     }
+    return undefined;
+  }
+
+  private takeAim(earlier: Attempt, draw: Stream): void {
+    const { timeoutsMs } = this.model.description;
+    if (timeoutsMs.length === 0 || this.aim !== undefined || !isNewWrite(earlier) || !draw.chance(1, 2)) return;
+    const write = this.referenceTo(earlier, draw);
+    if (write !== undefined) this.aim = aimOf(earlier, write, draw.pick(timeoutsMs), draw);
   }
 
   /** Returns whether this turn has gone to an aim. */
   private *followAim(): Steps<boolean> {
     const { aim } = this;
-    if (aim === undefined || this.nowUs() < aim.atUs - Math.min(SILENCE_US, (aim.atUs - aim.earlier.callUs) / 2))
-      return false;
-    const waitMs = Math.max(0, Math.ceil((aim.atUs - this.nowUs()) / MS));
+    if (aim === undefined || this.nowUs() < aim.silentFromUs) return false;
     if (aim.isTaken) {
-      yield waitMs + WAIT_MS;
+      yield this.msUntil(aim) + WAIT_MS;
       return false;
     }
     aim.isTaken = true;
-    yield waitMs;
-    yield* this.insist(aim.write);
-    this.aim = undefined;
+    yield* this.sendAimed(aim);
     return true;
+  }
+
+  private *sendAimed(aim: Aim): Steps {
+    yield this.msUntil(aim);
+    yield* this.insist(aim.write);
+    if (this.aim === aim) this.aim = undefined;
+  }
+
+  private msUntil({ atUs }: Aim): number {
+    return Math.max(0, Math.ceil((atUs - this.nowUs()) / MS));
   }
 }

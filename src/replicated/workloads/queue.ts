@@ -4,6 +4,8 @@ import type { Script, Steps } from './script.ts';
 
 /** A drain leaves so many new messages, so that the next member and the last restart have something to lose. */
 const LEFT_BEHIND = 2;
+/** An aimed operation comes within about a round trip of the moment at which its message is due again. */
+const MARGIN_MS = 20;
 
 function* acknowledge(receive: Attempt): Steps<Attempt> {
   const { value, receipt } = receive.output as Delivery;
@@ -24,7 +26,19 @@ export function queueScript(redeliveryMs: number, shape: Stream, fresh: () => st
     if (draw.chance(1, 16)) yield draw.int(0, Math.min(2 * redeliveryMs, 2_000));
     yield* acknowledge(receive);
   }
+  /** The consumer either answers at the last moment, or has walked away and asks again. */
+  function* meetRedelivery(receive: Attempt, draw: Stream, timeoutMs: number): Steps {
+    yield Math.max(0, timeoutMs + draw.int(-MARGIN_MS, MARGIN_MS));
+    if (draw.chance(1, 2)) yield* acknowledge(receive);
+    yield* consume(draw);
+  }
   return {
+    timeoutsMs: [redeliveryMs],
+    *beginTimeout(draw, timeoutMs) {
+      yield* write();
+      const receive = yield { op: 'receive' };
+      return isOk(receive) && receive.output !== null ? meetRedelivery(receive, draw, timeoutMs) : undefined;
+    },
     *turn(draw) {
       yield* draw.chance(receivesInSix, 6) ? consume(draw) : write();
     },

@@ -38,6 +38,10 @@ export interface Script {
   continueAfter?(inputs: readonly WorkloadInput[]): boolean;
   /** An operation that can be sent after this one has failed, where it needs more than new values. */
   again?(input: WorkloadInput): WorkloadInput;
+  /** The times after which something that an operation has made expires. */
+  readonly timeoutsMs?: readonly number[] | undefined;
+  /** Sends an operation with which such a time may begin. If it is answered, this returns the steps that meet the end. */
+  beginTimeout?(draw: Stream, timeoutMs: number): Steps<Steps | undefined>;
   /** Set if this run uses keys with leases. */
   readonly leaseMs?: number | undefined;
   /** Reads the keys that had a lease, up to the first that is not known to be gone. */

@@ -30,6 +30,8 @@ export interface Baseline {
   readonly marks: readonly Reached[];
   /** Whether a node was seen to lead. */
   readonly hasLeader?: boolean;
+  /** The timeouts that the workload names. */
+  readonly timeoutsMs?: readonly number[] | undefined;
   /** The kinds of writes that several voters have taken at once. */
   readonly followersTake?: readonly string[] | undefined;
   /** When a program of a service last changed a file. It is negative if none did. */
