@@ -17,9 +17,10 @@ export const propertyHint = (name: string): { readonly hint: string } =>
 export const allowHint = (name: Allowance): { readonly hint: string } =>
   switchHint(`set allow: ['${name}'] in the workload`);
 
-/** Lists a behaviour that would have failed the run if the definition had this key under `promises`. */
-export function notice({ world }: Engine, text: string, promise: string): void {
-  factsIn(world).add('logged', { kind: 'observation', line: `${text}; promises.${promise} makes this a failure` });
+/** Lists a behaviour that fails no run. It would have if the definition had the key `promise` under `promises`. */
+export function notice({ world }: Engine, text: string, promise?: string): void {
+  const line = promise === undefined ? text : `${text}; promises.${promise} makes this a failure`;
+  factsIn(world).add('logged', { kind: 'observation', line });
   leaveNote(world, 'phase', `notices ${text}`);
 }
 

@@ -26,12 +26,14 @@ import { RaftElections } from './raft-elections.ts';
 import { RaftLogs } from './raft-logs.ts';
 import { RaftMatches } from './raft-matches.ts';
 import type { Breach, Context, Report, Start } from './report.ts';
+import { unsyncedElectionIn } from './unsynced-elections.ts';
 import { Votes } from './votes.ts';
 
 export class LogRules {
   readonly latest = new Map<string, Report>();
   private readonly consensus: Definition<unknown>['consensus'];
   private readonly onCompared: (node: string, rule: string) => void;
+  private readonly onNoticed: (text: string) => void;
   private isRaft = false;
   private readonly starts = new Map<string, Start>();
   private readonly committed = new CommittedEntries();
@@ -41,9 +43,14 @@ export class LogRules {
   private readonly matches = new RaftMatches();
   private readonly elections = new RaftElections();
 
-  constructor(consensus: LogRules['consensus'], onCompared: LogRules['onCompared'] = () => {}) {
+  constructor(
+    consensus: LogRules['consensus'],
+    onCompared: LogRules['onCompared'] = () => {},
+    onNoticed: LogRules['onNoticed'] = () => {},
+  ) {
     this.consensus = consensus;
     this.onCompared = onCompared;
+    this.onNoticed = onNoticed;
   }
 
   /** `isRunning` says whether the process of a node's latest report is still there. One that has died may have done more. */
@@ -71,6 +78,8 @@ export class LogRules {
     breaches.push(...this.votes.take(report, context));
     this.isRaft ||= isRaft(this.consensus, (field) => report.state[field] !== undefined);
     if (!this.isRaft) return breaches;
+    const noticed = unsyncedElectionIn(report, earlier, context.peers);
+    if (noticed !== undefined) this.onNoticed(noticed);
     return [
       ...breaches,
       ...this.commits.take(report, context),

@@ -8,6 +8,7 @@ import { STATE_RULES } from '../../system/definition/state-rules.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Membership } from '../membership.ts';
 import type { StateInvariants } from '../state-invariants.ts';
+import { notice } from '../switches.ts';
 import { RuleExcuses } from './excuses.ts';
 import { logOf } from './log.ts';
 import type { Breach, Report } from './report.ts';
@@ -97,7 +98,12 @@ export class RuleWatch {
   }
 
   private newRules(): LogRules {
-    return new LogRules(this.run.definition.consensus, (name, rule) => this.invariants.compared({ name }, rule));
+    const { definition, engine } = this.run;
+    return new LogRules(
+      definition.consensus,
+      (name, rule) => this.invariants.compared({ name }, rule),
+      (text) => notice(engine, text),
+    );
   }
 
   private isRunning(node: string): boolean {
