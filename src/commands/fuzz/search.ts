@@ -5,6 +5,7 @@ import type { CampaignStore } from '../../campaign/storage/database/campaign-sto
 import { DEFAULT_NAMES, refuseMissingStrategy, strategyOf } from '../../campaign/strategy.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Sort } from '../../faults/search/targets.ts';
+import { RARE_AFTER_RUNS } from '../../faults/search/weights.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { OpenCampaign } from './campaign.ts';
@@ -26,7 +27,9 @@ export function beginSearch(
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
   const isDefault = DEFAULT_NAMES.includes(strategy);
   // Marks are places in the code, which the next build may not have.
-  const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point', 'rare step'];
+  const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point'];
+  // With the rare steps of an earlier campaign, their source would begin at once.
+  if (!isDefault || (spec.runs ?? Infinity) > RARE_AFTER_RUNS) sorts.push('rare step');
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
   const runs = memory['crash point']?.runs.length ?? 0;

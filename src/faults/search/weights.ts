@@ -19,7 +19,7 @@ export const SEED_WEIGHT = 32;
 /** The sources of a system with a workload. */
 export const OF_CLUSTERS = {
   round: { weight: 184, from: 4, every: 1, opens: true },
-  rare: { weight: 184, from: 4, every: 1 },
+  rare: { weight: 368, from: 4, every: 1 },
   sleep: { weight: 56, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
   // It runs only where rounds are not possible, as on one node.
@@ -46,7 +46,7 @@ export const OF_OTHERS = {
   branch: { weight: 12, from: 64, every: 12 },
 } as const satisfies Record<string, Share>;
 
-/** One try of all rare steps takes hundreds of runs, so a short search leaves its runs to the other sources. */
+/** One try of all rare steps takes hundreds of runs, so a short search leaves its runs to the other sources. A longer one that continues a sweep does not wait. */
 export const RARE_AFTER_RUNS = 40;
 /** With `--strategy rare-steps` the seeds only learn the steps. */
 export const OF_RARE_STEPS: Share = { weight: 8 * SEED_WEIGHT, from: 2, every: 1 };

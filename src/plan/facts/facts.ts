@@ -89,6 +89,8 @@ export interface Fact {
   sleeps: { readonly place: string };
   /** What a survey has seen, as `factOfSighting` writes it. */
   rareSteps: { readonly reactions: string; readonly passes: string; readonly places: string };
+  /** A survey has seen that the node goes on during this file call, or during one that follows this function. */
+  backgroundSteps: { readonly place: string };
   /** A round has waited for this place. One that has `met` its fault is also `open` until it has passed its check. */
   stepFaults: { readonly outcome: 'missed' | 'met' | 'open'; readonly reaction: string; readonly place: string };
   overlaps: { readonly activity: string; readonly kind: string; readonly role: string };

@@ -55,6 +55,7 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   syncSites: joined('work:total sync at ', ['site']),
   sleeps: joined('work:slept ', ['place']),
   rareSteps: joined('work:rare-step ', ['reactions', 'passes', 'places']),
+  backgroundSteps: joined('work:background-step ', ['place']),
   stepFaults: joined('work:step-fault ', ['outcome', 'reaction', 'place']),
   overlaps: joined('work:overlap ', ['activity', 'kind', 'role'], ' ', 'first'),
   avoided: joined('work:avoided ', ['failure', 'what'], '\n', 'first'),

@@ -31,10 +31,15 @@ const PATTERNS: readonly Partial<Choices>[] = [
   { writes: ['few'], members: ['changed'] },
   {},
 ];
-/** The default search begins with so many surveys. It makes another whenever the number of the source's runs has doubled. */
-const FIRST_SURVEYS = 2;
+/** A survey costs as much as three other runs, so the default search makes one only after so many runs of this source. */
+const isSurveyAfter = (runs: number): boolean => runs < 2 || (runs >= 8 && Number.isInteger(Math.log2(runs / 8) / 2));
 /** A pair whose run has checked nothing counts as so much of a try. */
 const MISS = 1 / 2;
+/**
+ * While a file call is pending in the background, the node handles other events, and what the call finds at its end may not
+ * be what it has left. These reactions have many courses there, so they get two rounds of three, in these proportions.
+ */
+const IN_BACKGROUND: Partial<Record<Reaction, number>> = { hold: 3, shutdown: 1, 'hold-error': 1 };
 
 /** A round that has passed a place. */
 interface Way {
@@ -47,6 +52,7 @@ interface Way {
 interface Pair {
   readonly step: RareStep;
   readonly reaction: Reaction;
+  readonly tries: number;
 }
 
 const levelsOf = (params: FaultPlan['params']): Levels => ({ ...PLAIN, ...params }) as Levels;
@@ -75,6 +81,7 @@ export class RareRuns implements Deriver {
   private readonly ways = new Map<string, Way[]>();
   /** By the name of a run: the keys that it aims at. */
   private readonly underWay = new Map<string, readonly string[]>();
+  private readonly background = new Set<string>();
   private lessons = 0;
   private runs = 0;
 
@@ -103,9 +110,10 @@ export class RareRuns implements Deriver {
     const { survey, runs } = this;
     const draw = drawOf(this.kind);
     const seed = draw.int(1, 0x7fff_ffff);
-    if (survey !== undefined && this.lessons * targets.shard.count < RARE_AFTER_RUNS) return null;
-    const isSurvey = runs < FIRST_SURVEYS || (runs >= 2 * FIRST_SURVEYS && Number.isInteger(Math.log2(runs)));
-    const plan = survey && isSurvey ? this.planOf(survey, seed) : this.aimed(name, seed, draw, targets);
+    const isEarly = this.lessons * targets.shard.count < RARE_AFTER_RUNS;
+    // An earlier campaign has made those runs if it has begun the sweep.
+    if (survey !== undefined && isEarly && targets.all('rare step').length === 0) return null;
+    const plan = survey && isSurveyAfter(runs) ? this.planOf(survey, seed) : this.aimed(name, seed, draw, targets);
     if (plan !== null) this.runs++;
     return plan;
   }
@@ -113,6 +121,7 @@ export class RareRuns implements Deriver {
   private learnSteps(lesson: Lesson, targets: Targets): void {
     const sightings = sightingsIn(lesson);
     if (sightings.length === 0) return;
+    for (const { place } of lesson.facts?.backgroundSteps ?? []) this.background.add(place);
     const { faults, settings = {} } = lesson.plan();
     const chosen = Object.entries(settings).filter(([name]) => name.startsWith(CHOSEN));
     for (const sighting of sightings) {
@@ -132,9 +141,9 @@ export class RareRuns implements Deriver {
   private aimed(name: string, seed: number, draw: Stream, targets: Targets): RunPlan | null {
     const rounds: FaultPlan['params'][] = [];
     let settings: string | undefined;
-    for (const { step, reaction } of this.leastTriedFirst(draw, targets)) {
+    for (const { step, reaction } of this.inTurn(this.leastTriedFirst(draw, targets))) {
       // The functions of a step may lie before or after its file calls, and in different threads.
-      const place = draw.pick(step.places);
+      const place = draw.pick(this.placesFor(step, reaction));
       const fits = (way: Way): boolean =>
         way.settings === (settings ?? way.settings) && this.rounds.mayFollow(rounds.map(levelsOf), way.params);
       const ways = this.ways.get(place)!.filter(fits);
@@ -143,8 +152,10 @@ export class RareRuns implements Deriver {
       const [way] = [draw.pick(ways), draw.pick(ways)].sort((one, other) => sizeOf(one) - sizeOf(other)) as [Way, Way];
       const nth = draw.chance(1, 2) ? 1 : draw.int(1, draw.int(1, way.passes));
       const proof = draw.chance(1, 3) && this.rounds.anyProof(draw);
+      // Only a restart shows whether the disk has what the node believes.
+      const restart = reaction === 'hold' && draw.chance(1, 2) && this.rounds.anyRestart;
       settings = way.settings;
-      if (rounds.push({ ...way.params, ...proof, step: place, nth, reaction }) === ROUNDS) break;
+      if (rounds.push({ ...way.params, ...proof, ...restart, step: place, nth, reaction }) === ROUNDS) break;
     }
     if (settings === undefined) return null;
     this.underWay.set(
@@ -162,6 +173,28 @@ export class RareRuns implements Deriver {
       return { ...made, faults, settings: { ...made.settings, ...settings } };
     };
     return { ...plain, plan };
+  }
+
+  /** Those of its places that lead to a call in the background, if that is what the reaction is for. */
+  private placesFor({ places }: RareStep, reaction: Reaction): readonly string[] {
+    const leading = places.filter((place) => this.background.has(place));
+    return reaction in IN_BACKGROUND && leading.length > 0 ? leading : places;
+  }
+
+  /** Two pairs in the background come before each other one. Among them, a step that runs seldom gets more tries. */
+  private inTurn(pairs: readonly Pair[]): Pair[] {
+    const isFavoured = ({ step, reaction }: Pair): boolean =>
+      reaction in IN_BACKGROUND && step.places.some((place) => this.background.has(place));
+    const dueOf = ({ step, reaction, tries }: Pair): number => {
+      const passes = this.ways.get(step.places[0]!)!.reduce((sum, way) => sum + way.passes, 0);
+      return ((tries + 1 / 2) * Math.log2(4 + passes)) / IN_BACKGROUND[reaction]!;
+    };
+    const dues = new Map(pairs.filter(isFavoured).map((pair) => [pair, dueOf(pair)]));
+    const favoured = [...dues.keys()].sort((one, other) => dues.get(one)! - dues.get(other)!);
+    const others = pairs.filter((pair) => !dues.has(pair));
+    return pairs.map(
+      (_, at) => (at % 3 === 2 ? (others.shift() ?? favoured.shift()) : (favoured.shift() ?? others.shift()))!,
+    );
   }
 
   /** Among pairs with equal tries, those of this shard come first, and then the steps that have met the fewest faults. */

@@ -175,6 +175,10 @@ export class RoundPlans {
     return { restart: draw.pick(this.possible.restart), proof: draw.pick(this.possible.proof) };
   }
 
+  get anyRestart(): Pick<Levels, 'restart'> {
+    return { restart: this.possible.restart.at(-1)! };
+  }
+
   /** Some levels use something up: the newcomers, the voters that may leave for good, and the writes of a run. */
   private choicesAfter(earlier: readonly Levels[]): Choices {
     const { possible, repertoire } = this;

@@ -4,6 +4,7 @@ import { BROKEN_CONNECTION, isAllowed } from '../../../plan/message-points.ts';
 import { isSite, placeOfSite, type Reaction } from '../../../plan/rare-steps.ts';
 import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
 import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
+import { CALL_NUMBERS } from '../../../programs/linux/tracing/call-names.ts';
 import type { World } from '../../../sim/world.ts';
 import type { ProgramFaults } from '../../../system/faults/program-faults.ts';
 import { CUT, PAUSE } from '../levels.ts';
@@ -18,6 +19,8 @@ export interface Pass {
   readonly thread?: Thread;
   /** Of a site. The call has not begun yet. */
   readonly call?: CallInProgress;
+  /** Of a site: whether the node can go on while the call is pending. */
+  readonly isInBackground?: boolean;
 }
 
 /** Returns whether a fault is to come before the node goes on. */
@@ -30,6 +33,12 @@ export function notePrograms(world: World, faults: ProgramFaults): void {
   ofWorlds.set(world, faults);
 }
 
+const SUBMITTING = ['io_submit', 'io_uring_enter'].map((name) => CALL_NUMBERS.get(name));
+
+/** An event loop mostly runs in the first thread of its process. Runtimes with many threads make their calls in the others. */
+const blocksMainThread = (thread: Thread | undefined): boolean =>
+  thread !== undefined && thread.tid === thread.process.pid && !SUBMITTING.includes(thread.call);
+
 /** Reports the wanted places until the result is called. Only one round at a time may watch. */
 export function watchPlaces(round: Round, wanted: string | ((place: string) => boolean), onPass: OnPass): () => void {
   const faults = ofWorlds.get(round.engine.world);
@@ -38,7 +47,8 @@ export function watchPlaces(round: Round, wanted: string | ((place: string) => b
   const wants = typeof wanted === 'string' ? (place: string) => place === wanted : wanted;
   points.onCall = (call, site) => {
     const place = placeOfSite(site.id);
-    if (call.hold !== undefined && round.isNode(call.host) && wants(place)) onPass({ host: call.host, place, call });
+    if (call.hold === undefined || !round.isNode(call.host) || !wants(place)) return;
+    onPass({ host: call.host, place, call, isInBackground: !blocksMainThread(code.threadOf(call)) });
   };
   // Watching the entries slows a JVM down.
   if (typeof wanted !== 'string' || !isSite(wanted))

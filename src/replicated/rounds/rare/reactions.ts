@@ -1,19 +1,16 @@
 /** What a round does to a node that is inside a rare step. */
-import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { HELD_CALL, LATE_ERROR } from '../../../plan/crash-points.ts';
 import { BROKEN_CONNECTION } from '../../../plan/message-points.ts';
 import type { Reaction } from '../../../plan/rare-steps.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { MS, type Us } from '../../../sim/time.ts';
 import { hasData } from '../../ending/wire.ts';
-import { beginAction, canAct } from '../actions.ts';
 import { PAUSE } from '../levels.ts';
-import { flood, write } from '../requests.ts';
+import { write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';
+import { changeMembers, electWhilePending, NEWS_US } from './pending-election.ts';
 import { SHUTDOWN } from './places.ts';
 
-/** Most systems send a heartbeat within this time. */
-const NEWS_US: Us = 500 * MS;
 /** The file calls of a step may lie behind those that were queued before it. */
 const NTH_CALLS = [1, 1, 2, 3];
 
@@ -85,50 +82,24 @@ function* overtake(round: Round, hit: Hit, onMet: () => void): Waiting {
   yield* round.until(() => !round.isInForce(second), timings.faultUs);
 }
 
-/** A step without file calls of its own meets those of the next write. */
+/** A step without file calls of its own meets those of the next entry. */
 function* holdAcrossElection(round: Round, { node, held }: Hit, onMet: () => void): Waiting {
-  const { timings } = round;
-  const label = held ?? holdCall(round, node, false, round.draw.pick(NTH_CALLS));
+  const { timings, draw } = round;
+  const label = held ?? holdCall(round, node, false, draw.pick(NTH_CALLS));
+  let changesMembers = draw.chance(1, 2);
   for (let writes = 0; writes < NTH_CALLS.length; writes++) {
     if (yield* round.until(() => round.hasHit(label), briefUs(round))) break;
-    yield* write(round, 1, undefined, timings.writesUs(1));
+    if (!changesMembers || !(yield* changeMembers(round, node))) yield* write(round, 1, undefined, timings.writesUs(1));
+    changesMembers = false;
   }
   if (!round.isInForce(label)) return;
   onMet();
-  yield* elect(round, node);
+  // Further entries queue up behind the call.
+  if (changesMembers && draw.chance(1, 2)) yield* changeMembers(round, node);
+  else yield* write(round, draw.pick([0, 0, 2]), undefined, briefUs(round));
+  yield* electWhilePending(round, node);
   round.end(label);
   yield* round.sleep(timings.writesUs(1));
-}
-
-/** The node loses its leader or its leadership, stands for election, or gets a new term. This leaves a part of `faultMsMax` for what follows. */
-function* elect(round: Round, node: Machine): Waiting {
-  const { timings, draw, params, cluster } = round;
-  const patienceUs = Math.min(timings.electionUs, Math.ceil(timings.faultUs / 2));
-  const roleAndTerm = (): string => {
-    const state = cluster.states?.current.get(node.name);
-    return `${state?.role} ${state?.term}`;
-  };
-  const [before, old] = [roleAndTerm(), round.leader];
-  if (old !== undefined && canAct(round, params.transfer) && draw.chance(1, 4)) {
-    const successor = old !== node && draw.chance(1, 2) ? node : round.pick(round.followers);
-    if (yield* beginAction(round, params.transfer, successor))
-      return void (yield* round.until(() => roleAndTerm() !== before, patienceUs));
-  }
-  const away = draw.chance(1, 2) ? node : (old ?? node);
-  const cut = round.cut(away);
-  // Its successor must then take these entries back.
-  if (away === old && kindOf(round.clients.workload).hasData && draw.chance(1, 2))
-    yield* flood(round, away, draw.pick([1, 3]));
-  round.absent.add(away);
-  const fromUs = round.nowUs;
-  const isElected = (): boolean => (away === old ? round.leader !== undefined : roleAndTerm() !== before);
-  if ((yield* round.until(isElected, patienceUs)) && away === old) timings.noteElection(round.nowUs - fromUs);
-  yield* write(round, draw.int(0, 2), undefined, timings.writesUs(2));
-  if (draw.chance(1, 3)) return;
-  // The node hears from its peers again while the call is still pending.
-  round.end(cut);
-  round.absent.clear();
-  yield* round.sleep(Math.min(Math.ceil(timings.faultUs / 4), draw.pick([NEWS_US, NEWS_US + round.nowUs - fromUs])));
 }
 
 /** Work that is still pending as the program closes is the hard case, so a call is often held a little beyond the signal. */

@@ -19,6 +19,13 @@ const CALLS_MAX = 400;
 const STEP_US_MAX: Us = 50 * MS;
 /** Functions that share so much of their steps are one target. */
 const SHARED_MIN = 0.8;
+/** A function has begun the background calls that follow within this time. A few syncs may lie in between. */
+const FOLLOWS_US: Us = 5 * MS;
+
+interface Moment {
+  readonly host: number;
+  readonly atUs: Us;
+}
 
 interface Seen {
   readonly place: string;
@@ -28,6 +35,8 @@ interface Seen {
   readonly steps: Set<string>;
   /** By the label of a round. */
   readonly passes: Map<string, number>;
+  /** Of its passes in the rounds. A site has only those in the background. */
+  readonly moments: Moment[];
   calls: number;
 }
 
@@ -48,6 +57,19 @@ function grouped(all: readonly Seen[]): Seen[][] {
     else group.push(seen);
   }
   return [...groups, ...all.filter(({ place }) => isSite(place)).map((seen) => [seen])];
+}
+
+/** The file calls during which the node goes on, and the functions that a rare one of those follows in half of their passes. */
+function inBackground(rare: readonly Seen[]): Seen[] {
+  const sites = rare.filter(({ place, moments }) => isSite(place) && moments.length > 0);
+  const calls = sites.filter(({ steadySteps }) => steadySteps.size < COMMON_STEPS).flatMap(({ moments }) => moments);
+  const slotOf = ({ host, atUs }: Moment, later = 0): string => `${host} ${Math.floor(atUs / MS) + later}`;
+  const leading = new Set(
+    calls.flatMap((call) => Array.from({ length: FOLLOWS_US / MS }, (_, ms) => slotOf(call, -ms))),
+  );
+  const begins = ({ place, moments }: Seen): boolean =>
+    !isSite(place) && moments.filter((each) => leading.has(slotOf(each))).length >= moments.length / 2;
+  return [...sites, ...rare.filter(begins)];
 }
 
 class Survey {
@@ -75,11 +97,19 @@ class Survey {
     this.report();
   }
 
-  private note({ host, place, call }: Pass): false {
+  private note({ host, place, call, isInBackground = true }: Pass): false {
     const { round } = this;
     if (!this.seen.has(place)) {
       const reactions = call && reactionsAtCall(round.definition.faults, call);
-      this.seen.set(place, { place, reactions, steadySteps: new Set(), steps: new Set(), passes: new Map(), calls: 0 });
+      this.seen.set(place, {
+        place,
+        reactions,
+        steadySteps: new Set(),
+        steps: new Set(),
+        passes: new Map(),
+        moments: [],
+        calls: 0,
+      });
     }
     const seen = this.seen.get(place)!;
     const step = `${host} ${this.packets[host]} ${Math.floor(round.nowUs / STEP_US_MAX)}`;
@@ -87,6 +117,7 @@ class Survey {
     if (this.isSteady) seen.steadySteps.add(step);
     else if (!round.isOver) {
       seen.steps.add(step);
+      if (isInBackground) seen.moments.push({ host, atUs: round.nowUs });
       seen.passes.set(round.label, (seen.passes.get(round.label) ?? 0) + 1);
     }
     return false;
@@ -98,6 +129,7 @@ class Survey {
     this.stop = undefined;
     const rare = [...this.seen.values()].filter((seen) => seen.steps.size > 0 && !isCommon(seen));
     const hasFiles = rare.some(({ place }) => isSite(place));
+    for (const { place } of inBackground(rare)) factsIn(engine.world).note('backgroundSteps', { place });
     for (const group of grouped(rare)) {
       const { reactions = reactionsAtFunction(definition.faults, hasFiles), passes } = group[0]!;
       const leastOf = (label: string): number => Math.min(...group.map((each) => each.passes.get(label) ?? 0));

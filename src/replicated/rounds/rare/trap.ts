@@ -9,7 +9,7 @@
  *   - A step counts as met only if the reaction's fault has taken effect.
  *   - No code here knows the name of any function. The places come from survey.ts.
  *
- * Read places.ts and survey.ts first, and reactions.ts next. src/replicated/search/rare-runs.ts plans these rounds.
+ * Read places.ts and survey.ts first, and reactions.ts and pending-election.ts next. src/replicated/search/rare-runs.ts plans these rounds.
  */
 import { factsIn } from '../../../plan/facts/fact-log.ts';
 import { shortName } from '../../../plan/own-code.ts';

@@ -133,6 +133,27 @@ it('the default search leaves its first runs to the other sources, and then begi
   for (let at = 1; at < RARE_AFTER_RUNS; at++) source.learn!(lessonOf({ verdict: 'passed' }), targets);
   expect(derive(0)).toBeNull();
   source.learn!(lessonOf(survey), targets);
-  const aims = [1, 2, 3, 4, 5, 6].map((at) => roundsOf(derive(at)).every(({ params }) => awaitedPlace(params) !== ''));
-  expect(aims).toEqual([false, false, true, true, false, true]);
+  const aims = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map((at) =>
+    roundsOf(derive(at)).every(({ params }) => awaitedPlace(params) !== ''),
+  );
+  expect(aims).toEqual([false, false, true, true, true, true, true, true, false, true]);
+});
+
+it('a search that continues a sweep begins with its survey at once', async () => {
+  const [source, targets] = [deriversOf((await store()).system).find(({ kind }) => kind === 'rare')!, new Targets()];
+  targets.recall('rare step', { targets: [['hold install_snapshot', 1, 0]], runs: [] });
+  expect(roundsOf(source.derive('rare-5', drawOf(1), targets))[0].params.survey).toBe('yes');
+});
+
+it('two rounds of three go to the steps that leave a file call pending in the background', async () => {
+  const { system, survey } = await store();
+  // This store has one thread, which waits for each of its calls.
+  expect(survey.facts!.backgroundSteps).toBeUndefined();
+  const places = ['install_snapshot', 'become_leader'];
+  const [[source], targets] = [deriversOfStrategy(system, RARE_STEPS), new Targets()];
+  const backgroundSteps = places.map((place) => ({ place }));
+  source!.learn!(lessonOf({ ...survey, facts: { ...survey.facts, backgroundSteps } }), targets);
+  const rounds = roundsOf(source!.derive('rare-1', drawOf(1), targets)).map(({ params }) => params);
+  expect(rounds.map(({ step }) => places.includes(step))).toEqual([true, true, false, true, true, false]);
+  expect([0, 1, 3, 4].map((at) => rounds[at].reaction)).toEqual(['hold', 'hold', 'shutdown', 'shutdown']);
 });
