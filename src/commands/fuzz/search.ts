@@ -28,7 +28,7 @@ export function beginSearch(
   const isDefault = DEFAULT_NAMES.includes(strategy);
   // Marks are places in the code, which the next build may not have.
   const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point'];
-  // With the rare steps of an earlier campaign, their source would begin at once.
+  // With those of earlier campaigns, their source would take runs from a campaign that has few.
   if (!isDefault || (spec.runs ?? Infinity) > RARE_AFTER_RUNS) sorts.push('rare step');
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);

@@ -46,7 +46,7 @@ export const OF_OTHERS = {
   branch: { weight: 12, from: 64, every: 12 },
 } as const satisfies Record<string, Share>;
 
-/** One try of all rare steps takes hundreds of runs, so a short search leaves its runs to the other sources. A longer one that continues a sweep does not wait. */
+/** One try of all rare steps takes hundreds of runs, so a short search leaves its runs to the other sources. Those of earlier campaigns count. */
 export const RARE_AFTER_RUNS = 40;
 /** With `--strategy rare-steps` the seeds only learn the steps. */
 export const OF_RARE_STEPS: Share = { weight: 8 * SEED_WEIGHT, from: 2, every: 1 };

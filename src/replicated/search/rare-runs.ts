@@ -33,6 +33,8 @@ const PATTERNS: readonly Partial<Choices>[] = [
 ];
 /** A survey costs as much as three other runs, so the default search makes one only after so many runs of this source. */
 const isSurveyAfter = (runs: number): boolean => runs < 2 || (runs >= 8 && Number.isInteger(Math.log2(runs / 8) / 2));
+/** The table counts the runs of all sources under this key, so that short campaigns in a row get to the rare steps too. */
+const ALL_RUNS = 'runs';
 /** A pair whose run has checked nothing counts as so much of a try. */
 const MISS = 1 / 2;
 /**
@@ -82,7 +84,6 @@ export class RareRuns implements Deriver {
   /** By the name of a run: the keys that it aims at. */
   private readonly underWay = new Map<string, readonly string[]>();
   private readonly background = new Set<string>();
-  private lessons = 0;
   private runs = 0;
 
   /** Without `survey`, the seeds of the search are the surveys. */
@@ -94,7 +95,7 @@ export class RareRuns implements Deriver {
   }
 
   learn(lesson: Lesson, targets: Targets): void {
-    this.lessons++;
+    targets.get('rare step', ALL_RUNS).reach(1).try();
     this.learnSteps(lesson, targets);
     // A step that cannot be reached must not take ever more rounds, so a miss counts as a try. So does the cause of an accepted failure.
     const tried = (lesson.facts?.stepFaults ?? [])
@@ -110,9 +111,8 @@ export class RareRuns implements Deriver {
     const { survey, runs } = this;
     const draw = drawOf(this.kind);
     const seed = draw.int(1, 0x7fff_ffff);
-    const isEarly = this.lessons * targets.shard.count < RARE_AFTER_RUNS;
-    // An earlier campaign has made those runs if it has begun the sweep.
-    if (survey !== undefined && isEarly && targets.all('rare step').length === 0) return null;
+    const { tries: earlier } = targets.get('rare step', ALL_RUNS);
+    if (survey !== undefined && earlier * targets.shard.count < RARE_AFTER_RUNS) return null;
     const plan = survey && isSurveyAfter(runs) ? this.planOf(survey, seed) : this.aimed(name, seed, draw, targets);
     if (plan !== null) this.runs++;
     return plan;

@@ -139,10 +139,17 @@ it('the default search leaves its first runs to the other sources, and then begi
   expect(aims).toEqual([false, false, true, true, true, true, true, true, false, true]);
 });
 
-it('a search that continues a sweep begins with its survey at once', async () => {
-  const [source, targets] = [deriversOf((await store()).system).find(({ kind }) => kind === 'rare')!, new Targets()];
-  targets.recall('rare step', { targets: [['hold install_snapshot', 1, 0]], runs: [] });
-  expect(roundsOf(source.derive('rare-5', drawOf(1), targets))[0].params.survey).toBe('yes');
+it('the runs of earlier campaigns count among those first runs', async () => {
+  const { system } = await store();
+  let memory = new Targets().memory('rare step');
+  const hasSurvey = [1, 2].map((campaign) => {
+    const [source, targets] = [deriversOf(system).find(({ kind }) => kind === 'rare')!, new Targets()];
+    targets.recall('rare step', memory);
+    for (let at = 0; at < RARE_AFTER_RUNS / 2; at++) source.learn!(lessonOf({ verdict: 'passed' }), targets);
+    memory = targets.memory('rare step');
+    return source.derive('rare-20', drawOf(campaign), targets) !== null;
+  });
+  expect(hasSurvey).toEqual([false, true]);
 });
 
 it('two rounds of three go to the steps that leave a file call pending in the background', async () => {
