@@ -157,11 +157,15 @@ it('boot tries the adapter once it is edited, and init then writes the policy', 
   expect(listed).not.toContain('aitbc');
 });
 
-it('init gives a cluster of Linux programs a short gate, and says so', async () => {
+it.each([
+  ['Linux', "command: ['sleep', '999']"],
+  ['Node', "entry: new URL('./idle.mjs', import.meta.url)"],
+])('init gives a cluster of %s programs a short gate, and says so', async (_, program) => {
   const folder = userProject({
     'adapter.mjs': 'export const add = () => {}, list = () => [];',
+    'idle.mjs': 'setInterval(() => {}, 1000);',
     'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
-      export default defineSystem({ services: { a: { command: ['sleep', '999'] } }, durationMs: 300, timeoutMs: 1000,
+      export default defineSystem({ services: { a: { ${program} } }, durationMs: 300, timeoutMs: 1000,
         workload: { kind: 'set', adapter: new URL('./adapter.mjs', import.meta.url) } });`,
   });
   expect((await inProcess(folder, 'init', '--ci', 'none')).out).toContain('40 runs with random faults');

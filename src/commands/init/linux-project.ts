@@ -76,14 +76,14 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const ci = ciOf(options, tooling);
   const executables = executablesOf(definition).join(', ');
   const files = new Files();
-  const isDear = definition.workload !== undefined && executables !== '';
+  const isCluster = workload !== undefined;
   const run = await firstRun(config);
   const policy = policyOf(definition, run.unfit);
   // A workload has had its writes acknowledged, although no route shows a change.
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
-  const isTimed = isDear && verdict === 'passed' && mayWrite(POLICY);
+  const isTimed = isCluster && verdict === 'passed' && mayWrite(POLICY);
   const size = gateSize(isTimed ? await measuredRunMs(config).catch(ignoreUserError) : undefined, defaultJobs());
-  files.write(POLICY, isDear ? sized(policy, size.runs) : policy);
+  files.write(POLICY, isCluster ? sized(policy, size.runs) : policy);
   const test = ownTest(config, tooling);
   for (const [path, text] of test.texts) files.write(path, text);
   if (ci !== 'none' || test.texts.length > 0)
@@ -116,7 +116,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
       ...run.notes,
       ...jobs.notes,
       ...(test.texts.some(([path]) => kept.includes(path)) ? [] : test.notes),
-      ...(isDear && written.includes(POLICY) ? [size.note] : []),
+      ...(isCluster && written.includes(POLICY) ? [size.note] : []),
     ],
     next,
   };
