@@ -272,7 +272,7 @@ const REPLAY: CommandRow = {
     ['$0 replay aa6d6e0d --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
   notes: [
-    'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/guides/explaining-failures.md',
+    'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/reference/views.md',
     'explains the columns of the trace. With a recording beside the bundle, --logs and --strace read that and run nothing.',
     'Where the plan cannot run, replay shows the recording, and the exit code is 2.',
   ].join(' '),

@@ -49,13 +49,12 @@ const ROWS: readonly (readonly [name: keyof Counts, text: string])[] = [
 
 const PLAIN_NAMES: Partial<Record<keyof Counts, string>> = {
   faults: 'planned faults',
-  events: 'simulation steps',
 };
 
 const PLAIN_ENDS = {
-  runs: 'The limit of runs was reached, and a longer search may find a simpler run that fails.',
-  time: 'Time ran out, and `shrink --for 10m` may find a simpler run that fails.',
-  cancelled: 'The search was interrupted, and this is the simplest failing run so far.',
+  runs: 'The limit of runs was reached, and a longer search may find a smaller run that fails.',
+  time: 'Time ran out, and `shrink --for 10m` may find a smaller run that fails.',
+  cancelled: 'The search was interrupted, and this is the smallest failing run so far.',
 } as const;
 
 /** What `shrink` says below the failure: what little would make it pass, and how small it became. */

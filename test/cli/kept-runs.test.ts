@@ -93,7 +93,7 @@ describe.skipIf(!needs())('a retest', () => {
     const { err } = await interruptedAfter(3, `replay ${bundle}`);
     expect(err).toMatch(/the first run here .* has passed.*needs about.*made 4 of about/s);
     const { out } = await counted('gate --commit a --jobs 1');
-    expect(out.replace(/\s+/g, ' ')).toMatch(/corpus entry(?!.*came from an earlier retest)/);
+    expect(out.replace(/\s+/g, ' ')).toMatch(/corpus file(?!.*came from an earlier retest)/);
     expect((await counted('corpus run --jobs 1 --runs 3')).made).toBe(3);
   });
 

@@ -88,7 +88,7 @@ function shrinkingRemarks(failure: ReportedSignature): string[] {
 function plainShrinkingRemarks(failure: ReportedSignature): string[] {
   const { shrunk, putOff } = failure;
   const words = {
-    shrinking: shrunk ? 'simplify it further' : 'simplify it',
+    shrinking: shrunk ? 'shrink it further' : 'shrink it',
     recording: 'explain it',
     checks: 'test its causes',
   };
@@ -96,8 +96,8 @@ function plainShrinkingRemarks(failure: ReportedSignature): string[] {
   const left = (putOff?.work ?? []).filter((work) => work !== 'shrinking' || after !== 0);
   const smaller =
     before === after
-      ? 'simplified, with as many faults'
-      : `simplified from ${countText(before, 'planned fault')} to ${after}, and it still fails`;
+      ? 'shrunk, with as many faults'
+      : `shrunk from ${countText(before, 'planned fault')} to ${after}, and it still fails`;
   return [
     ...(shrunk ? [smaller] : []),
     ...(left.length > 0

@@ -73,7 +73,7 @@ export async function retestCorpus(
     // Time that went to the gate's other runs must not cost the verdict.
     const tested = first.isOutOfTime && !wasAlone ? await alone.then(attempt) : first;
     onEntryEnd();
-    const text = `corpus entry ${name}: ${retestText(tested)}`;
+    const text = `corpus file ${name}: ${retestText(tested)}`;
     // The failure runs again, and is then accepted or reported like any other. If it does not repeat, it must still count.
     const place = FIRST_PLACE.retests + tested.others.length * entries.length + number;
     const again = tested.failure && (await stream.settle(tested.failure.result.plan, place));

@@ -19,12 +19,12 @@ export function Rounds({ count: { rounds, pairs, triples }, rows }: { count: Cou
         ) : (
           <>
             {countOf(rounds, 'round')} tested <b>{percentOf(pairs)}</b> of the {grouped(pairs.possible)} possible pairs
-            of the conditions below, and {percentOf(triples)} of the triples.
+            of the levels below, and {percentOf(triples)} of the triples.
           </>
         )}
       </p>
       {rounds === 0 ? null : (
-        <Table heads={['question', 'conditions, and the rounds in which each took effect', 'pairs tested']}>
+        <Table heads={['question', 'its levels, and the rounds in which each took effect', 'pairs tested']}>
           {rows.map((row) => (
             <tr key={row.question}>
               <td class="question">{row.question}</td>
@@ -54,8 +54,8 @@ export function UntestedPairs({ count: { pairs, levels } }: { count: Count }) {
   const open = levels.filter(({ untested }) => untested.length > 0);
   if (open.length === 0) return null;
   return (
-    <Folded title={`Not tried: ${countOf(pairs.possible - pairs.tested, 'pair')} of conditions in a round`}>
-      <Table heads={['condition, as a scenario names it', 'never in one round with']}>
+    <Folded title={`Not tried: ${countOf(pairs.possible - pairs.tested, 'pair')} of levels in a round`}>
+      <Table heads={['level, as a scenario names it', 'never in one round with']}>
         {open.map(({ dimension, level, rounds, untested }) => (
           <tr key={`${dimension}=${level}`}>
             <td class="name">

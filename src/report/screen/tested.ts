@@ -46,7 +46,7 @@ export function workItems(exercised: Exercised | undefined): string[] {
   return present([
     operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
     countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'injected fault'),
-    points && `crashes forced at ${points.tried} of ${countText(points.reached, 'point')} in I/O code`,
+    points && `${points.tried} of ${countText(points.reached, 'crash point')} tried`,
     !!rounds?.rounds && `a node was taken away and brought back ${countText(rounds.rounds, 'time')}`,
     rareSteps && rareStepItem(rareSteps, exercised.runs),
   ]);

@@ -87,7 +87,7 @@ it('shards in folders of their own make every retest, find the canary, and give 
   }
   const merge = `gate --verbose --commit a --merge ${others.map((folder) => join(folder, 'reports')).join(' ')}`;
   const { code, out, err } = await run(home, merge);
-  expect([code, out.match(/corpus entry [^;]* and none failed/g)?.length], out + err).toEqual([0, 2]);
+  expect([code, out.match(/corpus file [^;]* and none failed/g)?.length], out + err).toEqual([0, 2]);
   expect(out).toContain('1 of 1 canary found');
   expect(firedrillIn(home, 'gate', '--verify', 'reports/gate/attestation.json').code).toBe(0);
   copyFileSync(join(root, 'aborts'), join(root, 'kv'));

@@ -114,7 +114,7 @@ it('a night says what it has shrunk and put off, and lists each symptom of a sig
   const screenOf = (failure: object): string =>
     fuzzText({ ...report, signatures: [failure] }, PLAIN).replace(/\s+/g, ' ');
   expect(screenOf(first)).toMatch(
-    /from 12 planned faults to 2, and it still fails; no time was left to simplify it further.* Next npx firedrill shrink /,
+    /from 12 planned faults to 2, and it still fails; no time was left to shrink it further.* Next npx firedrill shrink /,
   );
   expect(screenOf({ ...first, putOff: { work: ['checks'], minutes: 9 } })).toMatch(
     /test its causes, which `shrink` does in at most 9 min To test npx firedrill shrink \S+ --depth faults --for 9m .*Next npx firedrill replay/,
