@@ -222,6 +222,22 @@ describe('the pages', () => {
   );
 });
 
+describe('CHANGELOG.md', () => {
+  const releases = pageText('CHANGELOG.md')
+    .split(/^## /m)
+    .slice(1)
+    .map((text) => [text.split('\n')[0]!, text] as const);
+
+  it.each(releases)('%s has only the four sections, and at most ten highlights', (_, text) => {
+    const [introduction = '', ...sections] = text.split(/^#{3,} /m);
+    const titles = sections.map((section) => `${section.split('\n')[0]};`).join('');
+    expect(titles).toMatch(/^(Security;)?(Upgrading from [\d.]+;)?(Determinism;)?(Highlights;)?$/);
+    expect(introduction).not.toMatch(/^[-|] /m);
+    const highlights = sections.find((section) => section.startsWith('Highlights')) ?? '';
+    expect(highlights.match(/^ *- /gm)?.length ?? 0).toBeLessThanOrEqual(10);
+  });
+});
+
 describe('docs/reference/scenarios.md', () => {
   const page = pageText('docs/reference/scenarios.md');
 
