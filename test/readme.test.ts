@@ -11,17 +11,15 @@ import { userProject } from './support/user-project.ts';
 const README = join(import.meta.dirname, '../README.md');
 const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
 
-// Times and values depend on the compiler, but the source lines and the arrows do not.
-it('a guide shows the cause that the command prints', { ...REPETITION, timeout: 300_000 }, () => {
-  program('cc');
-  const cwd = userProject();
-  cpSync(join(import.meta.dirname, 'fixtures/linux/regressions'), cwd, { recursive: true });
-  execFileSync('sh', ['firedrill.build.sh'], { cwd });
-  vi.stubEnv('BUG', 'ack-before-sync');
+// Times and values depend on the compiler, but the source line and the arrow do not.
+it('a guide shows the cause that the command prints', { ...REPETITION, timeout: 900_000 }, () => {
+  const cwd = userProject({}, 'go-store');
+  execFileSync(program('go'), ['build', '-buildvcs=false', '-o', 'bin/', './cmd/...'], { cwd });
+  vi.stubEnv('ACK', 'early');
   onTestFinished(() => void vi.unstubAllEnvs());
   const { code, out, err } = firedrillIn(cwd, ...'run torn-writes --seed 1'.split(' '));
   expect(code, err).toBe(1);
-  for (const place of readFileSync(GUIDE, 'utf8').match(/store\/raft\.c:.*/g)!) expect(out).toContain(place);
+  for (const place of readFileSync(GUIDE, 'utf8').match(/\w+\.go:\d+|<- .*/g)!) expect(out).toContain(place);
 });
 
 // Other commands need a server, and the test of their example runs them.
@@ -44,8 +42,7 @@ it.each(sweep(SINGLE_RUNS, SHOWN))('%s prints what the README shows', { timeout:
 /** Runs the README's first command with this bug in a copy of the example. It must fail, and print what the README shows. */
 function failureWith(bug: string): { readonly cwd: string; readonly out: string } {
   const cwd = userProject();
-  for (const example of ['examples/log', 'examples/raft'])
-    cpSync(join(import.meta.dirname, '..', example), join(cwd, example), { recursive: true });
+  cpSync(join(import.meta.dirname, '../examples/log'), join(cwd, 'examples/log'), { recursive: true });
   vi.stubEnv('BUG', bug);
   onTestFinished(() => void vi.unstubAllEnvs());
   const block = new RegExp(`^\\$ BUG=${bug} npx firedrill (.*)\\n([^\`$]*)`, 'm');

@@ -1,11 +1,11 @@
-// An append-only log on the Raft of ../raft, as an ordinary Node program. Nodes talk over UDP, and clients over HTTP.
+// An append-only log on Raft, as an ordinary Node program. Nodes talk over UDP, and clients over HTTP.
 // With BUG=no-fsync, a node acknowledges entries that are not on its disk yet.
 // With BUG=early-ack, the leader acknowledges an entry as soon as its own disk has it.
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
-import { openJournal } from '../raft/journal.ts';
-import { type Change, Raft, TICK_MS } from '../raft/raft.ts';
+import { openJournal } from './journal.ts';
+import { type Change, Raft, TICK_MS } from './raft.ts';
 
 type Command = { value: string } | { from: number };
 

@@ -3,7 +3,8 @@ import { defineSystem } from 'firedrill/node';
 const node = { entry: new URL('./server.ts', import.meta.url), env: { BUG: process.env.BUG ?? '' } };
 
 export default defineSystem({
-  root: new URL('.', import.meta.url),
+  // The server imports files from ../log.
+  root: new URL('..', import.meta.url),
   services: { n1: node, n2: node, n3: node },
   workload: { kind: 'key-value', adapter: new URL('./adapter.ts', import.meta.url) },
   state: {

@@ -1,10 +1,10 @@
-// A key-value store on Raft, as an ordinary Node program. Nodes talk over UDP, and clients over HTTP.
+// A key-value store on the Raft of ../log, as an ordinary Node program. Nodes talk over UDP, and clients over HTTP.
 // The variable BUG plants a bug: local-reads, no-fsync or no-quorum-check.
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
-import { openJournal } from './journal.ts';
-import { type Change, Raft, TICK_MS } from './raft.ts';
+import { openJournal } from '../log/journal.ts';
+import { type Change, Raft, TICK_MS } from '../log/raft.ts';
 
 type Command = { op: string; key?: string; from?: string; value?: string };
 

@@ -59,8 +59,7 @@ export function guides() {
 /** Has what the guides use of a clone. A link takes the place of the installation, and a fixed commit keeps a gate's seeds. */
 function freshFolder() {
   const folder = mkdtempSync(join(tmpdir(), 'firedrill-guide-'));
-  for (const path of ['examples', 'test/fixtures/linux/regressions'])
-    cpSync(join(root, path), join(folder, path), { recursive: true });
+  cpSync(join(root, 'examples'), join(folder, 'examples'), { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
   symlinkSync(root, join(folder, 'node_modules/firedrill'));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Change, Raft, TICK_MS } from '../../examples/raft/raft.ts';
+import { type Change, Raft, TICK_MS } from '../../examples/log/raft.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, explore, type Host, message, type NodeState, replay } from '../../src/library/firedrill.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';

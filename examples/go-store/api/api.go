@@ -26,8 +26,8 @@ type Reply struct {
 
 // Status is what a node knows about itself.
 type Status struct {
-	Role         string
-	Term, Commit uint64
+	Role               string
+	Term, Commit, Last uint64
 }
 
 // Action is a task of an operator, which concerns one node.

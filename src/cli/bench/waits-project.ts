@@ -70,7 +70,7 @@ function history(operations: number): string {
 
 /** `installation` is the folder of the firedrill that the configs import. */
 export function writeProject(folder: string, installation: string, { durationMs, terms, operations }: Size): void {
-  for (const name of ['log', 'raft']) cpSync(join(EXAMPLES, name), join(folder, name), { recursive: true });
+  cpSync(join(EXAMPLES, 'log'), join(folder, 'log'), { recursive: true });
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(installation, join(folder, 'node_modules/firedrill'));
   const files = {

@@ -72,6 +72,8 @@ func (n *node) Status(context.Context, api.Empty) (api.Status, error) {
 		// The role must belong to the term, and the library has no call that reads both.
 		term := n.raft.CurrentTerm()
 		status := api.Status{Role: strings.ToLower(n.raft.State().String()), Term: term, Commit: n.raft.CommitIndex()}
+		// Both numbers may grow meanwhile, so the one that must not be lower is read last.
+		status.Last = n.raft.LastIndex()
 		if n.raft.CurrentTerm() == term {
 			return status, nil
 		}

@@ -47,6 +47,8 @@ func (n node) status(w http.ResponseWriter, _ *http.Request) {
 	for status == nil || status["term"] != n.raft.CurrentTerm() {
 		status = map[string]any{"term": n.raft.CurrentTerm()}
 		status["role"], status["commit_number"] = strings.ToLower(n.raft.State().String()), n.raft.CommitIndex()
+		// Both numbers may grow meanwhile, so the one that must not be lower is read last.
+		status["op_number"] = n.raft.LastIndex()
 	}
 	json.NewEncoder(w).Encode(status)
 }
