@@ -9,8 +9,14 @@ export type RequestSort = (typeof REQUEST_SORTS)[number];
 export const CUT_OFF = 'outside.cut-off';
 export const HOLD_FOR_RIVAL = 'outside.hold-for-rival';
 export const HOLD_FOR_DELETE = 'outside.hold-for-delete';
+export const HOLD_ONE = 'outside.hold-one';
 export const CONFLICT = 'outside.409';
 export const SLOW_BEFORE = 'outside.slow-before';
+export const SILENCE = 'outside.silence-after';
+
+/** These have the parameter `ms`. It is the longest wait of a hold, and the delay of a late request or answer. */
+export const HOLDS: readonly string[] = [HOLD_FOR_RIVAL, HOLD_FOR_DELETE, HOLD_ONE];
+export const LATE_FAULTS: readonly string[] = [SLOW_BEFORE, 'outside.slow'];
 
 /** These hit the sender of a request just as it is answered, and so between two of its requests. */
 export const SENDER_FAULTS: readonly string[] = ['process.crash', 'process.pause', CUT_OFF];

@@ -54,9 +54,13 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
       derived(key).faults.flatMap(({ kind, params }) => (params.what ? `${kind} ${params.what}` : [])),
     );
     expect(aimed[0]).toContain('outside.hold-for-rival PutObject /set/index if-match');
-    expect(aimed[0].join()).not.toContain('GetObject');
     expect(aimed.flat()).toEqual(
-      expect.arrayContaining(['outside.partial GetObject /set/index', 'outside.500-after PutObject /set/parts/*']),
+      expect.arrayContaining([
+        'outside.partial GetObject /set/index',
+        'outside.500-after PutObject /set/parts/*',
+        'outside.hold-one GetObject /set/index',
+        'outside.hold-one writes',
+      ]),
     );
     expect(aimed.join()).not.toContain('outside.503');
   });
@@ -82,9 +86,21 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
       'process.pause',
     ];
     expect(result.verdict).toBe('passed');
+    expect(result.faultsFired).toContain(result.plan.faults.at(-1).label);
     expect(triedRequestsOf(result).map(([key]) => key)).toEqual(
       expect.arrayContaining(kinds.map((kind) => `${kind} store PutObject /set/index if-match`)),
     );
+  });
+
+  it('has errors that outlast the retries of an SDK, also in a recovery, and a rival that meets the old writer', async () => {
+    const { faults } = (await logCalled('scenes', setOnStore('scenes'))).derived(1);
+    const byLabel = (label = '') => faults.find((fault) => label === `struck:${fault.label}`);
+    const repeated = faults.filter(({ params }) => params.retries >= 4);
+    expect(repeated.map(({ trigger }) => byLabel(trigger.mark)?.kind)).toEqual(
+      expect.arrayContaining([undefined, 'process.crash']),
+    );
+    const pauses = faults.filter(({ kind }) => kind === 'process.pause');
+    expect(pauses.map(({ endsOn }) => byLabel(endsOn?.mark)?.params.what)).toContain('writes');
   });
 
   it('fails that run if it takes an unknown outcome for a failure', async () => {

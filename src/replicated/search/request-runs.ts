@@ -1,57 +1,65 @@
 /**
- * The source that tries each fault at each class of requests that the nodes send to an outside host. A run has several such
- * faults, one after the other, and the cluster must recover from each.
+ * The source that tries each fault at each class of requests that the nodes send to an outside host. A run has several
+ * steps, one after the other, and the cluster must recover from each. request-steps.ts writes their faults.
  */
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
-import { endOf, FaultScript, following, type Moment, next, REACHER } from '../../faults/script.ts';
+import { FaultScript } from '../../faults/script.ts';
 import type { Targets } from '../../faults/search/targets.ts';
 import { OF_CLUSTERS, type Share } from '../../faults/search/weights.ts';
-import { ENDED_MARK, relabelled } from '../../faults/triggers.ts';
+import { relabelled } from '../../faults/triggers.ts';
 import type { Counted } from '../../plan/facts/facts.ts';
-import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import {
-  answerMark,
   CONFLICT,
-  CUT_OFF,
-  HOLD_FOR_DELETE,
   HOLD_FOR_RIVAL,
+  HOLD_ONE,
+  HOLDS,
+  LATE_FAULTS,
   REQUEST_SORTS,
   type RequestSort,
   requestKey,
   SENDER_FAULTS,
+  SILENCE,
   SLOW_BEFORE,
   triedRequestsOf,
 } from '../../plan/requests.ts';
 import { type Stream, stream } from '../../sim/random.ts';
-import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { onHost, type Script } from '../../system/planner/moves.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import type { PlanOf, Strategy } from '../../system/planner/strategy.ts';
 import type { Repertoire } from './repertoire.ts';
-import { type CheckedScript, checkedStrategy, KILL, PAUSE, restart } from './scripts/checked-script.ts';
+import { type Aim, RequestSteps, type Scene } from './request-steps.ts';
+import { type CheckedScript, checkedStrategy, KILL, PAUSE } from './scripts/checked-script.ts';
 import { partsOfShortRun } from './short-runs.ts';
 
 const STRATEGY = 'requests';
-/** A fault with its check takes about so long. */
+/** A step with its check takes about so long. */
 const STEP_US: Us = 3 * SECOND;
-const [STEPS_MIN, STEPS_MAX] = [8, 16];
+/** The scenes take their turns in this order. Each run has all of them, and a cheap system has them twice. */
+const TURNS: readonly Scene[] = ['alone', 'errors', 'stall', 'rivals', 'alone', 'recovery', 'delays', 'stall', 'alone'];
+/** How many classes one step hits. Errors are soon over, while a request that waits may keep the others from coming. */
+const WIDTHS: Readonly<Record<Scene, number>> = { alone: 1, stall: 1, rivals: 1, delays: 3, errors: 6, recovery: 8 };
 /** No step waits for a class that the run without faults has had less often. Its faults wait beside the steps. */
 const COMMON_MIN = 2;
 const RARE_MAX = 3;
 /** A target is given up when so many runs that were made for it have not hit it. */
 const MISSES_MAX = 3;
-/** Once each target has been tried, a write is tried so many times as often as a read. */
-const WRITES_PER_READ = 3;
+/** A node that takes over has a lease, an epoch and a fence to write at most, and some of those twice. */
+const TAKEOVER_WRITES = [1, 2, 3, 4, 5];
+const RIVALS_FAULTS = [HOLD_ONE, SLOW_BEFORE, 'outside.reset-after', KILL];
 
-/** One kind of fault at one class of requests. */
-interface Aim {
-  readonly key: string;
-  readonly kind: string;
-  readonly host: number;
-  readonly server: string;
-  readonly what: string;
-  readonly sort: RequestSort;
-  /** How many such requests the run without faults has had. */
-  readonly count: number;
+const isOfTakeover = ({ scene }: Aim): boolean => scene === 'recovery' || scene === 'rivals';
+const isRare = (aim: Aim): boolean => aim.count < COMMON_MIN && !isOfTakeover(aim);
+
+function sceneOf(kind: string): Scene {
+  if (kind === HOLD_ONE) return 'stall';
+  if ([...HOLDS, CONFLICT, ...SENDER_FAULTS].includes(kind)) return 'alone';
+  return [...LATE_FAULTS, SILENCE].includes(kind) ? 'delays' : 'errors';
+}
+
+/** The aims of each step, and those that wait beside the steps. */
+interface Choice {
+  readonly steps: readonly (readonly Aim[])[];
+  readonly rare: readonly Aim[];
 }
 
 export class RequestPlans {
@@ -61,7 +69,9 @@ export class RequestPlans {
 
   constructor(repertoire: Repertoire) {
     this.repertoire = repertoire;
-    this.known = (repertoire.ground.baseline.requests ?? []).flatMap((each) => this.aimsAt(each));
+    const aims = (repertoire.ground.baseline.requests ?? []).flatMap((each) => this.aimsAt(each));
+    const written = new Map(aims.filter(({ sort }) => sort !== 'read').map((aim) => [aim.host, aim]));
+    this.known = [...aims, ...[...written.values()].flatMap((aim) => this.aimsAtRivals(aim))];
   }
 
   get arePossible(): boolean {
@@ -69,93 +79,79 @@ export class RequestPlans {
   }
 
   aimsAt({ server, sort, kinds, what, count }: Counted<'requestClasses'>): Aim[] {
-    const { ground, moves } = this.repertoire;
-    const outside = ground.outside?.find(({ name }) => name === server);
-    if (outside === undefined) return [];
+    const { ground, endings } = this.repertoire;
+    const host = ground.outside?.find(({ name }) => name === server)?.host;
+    if (host === undefined) return [];
     // A node that dies after a read has changed nothing with it.
     const ofSender = SENDER_FAULTS.filter((kind) => sort !== 'read' || kind !== KILL);
-    const isAllowed = (kind: string): boolean =>
-      kind === HOLD_FOR_RIVAL && moves.nodes.length < 2
-        ? false
-        : (outside.kinds.includes(kind) && (kind !== CONFLICT || isAllowed(SLOW_BEFORE))) || moves.kinds.includes(kind);
-    return [...kinds.split(' '), ...ofSender].filter(isAllowed).map((kind) => {
+    const allowed = [...kinds.split(' '), ...ofSender].filter((kind) => this.isAllowed(kind, host));
+    return allowed.flatMap((kind): Aim[] => {
       const key = requestKey({ kind, server, what });
-      return { key, kind, host: outside.host, server, what, sort: sort as RequestSort, count };
+      const aim = { key, scene: sceneOf(kind), kind, host, server, what, sort: sort as RequestSort, count };
+      const hasRecovery = aim.scene === 'errors' && endings.length > 0;
+      return hasRecovery ? [aim, { ...aim, key: `${key} in a recovery`, scene: 'recovery' }] : [aim];
     });
   }
 
-  /** Those of these aims for which one run has room, beginning with the first. */
-  ofOneRun(aims: readonly Aim[]): Aim[] {
-    const steps = Math.min(STEPS_MAX, Math.max(STEPS_MIN, partsOfShortRun(this.repertoire.ground, STEP_US)));
-    return [
-      ...aims.filter(({ count }) => count >= COMMON_MIN).slice(0, steps),
-      ...aims.filter(({ count }) => count < COMMON_MIN).slice(0, RARE_MAX),
-    ];
+  /** The writes of a takeover have the classes of the usual work, so they are told apart by their order. */
+  private aimsAtRivals({ host, server }: Aim): Aim[] {
+    const { moves } = this.repertoire;
+    if (moves.nodes.length < 2 || !moves.kinds.includes(PAUSE)) return [];
+    const common = { scene: 'rivals', host, server, what: 'writes', sort: 'write', count: 0 } as const;
+    return RIVALS_FAULTS.filter((kind) => this.isAllowed(kind, host)).flatMap((kind) =>
+      TAKEOVER_WRITES.map((nth) => ({ ...common, kind, nth, key: `${kind} ${server} write ${nth} of a rival` })),
+    );
+  }
+
+  private isAllowed(kind: string, host: number): boolean {
+    const { ground, moves } = this.repertoire;
+    if (kind === HOLD_FOR_RIVAL && moves.nodes.length < 2) return false;
+    if (kind === CONFLICT && !this.isAllowed(SLOW_BEFORE, host)) return false;
+    return (
+      moves.kinds.includes(kind) || ground.outside!.some((each) => each.host === host && each.kinds.includes(kind))
+    );
+  }
+
+  /** Those of these aims for which one run has room, beginning with the first of each scene. */
+  ofOneRun(aims: readonly Aim[]): Choice {
+    const isCheap = partsOfShortRun(this.repertoire.ground, STEP_US) >= 2 * TURNS.length;
+    const left = new Set(aims.filter((aim) => !isRare(aim)));
+    const steps = (isCheap ? [...TURNS, ...TURNS] : TURNS).map((scene) => {
+      const step: Aim[] = [];
+      for (const aim of left) {
+        const isTaken = step.some(({ host, what }) => host === aim.host && what === aim.what);
+        if (aim.scene !== scene || isTaken || step.length === WIDTHS[scene]) continue;
+        step.push(aim);
+        left.delete(aim);
+      }
+      return step;
+    });
+    return { steps: steps.filter(({ length }) => length > 0), rare: aims.filter(isRare).slice(0, RARE_MAX) };
   }
 
   /** Without `chosen`, each seed takes its aims at random. */
-  strategy(chosen?: readonly Aim[]): Strategy {
+  strategy(chosen?: Choice): Strategy {
     const { repertoire } = this;
     const plan: Strategy['plan'] = (blank, turn) => {
       const beside = new FaultScript<string>(stream(blank.seed, 'rare requests'));
-      const aims = chosen ?? this.ofOneRun(beside.draw.shuffle(this.known));
-      const steps = aims.flatMap((aim): CheckedScript[] => {
-        const write: CheckedScript['write'] = (script, _, start) => this.write(script, aim, start, true);
-        return aim.count >= COMMON_MIN ? [{ needs: [], votersMin: 1, write }] : [];
+      const { steps, rare } = chosen ?? this.ofOneRun(beside.draw.shuffle(this.known));
+      const scripts = steps.map((aims): CheckedScript => {
+        const write: CheckedScript['write'] = (script, _, start) =>
+          new RequestSteps(repertoire, script).write(aims, start);
+        return { needs: [], votersMin: 1, write };
       });
-      for (const aim of aims) if (aim.count < COMMON_MIN) this.write(beside, aim, repertoire.moves.after(0), false);
-      const { faults, faultPhaseUs, ...rest } = checkedStrategy(STRATEGY, steps, repertoire)[0]!.plan(blank, turn);
+      for (const aim of rare) new RequestSteps(repertoire, beside).single(aim, repertoire.moves.after(0), 0);
+      const { faults, faultPhaseUs, ...rest } = checkedStrategy(STRATEGY, scripts, repertoire)[0]!.plan(blank, turn);
       // Both scripts number their labels from 1.
-      const rare = relabelled(beside.faults, new Map(beside.faults.map(({ label }) => [label, `${label}-beside`])));
+      const waiting = relabelled(beside.faults, new Map(beside.faults.map(({ label }) => [label, `${label}-beside`])));
       return {
         ...rest,
         // Each check ends the faults that the plan lists before it.
-        faults: faults.toSpliced(-1, 0, ...rare),
+        faults: faults.toSpliced(-1, 0, ...waiting),
         faultPhaseUs: faultPhaseUs + 2 * steps.length * repertoire.moves.longestUs,
       };
     };
     return { name: STRATEGY, share: 0, isLong: true, plan };
-  }
-
-  /** Returns the moment at which the fault is over. */
-  private write(script: Script, aim: Aim, start: Trigger, isStep: boolean): Trigger {
-    const { kind, what } = aim;
-    const { draw } = script;
-    const { longestUs } = this.repertoire.moves;
-    const nth = draw.int(1, Math.max(1, Math.min(3, aim.count >> 2)));
-    if (SENDER_FAULTS.includes(kind)) return this.hitSender(script, aim, start, nth);
-    // It ends by itself with the last request that it hits.
-    const add = (each: string, params: FaultPlan['params']): Moment => {
-      const label = script.add(each, start, onHost(aim.host), { what, ...params }, isStep ? 2 * longestUs : 0);
-      return { kind: 'on', mark: ENDED_MARK + label, nth: 1, host: -1, delayUs: 0 };
-    };
-    const longestMs = Math.ceil(longestUs / MS);
-    if (kind === HOLD_FOR_RIVAL || kind === HOLD_FOR_DELETE) return add(kind, { nth, ms: longestMs });
-    if (kind === CONFLICT) {
-      // A retry then overlaps the late write.
-      add(CONFLICT, {});
-      return add(SLOW_BEFORE, { nth, ms: longestMs });
-    }
-    if (kind === SLOW_BEFORE || kind === 'outside.slow')
-      return add(kind, { nth, ms: Math.ceil(longestMs / draw.pick([1, 2, 4])) });
-    // Several errors in a row get past the retries of an SDK. Each silence would take a whole timeout.
-    return add(kind, { nth, times: kind === 'outside.silence-after' ? 1 : draw.pick([1, 1, 1, 4]) });
-  }
-
-  private hitSender(script: Script, { kind, server, what }: Aim, start: Trigger, nth: number): Trigger {
-    const { repertoire } = this;
-    const { draw } = script;
-    // The fault comes before the answer has arrived, or while the sender works on it.
-    const delayUs = draw.pick([0, draw.int(0, 2 * MS)]);
-    const trigger = next(answerMark(server, what), repertoire.idle(script, start, 1), delayUs, nth);
-    if (kind === KILL) return following(restart(script, repertoire, KILL, trigger, REACHER), 200 * MS);
-    const { longestUs } = repertoire.moves;
-    const lastsUs = draw.int(Math.ceil(longestUs / 2), longestUs);
-    return endOf(
-      kind === CUT_OFF
-        ? script.add(kind, trigger, REACHER, {}, lastsUs)
-        : repertoire.hit(script, [PAUSE], trigger, REACHER, lastsUs),
-    );
   }
 }
 
@@ -168,11 +164,13 @@ export class RequestRuns implements Deriver {
   private readonly planOf: PlanOf;
   private readonly aims: Map<string, Aim>;
   private readonly underWay = new Map<string, readonly Aim[]>();
+  private readonly busyMin: number;
 
   constructor(plans: RequestPlans, planOf: PlanOf) {
     this.plans = plans;
     this.planOf = planOf;
     this.aims = new Map(plans.known.map((aim) => [aim.key, aim]));
+    this.busyMin = Math.max(0, ...plans.known.map(({ sort, count }) => (sort.endsWith('write') ? count : 0))) / 4;
     this.share = plans.repertoire.ground.baseline.havePeersTalked ? OF_CLUSTERS.requests : OF_CLUSTERS.requestsAlone;
   }
 
@@ -185,8 +183,11 @@ export class RequestRuns implements Deriver {
     const tried = new Map(triedRequestsOf(lesson));
     for (const key of tried.keys()) targets.get('request', key).try();
     // A failure ends a run before its later steps.
-    for (const { key } of lesson.verdict === 'failed' ? [] : (this.underWay.get(lesson.derived ?? '') ?? []))
-      if (!tried.has(key)) targets.get('request', key).misses++;
+    for (const aim of lesson.verdict === 'failed' ? [] : (this.underWay.get(lesson.derived ?? '') ?? [])) {
+      // A run does not report in which scene a fault has hit. These counts only order the aims.
+      if (isOfTakeover(aim)) targets.get('request', aim.key).try();
+      else if (!tried.has(aim.key)) targets.get('request', aim.key).misses++;
+    }
     this.underWay.delete(lesson.derived ?? '');
   }
 
@@ -196,7 +197,7 @@ export class RequestRuns implements Deriver {
     const useOf = (aim: Aim): number => {
       const { tries, misses } = targets.get('request', aim.key);
       const uses = tries + misses + planned.filter((each) => each === aim).length + (targets.isOwn(aim.key) ? 0 : 1);
-      return uses * (aim.sort === 'read' ? WRITES_PER_READ : 1);
+      return (uses + 1 / 2) / this.weightOf(aim);
     };
     const rankOf = ({ sort }: Aim): number => REQUEST_SORTS.indexOf(sort);
     const open = draw.shuffle([...this.aims.values()]).filter(({ key }) => {
@@ -206,8 +207,18 @@ export class RequestRuns implements Deriver {
     const chosen = this.plans.ofOneRun(
       open.toSorted((one, other) => useOf(one) - useOf(other) || rankOf(one) - rankOf(other)),
     );
-    if (!chosen.some(({ count }) => count >= COMMON_MIN)) return null;
-    this.underWay.set(name, chosen);
+    if (chosen.steps.length === 0) return null;
+    this.underWay.set(name, [...chosen.steps.flat(), ...chosen.rare]);
     return this.planOf(this.plans.strategy(chosen), draw.int(1, 0x7fff_ffff));
+  }
+
+  /** An aim with twice the weight is tried sooner, and twice as often. */
+  private weightOf({ scene, kind, sort, count }: Aim): number {
+    // The classes that the usual work lacks are those of a recovery, and no other scene gets to them.
+    if (scene === 'recovery') return count < COMMON_MIN ? 2 : 1;
+    if (scene === 'rivals') return kind === HOLD_ONE ? 2 : 1;
+    if (sort === 'read') return 1;
+    // The busiest writes carry the data.
+    return sort !== 'delete' && count >= this.busyMin ? 4 : 2;
   }
 }

@@ -83,6 +83,12 @@ describe.runIf(needsPrograms('cc'))('a real server under outside', { timeout: 12
     expect(served).toEqual([other, own, PUT].map(sumOf));
   });
 
+  it('holds one request with its retries, while the other writes of its sender go on', async () => {
+    const [rival, own] = [PUT.replace('data', 'else'), request('DELETE /log/wal/0001.sst')];
+    const { served } = await sent([PUT, rival, PUT, own], ['hold-one']);
+    expect(served).toEqual([rival, own, PUT, PUT].map(sumOf));
+  });
+
   it('has a 409 only for a conditional write that overlaps another', async () => {
     expect((await sent([PUT, PUT], ['409'])).served).toHaveLength(2);
     const { answers } = await sent([PUT, PUT], ['409', 'slow-before']);
@@ -107,10 +113,12 @@ it.each([
   ['GET /db/compacted/01JC5W3V9GQ4R.sst', {}, 'GetObject /db/compacted/*.sst'],
   ['PUT /db/seg-17', { 'x-amz-copy-source': 'a' }, 'CopyObject /db/seg-*'],
   ['DELETE /db/beef-17a', {}, 'DeleteObject /db/*'],
+  ['POST /db?delete', {}, 'DeleteObjects /db/wal/*.sst'],
   ['GET /db?list-type=2&prefix=manifest%2F', {}, 'ListObjects /db/manifest/'],
   ['POST /db/head?uploadId=7', { 'if-match': '"a"' }, 'CompleteMultipartUpload /db/head if-match'],
 ])('the class of %s', (line, headers, what) => {
   const [method = '', target] = line.split(' ');
   const { href: url, pathname: path } = new URL(`http://store${target}`);
-  expect(classOf({ method, url, path, headers }, 's3').what).toBe(what);
+  const body = '<Delete><Object><Key>wal/017.sst</Key></Object></Delete>';
+  expect(classOf({ method, url, path, headers, body }, 's3').what).toBe(what);
 });

@@ -51,12 +51,12 @@ describe('an outside API', () => {
     expect(requests.filter((each) => each.fault === fault)).toHaveLength(hasEffect ? attempts.length - 1 : 0);
   });
 
-  it('hits as many requests as `times` says', async () => {
+  it.each([{ times: 2 }, { times: 1, retries: 1 }])('hits as many requests as %o says', async (params) => {
     const strikes = [{ fault: 'outside.500', host: 'api.bank.com', atMs: 0 }] as const;
     const defined = system([CHARGES], { strikes });
     const prepared = await systemOf(defined);
     const plan = prepared.draw(1);
-    const faults = plan.faults.map((fault) => ({ ...fault, params: { times: 2 } }));
+    const faults = plan.faults.map((fault) => ({ ...fault, params }));
     const { subject } = await runOn(prepared, { ...plan, faults }, { recording: false });
     expect(subject.view.logs('shop').map((line) => line.slice(0, 3))).toEqual(['500', '500', '201']);
   });

@@ -1,6 +1,7 @@
 /** Sorts requests into classes by their operation, their condition and the shape of their key, and words the errors. */
 import { STATUS_CODES } from 'node:http';
 import type { RequestSort } from '../../../plan/requests.ts';
+import { mixString } from '../../../sim/mix.ts';
 import { BEFORE, BEFORE_ASSEMBLY, BEFORE_WRITE, type Protocol } from './faults.ts';
 import type { Instruction, OutsideRequest } from './protocol.ts';
 
@@ -24,7 +25,7 @@ export interface HttpClass extends RequestClass {
   readonly isWrite: boolean;
 }
 
-type Classified = Pick<OutsideRequest, 'method' | 'url' | 'path' | 'headers'>;
+type Classified = Pick<OutsideRequest, 'method' | 'url' | 'path' | 'headers' | 'body'>;
 
 const CONDITIONS = ['if-match', 'if-none-match'];
 const ASSEMBLING = ['CopyObject', 'UploadPartCopy', 'CompleteMultipartUpload'];
@@ -50,6 +51,12 @@ function operationOf({ method, headers }: Classified, query: URLSearchParams): s
   if (method === 'POST' && query.has('delete')) return 'DeleteObjects';
   if (method === 'GET' && ['list-type', 'prefix', 'delimiter'].some((name) => query.has(name))) return 'ListObjects';
   return method === 'PUT' && isCopy ? 'CopyObject' : (PLAIN_OPERATIONS[method] ?? method);
+}
+
+/** The objects that a request is about. `DeleteObjects` lists them in its body. */
+export function objectsOf({ path, body }: Classified, operation: string): string[] {
+  if (operation !== 'DeleteObjects') return [path];
+  return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key]) => `${path.replace(/\/$/, '')}/${key}`);
 }
 
 /** The path without its ids, as in `/v1/charges/*`. */
@@ -79,7 +86,8 @@ export function classOf(request: Classified, protocol: Protocol): HttpClass {
   const { method, url, path, headers } = request;
   const query = new URL(url).searchParams;
   const operation = protocol === 's3' ? operationOf(request, query) : method;
-  const key = operation === 'ListObjects' ? `${path.replace(/\/$/, '')}/${query.get('prefix') ?? ''}` : path;
+  const [object = path] = objectsOf(request, operation);
+  const key = operation === 'ListObjects' ? `${path.replace(/\/$/, '')}/${query.get('prefix') ?? ''}` : object;
   const shape = protocol === 's3' ? shapeOfKey(key) : shapeOfPath(path);
   const condition = (protocol !== 'api' && CONDITIONS.find((name) => name in headers)) || '';
   const sort = sortOf(method, operation, condition);
@@ -93,6 +101,11 @@ export function classOf(request: Classified, protocol: Protocol): HttpClass {
   ];
   const groups = [...new Set(wider)].filter((name) => name !== what);
   return { what, groups, sort, points, operation, shape, condition, isWrite };
+}
+
+/** What a request has in common with its retries. A retry may be signed anew, also in its body, and may ask for the rest of a range. */
+export function identityOf({ client, path, body }: OutsideRequest, { what }: RequestClass): string {
+  return `${client} ${what} ${path} ${mixString(0, body.replace(/signature[=:]\w+/g, ''))}`;
 }
 
 /** The codes of S3's documentation, by the status with which they come. */

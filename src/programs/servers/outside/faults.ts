@@ -1,5 +1,13 @@
 import { number } from '../../../faults/kind.ts';
-import { CONFLICT, CUT_OFF, HOLD_FOR_DELETE, HOLD_FOR_RIVAL, SLOW_BEFORE } from '../../../plan/requests.ts';
+import {
+  CONFLICT,
+  CUT_OFF,
+  HOLD_FOR_DELETE,
+  HOLD_FOR_RIVAL,
+  HOLD_ONE,
+  SILENCE,
+  SLOW_BEFORE,
+} from '../../../plan/requests.ts';
 import type { Stream } from '../../../sim/random.ts';
 import type { FaultParams, ServerFault } from '../server.ts';
 import type { Instruction } from './protocol.ts';
@@ -29,6 +37,8 @@ const OF_SERVERS = ['http', 's3', 'tcp'] as const;
 /** An SDK repeats a failed call two or three times by itself. So a fault also hits that many following requests of its class. */
 const drawTimes = (random: Stream): FaultParams => ({ times: random.pick([1, 1, 2, 3, 6]) });
 const MS = number('ms', 1, 1_000_000_000, 1_000);
+/** `times` spreads over the requests that a node makes side by side. This many further hits follow one request. */
+const RETRIES = number('retries', 0, 1_000_000, 0);
 
 /** An answer that is late by any order of magnitude, because the clients' timeouts are not known. */
 const late = {
@@ -51,7 +61,13 @@ const held = {
 } as const;
 
 function at(point: string, protocols: readonly Protocol[], instruction: Instruction) {
-  return { when: { point }, protocols, draw: drawTimes, instruction: (): Instruction => instruction };
+  return {
+    when: { point },
+    protocols,
+    params: [RETRIES],
+    draw: drawTimes,
+    instruction: (): Instruction => instruction,
+  };
 }
 
 export const OUTSIDE_FAULTS: readonly OutsideFault[] = [
@@ -80,7 +96,7 @@ export const OUTSIDE_FAULTS: readonly OutsideFault[] = [
     ...at(AFTER, ALL, { connection: 'reset' }),
   },
   {
-    kind: 'outside.silence-after',
+    kind: SILENCE,
     words: 'the request takes effect, and no answer ever comes',
     ...at(AFTER, OF_HTTP, { connection: 'silent' }),
   },
@@ -108,6 +124,12 @@ export const OUTSIDE_FAULTS: readonly OutsideFault[] = [
   },
   { kind: HOLD_FOR_RIVAL, words: 'its writes are held until another node has made such a write', ...held },
   { kind: HOLD_FOR_DELETE, words: 'its writes are held until an object that it wrote is deleted', ...held },
+  {
+    kind: HOLD_ONE,
+    words: 'one request and its retries are held, at most until their object is deleted',
+    ...held,
+    when: { point: BEFORE },
+  },
   {
     kind: CUT_OFF,
     words: 'the way to the outside host is cut',

@@ -20,6 +20,13 @@ export interface AroundOutside {
   reject(host: string, problem: string, remedy: string): void;
 }
 
+/** A request and its retries have the same `identity`. */
+export interface Attempt {
+  readonly kind: RequestClass;
+  readonly sender: number;
+  readonly identity: string;
+}
+
 export class Hits {
   private readonly around: AroundOutside;
   private readonly machine: Machine;
@@ -27,6 +34,8 @@ export class Hits {
   private readonly faults: readonly OutsideFault[];
   /** By the label of a fault: how many of the requests that it has hit are still under way. */
   private readonly underWay = new Map<string, number>();
+  /** By a point and an identity: the fault that also hits so many further retries there. */
+  private readonly pursued = new Map<string, { readonly fault: FaultPlan; left: number }>();
   /** By their marks, the classes that have been answered. */
   private readonly answered = new Map<string, string>();
 
@@ -39,22 +48,24 @@ export class Hits {
   }
 
   /** Returns the fault that hits a request as it arrives. The caller must `finish` it. */
-  before(request: RequestClass, sender: number, isOverlapping = false): FaultPlan | undefined {
-    this.count(request);
-    for (const point of isOverlapping ? [IN_OVERLAP, ...request.points] : request.points) {
-      const fault = this.pass(point, request, sender);
+  before(request: Attempt, isOverlapping = false): FaultPlan | undefined {
+    const { kind } = request;
+    this.count(kind);
+    for (const point of isOverlapping ? [IN_OVERLAP, ...kind.points] : kind.points) {
+      const fault = this.pass(point, request);
       if (fault !== undefined) return fault;
     }
     return undefined;
   }
 
   /** The same for its answer. */
-  after(request: RequestClass, sender: number): FaultPlan | undefined {
-    const mark = answerMark(this.machine.name, request.what);
-    if (this.answered.size === 0) this.around.nemesis().fireListeners.push((fault) => this.onFired(fault));
-    this.answered.set(mark, request.what);
-    this.around.nemesis().onMark(mark, sender);
-    return this.pass(AFTER, request, sender);
+  after(request: Attempt): FaultPlan | undefined {
+    const { what, groups } = request.kind;
+    const nemesis = this.around.nemesis();
+    if (this.answered.size === 0) nemesis.fireListeners.push((fault) => this.onFired(fault));
+    this.answered.set(answerMark(this.machine.name, what), what);
+    for (const name of [what, ...groups]) nemesis.onMark(answerMark(this.machine.name, name), request.sender);
+    return this.pass(AFTER, request);
   }
 
   instructionOf(fault: FaultPlan | undefined): Instruction {
@@ -66,16 +77,30 @@ export class Hits {
   finish({ label }: FaultPlan): void {
     const left = this.underWay.get(label)! - 1;
     this.underWay.set(label, left);
-    if (left === 0 && this.protocol !== 'api' && !this.around.faults.isArmed(label)) this.around.nemesis().mend(label);
+    const waits =
+      this.around.faults.isArmed(label) || [...this.pursued.values()].some(({ fault }) => fault.label === label);
+    if (left === 0 && this.protocol !== 'api' && !waits) this.around.nemesis().mend(label);
   }
 
-  private pass(point: string, { what, groups }: RequestClass, sender: number): FaultPlan | undefined {
-    const wider = this.protocol === 'api' ? undefined : groups;
-    const fault = this.around.faults.pass(this.machine.id, point, what, sender, wider);
+  private pass(point: string, { kind, sender, identity }: Attempt): FaultPlan | undefined {
+    const wider = this.protocol === 'api' ? undefined : kind.groups;
+    const key = `${point} ${identity}`;
+    const first = this.around.faults.pass(this.machine.id, point, kind.what, sender, wider);
+    const retries = Number(first?.params['retries'] ?? 0);
+    if (first !== undefined && retries > 0) this.pursued.set(key, { fault: first, left: retries });
+    const fault = first ?? this.pursue(key);
     if (fault === undefined) return undefined;
     this.underWay.set(fault.label, (this.underWay.get(fault.label) ?? 0) + 1);
-    this.noteHit(fault.kind, what);
+    this.noteHit(fault.kind, kind.what);
     return fault;
+  }
+
+  private pursue(key: string): FaultPlan | undefined {
+    const found = this.pursued.get(key);
+    if (found === undefined) return undefined;
+    const isActive = this.around.nemesis().activeLabels.includes(found.fault.label);
+    if (!isActive || --found.left === 0) this.pursued.delete(key);
+    return isActive ? found.fault : undefined;
   }
 
   private onFired({ kind, trigger }: FaultPlan): void {
@@ -88,16 +113,17 @@ export class Hits {
       factsIn(this.around.world).add('hitRequests', { kind, server: this.machine.name, what });
   }
 
-  /** No fault can be aimed at a request of the boot or of the last checks. */
+  /** No fault can be aimed at a request of the boot or of the last checks. But the last restart shows the classes of a recovery. */
   private count({ what, sort, points }: RequestClass): void {
     const { world, faults, isBooting } = this.around;
-    if (this.protocol === 'api' || faults.isOver || isBooting()) return;
+    if (this.protocol === 'api' || isBooting()) return;
     const passed = [...points, AFTER, ...(sort === 'conditional write' ? [IN_OVERLAP] : [])];
     const fitting = this.faults.filter(
       ({ when, needsWrite }) =>
         typeof when === 'object' && passed.includes(when.point) && !(needsWrite && sort === 'read'),
     );
     const kinds = fitting.map(({ kind }) => kind).join(' ');
-    factsIn(world).add('requestClasses', { server: this.machine.name, sort, kinds, what });
+    const [facts, fact] = [factsIn(world), { server: this.machine.name, sort, kinds, what }];
+    if (!faults.isOver || facts.countOf('requestClasses', fact) === 0) facts.add('requestClasses', fact);
   }
 }

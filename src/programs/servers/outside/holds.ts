@@ -1,15 +1,15 @@
 /**
  * Holds a write until a rival has made one like it, or until an object of its sender has been deleted. The later writes of
  * its sender wait behind it. Otherwise a retry would overtake it, and no rival would ever have a reason to take over.
+ * Behind `outside.hold-one` only the retries wait. So one task of a node stalls, while its heartbeats and its collector go on.
  */
 import type { FaultPlan } from '../../../plan/plan.ts';
-import { HOLD_FOR_RIVAL, OBJECT_DELETED, RIVAL_WROTE } from '../../../plan/requests.ts';
+import { HOLD_FOR_RIVAL, HOLD_ONE, OBJECT_DELETED, RIVAL_WROTE } from '../../../plan/requests.ts';
 import { MS, type Us } from '../../../sim/time.ts';
 import type { HttpClass } from './classes.ts';
-import type { AroundOutside } from './hits.ts';
+import type { AroundOutside, Attempt } from './hits.ts';
 
-export interface Holdable {
-  readonly sender: number;
+export interface Holdable extends Attempt {
   readonly kind: HttpClass;
   readonly objects: readonly string[];
 }
@@ -37,14 +37,17 @@ export class Holds {
   begin(request: Holdable, fault: FaultPlan): void {
     const untilUs = this.around.world.nowUs + Number(fault.params['ms']) * MS;
     const own = [...this.written.values(), request].filter(({ sender }) => sender === request.sender);
-    const awaited = own.flatMap(({ objects }) => objects);
+    const awaited = fault.kind === HOLD_ONE ? request.objects : own.flatMap(({ objects }) => objects);
     this.holds.push({ fault, untilUs, queue: [request], awaited, isReleased: false });
   }
 
-  /** Returns the fault behind whose write this request has to wait, if any. */
+  /** Returns the fault behind whose request this request has to wait, if any. */
   join(request: Holdable): FaultPlan | undefined {
-    if (!request.kind.isWrite) return undefined;
-    const hold = this.holds.find((each) => each.queue[0]!.sender === request.sender && !this.isOver(each));
+    const isBehind = ({ fault, queue: [first] }: Hold): boolean =>
+      fault.kind === HOLD_ONE
+        ? request.identity === first!.identity
+        : request.kind.isWrite && request.sender === first!.sender;
+    const hold = this.holds.find((each) => isBehind(each) && !this.isOver(each));
     hold?.queue.push(request);
     return hold?.fault;
   }

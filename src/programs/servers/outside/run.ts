@@ -2,12 +2,12 @@ import type { FaultPlan } from '../../../plan/plan.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import { hostAmong } from '../../kernel/packet.ts';
-import { classOf } from './classes.ts';
+import { classOf, identityOf, objectsOf } from './classes.ts';
 import type { Protocol } from './faults.ts';
 import { type AroundOutside, Hits } from './hits.ts';
 import { type Holdable, Holds } from './holds.ts';
 import type { Instruction, OutsideRequest, Question } from './protocol.ts';
-import { consequenceOf, eventOf, lineOf, Namings, objectsOf } from './words.ts';
+import { consequenceOf, eventOf, lineOf, Namings } from './words.ts';
 
 type Entry = { -readonly [Key in keyof OutsideRequest]: OutsideRequest[Key] };
 
@@ -80,11 +80,12 @@ export class OutsideRun {
     const entry: Entry = { method, url, path, headers, body, client, atUs: 0, response: null, fault: null };
     const kind = classOf(entry, this.protocol);
     const objects = objectsOf(entry, kind.operation);
-    const exchange: Exchange = { entry, sender, kind, objects, arrivedUs: nowUs, faults: [] };
+    const identity = identityOf(entry, kind);
+    const exchange: Exchange = { entry, sender, kind, identity, objects, arrivedUs: nowUs, faults: [] };
     const id = this.arrived.push(exchange) - 1;
     exchange.behind = this.holds.join(exchange);
     const isOverlapping = kind.sort === 'conditional write' && [...this.changing].some((each) => each.path === path);
-    const fault = exchange.behind ? undefined : this.hits.before(kind, sender, isOverlapping);
+    const fault = exchange.behind ? undefined : this.hits.before(exchange, isOverlapping);
     const instruction: Instruction = exchange.behind ? { isHeld: true } : this.suffer(exchange, fault);
     if (fault !== undefined && instruction.isHeld) this.holds.begin(exchange, fault);
     const refusal = instruction.status ?? (instruction.connection && 'the connection is reset');
@@ -96,13 +97,13 @@ export class OutsideRun {
   }
 
   private leave(exchange: Exchange, status: number, etag = ''): Instruction {
-    const { entry, kind, sender } = exchange;
+    const { entry } = exchange;
     entry.response = { status, body: '' };
     this.changing.delete(entry);
     if (this.protocol !== 'api') this.holds.onAnswer(exchange, status);
     const instruction: Instruction = this.losesAnswer?.(entry)
       ? { connection: 'reset' }
-      : this.suffer(exchange, this.hits.after(kind, sender));
+      : this.suffer(exchange, this.hits.after(exchange));
     this.note(exchange, `${status}${consequenceOf(instruction)}`, { isOver: true, etag });
     return instruction;
   }

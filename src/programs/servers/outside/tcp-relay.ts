@@ -19,15 +19,16 @@ export class TcpRelay {
     const { local, remote } = way.client;
     const sender = run.hostAt(remote.address);
     const kind: RequestClass = { what: `port ${local.port}`, groups: ['writes'], sort: 'data', points: [BEFORE] };
+    const piece = { kind, sender, identity: `${sender} ${kind.what}` };
     this.way = way;
     this.run = run;
     this.ofClient = this.reader(
       () => this.server,
-      () => run.hits.before(kind, sender),
+      () => run.hits.before(piece),
     );
     this.ofServer = this.reader(
       () => way.client,
-      () => run.hits.after(kind, sender),
+      () => run.hits.after(piece),
     );
   }
 

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { withoutValuesInPath } from '../../../plan/secrets/quotes.ts';
 import type { RequestEvent } from '../../../sim/events.ts';
-import type { HttpClass } from './classes.ts';
+import { type HttpClass, objectsOf } from './classes.ts';
 import type { Protocol } from './faults.ts';
 import type { Instruction, OutsideRequest } from './protocol.ts';
 
@@ -37,12 +37,6 @@ export function consequenceOf({ delayMs, status, connection }: Instruction): str
   if (connection === undefined) return '';
   if (connection === 'cut') return ', but only a part of the answer is sent';
   return connection === 'reset' ? ', but the connection is reset' : ', but the answer is never sent';
-}
-
-/** The objects that a request is about. `DeleteObjects` lists them in its body. */
-export function objectsOf({ path, body }: OutsideRequest, operation: string): string[] {
-  if (operation !== 'DeleteObjects') return [path];
-  return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key]) => `${path.replace(/\/$/, '')}/${key}`);
 }
 
 /** Finds the write that first names an object, as a manifest names a segment. It sees only names in plain text. */
