@@ -1,4 +1,4 @@
-/** All that the verdicts of the commands differ in. docs/reference/policy.md has the same values as a table. */
+/** All that the verdicts of the commands differ in. docs/reference/policy.md and other-ways.md have the same values. */
 
 import type { Allowable } from '../../plan/outcome.ts';
 
