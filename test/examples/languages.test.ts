@@ -53,6 +53,12 @@ const SERVER = `import { createServer } from 'node:http'; import { hostname } fr
       return response.end(from ? log.slice(from, +from + 5).join('\\n') : String(log.push(await text(request)) - 1));
     if (path === 'set' && hostname() === 'n1')
       return response.end(request.method === 'GET' ? log.join('\\n') : void log.push(await text(request)));
+    if (path === 'queue' && hostname() === 'n1') {
+      if (from === undefined) return response.end(void values.set(await text(request), 0));
+      if (from !== 'next') return response.end(void values.delete(from.slice(1)));
+      const [due] = [...values].find(([, dueMs]) => dueMs <= Date.now()) ?? [];
+      return response.end(due && values.set(due, Date.now() + 2000) && due + ' r' + due);
+    }
     if (path === 'lock' && hostname() === 'n1') {
       if (request.method === 'DELETE' && holder === from) holder = undefined;
       return response.end(String(request.method === 'PUT' && (holder ??= from) === from && ++token));
@@ -113,6 +119,7 @@ describe.each([
     ['set', /^lost$/],
     ['lock', /^(stale token|two holders)$/],
     ['transactions', /^(lost|diverged)$/],
+    ['queue', /^lost$/],
     ['own', /^wrong reply to count$/],
   ] as const)(
     'does so for the workload %s',

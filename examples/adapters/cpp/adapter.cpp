@@ -44,6 +44,23 @@ std::string perform(const Request &request) {
   }
   // All values, in any order.
   if (request["op"] == "list") return json_words(call("GET", "/set", request).value());
+  // WORKLOAD queue
+  if (request["op"] == "enqueue") {
+    call("POST", "/queue", request);
+    return "null";
+  }
+  // One message, or null. Ask the node each time, and fetch nothing ahead.
+  if (request["op"] == "receive") {
+    std::istringstream message(call("POST", "/queue/next", request).value());
+    std::string value, receipt;
+    if (!(message >> value >> receipt)) return "null";
+    return "{\"value\":" + json_string(value) + ",\"receipt\":" + json_string(receipt) + "}";
+  }
+  // Return only when the queue has confirmed it.
+  if (request["op"] == "acknowledge") {
+    call("DELETE", "/queue/" + request["receipt"], request);
+    return "null";
+  }
   // WORKLOAD lock
   // False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
   if (request["op"] == "acquire") return call("PUT", "/lock/" + request["owner"], request).value();

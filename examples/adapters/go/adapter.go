@@ -19,6 +19,7 @@ type request struct {
 	ID, TimeoutMs        int
 	Op, Node, Key, Value string
 	Owner                string
+	Message, Receipt     string
 	Steps                []struct{ Op, Key, Value string }
 	From                 any // A number in "read", and a string in "cas".
 }
@@ -59,6 +60,20 @@ func perform(ctx context.Context, r request) (any, error) {
 		// All values, in any order.
 		values, err := call(ctx, "GET", "/set", r)
 		return strings.Fields(values), err
+	// WORKLOAD queue
+	case "enqueue":
+		return call(ctx, "POST", "/queue", r)
+	case "receive":
+		// One message, or nil. Ask the node each time, and fetch nothing ahead.
+		body, err := call(ctx, "POST", "/queue/next", r)
+		if value, receipt, isMessage := strings.Cut(body, " "); isMessage {
+			return map[string]string{"value": value, "receipt": receipt}, err
+		}
+		return nil, err
+	case "acknowledge":
+		// Return only when the queue has confirmed it.
+		_, err := call(ctx, "DELETE", "/queue/"+r.Receipt, r)
+		return nil, err
 	// WORKLOAD lock
 	case "acquire":
 		// False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.

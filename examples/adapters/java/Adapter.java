@@ -37,6 +37,17 @@ public class Adapter {
             case "list":
                 // All values, in any order.
                 return List.of(call("GET", "/set", request).lines().toArray());
+            // WORKLOAD queue
+            case "enqueue":
+                return call("POST", "/queue", request);
+            case "receive":
+                // One message, or null. Ask the node each time, and fetch nothing ahead.
+                String[] message = call("POST", "/queue/next", request).split(" ");
+                return message.length < 2 ? null : Map.of("value", message[0], "receipt", message[1]);
+            case "acknowledge":
+                // Return only when the queue has confirmed it.
+                call("DELETE", "/queue/" + request.get("receipt"), request);
+                return null;
             // WORKLOAD lock
             case "acquire":
                 // False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.

@@ -34,6 +34,21 @@ export async function add(request) {
 
 /** Returns all values, in any order. */
 export const list = async (request) => (await call('GET', '/set', request)).split('\n').filter(Boolean);
+// WORKLOAD queue
+export async function enqueue(request) {
+  await call('POST', '/queue', request);
+}
+
+/** Returns one message, or null. Ask the node each time, and fetch nothing ahead. */
+export async function receive(request) {
+  const [value, receipt] = (await call('POST', '/queue/next', request)).split(' ');
+  return value === '' ? null : { value, receipt };
+}
+
+/** Returns only when the queue has confirmed it. */
+export async function acknowledge(request) {
+  await call('DELETE', `/queue/${request.receipt}`, request);
+}
 // WORKLOAD lock
 /** Returns false if another owner has the lock. Otherwise it returns a fencing token, or true if your lock has none. */
 export const acquire = async (request) => JSON.parse(await call('PUT', `/lock/${request.owner}`, request));

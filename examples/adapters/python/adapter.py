@@ -32,6 +32,17 @@ def perform(request):
     if request["op"] == "list":
         # All values, in any order.
         return call("GET", "/set", request).split()
+    # WORKLOAD queue
+    if request["op"] == "enqueue":
+        return call("POST", "/queue", request)
+    if request["op"] == "receive":
+        # One message, or None. Ask the node each time, and fetch nothing ahead.
+        value, _, receipt = call("POST", "/queue/next", request).partition(" ")
+        return {"value": value, "receipt": receipt} if value else None
+    if request["op"] == "acknowledge":
+        # Return only when the queue has confirmed it.
+        call("DELETE", "/queue/" + request["receipt"], request)
+        return None
     # WORKLOAD lock
     if request["op"] == "acquire":
         # False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.

@@ -33,6 +33,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'set',
       'lock',
       'transactions',
+      'queue',
       'own',
     ]),
     value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),

@@ -47,6 +47,7 @@ const KEYS_OF: Readonly<Record<Kind, string>> = {
   set: `, ${LARGE_VALUES}`,
   lock: '',
   transactions: ", isolation: 'serializable'",
+  queue: ', redeliveryMs: 2_000',
   own: '',
 };
 

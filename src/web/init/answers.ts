@@ -16,7 +16,7 @@ import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, sto
 export interface InitOptions {
   readonly name: string | undefined;
   readonly language?: 'go' | 'rust' | 'java' | 'cpp' | 'python' | 'javascript' | undefined;
-  readonly workload?: 'log' | 'key-value' | 'register' | 'set' | 'lock' | 'transactions' | 'own' | undefined;
+  readonly workload?: 'log' | 'key-value' | 'register' | 'set' | 'lock' | 'transactions' | 'queue' | 'own' | undefined;
   readonly package: string | undefined;
   /** The path of a Compose file, or `none`. */
   readonly compose?: string | undefined;

@@ -31,6 +31,19 @@ fn perform(request: &Value) -> Result<Option<Value>, Error> {
         Some("add") => Some(call("POST", "/set", request)?),
         // All values, in any order.
         Some("list") => Some(call("GET", "/set", request)?.as_str().ok_or("there is no set")?.lines().collect()),
+        // WORKLOAD queue
+        Some("enqueue") => Some(call("POST", "/queue", request)?),
+        // One message, or null. Ask the node each time, and fetch nothing ahead.
+        Some("receive") => {
+            let body = call("POST", "/queue/next", request)?;
+            let message = text(&body).split_once(' ');
+            Some(message.map_or(Value::Null, |(value, receipt)| json!({ "value": value, "receipt": receipt })))
+        }
+        // Return only when the queue has confirmed it.
+        Some("acknowledge") => {
+            call("DELETE", &format!("/queue/{}", text(&request["receipt"])), request)?;
+            Some(Value::Null)
+        }
         // WORKLOAD lock
         // False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
         Some("acquire") => {
