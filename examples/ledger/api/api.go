@@ -24,8 +24,8 @@ type Request struct {
 	ID       string   `json:"id,omitempty"`
 	From     string   `json:"from,omitempty"`
 	To       string   `json:"to,omitempty"`
-	Amount   int64    `json:"amount,omitempty"`
-	Ref      string   `json:"ref,omitempty"` // The ID of the pend or the enqueue that it is about.
+	Amount   int64    `json:"amount,omitempty"` // In a list, the number of transfers to skip.
+	Ref      string   `json:"ref,omitempty"`    // The ID of the pend or the enqueue that it is about.
 	Accounts []string `json:"accounts,omitempty"`
 }
 

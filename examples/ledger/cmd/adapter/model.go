@@ -10,12 +10,14 @@ import (
 	"example.com/ledger/api"
 )
 
-var accounts = []string{"a", "b", "c"}
+// The setup opens the first three. The fourth does not exist until a client creates it.
+var accounts = []string{"a", "b", "c", "d", api.Mint}
 
 type model struct {
 	Time       int64
-	Free       [3]int64
-	Statements [3]statement
+	IsCreated  [5]bool
+	Free       [5]int64
+	Statements [4]statement
 	// The pending transfers and the jobs, each from the oldest.
 	Holds, Jobs []item
 }
@@ -27,31 +29,44 @@ type item struct {
 	IsVague bool  `json:",omitempty"`
 }
 
-// A statement has only the last transfers of an account, and a checksum of the others. So the state does not grow with the run.
+// A statement has only the first and the last transfers of an account, and a checksum of the others. So the state does not grow with the run.
 type statement struct {
+	First    string
 	Earlier  int
 	Checksum uint32
 	Last     []string
 }
 
 func (s *statement) add(id string) {
-	if s.Last = append(slices.Clip(s.Last), id); len(s.Last) > 5 {
+	if s.First == "" {
+		s.First = id
+	} else if s.Last = append(slices.Clip(s.Last), id); len(s.Last) > 5 {
 		s.Earlier, s.Checksum, s.Last = s.Earlier+1, crc32.Update(s.Checksum, crc32.IEEETable, []byte(s.Last[0])), s.Last[1:]
 	}
 }
 
-func statementOf(ids []string) (s statement) {
-	for _, id := range ids {
-		s.add(id)
+// lines can skip the first transfer, but no others.
+func (s statement) lines(skipped int64) (lines []string) {
+	if s.First != "" && skipped == 0 {
+		lines = append(lines, s.First)
 	}
-	return s
+	if s.Earlier > 0 {
+		lines = append(lines, fmt.Sprintf("%d more with checksum %x", s.Earlier, s.Checksum))
+	}
+	return append(lines, s.Last...)
 }
 
-func (s statement) lines() []string {
-	if s.Earlier == 0 {
-		return s.Last
+// shortened gives the list in a real reply the form that the model's has.
+func shortened(reply api.Reply, request api.Request) api.Reply {
+	var s statement
+	if request.Amount > 0 {
+		s.First = "skipped"
 	}
-	return append([]string{fmt.Sprintf("%d earlier with checksum %x", s.Earlier, s.Checksum)}, s.Last...)
+	for _, id := range reply.List {
+		s.add(id)
+	}
+	reply.List = s.lines(request.Amount)
+	return reply
 }
 
 // step has one outcome, unless the time of this operation or of an earlier one is not known.
@@ -105,11 +120,15 @@ func (m *model) endHold(at int) api.Request {
 
 func (m *model) book(transfer api.Request) {
 	for name, amount := range map[string]int64{transfer.From: -transfer.Amount, transfer.To: transfer.Amount} {
-		if at := slices.Index(accounts, name); at >= 0 {
-			m.Free[at] += amount
+		at := slices.Index(accounts, name)
+		if m.Free[at] += amount; name != api.Mint {
 			m.Statements[at].add(transfer.ID)
 		}
 	}
+}
+
+func (m *model) has(name string) bool {
+	return name == api.Mint || m.IsCreated[slices.Index(accounts, name)]
 }
 
 func (m *model) perform(begun item) api.Reply {
@@ -120,7 +139,13 @@ func (m *model) perform(begun item) api.Reply {
 	visible := slices.IndexFunc(m.Jobs, func(each item) bool { return each.Until == 0 })
 	reply := api.Reply{Code: "ok"}
 	switch {
-	case from >= 0 && m.Free[from] < r.Amount:
+	case r.Op == "create" && m.has(r.To):
+		reply.Code = "exists"
+	case r.Op == "create":
+		m.IsCreated[slices.Index(accounts, r.To)] = true
+	case from >= 0 && !(m.has(r.From) && m.has(r.To)):
+		reply.Code = "no-account"
+	case from >= 0 && r.From != api.Mint && m.Free[from] < r.Amount:
 		reply.Code = "no-funds"
 	case r.Op == "transfer":
 		m.book(r)
@@ -139,7 +164,7 @@ func (m *model) perform(begun item) api.Reply {
 			reply.Held[slices.Index(accounts, each.Request.From)] += each.Request.Amount
 		}
 	case r.Op == "list":
-		reply.List = m.Statements[slices.Index(accounts, r.To)].lines()
+		reply.List = m.Statements[slices.Index(accounts, r.To)].lines(r.Amount)
 	case r.Op == "enqueue":
 		m.Jobs = append(m.Jobs, item{Request: r})
 	case r.Op == "claim" && visible < 0:

@@ -150,7 +150,7 @@ func (b *books) transfer(r api.Request) (code string) {
 func (b *books) read(r api.Request) api.Reply {
 	reply := api.Reply{Code: "ok"}
 	if own := b.Accounts[r.To]; own != nil {
-		reply.List = slices.Clone(own.Transfers)
+		reply.List = slices.Clone(own.Transfers[min(int(r.Amount), len(own.Transfers)):])
 	}
 	for _, name := range r.Accounts {
 		var own account
