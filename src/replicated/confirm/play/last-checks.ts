@@ -5,6 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Attempt, isOk, type WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { READY } from '../../../system/definition/cluster.ts';
 import {
   type Check,
@@ -65,7 +66,8 @@ export class LastChecks {
 
   private async demand(check: Attempting): Promise<boolean> {
     const { clients, definition, notes, patienceMs } = this.cluster;
-    const endMs = nowMs() + Math.max(definition.timeoutMs, patienceMs);
+    const { hiddenMs = 0 } = kindOf(clients.workload);
+    const endMs = nowMs() + Math.max(definition.timeoutMs, patienceMs) + hiddenMs;
     for (let nth = 0; !notes.isSame; nth++) {
       const isLast = nowMs() >= endMs;
       // A program that starts slowly does not fail as often in this time.
