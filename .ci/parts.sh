@@ -22,7 +22,7 @@ narrow_parts() {
     printf 'pairs:%s\n' "${PAIR_SEEDS[@]}"
     printf 'storage:%s\n' logs "${STORAGE_GROUPS[@]}"
     printf '%s\n' edits emulated
-    node scripts/check/released-examples.mjs --list | sed 's/^/released:/'
+    node scripts/check/examples.mjs --list | sed 's/^/example:/'
     basename -s .md docs/guides/*.md | sed 's/^/guides:/'
     for each in controls without-faults without-resolve; do numbered "$each" "$SCENARIO_SHARDS"; done
   fi
@@ -61,7 +61,7 @@ part_emulated() {
   FIREDRILL_EMULATE=1 vitest run --maxWorkers=1 test/programs/linux/{machine,spinning,copies,facilities,debug/gdb}.test.ts -t '^(?!.*tied to its machine)'
 }
 
-part_released() { test_inputs && node scripts/check/released-examples.mjs "$1"; }
+part_example() { test_inputs && node scripts/check/examples.mjs "$1"; }
 part_guides() { packed && node scripts/check/guides.mjs ${1:+"docs/guides/$1.md"}; }
 part_machines() { node scripts/compare/machines.mjs --stores c,go,jvm; }
 part_start() { npm start --silent; }

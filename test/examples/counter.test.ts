@@ -9,8 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { REPETITION } from '../support/sweep.ts';
 import { ROOT } from '../tidy/source.ts';
 
-// scripts/check/released-examples.mjs sets this variable.
-const EXAMPLE = process.env['FIREDRILL_EXAMPLE'] ?? join(ROOT, 'examples/counter');
+const EXAMPLE = join(ROOT, 'examples/counter');
 const MAIN = 'src/cli/main.ts';
 const SUBJECT = "firedrill's example counter, profile intended";
 const MEANING = 'a server came back without a count';

@@ -14,8 +14,7 @@ skipWithout(POSTGRES);
 
 // `.ci/run` sets this to the packed tarball. Without it the test needs no network: links stand for the installation.
 const PACKAGE = process.env['FIREDRILL_PACKAGE'];
-// scripts/check/released-examples.mjs sets this variable.
-const EXAMPLE = process.env['FIREDRILL_EXAMPLE'] ?? join(ROOT, 'examples/tickets');
+const EXAMPLE = join(ROOT, 'examples/tickets');
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
