@@ -12,7 +12,6 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { join, resolve } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
@@ -20,7 +19,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { cpuSeconds } from './cpu-seconds.mjs';
-import { workerModule } from './worker-module.mjs';
 
 /** The speed of a shared machine changes within seconds, so the two sides take turns this often. */
 const SLICE_MS = 250;
@@ -39,7 +37,6 @@ const JUDGE = `import { defineSystem } from 'firedrill/node';
     globalThis.judged = defineSystem({ ...definition, substitutes });
   }`;
 
-const hasJobs = (root) => ['dist/commands', 'dist'].some((folder) => existsSync(join(root, folder, 'explore/jobs.js')));
 
 async function measure(root) {
   const library = pathToFileURL(join(root, 'dist/library/node.js')).href;
@@ -80,8 +77,7 @@ async function measure(root) {
   }
   const median = finds.map(({ seconds }) => seconds).sort((one, two) => one - two)[finds.length >> 1];
   // Older versions have no limit of time for shrinking, and refuse the option.
-  const unlimited = hasJobs(root) && { shrinkMs: 1e9 };
-  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: Number(values.shrink), ...unlimited };
+  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: Number(values.shrink), shrinkMs: 1e9 };
   const shrunk = values.shrink && (await timed(again));
   const faults = /Shrunk from.*/.exec(shrunk?.ended.message)?.[0];
   return { prepare, finds, median, shrink: shrunk?.seconds, faults };
@@ -89,8 +85,7 @@ async function measure(root) {
 
 /** Those with which the command `explore` of that checkout runs. */
 async function flagsOf(root) {
-  if (!hasJobs(root)) return [];
-  const { workerFlags } = await import(workerModule(join(root, 'dist'), 'worker-flags.js'));
+  const { workerFlags } = await import(join(root, 'dist/campaign/workers/worker-flags.js'));
   return workerFlags();
 }
 

@@ -4,12 +4,11 @@
 //   node scripts/measure/paired.mjs OTHER [--pairs 7] [healthy] [raft] [swarm] [clients] [replicas] [fuzz] [start]
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { workerModule } from './worker-module.mjs';
 
 /** As `bench`: after so many events V8 has nothing left to optimise. */
 const WARM_UP_EVENTS = 2_500_000;
@@ -28,10 +27,9 @@ async function serve(root) {
 
 /** A warm process; each call of the result gives the events a CPU second of one more pass. */
 async function warm(root, plans) {
-  // Each build with the flags that it gives its own workers; 0.1.0 has one.
-  const own = workerModule(join(root, 'dist'), 'worker-flags.js');
-  const execArgv = existsSync(own) ? (await import(own)).workerFlags() : ['--single-threaded-gc'];
-  const child = fork(fileURLToPath(import.meta.url), [root], { execArgv });
+  // Each build with the flags that it gives its own workers.
+  const { workerFlags } = await import(pathToFileURL(join(root, 'dist/campaign/workers/worker-flags.js')));
+  const child = fork(fileURLToPath(import.meta.url), [root], { execArgv: workerFlags() });
   child.on('exit', () => process.exit(70));
   const pass = async () => {
     child.send(plans);

@@ -12,7 +12,6 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cpuSeconds } from './cpu-seconds.mjs';
-import { workerModule } from './worker-module.mjs';
 
 const { values: options, positionals: projects } = parseArgs({
   allowPositionals: true,
@@ -55,7 +54,7 @@ async function serve() {
 }
 
 async function start(project) {
-  const { workerFlags } = await import(workerModule(distOf(project), 'worker-flags.js'));
+  const { workerFlags } = await import(`${distOf(project)}/campaign/workers/worker-flags.js`);
   const child = fork(import.meta.filename, ['--seed', options.seed], { cwd: project, execArgv: workerFlags() });
   child.on('exit', () => {
     throw new Error(`the process of ${project} has ended`);

@@ -17,7 +17,6 @@ import { loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { workerModule } from './worker-module.mjs';
 
 const [TURNS, SEEDS_OF_TURN, COST_MAX] = [5, 20, 2];
 const text = (fallback) => ({ type: 'string', default: fallback });
@@ -73,7 +72,7 @@ async function serve(store, which) {
 }
 
 async function started(store, which) {
-  const { workerFlags } = await import(workerModule(join(values.root, 'src'), 'worker-flags.ts'));
+  const { workerFlags } = await import(resolve(values.root, 'src/campaign/workers/worker-flags.ts'));
   const args = [store, '--child', which, '--root', values.root, '--variant', values.variant];
   const child = fork(import.meta.filename, args, { execArgv: workerFlags() });
   child.on('exit', (code) => code === 0 || process.exit(70));

@@ -1,6 +1,5 @@
 // Runs the default campaign of a checkout against mutants that are built into its sources.
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 
@@ -13,32 +12,26 @@ const PLANS_ALONE = 4;
 
 export async function campaignOf(root, id) {
   const load = (file) => import(pathToFileURL(`${root}/src/${file}.ts`).href);
-  // The root may be an older checkout, in which the registry has another place.
-  const registry = existsSync(`${root}/src/systems`) ? 'systems/registry' : 'cluster/registry/registry';
-  const system = (await load(registry)).systemOf(id);
+  const system = (await load('cluster/registry/registry')).systemOf(id);
   const { runPlan } = await load('scenarios/run');
-  const { strategyOf, branchingOf } = await load('campaign/strategy');
-  const branches = existsSync(`${root}/src/campaign/branching.ts`) ? await load('campaign/branching') : null;
-  const parts = existsSync(`${root}/src/campaign/search`) ? ['order', 'search/derivers', 'search/search'] : [];
-  const { CampaignOrder, deriversOf, Search } = Object.assign(
-    {},
-    ...(await Promise.all(parts.map((part) => load(`campaign/${part}`)))),
-  );
+  const { strategyOf } = await load('campaign/strategy');
+  const { CampaignOrder } = await load('campaign/order');
+  const { deriversOf } = await load('campaign/search/derivers');
+  const { Search } = await load('campaign/search/search');
   return {
     runPlan,
     generatorOf: (plan) => system.generators?.find(({ draw }) => isDeepStrictEqual(draw(plan.seed), plan))?.name,
-    /** Older checkouts, and a named generator, take every plan from its seed. */
+    /** A named generator takes every plan from its seed. */
     plans(strategy, seedFrom) {
       const draw = strategyOf(strategy, { system });
-      if (Search !== undefined && strategy === 'portfolio')
+      if (strategy === 'portfolio')
         return byIndex(new Search(new CampaignOrder([{}], seedFrom, Infinity), draw, deriversOf(system)));
-      const plain = { plan: (index) => draw(seedFrom + index), report() {}, isBranch: () => false };
-      return (branchingOf ?? branches?.branchingOf)?.(strategy, { system }, seedFrom) ?? plain;
+      return { plan: (index) => draw(seedFrom + index), report() {}, isBranch: () => false };
     },
   };
 }
 
-/** A search in the form that older checkouts have. Its runs must be asked for in their order. */
+/** The runs of a search must be asked for in their order. */
 function byIndex(search) {
   const slots = [];
   const slotAt = (index) => (slots[index] ??= search.next());

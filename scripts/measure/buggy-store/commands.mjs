@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { workerModule } from '../worker-module.mjs';
 
 export class Commands {
   /** Without `usesProcesses`, all commands and their runs share this process, which takes less than half the time. */
@@ -27,7 +26,7 @@ export class Commands {
   async replaceWorkers() {
     const { runPlan } = await this.load('scenarios/run.ts');
     const { planText } = await this.load('plan/read.ts');
-    const { Worker } = await import(workerModule(join(this.checkout, 'src'), 'worker-process.ts'));
+    const { Worker } = await this.load('campaign/workers/worker-process.ts');
     const results = this.results;
     Worker.prototype.run = async ({ planJson, coverage = false }, sent) => {
       const keyOf = (plan) => `${process.cwd()} ${coverage} ${planText(plan)}`;
