@@ -135,7 +135,6 @@ export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodT
     clientFaults: z.array(z.enum(CLIENT_FAULTS)),
     episodes: z.int().min(1).max(100),
     shareBoots: z.boolean(),
-    templates: z.boolean(),
     writeBack: z.boolean(),
     orderedMetadata: z.boolean(),
     fileSystem: z.enum(['ext4', 'xfs', 'posix']),

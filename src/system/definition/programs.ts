@@ -199,8 +199,6 @@ export interface SystemDefinition
    * if the services load 400 files or more (docs/reference/explore.md).
    */
   readonly shareBoots?: boolean;
-  /** @deprecated It has no effect. */
-  readonly templates?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
   readonly writeBack?: boolean;
   /** With `true`, any sync commits all earlier changes of names. With `false`, it commits only its own. The default is up to `fileSystem`. */

@@ -228,8 +228,8 @@ describe('when things go wrong', () => {
   });
 });
 
-it('the key templates and the plans that it has made run with real starts', async () => {
-  const ready = await systemOf(system({ durationMs: 100, requireWork: false, templates: true }));
+it('the plans of 0.3.0 that ask for templates run with real starts', async () => {
+  const ready = await systemOf(system({ durationMs: 100, requireWork: false }));
   const plan = ready.draw(2);
   const stored = { ...plan, settings: { ...plan.settings, starts: 'templates' } };
   register(ready);
