@@ -13,8 +13,6 @@ export interface Account {
   readonly output?: Readonly<Record<string, readonly string[]>>;
   /** By host, of its command lines and settings, which the listings do not have. Accounts of 0.5.0 and earlier lack it. */
   readonly launchDigests?: Readonly<Record<string, string>>;
-  /** Tells 0.5.0 that it need not take values out of the listings. */
-  readonly valuesLeftOut?: true;
 }
 
 export const isAccount = (value: unknown): value is Account => accountForm.safeParse(value).success;

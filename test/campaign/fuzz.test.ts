@@ -118,7 +118,7 @@ describe('firedrill fuzz', () => {
     expect(report).toMatchObject({
       exitCode: 0,
       campaign: { state: 'finished', strategy: 'portfolio', seedFrom: 1, seedTo: 300, engine: 'local', jobs: 1 },
-      summary: { runs: 388, derived: 88, passed: 388, failed: 0, leftOut: 0 },
+      summary: { runs: 388, derived: 88, passed: 388, failed: 0 },
       bound: { runs: 300, text: expect.stringContaining('with 95 % confidence fewer than 3 in 300 such runs fail') },
       signatures: [],
     });
@@ -254,7 +254,7 @@ describe('firedrill fuzz', () => {
     const resumed = await run(['--db', path, '--resume']);
     expect(resumed.heard.err).toContain('campaign 1 resumed: seeds 1..400');
     await run(['--db', whole, '--seeds', '1..400']);
-    expect(resumed.report.summary).toMatchObject({ runs: 522, derived: 122, leftOut: 0 });
+    expect(resumed.report.summary).toMatchObject({ runs: 522, derived: 122 });
     expect(stored(path)).toEqual(stored(whole));
     await expect(run(['--db', path, '--resume'])).rejects.toThrow('no campaign that could be resumed');
   });

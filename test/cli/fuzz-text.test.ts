@@ -71,8 +71,6 @@ describe('progress of a campaign', () => {
 
 const summary: CampaignSummary = {
   runs: 1_000,
-  leftOut: 0,
-  failedLeftOut: 0,
   passed: 996,
   passedSeeds: 996,
   failed: 0,

@@ -30,9 +30,6 @@ export interface CampaignSummary extends Omit<ReportTotals, 'byReason'> {
   readonly derived: number;
   /** What each source has cost and found, the most costly first. */
   readonly sources: readonly SourceCount[];
-  /** Both are always 0, because every stored run counts. They stay for programs that read the JSON. */
-  readonly leftOut: number;
-  readonly failedLeftOut: number;
   /** Derived runs that were vacuous, which count for no bar. Absent if there are none. */
   readonly missedAim?: number;
   /** Failures whose second run was interrupted. Absent if there are none. */
@@ -116,8 +113,6 @@ export class CampaignTotals extends RunTotals<RunRow & CountedRun> {
       derived: this.derived,
       passedSeeds: this.seeds.passed,
       accepted: this.accepted,
-      leftOut: 0,
-      failedLeftOut: 0,
       firstUnexpected: [...firsts].map(([signature, [alike]]) => [signature, alike!.first.index]),
       ...(unrepeated > 0 && { unrepeated }),
       ...(missedAim > 0 && { missedAim }),

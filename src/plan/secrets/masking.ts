@@ -11,15 +11,11 @@ interface Known {
   readonly forms: Map<string, readonly Form[]>;
   /** It is null without secrets, and undefined after a change. */
   index?: FormIndex | null | undefined;
-  /** The index of a copy of 0.4.0 or earlier. */
-  starts?: undefined;
 }
 
 /** A config may have loaded another copy of firedrill than the command did. */
 const shared = globalThis as unknown as Record<symbol, Known | undefined>;
 const known: Known = (shared[Symbol.for('firedrill.secrets')] ??= { forms: new Map() });
-/** Such a copy adds forms without renewing this index. */
-let indexedCount = 0;
 
 export const MASK = /<secret:[\w.-]*>/g;
 /** The letters with which the mask of a file's value ends, if that value has words. */
@@ -77,7 +73,7 @@ export function declareShortSecret(name: string, text: string): void {
 }
 
 function changed(): void {
-  known.index = known.starts = undefined;
+  known.index = undefined;
 }
 
 /** For the text by which a failure is known. Two messages that come from a file must not become the same one. */
@@ -111,10 +107,9 @@ export function forgetSecrets(): void {
 }
 
 export function hasSecrets(): boolean {
-  if (known.index === undefined || indexedCount !== known.forms.size) {
+  if (known.index === undefined) {
     const forms = [...known.forms.values()].flat();
     known.index = forms.length === 0 ? null : new FormIndex(forms);
-    indexedCount = known.forms.size;
   }
   return known.index !== null;
 }

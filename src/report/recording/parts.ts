@@ -3,7 +3,6 @@ import type { Column } from '../../engine/look.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { RecordedParts } from '../tui/recording/layout.ts';
-import { withCurrentNames } from './former-names.ts';
 
 /** What a recording of a run has to show. It holds on to nothing of the run's world. */
 export function partsOf(engine: Engine): RecordedParts {
@@ -13,7 +12,7 @@ export function partsOf(engine: Engine): RecordedParts {
   const servers = hosts.flatMap(({ role }, host) => (role === 'replica' || role === 'standby' ? [host] : []));
   return {
     hosts: hosts.map(({ name, role }) => ({ name, kind: role })),
-    heads: withCurrentNames(system.heads ?? subject.screen?.heads ?? { term: '', opNumber: '', commitNumber: '' }),
+    heads: system.heads ?? subject.screen?.heads ?? { term: '', opNumber: '', commitNumber: '' },
     columns: columnsOf(engine).map(({ read: _, ...column }) => column),
     words: ['-'],
     isReported: system.launches !== undefined || system.heads !== undefined,

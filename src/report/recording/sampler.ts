@@ -5,7 +5,6 @@ import type { Link } from '../../sim/network/link.ts';
 import type { StateLayout } from '../tui/recording/layout.ts';
 import { FLAG, LINK_WORDS, NO_STATE, PROCESS_WORDS } from '../tui/recording/words.ts';
 import type { RecordingWriter } from '../tui/recording/writer.ts';
-import { withCurrentNames } from './former-names.ts';
 import { columnsOf } from './parts.ts';
 
 /** Reads the observable state of a run into the cells of a recording. It only ever reads. */
@@ -80,7 +79,7 @@ export class StateSampler {
     writer.set(base + 2, this.word(this.statusOf(machine, look)));
     writer.set(base + 3, this.word(look?.phase ?? '-'));
     if (look !== null) {
-      const { term, opNumber, commitNumber } = withCurrentNames(look);
+      const { term, opNumber, commitNumber } = look;
       writer.set(base + 4, term);
       writer.set(base + 5, opNumber);
       writer.set(base + 6, commitNumber);

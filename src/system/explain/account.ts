@@ -52,7 +52,7 @@ export function accountOf(
     signature: signatureOf(result),
     isExpected: isExpected(result),
     virtualUs: result.virtualUs,
-    ...(listings && { listings, output, valuesLeftOut: true as const }),
+    ...(listings && { listings, output }),
     ...(system.launches && { launchDigests: launchDigestsOf(system.launches(result.plan)) }),
   });
 }
