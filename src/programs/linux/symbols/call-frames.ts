@@ -4,8 +4,6 @@ import { Cursor, debugSection } from './dwarf-forms.ts';
 import { damaged, type Elf, textAt } from './elf.ts';
 import { type FrameProgram, type FrameRule, ruleOf } from './frame-rules.ts';
 
-/** Stored plans name the calls of files with larger tables without their callers, so reading those would change their runs. */
-const TABLE_BYTES_MAX = 8 << 20;
 const LONG_FORMAT = 0xffff_ffff;
 const [ABSOLUTE, UNSIGNED_LEB, SIGNED_LEB, SIGNED, FROM_HERE] = [0, 1, 9, 8, 0x10];
 /** By the low three bits of a pointer's encoding. */
@@ -123,8 +121,7 @@ export class CallFrames {
 
   constructor(elf: Elf) {
     const loaded = elf.sections.get('.eh_frame');
-    const isUsable = loaded !== undefined && loaded.size <= TABLE_BYTES_MAX;
-    const sections = isUsable ? [{ bytes: elf.read(loaded), address: loaded.address }, debugFrames(elf)] : [];
+    const sections = loaded ? [{ bytes: elf.read(loaded), address: loaded.address }, debugFrames(elf)] : [];
     this.entries = sections.flatMap(entriesIn).sort((one, other) => one.from - other.from);
     this.starts = this.entries.map(({ from }) => from);
   }
