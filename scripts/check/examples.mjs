@@ -14,7 +14,7 @@ const failsAsDocumented = (incident) => `firedrill run ${incident} --seed 1 && e
 
 /** By example: the script that must succeed in its folder, and a test for what it needs from outside the repository. The others have tests or guides. */
 const CHECKS = {
-  ci: { script: 'firedrill lint *gate.yaml' },
+  ci: { script: 'firedrill lint gate.yaml; firedrill gate --policy quick-gate.yaml --commit abc1234' },
   drills: { script: 'firedrill run slow-uplink.yaml --seeds 1..3' },
   etcd: {
     script: `${INCIDENTS}; firedrill run replace-member restore-snapshot nospace-alarm`,
@@ -84,14 +84,18 @@ function check(name, commit) {
 
 const options = { of: { type: 'string', default: 'HEAD' }, list: { type: 'boolean' } };
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
-const folders = execFileSync('git', ['ls-tree', '--name-only', `${values.of}:examples`], { cwd: ROOT, encoding: 'utf8' });
+const folders = execFileSync('git', ['ls-tree', '--name-only', `${values.of}:examples`], {
+  cwd: ROOT,
+  encoding: 'utf8',
+});
 const names = folders.split('\n').filter((name) => name in CHECKS);
 if (values.list) {
   console.log(names.join('\n'));
   process.exit();
 }
 const unknown = positionals.filter((name) => !names.includes(name));
-if (unknown.length > 0) throw new Error(`There is no check of ${unknown.join(' or ')}. Use one of ${names.join(', ')}.`);
+if (unknown.length > 0)
+  throw new Error(`There is no check of ${unknown.join(' or ')}. Use one of ${names.join(', ')}.`);
 let hasRun = false;
 for (const name of positionals.length > 0 ? positionals : names) {
   const result = check(name, values.of);

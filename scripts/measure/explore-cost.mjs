@@ -37,7 +37,6 @@ const JUDGE = `import { defineSystem } from 'firedrill/node';
     globalThis.judged = defineSystem({ ...definition, substitutes });
   }`;
 
-
 async function measure(root) {
   const library = pathToFileURL(join(root, 'dist/library/node.js')).href;
   const urlOf = (name) =>
