@@ -18,7 +18,6 @@ const brief = z.object({
   otherFaults: z.number(),
   faults: lines.optional(),
   logs: z.object({ index: z.number(), from: z.number(), rows: z.array(logRow).min(1) }).optional(),
-  unfitNotes: lines.optional(),
 });
 const tested = z.object({ faults: z.array(z.unknown()) });
 

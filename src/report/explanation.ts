@@ -43,8 +43,6 @@ export interface Brief {
   readonly logs?: LogsAround;
   /** The history of the objects concerned: requests to an outside host with their conditions, answers and faults, a line each. */
   readonly objects?: readonly string[];
-  /** In older files, the notes that are only about their other list of steps. */
-  readonly unfitNotes?: readonly string[];
 }
 
 export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text' | 'source' | 'mark' | 'isWhole'> {
@@ -142,36 +140,6 @@ export function oddsText({ runs, failures }: OddsPoint): string {
   return `${failures} of ${countText(runs, 'run')}`;
 }
 
-/** Up to 0.4.0, `steps` was another list than that of `brief`. All views show the latter, with what the former adds to it. */
-export function withOneList(explanation: Explanation): Explanation {
-  const { brief, steps, notes } = explanation;
-  const textOf = (all: readonly BriefStep[]): string => all.map(({ atUs, text }) => `${atUs} ${text}`).join();
-  if (brief === undefined || brief.steps.length === 0 || textOf(brief.steps) === textOf(steps)) return explanation;
-  const twins = brief.steps.map((step) =>
-    steps.find(({ atUs, actor, operation }) => atUs === step.atUs && (actor === step.actor || operation !== undefined)),
-  );
-  const merged = brief.steps.map(({ stack = [], ...step }, at): Step => {
-    const { event = -1, host = -1, operation, text = [], details = stack } = twins[at] ?? {};
-    const after = steps
-      .filter(
-        (each) =>
-          !twins.includes(each) &&
-          Math.max(
-            0,
-            brief.steps.findLastIndex(({ atUs }) => atUs <= each.atUs),
-          ) === at,
-      )
-      .flatMap((each) => [
-        `at ${secondsText(each.atUs)}, ${stepText(each)}`,
-        ...each.details.map((line) => `  ${line}`),
-      ]);
-    return { ...step, event, host, details: [text, details, after].flat(), ...(operation && { operation }) };
-  });
-  const { unfitNotes, otherFaults } = brief;
-  const hidden = unfitNotes && otherFaults > 0 ? [`Not shown: ${countText(otherFaults, 'other fault')}.`] : [];
-  return { ...explanation, steps: merged, notes: [...hidden, ...notes.filter((note) => !unfitNotes?.includes(note))] };
-}
-
 /** A step in one line, without its number and details. */
 export function stepText({ actor, text, source, mark }: Step): string {
   return `${actor}: ${text}${source === undefined ? '' : ` (${source})`}${mark ? `  <- ${mark}` : ''}`;
@@ -181,7 +149,7 @@ const ACTOR_WIDTH_MAX = 20;
 
 /** The long form, for `--verbose`, the files for CI and error messages. */
 export function explanationLines(explanation: Explanation, paint: Painter = painter(false)): string[] {
-  const { headline, comparison, steps, notes, brief } = withOneList(explanation);
+  const { headline, comparison, steps, notes, brief } = explanation;
   const facts = brief?.facts.filter((fact) => !headline.includes(fact)) ?? [];
   const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
   const timeWidth = widthOf(steps.map(({ atUs }) => secondsText(atUs)));

@@ -3,7 +3,7 @@ import { INCIDENTS } from '../engine/systems/incidents.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { canaryWords } from '../plan/planted.ts';
 import { runTitle } from '../plan/run-name.ts';
-import { type Brief, type Explanation, STEPS_MAX, type Step, withOneList } from './explanation.ts';
+import { type Brief, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
 
 export interface FailureDocument extends Brief {
   /** The beginning of the run's hash, which commands take in place of a path. */
@@ -29,7 +29,7 @@ export function failureOf(
 ): FailureDocument {
   const names = { id: run.traceHash.slice(0, 8), run: runWords(run) };
   if (typeof explanation === 'string') return { ...unexplained(explanation), ...names };
-  return { ...names, ...(explanation.brief ?? briefOf(explanation)), explanation: withOneList(explanation) };
+  return { ...names, ...(explanation.brief ?? briefOf(explanation)), explanation };
 }
 
 export function unexplained(symptom: string): FailureDocument {

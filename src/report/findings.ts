@@ -1,7 +1,6 @@
 import { MEANINGS } from '../engine/meanings.ts';
 import { askSystems, findSystem, systemOf } from '../engine/systems/known.ts';
 import { type Finding, type InconclusiveReason, type RunResult, shownArgs } from '../plan/result.ts';
-import { wasGivenUp } from './clients/older-files.ts';
 import { durationText, instantText } from './duration.ts';
 
 /** Without a colon, these names would read as the first word of their values. */
@@ -51,7 +50,7 @@ export function explanation(result: RunResult): string {
     case 'failed':
       return propertyMeaning(result.property, result.plan.system);
     case 'inconclusive': {
-      if (result.isGivenUp ?? wasGivenUp(result.pending)) return result.pending;
+      if (result.isGivenUp) return result.pending;
       const reason = result.reason === '' ? 'without a reason' : reasonMeaning(result.reason);
       const words = result.pending === '' ? reason : `${reason} (${result.pending})`;
       return result.reason === 'excused' && result.certificates.length > 0 ? `${excuseText(result)}: ${words}` : words;

@@ -1,4 +1,3 @@
-import { operationOf } from './clients/older-files.ts';
 import type { ReportDetail } from './model.ts';
 
 /** The headline of a failure, with the node on which it showed unless the sentence names that already. */
@@ -10,7 +9,7 @@ export function headlineWithNode({
   const { headline, steps } = explanation;
   const names = trace.hosts.map(({ name }) => name);
   // The check of a history belongs to no host. Its last operation names the node that has answered.
-  const answering = steps.flatMap((step) => operationOf(step) ?? []).at(-1)?.node;
+  const answering = steps.flatMap((step) => step.operation ?? []).at(-1)?.node;
   const last = trace.hosts[steps.at(-1)?.host ?? -1];
   const node =
     (explanation.brief && last?.role !== 'replica' ? undefined : last?.name) ??

@@ -263,8 +263,8 @@ export interface ReportStatement {
   readonly site: string;
   readonly text: string;
   readonly outcome: string;
-  /** It has failed, was lost or waits for a lock. Older files do not have this. */
-  readonly isTrouble?: boolean;
+  /** It has failed, was lost or waits for a lock. */
+  readonly isTrouble: boolean;
 }
 
 interface ReportFinding {

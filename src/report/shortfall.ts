@@ -1,4 +1,3 @@
-import { formerShortfalls } from './clients/older-files.ts';
 import type { ReportModel, Shortfall } from './model.ts';
 
 /** The gravest comes first. */
@@ -10,7 +9,7 @@ const HEADINGS: readonly (readonly [Shortfall['kind'], string])[] = [
 
 /** Why a campaign's report must not read as a pass, whatever its runs say; undefined where nothing is missing. */
 export function shortfallOf(model: ReportModel): (Shortfall & { heading: string }) | undefined {
-  const { totals, problems, races, shortfalls = formerShortfalls(problems) } = model;
+  const { totals, races, shortfalls = [] } = model;
   if (model.kind !== 'campaign') return undefined;
   const all: Shortfall[] = [...shortfalls];
   if (totals.runs === 0 && races === undefined) all.push({ kind: 'untested', text: 'the campaign has no run' });

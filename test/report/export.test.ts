@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { runOfResult } from '../../src/commands/report/run.ts';
 import { detailOf } from '../../src/commands/runner/detail.ts';
+import { upgradedReport } from '../../src/plan/older-files/documents.ts';
 import { hadTriedRaces } from '../../src/report/clients/older-files.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
 import { githubReport } from '../../src/report/export/github.ts';
@@ -128,7 +129,7 @@ describe('markdown', () => {
   it('the kind of a shortfall decides the heading, and its words only in an older report', () => {
     const problems = ['PARTIAL: the campaign is interrupted'];
     expect(ofCampaign({ problems, shortfalls: [{ kind: 'stopped', text: 'any words' }] })).toMatch(/^# Stopped by/);
-    expect(ofCampaign({ problems })).toMatch(/^# Partial/);
+    expect(ofCampaign(upgradedReport({ problems }))).toMatch(/^# Partial/);
   });
 
   it('the lines in an older database say whether its search for races has tried anything', () => {

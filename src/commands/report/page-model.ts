@@ -2,10 +2,9 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import { groupedByCause } from '../../report/causes.ts';
 import { type Exercised, exercisedLines } from '../../report/exercised.ts';
 import { countText } from '../../report/explain/words.ts';
-import { withOneList } from '../../report/explanation.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf, scenarioWords, unexplained } from '../../report/failure.ts';
-import type { ReportDetail, ReportModel, ReportSignature } from '../../report/model.ts';
+import type { ReportModel, ReportSignature } from '../../report/model.ts';
 import type { ListedFailure, PageModel, Verdict } from '../../report/overview.ts';
 import { plainTexts } from '../../report/plain-text.ts';
 import { roundRows } from '../../report/round-table.ts';
@@ -22,7 +21,6 @@ export function pageModel(model: ReportModel): PageModel {
   );
   return plainTexts({
     ...model,
-    signatures: model.signatures.map((each) => ({ ...each, detail: each.detail && withListedSteps(each.detail) })),
     verdict: gateVerdict(model) ?? campaignVerdict(model, failures),
     failures,
     tested: testedLines(model),
@@ -31,9 +29,6 @@ export function pageModel(model: ReportModel): PageModel {
     groupNames: model.groups.map((group) => (group.variant === 'swarm' ? scenarioWords(group) : group.scenario)),
   });
 }
-
-const withListedSteps = (detail: ReportDetail): ReportDetail =>
-  detail.explanation ? { ...detail, explanation: withOneList(detail.explanation) } : detail;
 
 /** As on the terminal, a new failure stands for its entry, and an accepted one joins none. */
 function withEntries(failures: readonly ListedFailure[], { signatures }: ReportModel): ListedFailure[] {

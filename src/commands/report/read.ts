@@ -4,7 +4,7 @@ import { drillsForm, type Form, formOfSchema, runDocumentForm } from '../../plan
 import type { Drill } from '../../plan/drilled.ts';
 import { isRecord, parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
-import { withoutFileText } from '../../plan/secrets/older-files.ts';
+import { upgradedReport } from '../../plan/older-files/documents.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { REPORT_VERSION } from '../../report/model.ts';
@@ -55,7 +55,7 @@ export function readReportSource(path: string): ReportSource {
 function readModel(path: string, value: Record<string, unknown>): ReportModel {
   checkVersion(path, value['version'], REPORT_VERSION, 'report');
   checkForm(schemaForms().report, value, path, '', 'fetch the report again, whole and unchanged');
-  return withoutFileText(value) as unknown as ReportModel;
+  return upgradedReport(value as unknown as ReportModel);
 }
 
 function checkVersion(path: string, version: unknown, known: number, what: string): void {

@@ -27,7 +27,7 @@ export interface ClientOperation {
   readonly endUs: number;
   readonly ending: Ending;
   readonly text: string;
-  /** The request and its outcome, in a few words each. Older files do not have it. */
+  /** The request and its outcome, in a few words each. */
   readonly label?: readonly string[] | undefined;
   /** Of one that contradicts others: its number in the steps, from 1. */
   readonly number?: number;

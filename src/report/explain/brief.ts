@@ -159,7 +159,6 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
       ...(chain.logs && { logs: chain.logs }),
       ...(chain.objects && { objects: chain.objects }),
       otherFaults: otherFaults.length,
-      unfitNotes: [],
     },
   };
 }

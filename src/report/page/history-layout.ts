@@ -1,7 +1,6 @@
 /** Where the bars of operations lie. As in Porcupine, the axis keeps the order of calls and answers, and not their distances. */
 
 import { type ClientOperation, isContradicting, numberedText } from '../clients/history.ts';
-import { formerLabel } from '../clients/older-files.ts';
 import { LETTER } from './timeline-layout.ts';
 
 const LABEL_MAX = 34;
@@ -34,7 +33,7 @@ export interface BarLayout {
 
 /** The request and its outcome, each cut to so many letters. */
 export function labelOf(operation: ClientOperation, letters = LABEL_MAX): string[] {
-  const [text = '', ...outcome] = operation.label ?? formerLabel(operation.text);
+  const [text = '', ...outcome] = operation.label ?? [operation.text];
   const parts = [numberedText({ ...operation, text }), ...outcome];
   return parts.map((part) => (part.length > letters ? `${part.slice(0, letters - 1)}…` : part));
 }

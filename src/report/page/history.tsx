@@ -1,6 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { type ClientHistory, type ClientOperation, ENDINGS, type Ending, isContradicting } from '../clients/history.ts';
-import { operationOf } from '../clients/older-files.ts';
 import type { ReportDetail } from '../model.ts';
 import { Answers } from './answers.tsx';
 import { type Cursor, type Period, periodOfSteps } from './cursor.ts';
@@ -72,7 +71,7 @@ export function History({ detail, history, cursor: { atUs }, onStep }: HistoryPr
   const aimUs = (centre === undefined ? marked.at(-1)! : all[centre]!).callUs;
   const onChoose = ({ number }: ClientOperation): void => {
     const step =
-      detail.explanation?.steps.findIndex((each) => number !== undefined && operationOf(each)?.number === number) ?? -1;
+      detail.explanation?.steps.findIndex((each) => number !== undefined && each.operation?.number === number) ?? -1;
     if (step >= 0) onStep(step + 1);
   };
   const ofMarked = marked.length > 1 ? 'Operations that contradict each other' : 'The operation that the check rejects';

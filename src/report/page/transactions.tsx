@@ -1,5 +1,4 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { wasTrouble } from '../clients/older-files.ts';
 import type { ReportDetail, ReportStatement } from '../model.ts';
 import type { Cursor } from './cursor.ts';
 import { Section } from './parts.tsx';
@@ -68,7 +67,7 @@ export function Transactions({ detail: { statements = [], trace }, cursor, onCho
   );
 }
 
-function Statement({ text, outcome, site, isTrouble = wasTrouble(outcome) }: ReportStatement) {
+function Statement({ text, outcome, site, isTrouble }: ReportStatement) {
   return (
     <>
       <span class="sql">{text}</span>

@@ -9,7 +9,6 @@ import type { OutputLine, TraceModel } from '../trace-model.ts';
 import type { TraceLine } from '../trace-table.ts';
 import { type RecordedParts, StateLayout } from '../tui/recording/layout.ts';
 import { Recording } from '../tui/recording/recording.ts';
-import { withCurrentNames } from './former-names.ts';
 import { restoredChunk, type SavedFacts, type SavedReport, type SavedSummary } from './saved.ts';
 
 /** The end of a list, and the number of items before it for which the recording had no room. */
@@ -62,8 +61,7 @@ export class SavedRun {
   /** For the terminal view. */
   view(otherBuild?: string): Recording {
     const { layout: parts, facts, items } = this.file.part('view');
-    const heads = withCurrentNames(parts.heads);
-    const layout = new StateLayout({ ...(parts as unknown as RecordedParts), heads, unused: new Set(parts.unused) });
+    const layout = new StateLayout({ ...(parts as unknown as RecordedParts), unused: new Set(parts.unused) });
     const fits = items.every(({ firstRow, keyframe, rows }, at) => {
       const nextRow = firstRow + rows.length / ROW_NUMBERS;
       return keyframe.length === layout.cellCount && (items[at + 1]?.firstRow ?? nextRow) === nextRow;

@@ -10,7 +10,6 @@ import { withCommands } from '../explain/commands.ts';
 import { explanation, findingText, hostNames } from '../findings.ts';
 import type { OutputLine } from '../trace-model.ts';
 import { detailWithoutRun } from './detail.ts';
-import { withFormerNames } from './former-names.ts';
 import { factsOf } from './record.ts';
 import { type SavedReport, type SavedScenario, type SavedSummary, savedChunk } from './saved.ts';
 import { traceLine } from './trace-lines.ts';
@@ -68,11 +67,7 @@ export function recordingOf(traced: TracedRun, { account, output, scenario }: Su
       ),
       view: {
         ...whole(writer.chunks.map(savedChunk)),
-        layout: {
-          ...layout.parts,
-          heads: withFormerNames(layout.parts.heads),
-          unused: [...(layout.parts.unused ?? [])],
-        },
+        layout: { ...layout.parts, unused: [...(layout.parts.unused ?? [])] },
         facts: factsOf(watched.plan, watched.recorder, recorded),
       },
     },

@@ -1,11 +1,11 @@
 /** What a recording keeps of a failure of Linux programs: all that the views would take from the run or from its system. */
 
 import type { Part } from '../../campaign/storage/bundles/recording-form.ts';
+import { topicOfRow } from '../../plan/older-files/documents.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Account } from '../account.ts';
-import { formerTopic } from '../clients/older-files.ts';
 import type { ReportDetail } from '../model.ts';
 import type { ScenarioPage } from '../scenario-page.ts';
 import { Chunk } from '../tui/recording/chunk.ts';
@@ -72,7 +72,7 @@ export function restoredChunk({ firstRow, firstEvent, keyframe, rows, changes, t
     const [atUs, event, kind, host, peer, op, flags] = [next(), next(), next(), next(), next(), next(), next()];
     const text = texts[next()] ?? '';
     const isOlder = kind === RECORD.log && flags < FLAG.output;
-    const topic = isOlder ? FLAG[formerTopic(text) ?? 'other'] : 0;
+    const topic = isOlder ? FLAG[topicOfRow(text)] : 0;
     chunk.add({ atUs, event, kind, host, peer, op, flags: flags | topic, text });
     const end = Math.min(next(), changes.length);
     for (; changed < end; changed += 2) chunk.change(changes[changed]!, changes[changed + 1]!);

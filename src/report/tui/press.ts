@@ -1,4 +1,4 @@
-import { stepText, withOneList } from '../explanation.ts';
+import { stepText } from '../explanation.ts';
 import { counterpart } from './compare.ts';
 import { cellText } from './line.ts';
 import { readBreakpoint, readFilter } from './match.ts';
@@ -89,7 +89,7 @@ function toSteps(session: Session, view: View): View {
 /** Any key that means nothing among the steps leaves them, and then does what it does in the trace. */
 function stepsKey(session: Session, view: View, key: string): View {
   const run = leadRun(session, view);
-  const steps = run.facts.explained === undefined ? [] : withOneList(run.facts.explained).steps;
+  const steps = run.facts.explained?.steps ?? [];
   const step = steps[view.step];
   const left = { ...view, showsSteps: false };
   if (key === 'down' || key === 'j') return { ...view, step: Math.min(steps.length - 1, view.step + 1) };

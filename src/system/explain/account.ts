@@ -12,7 +12,7 @@ import type { Account } from '../../report/account.ts';
 import { eventsOf } from '../../report/explain/events-of.ts';
 import { failedRun, type Recorded } from '../../report/explain/explain.ts';
 import { cut } from '../../report/explain/words.ts';
-import { type Explanation, secondsText, withOneList } from '../../report/explanation.ts';
+import { type Explanation, secondsText } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
 import { SECOND } from '../../sim/time.ts';
 import { fileListing } from './file-listing.ts';
@@ -84,7 +84,7 @@ export function listingsOf(
   const versions = firstOfEachKind(logs.flatMap(({ lines }) => lines.filter(({ text }) => VERSION.test(text))));
   const finding = mainFinding(system, recorded.result);
   const run = finding && failedRun(system, recorded, finding);
-  const steps = explanation ? withOneList(explanation).steps : [];
+  const steps = explanation?.steps ?? [];
   const [fromUs, toUs] = [(steps[0]?.atUs ?? 0) - LEAD_US, steps.at(-1)?.atUs ?? recorded.result.virtualUs];
   const listings: ReportListing[] = [
     ...(run && explanation ? [faultListing(system, run, explanation)] : []),

@@ -11,7 +11,7 @@ import { masked } from '../../plan/secrets/masking.ts';
 import { eventsOf } from '../../report/explain/events-of.ts';
 import { allFaultMoments, type FaultMoment } from '../../report/explain/fault-moments.ts';
 import { cut, listText } from '../../report/explain/words.ts';
-import { type Explanation, secondsText, withOneList } from '../../report/explanation.ts';
+import { type Explanation, secondsText } from '../../report/explanation.ts';
 import { wrappedCell } from '../../report/fitted-table.ts';
 import type { ReportListing } from '../../report/model.ts';
 import { Scene } from './chain/scene.ts';
@@ -109,7 +109,7 @@ function recipeLines(faults: readonly { readonly text: string; readonly recipe: 
 
 /** The faults of the steps, the needed ones and the last one have recipes. A few others that may be needed are only named. */
 export function faultListing(system: System, run: FailedRun, explanation: Explanation): ReportListing {
-  const { tested, steps } = withOneList(explanation);
+  const { tested, steps } = explanation;
   const scene = new Scene(run, []);
   const symptomUs = steps.at(-1)!.atUs;
   const timeOf = ({ place }: FaultMoment): number => run.records[place]!.atUs;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Explanation, type Step, withOneList } from '../../../src/report/explanation.ts';
+import { type Explanation, type Step } from '../../../src/report/explanation.ts';
 import { recordingBeside } from '../../../src/report/recording/load.ts';
 import { stepsLines } from '../../../src/report/tui/panes/steps.ts';
 import { press } from '../../../src/report/tui/press.ts';
@@ -28,7 +28,7 @@ const screen = (explanation: Explanation): string =>
 it('Esc lands at the chosen step, and e where the trace was', () => {
   const run = recordingBeside(enterRecords().bundle)!.view();
   const session = { runs: [run], comparison: null } as const;
-  for (const [step, { atUs }] of withOneList(run.facts.explained!).steps.entries()) {
+  for (const [step, { atUs }] of run.facts.explained!.steps.entries()) {
     const chosen = { ...firstView(session), step };
     const { showsSteps, row } = press(session, chosen, 'escape');
     expect([showsSteps, run.timeAt(row)]).toEqual([false, atUs]);
@@ -50,17 +50,7 @@ it('opens with the facts and the marked step, in which escape sequences stay tex
     stack: [odd],
   };
   const brief = { symptom: `lost${odd}`, facts: [`on 1 of 3 disks${odd}`], steps: [step], otherFaults: 0 };
-  const text = screen({ headline: '', steps, notes: [odd], brief });
+  const text = screen({ headline: '', steps: [{ ...step, details: [odd] }], notes: [odd], brief });
   expect(text).toMatch(/^lost\?\[2J.*1 of 3 disks.*raft\.c:322.*<- before the sync/s);
   expect(text).toMatch(/^[\n -~]*$/);
-});
-
-it('counts the faults that its own steps leave out, and not those of the long form', () => {
-  const step = { atUs: 1, actor: 'n2', kind: 'fault', text: 'is cut off' };
-  const ofLongForm = 'Not shown: 3 other faults, the last being net.partition.';
-  const brief = { symptom: 'lost', facts: [], steps: [step], otherFaults: 2, unfitNotes: [ofLongForm] };
-  const text = screen({ headline: '', steps: [], notes: [ofLongForm, 'This run had ext4.'], brief });
-  expect(text).toContain('Not shown: 2 other faults.');
-  expect(text).toContain('This run had ext4.');
-  expect(text).not.toContain('net.partition');
 });

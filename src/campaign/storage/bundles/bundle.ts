@@ -14,7 +14,7 @@ import {
 import type { RunPlan } from '../../../plan/plan.ts';
 import { planText } from '../../../plan/read.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import { withoutFileText } from '../../../plan/secrets/older-files.ts';
+import { upgraded } from '../../../plan/older-files/documents.ts';
 import { isUserError, UserError } from '../../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../../scenarios/selection/plan-files.ts';
 import { projectOfBundle, variablesChange } from '../../project.ts';
@@ -146,5 +146,5 @@ export function readIntact(path: string): {
       `name a bundle that firedrill wrote; to run its plan, ${alone}`,
     );
   }
-  return { content: withoutFileText(content), located };
+  return { content: upgraded(content), located };
 }

@@ -10,13 +10,13 @@ import { z } from 'zod';
 import { attempt } from '../../../plan/attempt.ts';
 import { packedJson } from '../../../plan/input/packed-json.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
-import { withoutFileText } from '../../../plan/secrets/older-files.ts';
+import { upgraded } from '../../../plan/older-files/documents.ts';
 import { systemReason, UserError } from '../../../plan/user-error.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import { type Part, type PartName, RECORDING_PARTS } from './recording-form.ts';
 
 const FORMAT = 'firedrill-recording';
-const VERSION = 1;
+const VERSION = 2;
 const MIB = 2 ** 20;
 /** What one part may take, unpacked and packed. Reading a part of this size takes about a second. */
 export const PART_BYTES_MAX = 64 * MIB;
@@ -96,9 +96,9 @@ export class RecordingFile {
     const headEnd = bytes.subarray(0, HEAD_BYTES_MAX).indexOf('\n');
     const first = Object(attempt(() => JSON.parse(bytes.toString('utf8', 0, Math.max(0, headEnd))), null));
     if (first.format !== FORMAT) throw this.error('this is not a recording, or its beginning is damaged');
-    if (first.version !== VERSION)
+    if (first.version !== VERSION && first.version !== 1)
       throw new UserError(
-        `${this.path}: this is not a recording of version ${VERSION} (version: ${JSON.stringify(first.version)})`,
+        `${this.path}: this is not a recording of version 1 or ${VERSION} (version: ${JSON.stringify(first.version)})`,
         'read it with the firedrill that wrote it, or add --rerun to run the plan',
       );
     const head = HEAD.safeParse(first).data;
@@ -132,7 +132,7 @@ export class RecordingFile {
     }
     if (!RECORDING_PARTS[name].safeParse(value).success)
       throw this.error(`the recording is damaged: its part "${name}" has another form`);
-    return withoutFileText(value) as Part<Name>;
+    return upgraded(value as Part<Name>);
   }
 
   error(problem: string): UserError {

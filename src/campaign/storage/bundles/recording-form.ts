@@ -34,7 +34,10 @@ const chunk = z.object({
 
 const layout = z.looseObject({
   hosts: z.array(z.object({ name: text, kind: text })).max(HOSTS_MAX),
-  heads: z.object({ term: text, held: text, settled: text }),
+  // Version 1 has the second form.
+  heads: z
+    .object({ term: text, opNumber: text, commitNumber: text })
+    .or(z.object({ term: text, held: text, settled: text })),
   columns: z.array(z.looseObject({ head: text, width: count.max(100) })).max(100),
   words: z.array(text),
   serverCount: count.max(HOSTS_MAX),

@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
-import { withoutFileText } from '../../../plan/secrets/older-files.ts';
+import { upgraded } from '../../../plan/older-files/documents.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
 import type {
@@ -210,7 +210,7 @@ export class CampaignStore {
       index,
     );
     try {
-      return row && withoutFileText(JSON.parse(gunzipSync(row.packed).toString()));
+      return row && upgraded(JSON.parse(gunzipSync(row.packed).toString()));
     } catch {
       // The run's plan gives the same again.
       return undefined;

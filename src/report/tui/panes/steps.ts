@@ -1,5 +1,4 @@
-import { operationOf } from '../../clients/older-files.ts';
-import { type Explanation, type Step, secondsText, stepText, withOneList } from '../../explanation.ts';
+import { type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
 import { type LogsAround, logsAroundLines } from '../../logs-around.ts';
 import { cellText, type Line, line, ruled, type Tone } from '../line.ts';
 import { contradictingRows } from '../recording/contradiction.ts';
@@ -21,7 +20,7 @@ export function stepsLines(
   width: number,
   { contradiction = [], otherBuild = '' }: Partial<RecordingFacts> = {},
 ): Line[] {
-  const { brief, headline, steps, notes } = withOneList(explanation);
+  const { brief, headline, steps, notes } = explanation;
   const timeWidth = Math.max(...steps.map(({ atUs }) => secondsText(atUs).length));
   const indent = ' '.repeat(timeWidth + 7);
   const linesOf = (step: Step, index: number, isWhole: boolean): Line[] => {
@@ -78,7 +77,7 @@ function logLines(logs: LogsAround, width: number): Line[] {
 export function rowOfStep(run: Recording, step: Step): number {
   const { atUs, event, host, kind } = step;
   const answer = [...contradictingRows(run)].find(
-    ([, { number, endUs }]) => endUs === atUs && operationOf(step)?.number === number,
+    ([, { number, endUs }]) => endUs === atUs && step.operation?.number === number,
   );
   if (answer !== undefined) return answer[0];
   if (
