@@ -10,7 +10,6 @@ import { readText } from '../plan/input/text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { binariesOf } from '../system/code/own-binary.ts';
-import { resolved } from '../system/definition/defaults.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
 import { keyDigestsOf } from '../system/definition/identity.ts';
@@ -18,7 +17,6 @@ import { loadAtOnce } from '../system/definition/load-at-once.ts';
 import { podDigestsOf, podNoticesOf } from '../system/definition/pod-notices.ts';
 import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
 import { programsOf } from '../system/definition/programs-form.ts';
-import { diskErrorSettings } from '../system/planner/call-steps.ts';
 import { podSettings } from '../system/planner/pod-plans.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
@@ -85,7 +83,6 @@ function faultsOf(
 const settingsOf = (seed: number, definition: SystemDefinition): NonNullable<RunPlan['settings']> => ({
   ...diskSettings(seed, definition),
   ...podSettings(seed, definition),
-  ...diskErrorSettings(resolved(definition)),
 });
 
 export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {

@@ -150,7 +150,7 @@ describe.skipIf(!needs())('a recording', () => {
     ['is not a recording', (path) => truncateSync(path, 0)],
     ['checksum does not match', (path) => truncateSync(path, 2_000)],
     ['checksum does not match', edited(/.{9}$/s, 'different')],
-    ['not a recording of version 1 (version: 2)', edited(/"version":1/, '"version":2')],
+    ['not a recording of version 1 or 2 (version: 3)', edited(/"version":\d/, '"version":3')],
     ['recording of another run', edited(/"hash":"\w+"/, '"hash":"0123456789abcdef"')],
     ['larger than a recording can be', (path) => truncateSync(path, 2 ** 32)],
     ['has another form', withSummary(gzipSync('{"hosts":5}'))],

@@ -30,5 +30,9 @@ it('operations and statements get the fields that their sentences stood for, and
 it('a recording of version 1 opens with a heading for each number', () => {
   const bundle = `${import.meta.dirname}/../fixtures/released/ee4f22b/bundle.json`;
   const text = expect.any(String);
-  expect(recordingBeside(bundle)!.view().layout.parts.heads).toEqual({ term: text, opNumber: text, commitNumber: text });
+  expect(recordingBeside(bundle)!.view().layout.parts.heads).toEqual({
+    term: text,
+    opNumber: text,
+    commitNumber: text,
+  });
 });

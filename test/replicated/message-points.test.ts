@@ -129,7 +129,7 @@ it('has sites on the connections of clients, and rejects a hit without a site', 
 });
 
 it('tells the messages of one loop apart by their position', () => {
-  const [all, connection] = [new SendSites(false), {}];
+  const [all, connection] = [new SendSites(), {}];
   const end = { role: 'a node', startedUs: 0 };
   const position = (send: object, now: Partial<Circumstances> = {}): string | undefined => {
     const whole = { host: 0, peer: 1, bytes: 10, connection, isFirst: false, ...send };

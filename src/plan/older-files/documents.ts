@@ -30,7 +30,10 @@ const UPGRADES: Readonly<Record<string, (stored: Fields) => object>> = {
   statements: (stored) => ({ isTrouble: /^(ERROR|waits)|lost|rolled back/.test(`${stored['outcome']}`), ...stored }),
   layout: (stored) => {
     const { held, settled, ...heads } = Object(stored['heads']);
-    return { ...stored, heads: { ...heads, opNumber: heads.opNumber ?? held, commitNumber: heads.commitNumber ?? settled } };
+    return {
+      ...stored,
+      heads: { ...heads, opNumber: heads.opNumber ?? held, commitNumber: heads.commitNumber ?? settled },
+    };
   },
 };
 

@@ -36,8 +36,6 @@ export interface CallInProgress {
 
 /** What the run decides about the file calls of programs. */
 export interface CallWatcher {
-  /** Whether the errors that wait on a disk hit synchronous reads and fsyncs too. Writes always meet them. */
-  readonly meetsDiskErrors: boolean;
   /** A synchronous call that changes the disk is about to be made, or has been. The program may be killed here. */
   passes(host: number, when: 'before' | 'after', call: string, path: string): void;
   /** Any such call, also an asynchronous one, is about to be made. */

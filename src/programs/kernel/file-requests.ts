@@ -167,8 +167,7 @@ export class FileRequests {
   private withErrors(owner: Owner, call: FileCall): unknown {
     const { files, host } = this;
     if (this.skippedSyncs.has(call)) return undefined;
-    if (host.disk.faults.armed === 0 || !this.watcher.meetsDiskErrors || (call[0] !== 'read' && call[0] !== 'fsync'))
-      return this.now(owner, call);
+    if (host.disk.faults.armed === 0 || (call[0] !== 'read' && call[0] !== 'fsync')) return this.now(owner, call);
     const name = files.descriptors.get(call[1])?.name;
     if (name === undefined || isFolder(name)) return this.now(owner, call);
     if (call[0] === 'read') return host.disk.atOnce('read', host.incarnation, name) || this.now(owner, call);

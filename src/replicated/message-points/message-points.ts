@@ -26,7 +26,6 @@ import type { Packet } from '../../programs/kernel/packet.ts';
 import type { SendFate, SendInProgress, SendWatcher } from '../../programs/kernel/send-watcher.ts';
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import type { Us } from '../../sim/time.ts';
-import { hasJavaSites } from '../../system/code/stacks.ts';
 import type { Cluster } from '../cluster.ts';
 import { hasData } from '../ending/wire.ts';
 import { Holds } from './holds.ts';
@@ -85,7 +84,7 @@ export class MessagePoints implements SendWatcher {
     this.engine = engine;
     this.roles = new Roles(cluster);
     this.threadOf = threadOf;
-    this.sites = new SendSites(hasJavaSites(engine.plan));
+    this.sites = new SendSites();
     this.held = new Holds(engine);
     this.tries = {
       of: (point) => (messageTries[point] ?? 0) + factsIn(engine.world).countOf('hitSends', { point }),

@@ -2,10 +2,12 @@
  * Names the site of a send. In many systems one loop sends everything, so the functions alone would give a single site.
  * The name therefore also has the roles of both ends, the rough size, and the position among the messages of a connection.
  */
+
 import { SEND } from '../../plan/site-words.ts';
 import type { SendInProgress } from '../../programs/kernel/send-watcher.ts';
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import { WHOLE_NAMES } from '../../system/code/stacks.ts';
 import { type Site, Sites } from '../../system/faults/crash-points/sites.ts';
 
 /** Later messages are not told apart. */
@@ -55,15 +57,11 @@ function sizeOf(bytes: number): string {
 }
 
 export class SendSites {
-  private readonly sites: Sites;
+  private readonly sites = new Sites([], WHOLE_NAMES);
   private readonly channels = new WeakMap<object, Channel>();
   private readonly passesOfCode = new Map<string, number>();
   /** By sender and receiver. */
   private readonly pairs = new Map<string, { sentUs: Us; followsLarge: boolean }>();
-
-  constructor(namesJava: boolean) {
-    this.sites = new Sites([], { inlined: true, java: namesJava });
-  }
 
   of(send: SendInProgress, now: Circumstances, thread: Thread | undefined): SendSite | undefined {
     const position = this.positionOf(send, now);

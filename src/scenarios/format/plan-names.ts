@@ -6,6 +6,7 @@ import type { HostEntry, System } from '../../engine/system.ts';
 import { faultKind, faultKindNames, validateFault, validateParam, validateZone } from '../../faults/kinds.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { suggestion } from '../../plan/input/issues.ts';
+import { DROPPED_SETTINGS } from '../../plan/older-files/names.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { notKnown } from '../../plan/unknown-name.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -125,6 +126,7 @@ function faultMistakes(
 
 function settingMistakes(plan: RunPlan, { id, settings }: System): PlanMistake[] {
   return Object.entries(plan.settings ?? {}).flatMap(([name, value]) => {
+    if (DROPPED_SETTINGS.includes(name)) return [];
     const path = `settings.${name}`;
     if (settings === undefined) return [{ path, problem: `system ${id} has no settings`, remedy: 'leave it out' }];
     if (!Object.hasOwn(settings, name)) return unknownName(path, 'setting', name, Object.keys(settings));

@@ -1,20 +1,16 @@
-import type { RunPlan } from '../../plan/plan.ts';
 import type { Process, Thread } from '../../programs/linux/tasks/tasks.ts';
 import type { CodeStack, Waiter } from '../../sim/events.ts';
 import { JavaStacks } from './java/java-stacks.ts';
 import { NativeStacks } from './native-stacks.ts';
 import { type Callers, type StackReader, UNKNOWN_CALLERS } from './stack-reader.ts';
 
-/** With this setting, the sites of a JVM have its methods. Stored plans without it name their sites as they always did. */
-export const JAVA_SITES = 'javaSites';
-
-export const hasJavaSites = ({ settings }: Pick<RunPlan, 'settings'>): boolean => settings?.[JAVA_SITES] === 1;
-
 /** What the names of callers have beside the functions of machine code. */
 export interface Naming {
   readonly inlined: boolean;
   readonly java: boolean;
 }
+
+export const WHOLE_NAMES: Naming = { inlined: true, java: true };
 
 /** Reads the stacks of any Linux program. Where Java has called the user's native code, that code is the inner part, and counts. */
 export class Stacks implements StackReader {

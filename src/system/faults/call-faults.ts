@@ -9,7 +9,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import type { CallInProgress, CallVisit, CallWatcher } from '../../programs/kernel/call-watcher.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Us } from '../../sim/time.ts';
-import { ERRORS_IN_CALLS, POWER_LOSS } from './call-kinds.ts';
+import { POWER_LOSS } from './call-kinds.ts';
 import type { CrashPoints } from './crash-points/crash-points.ts';
 import { killInCall } from './kill-in-call.ts';
 import { RetiredEndings } from './retired-endings.ts';
@@ -44,10 +44,6 @@ export class CallFaults implements CallWatcher {
       kernel.machine.traceLine(kernel.units[0]!.image.name, line, { type: 'killed-in-call' });
       killInCall(engine, kernel, powerLoss);
     });
-  }
-
-  get meetsDiskErrors(): boolean {
-    return this.engine.plan.settings?.[ERRORS_IN_CALLS] === 1;
   }
 
   passes(host: number, when: 'before' | 'after', call: string, path: string): void {

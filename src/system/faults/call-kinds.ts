@@ -5,7 +5,6 @@ import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { HELD_CALL, LATE_ERROR, SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { CHANGING_CALLS } from '../../programs/kernel/file-requests.ts';
-import { JAVA_SITES } from '../code/stacks.ts';
 import { RETIRED_KINDS } from './retired-endings.ts';
 
 export const CRASH = 'process.crash-in-call';
@@ -13,13 +12,9 @@ export const POWER_LOSS = 'host.power-loss-in-call';
 export const DISK_FULL = 'disk.full-in-call';
 export const DISK_ERROR = 'disk.error-in-call';
 
-/** The setting of plans whose errors of the disk also hit synchronous calls. Earlier releases made plans without it. */
-export const ERRORS_IN_CALLS = 'diskErrorsInCalls';
 /** The setting for the time from which a run counts crash points. */
 export const POINTS_FROM = 'crashPointsFromUs';
-/** With this setting, sites tell inlined callers apart. Stored plans without it name their sites as they always did. */
-export const INLINED_SITES = 'inlinedSites';
-export const CALL_SETTINGS = { [INLINED_SITES]: 0, [JAVA_SITES]: 0, [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
+export const CALL_SETTINGS = { [POINTS_FROM]: -1 };
 
 interface Arming {
   readonly calls: { arm(strike: Strike): InjectionResult };

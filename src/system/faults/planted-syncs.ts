@@ -6,7 +6,7 @@ import { ONE_SYNC, plantedIn } from '../../plan/planted.ts';
 import { withInnermost } from '../../plan/site-words.ts';
 import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
 import type { Thread } from '../../programs/linux/tasks/tasks.ts';
-import { hasJavaSites } from '../code/stacks.ts';
+import { WHOLE_NAMES } from '../code/stacks.ts';
 import { Sites } from './crash-points/sites.ts';
 
 /** A sync is often two wrappers deep, and the third function says what it is for. Further callers would only multiply the sites. */
@@ -19,7 +19,7 @@ export class PlantedSyncs {
 
   constructor(engine: Engine, hostNames: readonly string[], threadOf: PlantedSyncs['threadOf']) {
     this.engine = engine;
-    this.sites = new Sites(hostNames, { inlined: true, java: hasJavaSites(engine.plan) });
+    this.sites = new Sites(hostNames, WHOLE_NAMES);
     this.threadOf = threadOf;
   }
 

@@ -5,10 +5,9 @@ import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { JAVA_SITES } from '../code/stacks.ts';
 import type { Definition } from '../definition/definition.ts';
 import { hasStartup, type Startup } from '../definition/startup.ts';
-import { INLINED_SITES, POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
+import { POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
 import type { Ground, Step } from './strategy.ts';
 
 /** For each kind of fault in a definition, the faults of crash points that it allows. */
@@ -63,15 +62,10 @@ export class CrashPlans {
     );
   }
 
-  /** Lets a run count the crash points that it passes, and says how it names their sites and those of its messages. */
+  /** Lets a run count the crash points that it passes. */
   readonly counting: Step = (plan) => {
-    const hasJvm = Object.keys(this.ground.baseline.mainClasses ?? {}).length > 0;
-    const settings = {
-      ...(this.areWanted && { [POINTS_FROM]: this.fromUs(plan), [INLINED_SITES]: 1 }),
-      ...(hasJvm && { [JAVA_SITES]: 1 }),
-    };
-    if (plan.faults.length === 0 || Object.keys(settings).length === 0) return plan;
-    return { ...plan, settings: { ...plan.settings, ...settings } };
+    if (plan.faults.length === 0 || !this.areWanted) return plan;
+    return { ...plan, settings: { ...plan.settings, [POINTS_FROM]: this.fromUs(plan) } };
   };
 
   /** Half of the seeds hit a few crash points, often with one sort of fault. A quarter keep syncs from finishing. */

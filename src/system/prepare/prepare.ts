@@ -18,7 +18,7 @@ import { withSources } from '../explain/sources.ts';
 import { CALL_SETTINGS } from '../faults/call-kinds.ts';
 import { PROGRAM_FAULTS, TWO_CORES } from '../faults/program-faults.ts';
 import { endingsAtAnswers } from '../planner/aimed-endings.ts';
-import { diskErrorsInCalls } from '../planner/call-steps.ts';
+import { withOwnLies } from '../planner/call-steps.ts';
 import { HEAD_START_US, withFewerEpisodes, withOneEpisode } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { usualPodSettings, withPodSettings } from '../planner/pod-plans.ts';
@@ -168,8 +168,6 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         ...CALL_SETTINGS,
         ...usualPodSettings(definition),
         [TWO_CORES]: -1,
-        // It has no effect, but plans of 0.3.0 may have it.
-        starts: 'real',
         [SPARES_CRASH]: 0,
         [PLANTED]: '',
         episodes: 1,
@@ -214,7 +212,7 @@ async function planningOf(
       (plan) => fromSavedDisks(plan, definition, system.firstRun?.disksPay),
       (plan) => withDiskSettings(plan, definition),
       (plan) => withPodSettings(plan, definition),
-      diskErrorsInCalls(definition),
+      withOwnLies,
       threadHolds(definition, baseline),
     ],
   };

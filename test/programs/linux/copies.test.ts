@@ -119,14 +119,12 @@ describe('a store in C', () => {
     expect(new ExerciseSum().add(result).result().lines.join('\n')).toMatch(/^Values: only 0 of \d+ acknowledged/m);
   });
 
-  it('has a site for each inlined caller, except in a plan of an earlier release', async () => {
-    const { result, run } = await passedRun('correct');
+  it('has a site for each inlined caller', async () => {
+    const { result } = await passedRun('correct');
     const writesIn = (each) => [...pointsOf(each).sites.values()].filter((words) => words.startsWith('write')).sort();
     expect(writesIn(result)).toEqual([
       expect.stringMatching(/ save < compact < main$/),
       expect.stringMatching(/ save < main$/),
     ]);
-    const { inlinedSites: _, ...settings } = result.plan.settings!;
-    expect(writesIn((await run({ ...result.plan, settings })).result)).toEqual([expect.not.stringContaining('save')]);
   });
 });

@@ -4,11 +4,8 @@ import { cpSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { systemOf } from '../../../src/commands/explore/seeds.ts';
-import { register } from '../../../src/engine/systems/known.ts';
 import { defineSystem, replay } from '../../../src/library/node.ts';
 import { crashIn } from '../../../src/programs/linux/last-words.ts';
-import { runPlan } from '../../../src/scenarios/run.ts';
 import { requireLinux } from '../../../src/system/programs/tracer.ts';
 import { scratch } from '../../support/scratch.ts';
 import { compiled, IDLE } from './kit.ts';
@@ -226,13 +223,4 @@ describe('when things go wrong', () => {
     });
     expect(crashIn(lines, { code: 137, signal: 'SIGKILL', diskError: '' })).toBeUndefined();
   });
-});
-
-it('the plans of 0.3.0 that ask for templates run with real starts', async () => {
-  const ready = await systemOf(system({ durationMs: 100, requireWork: false }));
-  const plan = ready.draw(2);
-  const stored = { ...plan, settings: { ...plan.settings, starts: 'templates' } };
-  register(ready);
-  const [now, earlier] = [await runPlan(plan, { recording: false }), await runPlan(stored, { recording: false })];
-  expect([earlier.result.verdict, earlier.result.traceHash]).toEqual(['passed', now.result.traceHash]);
 });

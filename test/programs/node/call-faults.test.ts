@@ -52,12 +52,10 @@ describe('faults inside synchronous calls', () => {
     expect(message).toMatch(/disk\.fsync-lie/);
   });
 
-  it('include errors of fsync, except in plans of earlier releases', async () => {
+  it('include errors of fsync', async () => {
     const strikes = [{ fault: 'disk.fsync-error', host: 's', atMs: 100 }] as const;
     const system = await preparePrograms('saver', definition(BY_RENAME, { faults: [], strikes }));
-    const { settings: _, ...earlier } = system.draw(1);
-    const sitesOf = async (plan: typeof earlier) =>
-      (await runOn(system, plan, { recording: false })).result.findings.map(({ site }) => site);
-    expect([await sitesOf(system.draw(1)), await sitesOf(earlier)]).toEqual([['caught'], []]);
+    const { result } = await runOn(system, system.draw(1), { recording: false });
+    expect(result.findings.map(({ site }) => site)).toEqual(['caught']);
   });
 });

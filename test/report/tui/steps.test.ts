@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Explanation, type Step } from '../../../src/report/explanation.ts';
+import type { Explanation, Step } from '../../../src/report/explanation.ts';
 import { recordingBeside } from '../../../src/report/recording/load.ts';
 import { stepsLines } from '../../../src/report/tui/panes/steps.ts';
 import { press } from '../../../src/report/tui/press.ts';

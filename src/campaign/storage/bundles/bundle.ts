@@ -11,10 +11,10 @@ import {
   refuseOddPlace,
   writeWhole,
 } from '../../../plan/input/write-file.ts';
+import { upgraded } from '../../../plan/older-files/documents.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { planText } from '../../../plan/read.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import { upgraded } from '../../../plan/older-files/documents.ts';
 import { isUserError, UserError } from '../../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../../scenarios/selection/plan-files.ts';
 import { projectOfBundle, variablesChange } from '../../project.ts';

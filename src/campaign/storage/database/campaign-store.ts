@@ -5,9 +5,9 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
+import { upgraded } from '../../../plan/older-files/documents.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
-import { upgraded } from '../../../plan/older-files/documents.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
 import type {

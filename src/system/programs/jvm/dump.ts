@@ -43,7 +43,7 @@ function quietConditions(): Conditions {
   const retired = { passesLongWrite: nothing, passesSync: nothing };
   return {
     writesBack: false,
-    calls: { meetsDiskErrors: false, passes: nothing, visit: nothing, retired },
+    calls: { passes: nothing, visit: nothing, retired },
     lookupFailsUs: () => -1,
     threadDelayUs: () => 0,
     askForRepetition: nothing,

@@ -104,7 +104,7 @@ describe('the methods of a store', () => {
   const wordsOf = ({ result }: Awaited<ReturnType<typeof runHere>>): string[] =>
     result.facts!.sites!.map(({ words }) => words).filter((words) => words.startsWith('write'));
 
-  it('name its steps and its sites, but not the sites of a plan from an earlier release', TIME, async () => {
+  it('name its steps and its sites', TIME, async () => {
     const system = await systemOf(defined({ command, packages: ['org.library'] }, { faults: ['process.crash'] }));
     const plan = { ...system.draw(1), faults: [] };
     const now = await runHere(system, plan, true);
@@ -120,10 +120,6 @@ describe('the methods of a store', () => {
         { name: 'Snapshots.main' },
       ],
     });
-    const { javaSites: _, ...settings } = plan.settings!;
-    const before = await runHere(system, { ...plan, settings }, false);
-    expect(wordsOf(before)).toEqual(['write of snapshot.*, after the open of snapshot.*']);
-    expect(before.result.traceHash).toBe(now.result.traceHash);
   });
 
   it('name its exit', TIME, async () => {
@@ -171,30 +167,21 @@ it('a failure that was accepted by a site without methods stays accepted', TIME,
     }),
   );
   const drawn = system.draw(1);
-  const failureWith = async (javaSites: number) => {
-    const settings = { ...drawn.settings, javaSites };
-    const { facts } = (await runHere(system, { ...drawn, settings, faults: [] }, false)).result;
-    const site = facts!.sites!.find(({ words }) => words.startsWith('write'))!.id;
-    const crash = {
-      label: 'crash',
-      kind: 'process.crash-in-call',
-      trigger: { kind: 'at', atUs: 0 },
-      target: { kind: 'hosts', hosts: [0] },
-      durationUs: 0,
-      params: { site, nth: 3 },
-    } as const;
-    const { result } = await runHere(system, { ...drawn, settings, faults: [crash] }, false);
-    return failuresOf(system, result)[0]!;
-  };
-  const [before, now] = [await failureWith(0), await failureWith(1)];
-  expect([before.key.needs, now.key.needs]).toEqual([
-    ['a crash at the write of store, after the open of store'],
-    ['a crash at the write of store in Rewriter.save < answer < serve'],
-  ]);
-  expect(accepts(before.key, now)).toBe(true);
-  expect(accepts({ ...before.key, needs: ['a crash at the write of store, after the fsync of store'] }, now)).toBe(
-    false,
-  );
+  const { facts } = (await runHere(system, { ...drawn, faults: [] }, false)).result;
+  const site = facts!.sites!.find(({ words }) => words.startsWith('write'))!.id;
+  const crash = {
+    label: 'crash',
+    kind: 'process.crash-in-call',
+    trigger: { kind: 'at', atUs: 0 },
+    target: { kind: 'hosts', hosts: [0] },
+    durationUs: 0,
+    params: { site, nth: 3 },
+  } as const;
+  const [failure] = failuresOf(system, (await runHere(system, { ...drawn, faults: [crash] }, false)).result);
+  expect(failure!.key.needs).toEqual(['a crash at the write of store in Rewriter.save < answer < serve']);
+  const isAccepted = (before: string) =>
+    accepts({ ...failure!.key, needs: [`a crash at the write of store, after the ${before} of store`] }, failure!);
+  expect([isAccepted('open'), isAccepted('fsync')]).toEqual([true, false]);
 });
 
 describe('the own classes', () => {
