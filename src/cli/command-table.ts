@@ -339,7 +339,6 @@ const MUTANTS: CommandRow = {
       'ordeal',
       'siege',
       'disaster',
-      'guided',
       'portfolio',
     ]),
     flag('compare-strategies', 'let every strategy look for every mutant, with the same budget of events'),

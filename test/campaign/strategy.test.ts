@@ -31,12 +31,6 @@ describe('strategies', () => {
     expect(own.length > 0).toBe(share > 0);
   });
 
-  test('guided is a second name of the portfolio', () => {
-    expect(seeds(8).map(strategyOf('guided', { system: systemOf('kimberlite') }))).toEqual(
-      seeds(8).map(strategyOf('portfolio', { system: systemOf('kimberlite') })),
-    );
-  });
-
   test('of an unknown name are refused with the names that exist', () => {
     expect(() => strategyOf('greedy', { system: systemOf('kimberlite') })).toThrow(/no strategy greedy.*portfolio/s);
   });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { memoryIn } from '../../src/campaign/search/earlier-memory.ts';
+import { upgradedMemory } from '../../src/campaign/storage/database/older-rows.ts';
+import { memoryIn } from '../../src/commands/fuzz/merged-memory.ts';
 import { SORTS, Targets } from '../../src/faults/search/targets.ts';
 import { handOn } from './searches.ts';
 
@@ -26,7 +27,7 @@ it('a target goes when seven campaigns have not reached it', () => {
 });
 
 function recalled(stored: object) {
-  const [memory, targets] = [memoryIn(JSON.stringify(stored)), new Targets()];
+  const [memory, targets] = [memoryIn(upgradedMemory(JSON.stringify(stored))), new Targets()];
   for (const sort of SORTS) if (memory[sort]) targets.recall(sort, memory[sort]);
   return SORTS.flatMap((sort) => targets.all(sort).map(({ key, tries, run }) => [sort, key, tries, run?.plan().seed]));
 }
@@ -46,7 +47,6 @@ it('the memories that earlier versions stored for each source become the table',
     ['crash point', 'a kill', 4, undefined],
     ['crash point', 'a error', 0, 9],
     ['circumstance', 'a kill full', 1, undefined],
-    ['overlap', 'work:overlap election process.crash leader', 1.5, undefined],
     ['mark', 'seen:rare', 2, 5],
   ]);
   expect(recalled(branch)).toEqual([['mark', 'seen:rare', 2, 5]]);

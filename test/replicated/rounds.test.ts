@@ -42,12 +42,10 @@ function planWith(system, ...rounds) {
 const resultOf = async (system, plan) => (await runOn(system, plan, { recording: false })).result;
 const kindsIn = ({ reached }) => reached.flatMap(([mark]) => /^fault:(.*)/.exec(mark)?.[1] ?? []);
 
-it('has the strategies rounds and returns for the same plans of rounds, and activities for plans without any', async () => {
+it('has the strategy rounds for plans of rounds, and activities for plans without any', async () => {
   const system = await systemOf(defineSystem(definition));
   const planOf = (name) => strategyOf(name, { system })(3);
   expect(new Set(planOf('rounds').faults.map(({ kind }) => kind))).toEqual(new Set([ROUND]));
-  expect(planOf('returns')).toEqual(planOf('rounds'));
-  expect(strategyOfSeed(system, 'returns', 3)).toBe('rounds');
   expect(planOf('activities').faults.map(({ kind }) => kind)).not.toContain(ROUND);
 });
 

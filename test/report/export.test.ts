@@ -8,7 +8,7 @@ import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { runOfResult } from '../../src/commands/report/run.ts';
 import { detailOf } from '../../src/commands/runner/detail.ts';
 import { upgradedReport } from '../../src/plan/older-files/documents.ts';
-import { hadTriedRaces } from '../../src/report/clients/older-files.ts';
+import { hadTriedRaces } from '../../src/campaign/storage/database/older-rows.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
 import { githubReport } from '../../src/report/export/github.ts';
 import { junitReport } from '../../src/report/export/junit.ts';
@@ -134,7 +134,7 @@ describe('markdown', () => {
 
   it('the lines in an older database say whether its search for races has tried anything', () => {
     const stored = [[], ['The search for races tried nothing: no journey writes.'], ['Races: 3 orders']];
-    expect(stored.map(hadTriedRaces)).toEqual([false, false, true]);
+    expect(stored.map(hadTriedRaces)).toEqual([undefined, false, true]);
   });
 
   it('tables have as many cells as their head', () => {

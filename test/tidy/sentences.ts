@@ -8,7 +8,7 @@ const IMITATIONS =
   /^src\/(platform\/|cluster\/infrastructure\/|programs\/node\/guest\/(?!trace)|scenarios\/operator\/linux)/;
 
 /** Older files have only sentences. */
-const OLDER_FILES = /\/older-files(\.ts$|\/)/;
+const OLDER_FILES = /\/older-(files|rows)(\.ts$|\/)/;
 
 const SEARCHES = /^(includes|startsWith|endsWith|indexOf|lastIndexOf|split|replace|replaceAll|match|matchAll|search)$/;
 /** Sites, marks and signatures are stored names, although some of them read like sentences. */

@@ -1,5 +1,5 @@
 import type { RunPlan } from '../../plan/plan.ts';
-import { DEFAULT_NAMES } from '../strategy.ts';
+import { DEFAULT_STRATEGY } from '../strategy.ts';
 import type { CampaignEngine, RangeJob, RangeSource } from './engine.ts';
 import { plansOf } from './expand.ts';
 import { Pool, type PoolOptions, type PoolRun, WITHDRAWN } from './pool.ts';
@@ -24,7 +24,7 @@ export class LocalEngine implements CampaignEngine {
 
   async run({ source, count, priority, explain, filesOf, gate }: RangeJob): Promise<readonly PoolRun[]> {
     const plans = await this.expand(source, count);
-    const coverage = source.kind === 'plans' || DEFAULT_NAMES.includes(source.strategy);
+    const coverage = source.kind === 'plans' || source.strategy === DEFAULT_STRATEGY;
     const how = { coverage, slim: gate === undefined, explain, filesOf, ...gate };
     const runs = plans.map((plan) => this.pool.runOne(plan, how, priority === 'retest'));
     return Promise.all(runs).catch((error: unknown) => {

@@ -1,7 +1,10 @@
 /** One table of targets for the next night, from those of all shards. */
-import { memoryIn } from '../../campaign/search/earlier-memory.ts';
 import type { MemoryRow } from '../../campaign/storage/database/rows.ts';
 import { type Memory, SORTS, type Sort } from '../../faults/search/targets.ts';
+
+export const NO_MEMORY = '{"targets":{}}';
+
+export const memoryIn = (json: string): Memory => JSON.parse(json).targets;
 
 type Table = NonNullable<Memory[Sort]>;
 

@@ -1,8 +1,8 @@
 import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
-import { memoryIn } from '../../campaign/search/earlier-memory.ts';
+import { memoryIn, NO_MEMORY } from './merged-memory.ts';
 import { Search } from '../../campaign/search/search.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
-import { DEFAULT_NAMES, refuseMissingStrategy, strategyOf } from '../../campaign/strategy.ts';
+import { DEFAULT_STRATEGY, refuseMissingStrategy, strategyOf } from '../../campaign/strategy.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Sort } from '../../faults/search/targets.ts';
 import { RARE_AFTER_RUNS } from '../../faults/search/weights.ts';
@@ -20,17 +20,17 @@ export function beginSearch(
   const system = systemOf(spec.system);
   if (spec.variants.includes('swarm')) refuseMissingStrategy(strategy, system);
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
-  const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
+  const derivers = strategy === DEFAULT_STRATEGY ? deriversOf(system) : deriversOfStrategy(system, strategy);
   const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
   const search = new Search(order, planOf, derivers, { window: spec.window, runsMax });
   const digest = system.planningDigest;
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
-  const isDefault = DEFAULT_NAMES.includes(strategy);
+  const isDefault = strategy === DEFAULT_STRATEGY;
   // Marks are places in the code, which the next build may not have.
   const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point'];
   // With those of earlier campaigns, their source would take runs from a campaign that has few.
   if (!isDefault || (spec.runs ?? Infinity) > RARE_AFTER_RUNS) sorts.push('rare step');
-  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
+  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, NO_MEMORY));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
   const runs = memory['crash point']?.runs.length ?? 0;
   if (runs > 0 && isDefault)

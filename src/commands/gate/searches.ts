@@ -5,7 +5,7 @@ import { deriversOfStrategy } from '../../campaign/search/derivers.ts';
 import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
 import { windowFor } from '../../campaign/search/window.ts';
-import { DEFAULT_NAMES, strategyOf } from '../../campaign/strategy.ts';
+import { DEFAULT_STRATEGY, strategyOf } from '../../campaign/strategy.ts';
 import { randomId } from '../../cluster/registry/random-id.ts';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
@@ -65,7 +65,7 @@ export function searchOf(work: SearchSetting['work'], shard: Shard, system: Syst
   const random = work.policy.random!;
   const runsMax = runsOfShard(random, shard);
   const derivers =
-    (DEFAULT_NAMES.includes(strategy) ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
+    (strategy === DEFAULT_STRATEGY ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
   const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && derivers.length > 0;
   const seeds = random.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
   const order = new CampaignOrder(

@@ -15,7 +15,7 @@ import { hasRecording } from '../../campaign/storage/bundles/recording-file.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../campaign/storage/database/rows.ts';
 import { derivedName } from '../../campaign/storage/run-row.ts';
-import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
+import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
@@ -249,7 +249,7 @@ function seedLine(
   named: RunPlan,
   { entries, firedrill }: ReportContext,
 ): string {
-  return (variant === 'swarm' || systemOfRandomId(scenario) !== undefined) && !DEFAULT_NAMES.includes(origin)
+  return (variant === 'swarm' || systemOfRandomId(scenario) !== undefined) && origin !== DEFAULT_STRATEGY
     ? ''
     : againOf(named, entries, firedrill);
 }

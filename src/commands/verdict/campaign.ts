@@ -6,7 +6,6 @@ import type { CampaignStore } from '../../campaign/storage/database/campaign-sto
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { countText } from '../../plan/count-text.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
-import { hadTriedRaces, NO_RUN } from '../../report/clients/older-files.ts';
 import type { ReportRow } from '../../report/report-row.ts';
 import { boundOf, type RowItems, type RowSource, rowsOf } from '../../report/rows.ts';
 import type { CampaignSummary, CampaignTotals } from '../totals/campaign-summary.ts';
@@ -60,11 +59,11 @@ export function judgeCampaign(
   const record = store.campaign(id)!;
   const { spec } = record;
   const races = store.racesOf(id);
-  const hasTested = totals.counts.runs > 0 || (store.hasTriedRaces(id) ?? hadTriedRaces(races));
+  const hasTested = totals.counts.runs > 0 || store.hasTriedRaces(id) === true;
   const error = store.errorOf(id);
   // Each of these is a gap, which gives the cause of the missing runs.
   const isExplained = spec.prunedFrom !== undefined || (error !== '' && record.state !== 'finished');
-  const noWork = beside.noWork || spec.untested || (hasTested || isExplained ? '' : NO_RUN);
+  const noWork = beside.noWork || spec.untested || (hasTested || isExplained ? '' : 'nothing was tested: the campaign has no run');
   const tested = {
     outcomes: totals.outcomes,
     systems: [{ id: spec.system, totals, noWork }],

@@ -14,11 +14,10 @@ import { countsAsTried, type JudgedFacts } from '../../plan/tried.ts';
 import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
-/** A circumstance is a crash point together with what came before it, such as a kill. Only the databases of earlier releases have overlaps. */
+/** A circumstance is a crash point together with what came before it, such as a kill. */
 export const SORTS = [
   'crash point',
   'circumstance',
-  'overlap',
   'mark',
   'pair of marks',
   'levels',

@@ -28,8 +28,8 @@ import type { Repertoire } from './repertoire.ts';
 import { partsOfShortRun } from './short-runs.ts';
 
 const STRATEGY = 'rounds';
-/** Command lines and policies may have this name. It also names the random stream, so that seeds keep their plans. */
-const FORMER_NAME = 'returns';
+/** The plans of `activities` take their choices from the stream `rounds`. */
+const STREAM = 'returns';
 /** These ways take any node away at once. A leader with a tail is cut off anyway. */
 const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
 
@@ -118,7 +118,7 @@ export class RoundPlans {
   /** Without `given`, the levels follow from the seed alone. `targets` has the tries of the message points. */
   strategy(given?: readonly Levels[], targets = new Targets()): Strategy {
     const plan = (blank: RunPlan): RunPlan => {
-      const draw = stream(blank.seed, FORMER_NAME);
+      const draw = stream(blank.seed, STREAM);
       const rounds = given ?? this.choose(new CoveringArray(), draw, targets);
       const faults = rounds.map((levels, at) => this.faultOf(levels, at, draw));
       const messageTries = Object.fromEntries(targets.all('message point').map(({ key, tries }) => [key, tries]));
@@ -126,7 +126,7 @@ export class RoundPlans {
       const choosing = faults.some(hitsMessages) && { messageTries };
       return this.repertoire.moves.withTime({ ...blank, faults, rarities: true, settings, ...choosing });
     };
-    return { name: STRATEGY, formerName: FORMER_NAME, share: 0, isLong: true, plan };
+    return { name: STRATEGY, share: 0, isLong: true, plan };
   }
 
   /** Each of its rounds hits message points. Undefined unless the config allows those. */

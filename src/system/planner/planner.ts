@@ -88,10 +88,9 @@ export function plannerOf(planning: Planning): Planner {
   };
   const strategyOf = (seed: number): string => turnOf(strategies, seed).name;
   const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
-  const named = strategies.flatMap(({ name, formerName, deriver }): Generator[] => {
+  const named = strategies.map(({ name, deriver }): Generator => {
     const derivers = deriver && { derivers: () => [deriver(derivedPlan)] };
-    const own = { name, share: 0, draw: (seed: number) => planOf(name, seed, seed), ...derivers };
-    return formerName === undefined ? [own] : [own, { ...own, name: formerName, strategyOf: () => name }];
+    return { name, share: 0, draw: (seed: number) => planOf(name, seed, seed), ...derivers };
   });
   const activities = series.map((each) => (seed: number) => derivedPlan(each, seed));
   const exhaustive: Generator = {

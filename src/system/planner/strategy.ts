@@ -22,8 +22,6 @@ export type Step = (plan: RunPlan) => RunPlan;
 /** A way to choose faults. `--strategy NAME` takes it alone, and the default gives it `share` seeds of each cycle. */
 export interface Strategy {
   readonly name: string;
-  /** `--strategy` also takes this name. */
-  readonly formerName?: string;
   readonly share: number;
   /** Its plans wait for several recoveries anyway, so they get no further episodes. */
   readonly isLong?: true;

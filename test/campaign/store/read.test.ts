@@ -46,7 +46,7 @@ it.each(Array.from({ length: SCHEMA_VERSION }, (_, index) => index + 1))(
   },
 );
 
-it.each([true, false, undefined])(
+it.each([true, false])(
   'whether races were tried (%s) is stored and copied apart from the text',
   (hasTried) => {
     const store = CampaignStore.open(join(testFolder(), 'campaign.db'));

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { memoryIn } from '../../../src/campaign/search/earlier-memory.ts';
+import { memoryIn } from '../../../src/commands/fuzz/merged-memory.ts';
 import { recordingPath } from '../../../src/campaign/storage/bundles/recording-file.ts';
 import { register } from '../../../src/cluster/registry/registry.ts';
 import { mergedMemory } from '../../../src/commands/fuzz/merged-memory.ts';

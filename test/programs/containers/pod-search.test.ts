@@ -92,7 +92,7 @@ it('its correction passes, although every pod has moved', { timeout }, async () 
 });
 
 it('rounds shut pods down, and the store passes the checks after them', { timeout, ...REPETITION }, async () => {
-  const words = 'fuzz --strategy returns --runs 1 --seed 1 --jobs 1 --json'.split(' ');
+  const words = 'fuzz --strategy rounds --runs 1 --seed 1 --jobs 1 --json'.split(' ');
   const folder = projectOf({});
   writeFileSync(join(folder, 'firedrill.config.mjs'), CONFIG.replace('faults: [', "faults: ['net.partition', "));
   const { code, out } = await inProcess(folder, ...words);

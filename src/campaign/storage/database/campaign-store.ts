@@ -5,6 +5,8 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
+import { presentStrategy } from '../../../plan/older-files/names.ts';
+import { hadTriedRaces, upgradedMemory } from './older-rows.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
@@ -157,10 +159,10 @@ export class CampaignStore {
     return JSON.parse(this.all<{ lines: string }>('SELECT lines FROM races WHERE campaign = ?', id)[0]?.lines ?? '[]');
   }
 
-  /** Undefined without a search for races, and for the campaigns of older databases. */
+  /** Undefined without a search for races. */
   hasTriedRaces(id: number): boolean | undefined {
     const [row] = this.all<{ tried: number }>('SELECT tried FROM races_tried WHERE campaign = ?', id);
-    return row && row.tried === 1;
+    return row === undefined ? hadTriedRaces(this.racesOf(id)) : row.tried === 1;
   }
 
   setRaces(id: number, lines: readonly string[], hasTried: boolean | undefined): void {
@@ -174,7 +176,7 @@ export class CampaignStore {
    */
   beginMemory(id: number, digest: string, none: string): string {
     const [known] = this.all<{ json: string }>(SELECT_MEMORY, { id, digest });
-    const json = known?.json ?? none;
+    const json = known === undefined ? none : upgradedMemory(known.json);
     this.run('INSERT OR IGNORE INTO memory VALUES (?, ?, ?, ?)', id, digest, json, json);
     return json;
   }
@@ -375,5 +377,6 @@ export class CampaignStore {
 }
 
 function readCampaign({ id, spec, started_ms, ended_ms, state }: StoredCampaign): CampaignRecord {
-  return { id, spec: JSON.parse(spec) as CampaignSpec, startedMs: started_ms, endedMs: ended_ms, state };
+  const stored = JSON.parse(spec) as CampaignSpec;
+  return { id, spec: { ...stored, strategy: presentStrategy(stored.strategy) }, startedMs: started_ms, endedMs: ended_ms, state };
 }

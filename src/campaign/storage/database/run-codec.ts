@@ -1,3 +1,5 @@
+
+import { presentStrategy } from '../../../plan/older-files/names.ts';
 import { fromStoredMarks } from '../../../plan/facts/stored.ts';
 import type { RunRow } from './rows.ts';
 
@@ -81,7 +83,7 @@ export function decodeRun(stored: StoredRun, markName: (id: number) => string): 
     scenario: stored.scenario,
     variant: stored.variant,
     generation: stored.generation,
-    origin: stored.origin,
+    origin: presentStrategy(stored.origin),
     ...(stored.source !== null && { source: stored.source, strategy: stored.strategy ?? stored.source }),
     planHash: stored.plan_hash,
     verdict: stored.verdict,

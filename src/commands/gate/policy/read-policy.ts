@@ -6,6 +6,7 @@ import type { FormerKey } from '../../../plan/input/former-keys.ts';
 import { suggestion } from '../../../plan/input/issues.ts';
 import { readForm } from '../../../plan/input/yaml.ts';
 import { nearest } from '../../../plan/nearest.ts';
+import { presentStrategy } from '../../../plan/older-files/names.ts';
 import { functionMistakes } from '../../../plan/own-code.ts';
 import { replicatedSystem } from '../../../scenarios/format/own-defaults.ts';
 import { UPGRADE_SCENARIOS } from '../upgrade-plans.ts';
@@ -38,12 +39,13 @@ export function readPolicy(content: string, file: string, names: PolicyNames): G
 
 function parsePolicy(content: string, file: string, relations?: (policy: GatePolicy) => Mistake[]): Parsed<GatePolicy> {
   const standIns = { version: 1, name: '-' };
-  return readForm(content, file, policySchema, relations, standIns, expandScenarioList, FORMER_KEYS);
+  return readForm(content, file, policySchema, relations, standIns, normalise, FORMER_KEYS);
 }
 
-/** `scenarios: [a, b]` is short for `scenarios: {names: [a, b]}`. */
-function expandScenarioList(value: unknown): void {
-  const policy: { scenarios?: unknown } = Object(value);
+/** `scenarios: [a, b]` is short for `scenarios: {names: [a, b]}`. An older policy may have a former name of a strategy. */
+function normalise(value: unknown): void {
+  const policy: { scenarios?: unknown; random?: { strategies?: unknown } } = Object(value);
+  if (Array.isArray(policy.random?.strategies)) policy.random.strategies = policy.random.strategies.map(presentStrategy);
   if (Array.isArray(policy.scenarios)) policy.scenarios = { names: policy.scenarios };
 }
 
