@@ -24,9 +24,9 @@ const sentence = (text) => `${plain(text).replace(/^[a-z]+(?= )/, (word) => word
 
 const definitions = (rows) => rows.map(([term, meaning]) => `- ${term}: ${meaning}`).join('\n');
 
-const optionRow = ({ name, flag, text, choices, shown = choices, former }) => [
+const optionRow = ({ name, flag, text, choices, shown = choices }) => [
   code(`--${name}${flag ? '' : ` ${shown?.join('|') ?? 'VALUE'}`}`),
-  plain(text) + (former === undefined ? '' : `. Its former name ${code(`--${former}`)} still works.`),
+  plain(text),
 ];
 
 /** Options that many commands have with the same meaning are described once. */

@@ -23,22 +23,11 @@ export class UsageMistake extends Error {}
 export function commandOf(row: CommandRow, values: Record<string, unknown>): CommandLine {
   return {
     kind: 'command',
-    command: row.read(underPresentNames(row, single(values))),
+    command: row.read(single(values)),
     places: placesOf(row, values),
     ...(isSet(values, 'verbose') && { isVerbose: true }),
     ...(isSet(values, 'emulate') && { emulates: true }),
   };
-}
-
-function underPresentNames({ options }: CommandRow, given: Record<string, unknown>): Record<string, unknown> {
-  const values = { ...given };
-  for (const { name, former } of options) {
-    if (former === undefined || given[former] === undefined) continue;
-    if (given[name] !== undefined)
-      throw new UserError(`--${former} is the former name of --${name}, and both are given`, `keep only --${name}`);
-    values[name] = given[former];
-  }
-  return values;
 }
 
 function placesOf({ scenarios, options }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {

@@ -107,8 +107,6 @@ function addCommand(parser: Argv, row: CommandRow, showsAll: boolean, onRead: (l
           ...(option.short === undefined ? {} : { alias: option.short }),
           ...(option.choices === undefined ? {} : { choices: option.choices }),
         });
-        if (option.former !== undefined)
-          builder.option(option.former, { type: 'string', requiresArg: true, hidden: true });
       }
       // In two columns, yargs would break the commands.
       for (const [line, text] of shown.examples) builder.example(`# ${text}`, '').example(line, '');

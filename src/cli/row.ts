@@ -9,8 +9,6 @@ export interface OptionRow {
   readonly choices?: readonly string[];
   /** The help lists only these of the choices. */
   readonly shown?: readonly string[];
-  /** Of an option with a value: its name in earlier releases, which still works. */
-  readonly former?: string;
 }
 
 /** The help of a command of the main job, without `--all`. */

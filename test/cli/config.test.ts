@@ -55,7 +55,7 @@ it("a gate attests the user's commit and code only where that code ran", REPETIT
   const config = "import { shopWith } from './shop.ts';\nexport default shopWith('./bank-corrected.ts');";
   const cwd = userProject({ 'other.yaml': other, 'own.yaml': own, 'firedrill.config.ts': config }, 'shop');
   const gate = (words: string) => {
-    const ended = run(cwd, `gate --verbose --jobs 1 --commit mine --out out --policy ${words}`);
+    const ended = run(cwd, `gate --verbose --jobs 1 --commit mine --reports out --policy ${words}`);
     return { ...ended, attested: JSON.parse(readFileSync(join(cwd, 'out/attestation.json'), 'utf8')) };
   };
   const given = gate('other.yaml --config firedrill.config.ts');

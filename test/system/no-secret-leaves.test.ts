@@ -88,7 +88,7 @@ async function check(planted: Planted): Promise<void> {
   );
   const [fuzz, gate] = [
     'fuzz --seeds 1..2 --jobs 1 --db reports/all.db',
-    'gate --policy gate.yaml --commit abc --jobs 1 --out out',
+    'gate --policy gate.yaml --commit abc --jobs 1 --reports out',
   ];
   run(fuzz, 1);
   run(gate, 1);

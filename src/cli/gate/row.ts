@@ -20,15 +20,12 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
   options: [
     SCENARIOS_OPTION,
     value('policy', "the policy, YAML as in docs/reference/policy.md (default: the project's firedrill.gate.yaml)"),
-    { ...value('baseline', 'the attestation of an earlier gate, to compare with'), former: 'accepted' },
+    value('baseline', 'the attestation of an earlier gate, to compare with'),
     value('verify', 'only check that this attestation is of a gate that passed on the present build'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
     value('config-from', 'use this cluster configuration in runs with random faults'),
     flag('config-schema', 'print the JSON Schema of such a configuration, and exit'),
-    {
-      ...value('reports', 'folder of the report, the JUnit file and the attestation (default: reports/gate)'),
-      former: 'out',
-    },
+    value('reports', 'folder of the report, the JUnit file and the attestation (default: reports/gate)'),
     value('jobs', 'worker processes (default: one for each core that memory allows)'),
     value('shard', 'make only this part of the runs, such as 1/3, and leave their records in --reports'),
     flag('merge', 'give the verdict and the attestation from the records of all shards'),

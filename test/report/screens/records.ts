@@ -12,8 +12,8 @@ export const STORED = join(import.meta.dirname, '../../fixtures/records');
 
 /** By the folder of the records: the build of fixtures/linux/c/kv.c, the command and its exit code. */
 export const RECORDS = {
-  'gate-failed': { build: 'unsynced', line: 'gate --commit abc1234 --out gate-failed', code: 1 },
-  'gate-passed': { build: 'sound', line: 'gate --commit abc1234 --out gate-passed', code: 0 },
+  'gate-failed': { build: 'unsynced', line: 'gate --commit abc1234 --reports gate-failed', code: 1 },
+  'gate-passed': { build: 'sound', line: 'gate --commit abc1234 --reports gate-passed', code: 0 },
   'night-passed': { build: 'sound', line: 'fuzz --runs 2 --seed 1 --json --reports night-passed', code: 0 },
   'night-failed': { build: 'unsynced', line: 'fuzz --runs 2 --seed 1 --json --reports night-failed', code: 1 },
 };

@@ -23,7 +23,7 @@ const withWorkers = (folder: string, ...words: string[]) =>
   firedrill(...words, '--config', join(folder, 'firedrill.config.js'));
 
 function gateIn(folder: string, run = inProject) {
-  const places = ['--policy', join(folder, 'gate.yaml'), '--out', join(folder, 'reports')];
+  const places = ['--policy', join(folder, 'gate.yaml'), '--reports', join(folder, 'reports')];
   return run(folder, 'gate', '--verbose', ...places, '--commit', 'a', '--jobs', '1');
 }
 
