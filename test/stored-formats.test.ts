@@ -66,10 +66,3 @@ describe('what 0.1.0 stored opens whole', () => {
     store.close();
   });
 });
-
-it('the shard of a gate that an earlier build wrote as one line opens whole', async () => {
-  const bytes = readFileSync(join(import.meta.dirname, 'fixtures/0.3.0/gate-shard.json.gz'));
-  const { identity, records } = JSON.parse(String(gunzipSync(bytes)));
-  const folder = scratch({ 'shard-1-of-1.json.gz': bytes });
-  expect(await readShards([folder], identity, new Builds(records.builds))).toEqual([records]);
-});

@@ -18,6 +18,7 @@ it.each([
   ['scenarios: {scenarios: [one]}', 'rehearsals: {scenarios: [one]}'],
   ['scenarios: {names: [one], seeds: 3}', 'rehearsals: {scenarios: [one], seeds: 3}'],
   ['random: {runs: 4}\nbaseline: {}', 'drawn: {runs: 4}\naccepted: {}'],
+  ['random: {runs: 4, strategies: [portfolio, rounds]}', 'drawn: {runs: 4, strategies: [guided, returns]}'],
 ])('%j means what it did under the former names', (present, former) => {
   expect(read(present)).toStrictEqual(read(former));
   expect(kindOfText(present)).toBe('policy');

@@ -30,17 +30,13 @@ it.each([
   ['--all', 'help --all'],
   ['help fuzz', 'fuzz --help'],
   ['help fuzz --all', 'fuzz --all -h'],
-  ['gate --out a --accepted b', 'gate --reports a --baseline b'],
-  ['gate --out=a', 'gate --reports a'],
 ])('%s is %s', async (one, other) => {
   expect((await read(one)).kind).not.toBe('usage');
   expect(await read(one)).toEqual(await read(other));
 });
 
 it.each([
-  ['gate --out a --reports a', 'keep only --reports'],
-  ['gate --baseline a --accepted b', 'keep only --baseline'],
-  ['gate --out a --out b', '--out is given 2 times'],
+  ['gate --reports a --reports b', '--reports is given 2 times'],
   ['fuzz --all', 'firedrill fuzz --help --all'],
   ['help fuz', 'remedy'],
 ])('%s is bad input', async (line, words) => {

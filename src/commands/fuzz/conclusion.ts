@@ -69,7 +69,7 @@ export async function conclude(
   const spentMs = session.spentMs && {
     ...session.spentMs,
     further: session.spentMs.further + afterMs,
-    explaining: (session.spentMs.explaining ?? 0) + afterMs,
+    explaining: session.spentMs.explaining + afterMs,
   };
   const isTimed = engine.beganMs !== undefined && spec.shards === undefined;
   const whole = isTimed && { commandMs: Math.round(performance.now() - engine.beganMs) };

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { copyRuns } from '../../campaign/storage/database/copy.ts';
 import { shardText } from '../../plan/shard.ts';
-import { hadNoSeed } from '../../report/clients/older-files.ts';
 import { databaseOf } from '../totals/shard-file.ts';
 import { FuzzBundles } from './bundles.ts';
 import { type Concluded, conclude, type FuzzContext } from './conclusion.ts';
@@ -63,7 +62,7 @@ function storeOnce(shards: readonly EndedShard[], ending: Ending, store: Campaig
 
 /** The runs of the others must not hide a shard whose time ended before its first result. */
 function untestedIn(shards: readonly EndedShard[]): string {
-  const empty = shards.find(({ ending }) => ending.nothingTested && !hadNoSeed(ending.nothingTested));
+  const empty = shards.find(({ ending }) => ending.nothingTested);
   return empty === undefined ? '' : `in shard ${shardText(empty.shard)}, ${empty.ending.nothingTested}`;
 }
 
@@ -86,14 +85,12 @@ function mergedEnding(endings: readonly Ending[], reports: string): Ending {
       events: sum(({ session }) => session.events),
       virtualUs: sum(({ session }) => session.virtualUs),
       wallMs: Math.max(...endings.map(({ session }) => session.wallMs)),
-      ...(endings.every(({ session }) => session.spentMs) && {
-        spentMs: {
+              spentMs: {
           start: sum(({ session }) => session.spentMs!.start),
           search: sum(({ session }) => session.spentMs!.search),
           further: sum(({ session }) => session.spentMs!.further),
-          explaining: sum(({ session }) => session.spentMs!.explaining ?? 0),
+          explaining: sum(({ session }) => session.spentMs!.explaining),
         },
-      }),
     },
   };
 }

@@ -47,11 +47,11 @@ export interface SessionFigures {
   readonly runs: number;
   /** Of the search alone. */
   readonly wallMs: number;
-  /** With the start, and with the explanations after the search. Missing in a merge and in earlier releases. */
+  /** With the start, and with the explanations after the search. Missing in a merge. */
   readonly commandMs?: number;
   readonly events: number;
   readonly virtualUs: number;
-  /** Missing in the shards of earlier releases. */
+  /** Missing until the search has ended. */
   readonly spentMs?: SpentTime;
 }
 
@@ -62,8 +62,8 @@ interface SpentTime {
   readonly search: number;
   /** Runs that repeat, record or explain an earlier run, or look behind its accepted failure. */
   readonly further: number;
-  /** The part of `further` that went into shrinking, recording and explaining. Missing in earlier releases. */
-  readonly explaining?: number;
+  /** The part of `further` that went into shrinking, recording and explaining. */
+  readonly explaining: number;
 }
 
 const CURVE_POINTS = 24;

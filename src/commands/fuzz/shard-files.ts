@@ -119,7 +119,7 @@ function identityOf({ spec, only, accepted }: Manifest): ShardIdentity {
 
 /** Reads each shard of one campaign, and returns them by their numbers. */
 export async function readShards(places: readonly string[], here: Place): Promise<EndedShard[]> {
-  const files = await readShardFiles('fuzz', places, headOf);
+  const files = await readShardFiles<Manifest>('fuzz', places);
   const first = files[0]!;
   for (const file of files) checkIdentity(file, first.identity, `in ${first.path}`);
   requireSystem(first.spec.system, first.path);

@@ -87,7 +87,7 @@ export async function readShards(
   identity: ShardIdentity,
   builds: Builds,
 ): Promise<GateRecords[]> {
-  const shards = await readShardFiles('gate', places, ({ records }: GateShard) => ({ shard: records.shard }));
+  const shards = await readShardFiles<GateShard>('gate', places);
   return shards.map((file) => {
     const { path, records, lines } = file;
     checkIdentity(file, identity);

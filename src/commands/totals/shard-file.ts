@@ -74,19 +74,15 @@ export function writeShardFile(
   });
 }
 
-/**
- * Reads the shards of one gate or campaign, and returns them by their numbers. Each must be there once, and intact.
- * `formerHead` gives the fields of the head that earlier releases did not write.
- */
+/** Reads the shards of one gate or campaign, and returns them by their numbers. Each must be there once, and intact. */
 export async function readShardFiles<Content>(
   command: Command,
   places: readonly string[],
-  formerHead: (content: Content) => Partial<ShardHead>,
 ): Promise<(ShardFile & Content)[]> {
   const files: (ShardFile & Content)[] = [];
   for (const path of shardFilesIn(places, command)) {
-    const file = await readIntact(command, path, formerHead).catch(() => undefined);
-    if (file?.format !== `firedrill-${command}-shard`) throw damagedError(command, path);
+    const file = await readIntact<Content>(command, path).catch(() => undefined);
+    if (file?.format !== `firedrill-${command}-shard` || file.shard === undefined) throw damagedError(command, path);
     files.push(file);
   }
   checkComplete(files, command);
@@ -96,14 +92,13 @@ export async function readShardFiles<Content>(
 async function readIntact<Content>(
   command: Command,
   path: string,
-  formerHead: (content: Content) => Partial<ShardHead>,
 ): Promise<(ShardFile & Content) | undefined> {
   const texts = command === 'gate' ? linesOf(path) : [readFileSync(path, 'utf8')];
   const parsed = [];
   for await (const text of texts) parsed.push(JSON.parse(text));
   const [{ sha256, ...content }, ...lines] = parsed;
   if (sha256 !== checksumOf(command, path, content, lines)) return undefined;
-  return { ...content, ...(content.shard === undefined && formerHead(content)), path, sha256, lines };
+  return { ...content, path, sha256, lines };
 }
 
 /** Unlike those of `readline`, the error of a line that no string can hold reaches the caller. */

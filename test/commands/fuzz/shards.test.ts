@@ -60,14 +60,7 @@ it('the report of a merge does not pass if the time of one shard ended before it
   const run = (line: string) => inProcess(folder, ...line.split(' '));
   for (const shard of [1, 2]) await run(`fuzz --seeds 1..1 --shard ${shard}/2 --jobs 1 --reports s/${shard}`);
   const stem = join(folder, 's/2/campaign-2-of-2');
-  // Earlier releases wrote no head.
-  const {
-    sha256: _,
-    format: _format,
-    shard: _shard,
-    identity: _identity,
-    ...manifest
-  } = JSON.parse(readFileSync(`${stem}.json`, 'utf8'));
+  const { sha256: _, ...manifest } = JSON.parse(readFileSync(`${stem}.json`, 'utf8'));
   manifest.ending.nothingTested = 'the time ended';
   const sha256 = createHash('sha256')
     .update(JSON.stringify(manifest))
