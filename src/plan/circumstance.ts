@@ -37,11 +37,6 @@ export const readPrinted = (stored = ''): string | undefined =>
 
 /** The circumstance of any other stall. Its nodes may have printed errors long ago, or the same ones as the healthy nodes. */
 export const UNIDENTIFIED = 'without an identifying error';
-const FORMERLY_UNIDENTIFIED = 'without a printed error';
-
-/** A circumstance, or a signature that ends with one, in each wording that releases have stored. The oldest comes first. */
-export const storedWordings = (name: string): string[] =>
-  name.endsWith(UNIDENTIFIED) ? [name.slice(0, -UNIDENTIFIED.length) + FORMERLY_UNIDENTIFIED, name] : [name];
 
 const LOST_CHANGES = {
   write: 'the loss of a write to',

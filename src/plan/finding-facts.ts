@@ -70,6 +70,8 @@ const FORMS = {
 
   /** The restart that lies among the operations of a wrong answer, as `writeCircumstance` words it. */
   circumstance: TEXT,
+  /** It is 1 if that restart is the last one of the run, which was only a kill. */
+  acrossLastKill: NUMBER,
   /** The losses and crashes that an accepted entry of this failure demands. */
   needs: LINES,
   /** All that this run offers to meet the `needs` of an entry. */

@@ -1,7 +1,7 @@
 import type { Us } from '../sim/time.ts';
 import type { WithFacts } from './facts/facts.ts';
 import type { Args } from './finding-facts.ts';
-import { isFormerArg } from './former-finding.ts';
+import { isFormerArg } from './former-names/findings.ts';
 import type { RunPlan } from './plan.ts';
 
 /** A property's code and arguments; the words live in `report`. `site` is a literal of the source (R23). */
@@ -19,14 +19,11 @@ const UNSHOWN_ARGS: readonly string[] = [
   'hookStack',
   'needs',
   'causes',
+  'acrossLastKill',
   'files',
-  'formerCircumstance',
 ];
 /** The same for a crash, an exit or a stall. */
 const UNSHOWN_ORIGIN: readonly string[] = [
-  'formerPrinted',
-  'wrapperSite',
-  'wrapperFunction',
   'crashStack',
   'reporterStack',
   'access',

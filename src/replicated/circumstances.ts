@@ -1,5 +1,6 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
 
+import { formerly } from '../plan/former-names/wanted.ts';
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { type Circumstance, writeCircumstance } from '../plan/circumstance.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
@@ -94,7 +95,7 @@ export class Circumstances {
     }
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
-    return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations.circumstance };
+    return { ...this.within(course.fromUs, course.untilUs), ...formerly(() => ({ formerCircumstance: ofOperations.circumstance })) };
   }
 
   /**
@@ -126,10 +127,10 @@ export class Circumstances {
         ...conditions,
       };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
-    const formerCircumstance = between.some(({ atUs }) => atUs === this.lastKillUs) ? ACROSS_POWER_LOSS : undefined;
+    const isLastKill = between.some(({ atUs }) => atUs === this.lastKillUs);
     return {
       circumstance: writeCircumstance({ restart: 'restart' }),
-      ...nonEmpty({ formerCircumstance }),
+      ...(isLastKill && { acrossLastKill: 1, ...formerly(() => ({ formerCircumstance: ACROSS_POWER_LOSS })) }),
       ...conditions,
     };
   }

@@ -1,11 +1,12 @@
 /** What restarts did to the nodes' files, in words that stay the same in another build. Accepted failures are known by these. */
 
+import { formerly } from '../plan/former-names/wanted.ts';
 import type { Engine } from '../engine/engine.ts';
 import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtFileCall, pointsOf } from '../plan/crash-points.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
-import { formerArgs } from '../plan/former-finding.ts';
+import { formerArgs } from '../plan/former-names/findings.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
 import type { Undone } from '../sim/disk/undone.ts';
@@ -98,10 +99,10 @@ export class Conditions {
     const causes: Causes = { files: Object.fromEntries(byFile), hits: needsOf(hits) };
     const conditions = linesOf(groups.flat());
     // Earlier releases saw no methods in a JVM, so its accepted failures may name the hits without them.
-    const former = linesOf([...groups.flat(), ...this.hitsAmong(this.hits.filter(isWithin), true)]);
+    const former = (): string[] => linesOf([...groups.flat(), ...this.hitsAmong(this.hits.filter(isWithin), true)]);
     return {
       conditions,
-      ...formerArgs({ conditions }, { conditions: former }),
+      ...formerly(() => formerArgs({ conditions }, { conditions: former() })),
       needs: needsOf(needs),
       ...nonEmpty({ causes: changes.length > 0 ? JSON.stringify(causes) : '' }),
     };

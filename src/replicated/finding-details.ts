@@ -1,7 +1,8 @@
 /** Adds to a finding of a cluster what tells its bug from others that fail the same check. Accepted failures are known by that. */
+import { formerly } from '../plan/former-names/wanted.ts';
 import type { Engine } from '../engine/engine.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
-import { formerArgs } from '../plan/former-finding.ts';
+import { formerArgs } from '../plan/former-names/findings.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { INVARIANT } from '../plan/losses.ts';
@@ -73,7 +74,7 @@ export class FindingDetails {
       )
         continue;
       const line = shown(log[end]!);
-      const former = formerArgs({ printed: line }, { printed }, 'second');
+      const former = formerly(() => formerArgs({ printed: line }, { printed }, 'second'));
       return { printed: line, ...former, ...nonEmpty({ linesAround: levelOf(line) === 'error' ? [] : [line] }) };
     }
     const reason = hasError ? undefined : this.reasonIn(logs);

@@ -1,5 +1,6 @@
 /** Reports what is wrong with the history of a run, also when another failure has ended that run. */
 
+import { formerly } from '../plan/former-names/wanted.ts';
 import type { Engine } from '../engine/engine.ts';
 import { isAllowance } from '../engine/histories/workloads/allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
@@ -9,7 +10,7 @@ import { kindOf } from '../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
-import { formerArgs } from '../plan/former-finding.ts';
+import { formerArgs, isFormerArg } from '../plan/former-names/findings.ts';
 import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Evidence } from '../system/run/evidence.ts';
@@ -99,7 +100,7 @@ export class HistoryChecks {
 
   private enter(found: Anomaly, isFurther: boolean): void {
     const args = this.circumstances.of(found);
-    const kind = JSON.stringify([found.name, args]);
+    const kind = JSON.stringify([found.name, Object.entries(args).filter(([name]) => !isFormerArg(name))]);
     if (isFurther && this.reported.has(kind)) return;
     this.reported.add(kind);
     noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
@@ -111,7 +112,7 @@ export class HistoryChecks {
       ...(found.replies && { got: maskedOutput(found.replies.got), want: maskedOutput(found.replies.want) }),
       ...args,
       ...hint,
-      ...this.formerArgsOf(found),
+      ...formerly(() => this.formerArgsOf(found)),
     });
   }
 

@@ -1,5 +1,6 @@
 /** Chooses the printed line that most likely says why a cluster or one of its nodes makes no progress. */
 
+import { formerly } from '../plan/former-names/wanted.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
@@ -24,11 +25,11 @@ function mostFrequent(lines: readonly string[]): string {
 /** `logs` are those of all nodes. `own` is the one among them whose node has stalled, if the others have not. */
 export function stallErrorOf(site: string, logs: readonly Log[], own: Log | undefined): FindingFacts {
   if (own !== undefined && site !== READY.converge) return nonEmpty({ printed: lastErrorIn(own) });
-  const common = mostFrequent(logs.flatMap(recentErrorsIn));
-  if (own === undefined) return nonEmpty({ printed: common });
+  const common = (): string => mostFrequent(logs.flatMap(recentErrorsIn));
+  if (own === undefined) return nonEmpty({ printed: common() });
   // An error from which another node has recovered is most likely a trace of the faults.
   const survived = new Set(logs.flatMap((log) => (log === own ? [] : errorsIn(log).map(kindOfLine))));
   const printed = mostFrequent(recentErrorsIn(own).filter((line) => !survived.has(kindOfLine(line))));
   // Earlier versions took the error of all nodes, and users have accepted failures by that.
-  return { ...nonEmpty({ printed }), formerPrinted: printed === common ? undefined : common };
+  return { ...nonEmpty({ printed }), ...formerly(() => (printed === common() ? {} : { formerPrinted: common() })) };
 }

@@ -1,4 +1,5 @@
 /** Explanations say when a failure began, and what the restart at that time did to the files. */
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { describe, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
@@ -13,6 +14,9 @@ import { listingsOf } from '../../src/system/explain/account.ts';
 import { compiled, needs } from '../programs/linux/kit.ts';
 import { kvStore } from '../programs/linux/kv-store.ts';
 import { keyValue, serverOf, storeSystem } from './stores.ts';
+
+// Some cases match the names that earlier releases have stored.
+wantFormerNames();
 
 const faultAt = (kind: string, atUs: number): FaultPlan => ({
   label: `at-${atUs}`,

@@ -1,4 +1,5 @@
 import { flushCompileCache } from 'node:module';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { afterAll } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
@@ -11,6 +12,7 @@ afterAll(() => {
   register();
   forgetSecrets();
   forgetFileValues();
+  wantFormerNames(false);
   // Node writes its cache at exit, and vitest kills its workers.
   flushCompileCache();
 });

@@ -1,5 +1,6 @@
 /** Reads and extends `firedrill.accepted.yaml`. */
 
+import { noteVersion, versionForNames } from '../../plan/former-names/wanted.ts';
 import { existsSync } from 'node:fs';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
@@ -12,14 +13,16 @@ import { ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
 
 const WHAT = 'list of accepted failures';
 /** Removing the last entry by hand leaves `waivers:` without a value. */
-const FORM = z.strictObject({ version: z.literal(1), waivers: z.array(ACCEPTED_FAILURE).nullish() });
+const FORM = z.strictObject({ version: z.literal([1, 2]), waivers: z.array(ACCEPTED_FAILURE).nullish() });
 const EMPTY = `# Known failures, which explore, the tests, fuzz and gate do not report as new.
 # \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
-version: 1
+version: 2
 `;
 
 export function readAcceptedFailures(file: string): AcceptedFailure[] {
-  return readForm(readText(file, WHAT), file, FORM).value.waivers ?? [];
+  const { version, waivers } = readForm(readText(file, WHAT), file, FORM).value;
+  if (waivers?.length) noteVersion(version);
+  return waivers ?? [];
 }
 
 /** A warning for each entry whose runs are not judged. The file is a list of accepted failures, or a valid policy. */
@@ -41,6 +44,7 @@ export function addAcceptedFailure(file: string, entry: AcceptedFailure): boolea
     other.scenario === entry.scenario && entryText(other) === entryText(entry);
   const at = (isThere ? readAcceptedFailures(file) : []).findIndex(isSame);
   const document = parseDocument(isThere ? readText(file, WHAT) : EMPTY);
+  document.set('version', versionForNames());
   const list = document.get('waivers');
   if (!isSeq(list) || list.items.length === 0) document.set('waivers', document.createNode([entry]));
   else if (at < 0) list.add(document.createNode(entry));

@@ -1,5 +1,5 @@
 import { readFacts } from '../../plan/finding-facts.ts';
-import { formerFinding } from '../../plan/former-finding.ts';
+import { formerFinding } from '../../plan/former-names/findings.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
 import type { RetestRunner } from '../reduce/retest/progress.ts';

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { noteVersion } from '../../plan/former-names/wanted.ts';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -15,9 +16,6 @@ import type { StoredFailure } from '../reduce/retest/experiments.ts';
 import { MEASUREMENT, type Measurement } from '../reduce/retest/measure.ts';
 import { failureSignature } from './signature.ts';
 
-/** Version of the entry's own form; the plan in it has its own. */
-export const CORPUS_VERSION = 1;
-
 /** What a `fails` entry needs when nothing is planted: a runbook followed to the letter. */
 const LITERAL = 'literal variant';
 const ENTRY_FIELD = /"expect":\s*"(passes|fails)"/;
@@ -27,7 +25,8 @@ const ENTRY_FIELD = /"expect":\s*"(passes|fails)"/;
  * shows that a property finds what `needs` plants.
  */
 export interface CorpusEntry {
-  readonly version: typeof CORPUS_VERSION;
+  /** Of the entry's own form. The plan in it has its own. */
+  readonly version: 1 | 2;
   readonly expect: 'passes' | 'fails';
   /** One line: what went wrong, and why. */
   readonly note: string;
@@ -55,7 +54,7 @@ const line = z
   .min(1)
   .regex(/^[^\n\r]*$/, 'must be one line');
 const form = z.strictObject({
-  version: z.literal(CORPUS_VERSION),
+  version: z.literal([1, 2]),
   expect: z.enum(['passes', 'fails']),
   note: line,
   property: line,
@@ -135,6 +134,7 @@ export function readEntry(path: string): CorpusEntry {
   }
   const { plan: unread, measured, ...head } = read.data;
   const plan = planAt(`${path}: plan`, unread);
+  noteVersion(head.version);
   const needs = needsOf(plan);
   const wanted = head.expect === 'fails' ? needs : [];
   if (head.expect === 'fails' && needs.length === 0) {

@@ -5,7 +5,7 @@ import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
 import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
-import { formerFinding } from '../../plan/former-finding.ts';
+import { type FormerNames, formerNamesOf, type Identity, identitiesOf } from '../../plan/former-names/identities.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { listIn, neededFilesOf, SPARES } from '../../plan/losses.ts';
 import { withoutValues } from '../../plan/messages.ts';
@@ -15,7 +15,6 @@ import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
 import { isSameLine, unformatted } from '../../plan/secrets/source-lines.ts';
 import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { withoutBuildFolders } from './identity/build-folders.ts';
-import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
 import { needsOf } from './identity/needs.ts';
 import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
@@ -163,12 +162,14 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(needs.length > 0 && { needs: [...needs] }),
     ...(files.length > 0 && { files: [...files] }),
   };
+  const failureOf = (each: Finding): KeyedFailure => usersFailure(system, plan, each);
+  const naming = { failureOf, signatureOf: failureSignature, circumstanceOf };
   return {
     key,
     exact,
     finding,
     origin,
-    former: formerNamesOf(system, plan, finding),
+    former: { ...formerNamesOf(finding, naming), detail },
     lacksSource: inFunction !== '' && code === '',
     ...(conditions.length > 0 && { conditions }),
   };
@@ -287,30 +288,6 @@ function circumstanceOf({ property, site, args }: Finding): string {
   const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
   if (isReason || levelOf(printed) === 'error') return writePrinted(kindOfLine(printed));
   return /no-(progress|final-read)$|^nodes converge$/.test(site) ? UNIDENTIFIED : '';
-}
-
-function formerNamesOf(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): FormerNames<KeyedFailure> {
-  const misplaced = formerFinding(finding);
-  if (misplaced !== undefined) return { detail: detailOf(finding), misplaced: usersFailure(system, plan, misplaced) };
-  const {
-    wrapperSite,
-    wrapperFunction = '',
-    formerSite,
-    formerCircumstance,
-    formerPrinted: printed,
-  } = readFacts(finding.args);
-  const args = writeFacts(
-    { wrapperSite: undefined, wrapperFunction: undefined, function: wrapperFunction },
-    finding.args,
-  );
-  const ofPrinted = printed === undefined ? undefined : circumstanceOf({ ...finding, args: writeFacts({ printed }) });
-  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args };
-  return {
-    signature: formerSite === undefined ? undefined : failureSignature(finding.property, formerSite),
-    circumstance: finding.property === 'INV-WORKLOAD' ? formerCircumstance : ofPrinted,
-    detail: detailOf(finding),
-    atWrapper: wrapperSite === undefined ? undefined : usersFailure(system, plan, wrapped),
-  };
 }
 
 /** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */

@@ -4,8 +4,8 @@
  */
 
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import { storedWordings } from '../../plan/circumstance.ts';
-import { allNamesOf } from '../../plan/former-finding.ts';
+import { storedWordings } from '../../plan/former-names/identities.ts';
+import { allNamesOf } from '../../plan/former-names/findings.ts';
 import type { CampaignStore } from '../storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../storage/database/rows.ts';
 import type { Accepted } from './accepted.ts';

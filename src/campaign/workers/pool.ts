@@ -1,4 +1,5 @@
 import type { RunPlan } from '../../plan/plan.ts';
+import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { errorOfRun } from '../../plan/run-error.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -94,7 +95,8 @@ export class Pool {
   /** Rejects with a `UserError` for a plan that the engine refuses. An urgent run goes before those that wait. */
   runOne(plan: RunPlan, how: Omit<RunRequest, 'planJson'> = {}, isUrgent = false): Promise<PoolRun> {
     return new Promise((settle, fail) => {
-      const task = { plan, isUrgent, request: { ...how, planJson: JSON.stringify(plan) }, settle, fail };
+      const request = { ...how, formerNames: areFormerNamesWanted(), planJson: JSON.stringify(plan) };
+      const task = { plan, isUrgent, request, settle, fail };
       if (isUrgent) this.waiting.unshift(task);
       else this.waiting.push(task);
       this.handOut();

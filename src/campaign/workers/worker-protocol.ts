@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { wantFormerNames } from '../../plan/former-names/wanted.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
@@ -18,6 +19,8 @@ export type RunPlanFunction = typeof runPlan;
 /** To a worker: run this plan. Plans travel as JSON text, so that every run is a run of a serialised plan. */
 export interface RunRequest {
   readonly planJson: string;
+  /** Whether findings are to carry the names that earlier releases gave them. */
+  readonly formerNames?: boolean;
   /** Whether the result is to carry coverage features (R25). */
   readonly coverage?: boolean;
   /** A property whose failure ends the run in any case. */
@@ -122,6 +125,7 @@ export function serveRuns(load: () => Promise<RunPlanFunction>): void {
 
 export async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
   const { planJson, coverage, slim, stopAt, filesOf, endsAtMs } = request;
+  if (request.formerNames) wantFormerNames();
   const mustStop = endsAtMs === undefined ? undefined : () => Date.now() >= endsAtMs;
   const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };
   try {

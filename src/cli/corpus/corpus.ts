@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
+import { versionForNames } from '../../plan/former-names/wanted.ts';
 import { join } from 'node:path';
 import {
-  CORPUS_VERSION,
   type CorpusEntry,
   entrySignature,
   keepEntry,
@@ -211,7 +211,7 @@ function entryOf({ plan, expected }: BundleContent, result: RunResult, options: 
     );
   }
   const expect = needs.length > 0 ? 'fails' : 'passes';
-  return { version: CORPUS_VERSION, expect, note, property, site: siteIn(result, property), needs, plan };
+  return { version: versionForNames(), expect, note, property, site: siteIn(result, property), needs, plan };
 }
 
 function siteIn({ findings }: RunResult, property: string): string {

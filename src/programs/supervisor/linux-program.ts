@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import { StringDecoder } from 'node:string_decoder';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
-import { formerArgs } from '../../plan/former-finding.ts';
+import { formerArgs } from '../../plan/former-names/findings.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
 import type { TraceEvent } from '../../sim/events.ts';
@@ -303,16 +304,20 @@ export class LinuxProgram implements Running {
       site: `crash at ${at || this.unit.image.name}`,
       error: said,
     });
-    const [present, second] = [namesAt(place, site, place.error || error), namesAt(whole, whole.site)];
+    const present = namesAt(place, site, place.error || error);
     const { site: _, ...origin } = present;
     around.crashed(machine.id, this.unit, error, cause, site, {
       ...origin,
       ...(conflict && conflictArgs(conflict)),
       ...(frames.length === 0 && site && { binary: site }),
-      ...formerArgs(present, second, 'second'),
-      ...formerArgs(second, namesAt(crash, crash.frames[0])),
-      wrapperSite: wrapper?.frames[0] || undefined,
-      wrapperFunction: wrapper?.frames[0] ? wrapper.inFunction : undefined,
+      ...formerly(() => {
+        const second = namesAt(whole, whole.site);
+        return {
+          ...formerArgs(present, second, 'second'),
+          ...formerArgs(second, namesAt(crash, crash.frames[0])),
+          ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
+        };
+      }),
     });
   }
 

@@ -47,8 +47,7 @@ function reasonOf({ property, site, args: { circumstance: _, ...args } }: RealFi
 /** The simulation does not say which kind of restart has met an action. Its last kill is played as a power loss that loses nothing. */
 function restartsOf({ args }: RealFinding): Circumstance['restart'][] {
   const { restart, action } = readCircumstance(args.circumstance) ?? {};
-  const former = readCircumstance(args.formerCircumstance)?.restart;
-  if (restart === 'restart' && (action !== undefined || former === 'power-loss')) return [restart, 'power-loss'];
+  if (restart === 'restart' && (action !== undefined || args.acrossLastKill === 1)) return [restart, 'power-loss'];
   return restart === undefined ? [] : [restart];
 }
 

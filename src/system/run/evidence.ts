@@ -1,4 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
@@ -6,7 +7,7 @@ import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { AT_END } from '../../plan/facts/facts.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
-import { formerArgs } from '../../plan/former-finding.ts';
+import { formerArgs } from '../../plan/former-names/findings.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { SPARES_CRASH, SPARES_INVARIANTS } from '../../plan/losses.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
@@ -79,14 +80,12 @@ export class Evidence {
     const log = this.logs(host);
     const recent = log.slice([...(this.firstLines[host]?.values() ?? [])].at(-2));
     const printed = lastErrorIn(withoutUsage(recent));
-    // Earlier versions looked at older starts too, and users have accepted failures by that.
-    const formerPrinted = lastErrorIn(log);
-    return {
-      ...this.exits.latestOf(host),
-      ...nonEmpty({ printed }),
+    // Earlier versions looked at older starts too.
+    const former = formerly(() => ({
       ...formerArgs({ printed }, { printed: lastErrorIn(recent) }),
-      ...(formerPrinted !== printed && nonEmpty({ formerPrinted })),
-    };
+      ...(lastErrorIn(log) !== printed && nonEmpty({ formerPrinted: lastErrorIn(log) })),
+    }));
+    return { ...this.exits.latestOf(host), ...nonEmpty({ printed }), ...former };
   }
 
   invoke(host: number, input: unknown): (output: unknown) => void {

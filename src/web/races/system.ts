@@ -1,5 +1,6 @@
 /** A system with journeys also runs plans that have a trial. */
 
+import { formerly } from '../../plan/former-names/wanted.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { System } from '../../engine/system.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
@@ -71,8 +72,9 @@ function drive(engine: Engine, driver: RunDriver, trial: TrialPlan, ignored: rea
   if (typeof verdict === 'string') return verdict;
   if (verdict === null || !isSerious(verdict.grade)) return '';
   const { world } = engine;
-  const [site, formerSite] = [siteOf(trial, verdict), formerSiteOf(trial, verdict)];
-  const args: FindingFacts = { harm: harmOf(trial, verdict), formerSite: formerSite === site ? undefined : formerSite };
+  const site = siteOf(trial, verdict);
+  const former = formerly(() => (formerSiteOf(trial, verdict) === site ? {} : { formerSite: formerSiteOf(trial, verdict) }));
+  const args: FindingFacts = { harm: harmOf(trial, verdict), ...former };
   // Naming a statement's tables may ask a server, so this is done whether or not the run is recorded.
   const explanation = explanationOf(trial, verdict, (name) => world.machine(name)?.id ?? -1);
   driver.note(`the comparison shows that ${args.harm}`);

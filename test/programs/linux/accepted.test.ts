@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { accepts, failuresOf, narrowSignatureOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
@@ -6,6 +7,9 @@ import { crashIn } from '../../../src/programs/linux/last-words.ts';
 import type { DefinedSystem } from '../../../src/system/definition/definition.ts';
 import { compiled } from './kit.ts';
 import { kvStore } from './kv-store.ts';
+
+// Some cases match the names that earlier releases have stored.
+wantFormerNames();
 
 const root = compiled({
   first: ['-g', 'crashes.c'],

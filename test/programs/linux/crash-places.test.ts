@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { describe, expect, it } from 'vitest';
 import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../../src/campaign/known-failures/identity/sort.ts';
@@ -11,6 +12,9 @@ import { crashIn, exitIn } from '../../../src/programs/linux/last-words.ts';
 import { refusalIn } from '../../../src/programs/linux/usage-text.ts';
 import { scratch } from '../../support/scratch.ts';
 import { compiled } from './kit.ts';
+
+// Some cases match the names that earlier releases have stored.
+wantFormerNames();
 
 const root = compiled({
   server: ['-s', 'packaged.c'],

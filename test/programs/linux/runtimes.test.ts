@@ -1,4 +1,5 @@
 /** The table of runtimes, against what the real ones print. */
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,6 +12,9 @@ import { ACCIDENT, crashIn } from '../../../src/programs/linux/last-words.ts';
 import { passedOnIn } from '../../../src/programs/linux/passed-on-errors.ts';
 import { sweep } from '../../support/sweep.ts';
 import { needs } from './kit.ts';
+
+// Some cases match the names that earlier releases have stored.
+wantFormerNames();
 
 const root = mkdtempSync(join(tmpdir(), 'firedrill-runtimes-'));
 cpSync(join(import.meta.dirname, '../../fixtures/linux/runtimes'), root, { recursive: true });

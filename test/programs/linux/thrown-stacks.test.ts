@@ -1,4 +1,5 @@
 /** The place of an exception, in what the real JVM and the real Python print. */
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +12,9 @@ import { thrownPlaceOf } from '../../../src/programs/linux/crash-place.ts';
 import { crashIn } from '../../../src/programs/linux/last-words.ts';
 import { scratch } from '../../support/scratch.ts';
 import { needs } from './kit.ts';
+
+// Some cases match the names that earlier releases have stored.
+wantFormerNames();
 
 const ENDING = { code: 1, signal: '', diskError: '' };
 

@@ -95,7 +95,7 @@ describe('the same failure', () => {
     ['the same restart', true, lost(POWER), lost(POWER)],
     ['another restart', false, lost(KILL), lost(POWER)],
     ['no restart', false, lost(POWER), lost('without a restart')],
-    ['the last kill, which is played as a power loss', true, lost(KILL, { formerCircumstance: POWER }), lost(POWER)],
+    ['the last kill, which is played as a power loss', true, lost(KILL, { acrossLastKill: 1 }), lost(POWER)],
     ['other numbers in the reason', true, stall('n1 has committed 3 of 9'), stall('n2 has committed 10 of 70')],
     ['another reason', false, stall('n1 has committed 3 of 9'), stall('no node leads')],
     ['another reason in a scenario', false, stall('no node leads', 'not-healthy'), stall('n1 is down', 'not-healthy')],

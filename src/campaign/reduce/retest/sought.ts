@@ -7,7 +7,7 @@ import { FAULT_MARK } from '../../../faults/triggers.ts';
 import { readCircumstance, writeCircumstance } from '../../../plan/circumstance.ts';
 import { type Fact, LAST_POWER_LOSS, LAST_RESTART } from '../../../plan/facts/facts.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
-import { allNamesOf } from '../../../plan/former-finding.ts';
+import { allNamesOf } from '../../../plan/former-names/findings.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { failureSignature } from '../../known-failures/signature.ts';

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { addedSystems } from '../../../cluster/registry/registry.ts';
 import { bundleExpectedForm } from '../../../plan/document-form.ts';
 import { pathOf } from '../../../plan/input/diagnostics.ts';
@@ -146,5 +147,6 @@ export function readIntact(path: string): {
       `name a bundle that firedrill wrote; to run its plan, ${alone}`,
     );
   }
+  noteWriter(content['firedrill']);
   return { content: upgraded(content), located };
 }

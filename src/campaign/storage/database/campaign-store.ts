@@ -3,6 +3,7 @@
  * Single failures are stored as files instead: the folder bundles has their plans, and the folder pack their programs.
  */
 
+import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
@@ -124,7 +125,10 @@ export class CampaignStore {
    * `UserError` for a damaged, newer or foreign file, and for a place that cannot be written.
    */
   static open(path: string, busyMs?: number): CampaignStore {
-    return new CampaignStore(path, openDatabase(path, busyMs));
+    const store = new CampaignStore(path, openDatabase(path, busyMs));
+    // A failure is known if an earlier campaign has it, under whatever name.
+    for (const { spec } of store.campaigns()) noteWriter(spec.firedrill);
+    return store;
   }
 
   /** Opens a database to read it: one of an older version stays as it is. Whatever writes is refused. */

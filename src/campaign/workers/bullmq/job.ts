@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { areFormerNamesWanted, wantFormerNames } from '../../../plan/former-names/wanted.ts';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { z } from 'zod';
 import { countText } from '../../../plan/count-text.ts';
@@ -69,6 +70,7 @@ const rangeForm = z.strictObject({
   count: z.int().min(1).max(RUNS_MAX),
   source: z.discriminatedUnion('kind', [seeds, z.strictObject({ kind: z.literal('plans'), packed })]),
   priority: z.enum(['retest', 'rest']),
+  formerNames: z.literal(true).optional(),
   gate: z.strictObject({ filesOf: z.string().optional(), reachedFor: z.string().optional() }).optional(),
 });
 
@@ -170,7 +172,8 @@ export function jobData(job: RangeJob, build: Build): JobData {
   const { campaign, firstIndex, priority, source } = job;
   const carried = source.kind === 'plans' ? { kind: 'plans', packed: pack(source.plans) } : source;
   const gate = job.gate && { gate: { filesOf: job.gate.filesOf, reachedFor: job.gate.reachedFor } };
-  return { ...build, range: { campaign, firstIndex, count: job.count, source: carried, priority, ...gate } };
+  const names = areFormerNamesWanted() && { formerNames: true };
+  return { ...build, range: { campaign, firstIndex, count: job.count, source: carried, priority, ...gate, ...names } };
 }
 
 /** The job's content says its id, so that a coordinator that was started again asks for the same jobs, not for more. */
@@ -181,7 +184,8 @@ export function jobId({ firedrill, build, range }: JobData): string {
 
 /** Reads a job of our own build. @throws Error that names what is wrong with it */
 export function readJob(data: JobData): RangeJob {
-  const { source, ...rest } = parsed(rangeForm, data.range, 'a job');
+  const { source, formerNames, ...rest } = parsed(rangeForm, data.range, 'a job');
+  if (formerNames) wantFormerNames();
   if (source.kind === 'seeds') return { ...rest, source };
   const plans = unpack(source.packed);
   if (!Array.isArray(plans) || plans.length !== rest.count)

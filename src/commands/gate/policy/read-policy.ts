@@ -1,4 +1,5 @@
 import { activeConfig } from '../../../campaign/active-config.ts';
+import { noteVersion } from '../../../plan/former-names/wanted.ts';
 import { profilesOf } from '../../../cluster/registry/profiles.ts';
 import { addedSystems } from '../../../engine/systems/known.ts';
 import type { Diagnostic, Mistake, Parsed, Path } from '../../../plan/input/diagnostics.ts';
@@ -34,7 +35,9 @@ export interface PolicyNames {
 
 /** Reads a policy. Throws an `InputError` with the place of each mistake. */
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
-  return parsePolicy(content, file, (policy) => relationMistakes(policy, names)).value;
+  const policy = parsePolicy(content, file, (each) => relationMistakes(each, names)).value;
+  if (policy.waivers.length > 0) noteVersion(policy.version);
+  return policy;
 }
 
 function parsePolicy(content: string, file: string, relations?: (policy: GatePolicy) => Mistake[]): Parsed<GatePolicy> {

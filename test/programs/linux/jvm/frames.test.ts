@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { wantFormerNames } from '../../../../src/plan/former-names/wanted.ts';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { accepts, failuresOf } from '../../../../src/campaign/known-failures/failure-key.ts';
@@ -18,6 +19,9 @@ import { FIXTURES, lineOf } from '../code/kit.ts';
 import { IDLE } from '../kit.ts';
 import { lightKvStore } from '../kv-store.ts';
 import { JDKS, javaFolder, toolOf } from './kit.ts';
+
+// Some cases match the names that earlier releases have stored.
+wantFormerNames();
 
 const root = javaFolder('Truth.java', 'Snapshots.java', 'Files.java', 'Rewriter.java', 'Deadlock.java');
 const TIME = { timeout: 600_000 };

@@ -1,16 +1,18 @@
-/**
- * Earlier versions gave some crashes and exits another site, function or message, and users have stored those. So a finding
- * carries each former value that differs, in an argument that is never shown.
- */
+/** A finding carries each former value that differs, in an argument that is never shown. `wanted.ts` says when it does. */
 
-import { type Args, argNamed, type FindingFacts, writeFacts } from './finding-facts.ts';
+import { type Args, argNamed, type FindingFacts, writeFacts } from '../finding-facts.ts';
 
 /** Each renaming has its own prefix, and the latest comes first. Its values are relative to the names that followed it. */
 const PREFIXES = { second: 'was2:', first: 'was:' } as const;
 
 type Names = FindingFacts & { readonly site?: string };
 
-export const isFormerArg = (name: string): boolean => Object.values(PREFIXES).some((each) => name.startsWith(each));
+/** These are older than the prefixes. */
+const OWN_ARGS = ['formerSite', 'formerCircumstance', 'formerPrinted', 'wrapperSite', 'wrapperFunction'];
+
+const hasPrefix = (name: string): boolean => Object.values(PREFIXES).some((each) => name.startsWith(each));
+
+export const isFormerArg = (name: string): boolean => OWN_ARGS.includes(name) || hasPrefix(name);
 
 /** The arguments that record what differs in `former`. The key `site` stands for the site of the finding. */
 export function formerArgs(present: Names, former: Names, renaming: keyof typeof PREFIXES = 'first'): FindingFacts {
@@ -30,7 +32,7 @@ export function formerFinding<Found extends { readonly site: string; readonly ar
     name.startsWith(prefix) ? 'former' : 'present',
   );
   const merged = new Map([...present, ...former.map(([name, value]) => [name.slice(prefix.length), value] as const)]);
-  const kept = [...merged].filter(([name, value]) => value !== '' || isFormerArg(name));
+  const kept = [...merged].filter(([name, value]) => value !== '' || hasPrefix(name));
   const { site = finding.site, ...args } = Object.fromEntries(kept);
   return { ...finding, site: String(site), args };
 }
