@@ -1,14 +1,11 @@
 /** The fixtures were written by the release that their folder names, and are never written again. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { readCorpus } from '../src/campaign/known-failures/corpus.ts';
 import { readBundle } from '../src/campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../src/campaign/storage/database/campaign-store.ts';
 import { readAttestation } from '../src/commands/gate/attestation.ts';
-import { Builds } from '../src/commands/gate/builds.ts';
-import { readShards } from '../src/commands/gate/shard-file.ts';
 import { readPlanFile, readPlanScenario } from '../src/scenarios/selection/plan-files.ts';
 import { firedrill } from './support/firedrill.ts';
 import { scratch } from './support/scratch.ts';

@@ -1,4 +1,3 @@
-import { UserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import type { Command, CommandRow } from './command-table.ts';
 import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';

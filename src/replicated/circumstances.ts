@@ -1,9 +1,9 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
 
-import { formerly } from '../plan/former-names/wanted.ts';
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { type Circumstance, writeCircumstance } from '../plan/circumstance.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
+import { formerly } from '../plan/former-names/wanted.ts';
 import { A_POWER_LOSS, A_RESTART } from '../plan/losses.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
@@ -95,7 +95,10 @@ export class Circumstances {
     }
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
-    return { ...this.within(course.fromUs, course.untilUs), ...formerly(() => ({ formerCircumstance: ofOperations.circumstance })) };
+    return {
+      ...this.within(course.fromUs, course.untilUs),
+      ...formerly(() => ({ formerCircumstance: ofOperations.circumstance })),
+    };
   }
 
   /**

@@ -1,12 +1,12 @@
 /** What restarts did to the nodes' files, in words that stay the same in another build. Accepted failures are known by these. */
 
-import { formerly } from '../plan/former-names/wanted.ts';
 import type { Engine } from '../engine/engine.ts';
 import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtFileCall, pointsOf } from '../plan/crash-points.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-names/findings.ts';
+import { formerly } from '../plan/former-names/wanted.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
 import type { Undone } from '../sim/disk/undone.ts';

@@ -1,8 +1,9 @@
 /** Adds to a finding of a cluster what tells its bug from others that fail the same check. Accepted failures are known by that. */
-import { formerly } from '../plan/former-names/wanted.ts';
+
 import type { Engine } from '../engine/engine.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
 import { formerArgs } from '../plan/former-names/findings.ts';
+import { formerly } from '../plan/former-names/wanted.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { INVARIANT } from '../plan/losses.ts';

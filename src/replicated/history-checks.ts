@@ -1,6 +1,5 @@
 /** Reports what is wrong with the history of a run, also when another failure has ended that run. */
 
-import { formerly } from '../plan/former-names/wanted.ts';
 import type { Engine } from '../engine/engine.ts';
 import { isAllowance } from '../engine/histories/workloads/allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
@@ -11,6 +10,7 @@ import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../plan/finding-facts.ts';
 import { formerArgs, isFormerArg } from '../plan/former-names/findings.ts';
+import { formerly } from '../plan/former-names/wanted.ts';
 import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Evidence } from '../system/run/evidence.ts';

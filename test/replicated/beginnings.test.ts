@@ -1,5 +1,5 @@
 /** Explanations say when a failure began, and what the restart at that time did to the files. */
-import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
+
 import { describe, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import type { Attempt, WorkloadInput } from '../../src/engine/histories/workloads/attempt.ts';
@@ -7,6 +7,7 @@ import { checkReplicas } from '../../src/engine/histories/workloads/replicas.ts'
 import { runSystem } from '../../src/engine/run.ts';
 import type { Host } from '../../src/library/firedrill.ts';
 import { defineSystem } from '../../src/library/node.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
 import { explanationLines } from '../../src/report/explanation.ts';

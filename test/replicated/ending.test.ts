@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import type { System } from '../../src/engine/system.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { endOf, type Moment, PASSED_ON, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
 import { type Json, LEASE_MS, REFUSED } from './stores.ts';

@@ -171,7 +171,19 @@ describe('the gate', { timeout }, () => {
 
   function gate(rules: string) {
     writeFileSync(policy, `version: 1\nname: test\n${rules}`);
-    return firedrill('gate', '--verbose', ...config, '--policy', policy, '--reports', out, '--commit', 'a', '--jobs', '1');
+    return firedrill(
+      'gate',
+      '--verbose',
+      ...config,
+      '--policy',
+      policy,
+      '--reports',
+      out,
+      '--commit',
+      'a',
+      '--jobs',
+      '1',
+    );
   }
 
   it('rejects a release that the config does not have', async () => {

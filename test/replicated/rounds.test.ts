@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
-import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { RoundSum } from '../../src/plan/round-sum.ts';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import type { Anomaly, Attempt, ListStep } from '../../src/engine/histories/workloads/attempt.ts';
 import { cycleShorterThan } from '../../src/engine/histories/workloads/cycles.ts';
 import { checkTransactions } from '../../src/engine/histories/workloads/transactions.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { HistoryChecks } from '../../src/replicated/history-checks.ts';
 
 // Some cases match the names that earlier releases have stored.

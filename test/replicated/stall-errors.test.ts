@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { shownArgs } from '../../src/plan/result.ts';
 
 // Some cases match the names that earlier releases have stored.

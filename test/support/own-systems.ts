@@ -1,8 +1,8 @@
 import { flushCompileCache } from 'node:module';
-import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { afterAll } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { forgetSecrets } from '../../src/plan/secrets/masking.ts';
 import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 

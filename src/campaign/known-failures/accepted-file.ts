@@ -1,9 +1,9 @@
 /** Reads and extends `firedrill.accepted.yaml`. */
 
-import { noteVersion, versionForNames } from '../../plan/former-names/wanted.ts';
 import { existsSync } from 'node:fs';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
+import { noteVersion, versionForNames } from '../../plan/former-names/wanted.ts';
 import type { Diagnostic } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';

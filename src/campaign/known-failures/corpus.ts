@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { noteVersion } from '../../plan/former-names/wanted.ts';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { attempt } from '../../plan/attempt.ts';
+import { noteVersion } from '../../plan/former-names/wanted.ts';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
-import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
 import { type FormerNames, formerNamesOf, type Identity, identitiesOf } from '../../plan/former-names/identities.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { listIn, neededFilesOf, SPARES } from '../../plan/losses.ts';
@@ -18,7 +18,7 @@ import { withoutBuildFolders } from './identity/build-folders.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
 import { needsOf } from './identity/needs.ts';
 import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
-import { covers, failureSignature, signatureOf } from './signature.ts';
+import { covers, failureSignature, readSignature, signatureOf } from './signature.ts';
 
 /** A day that the calendar has. */
 export const DAY = z
@@ -36,7 +36,10 @@ export const WORDS = z.string().trim().min(1, 'is empty');
 
 export const ACCEPTED_FAILURE = z.strictObject({
   scenario: WORDS,
-  signature: WORDS.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
+  signature: WORDS.refine(
+    (text) => readSignature(text).property !== '',
+    'is not a signature: write it as INV-DURABLE-ACK @ site',
+  ),
   code: WORDS.optional().describe('only a failure at a source line with this text'),
   function: WORDS.optional().describe('only a crash in this function'),
   detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
@@ -149,9 +152,10 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
   const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
   const { needs, conditions } = needsOf(finding);
+  const withoutLines = (inFunction === '' ? site : site.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1');
   const key = {
     scenario: plan.scenario,
-    signature: (inFunction === '' ? exact : exact.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1').trim(),
+    signature: failureSignature(property, withoutLines).trim(),
     ...(code && { code }),
     ...(inFunction && { function: inFunction }),
     ...(stack && stack !== inFunction && { stack }),

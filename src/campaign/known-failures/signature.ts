@@ -6,9 +6,24 @@ export type Signed = Pick<RunResult, 'verdict' | 'reason' | 'property' | 'findin
 /** Longer first lines are cut: a signature is read in tables. */
 const LINE_CHARACTERS_MAX = 160;
 
-/** The signature of a property and the place in our source that found it violated. */
+const BETWEEN = ' @ ';
+
+/** A property, and the place that found it violated. Files and tables have it as one text. */
+export interface Signature {
+  readonly property: string;
+  readonly site: string;
+}
+
 export function failureSignature(property: string, site: string): string {
-  return `${property} @ ${site}`;
+  return property + BETWEEN + site;
+}
+
+/** The one reader of a stored signature. Both parts are '' for that of a run that crashed or hung. */
+export function readSignature(stored: string): Signature {
+  const at = stored.indexOf(BETWEEN);
+  return at < 0
+    ? { property: '', site: '' }
+    : { property: stored.slice(0, at), site: stored.slice(at + BETWEEN.length) };
 }
 
 /** Whether a site or signature that somebody wrote down means this one: `not-converged` means `not-converged:no-view`, too. */

@@ -4,14 +4,15 @@
  */
 
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import { storedWordings } from '../../plan/former-names/identities.ts';
 import { allNamesOf } from '../../plan/former-names/findings.ts';
+import { storedWordings } from '../../plan/former-names/identities.ts';
 import type { CampaignStore } from '../storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../storage/database/rows.ts';
 import type { Accepted } from './accepted.ts';
 import { failuresOfRow } from './accepted-runs.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
 import { accepts, type KeyedFailure, narrowSignatureAt } from './failure-key.ts';
+import { readSignature } from './signature.ts';
 import { Symptoms, symptomOfRow } from './symptoms.ts';
 
 /** Whether failures that look like these had been met before, and where. */
@@ -80,7 +81,7 @@ export class Triage {
 
   /** Whether all of this campaign's failures with a signature are accepted. */
   isAccepted(signature: string): boolean {
-    if (!this.accepted?.entries.length || /^(crashed|hung)\b/.test(signature)) return false;
+    if (!this.accepted?.entries.length || readSignature(signature).property === '') return false;
     const runs = this.ownRuns(signature);
     return runs.length > 0 && runs.every((run) => this.openFailuresOf(run).length === 0);
   }

@@ -4,6 +4,7 @@
  * read back is made again too, and goes on after the crash. So is a run that an accepted anomaly has ended before its
  * last faults, and one that has broken an accepted invariant. What else fails then is another bug.
  */
+
 import type { RunFeedback } from '../../engine/deriver.ts';
 import { findSystem, systemOf } from '../../engine/systems/known.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
@@ -21,6 +22,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import type { AcceptedFailure } from '../known-failures/failure-key.ts';
+import { readSignature } from '../known-failures/signature.ts';
 
 export const SPARED = 'spared';
 const CRASH = 'INV-NO-EXCEPTION';
@@ -69,7 +71,9 @@ export function sparedPlan(
     (isCutShort && properties.has(INVARIANT) ? behindInvariants(planOf(), findings) : undefined);
   if (behind !== undefined) return behind;
   // Another bug may break the same invariant in a run that has lost these files too.
-  const namesFiles = acceptedFailures.some(({ signature, files }) => files && signature.startsWith(INVARIANT));
+  const namesFiles = acceptedFailures.some(
+    ({ signature, files }) => files && readSignature(signature).property === INVARIANT,
+  );
   if (![...properties].some((each) => (each === INVARIANT ? namesFiles : hasNeeds(each)))) return undefined;
   const { endsEarly: _, ...plan } = planOf();
   const files = [

@@ -1,5 +1,5 @@
-import type { RunPlan } from '../../plan/plan.ts';
 import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { errorOfRun } from '../../plan/run-error.ts';
 import { runTitle } from '../../plan/run-name.ts';

@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks';
-import { wantFormerNames } from '../../plan/former-names/wanted.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
+import { wantFormerNames } from '../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { FileUse } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';

@@ -10,6 +10,7 @@ import {
   type Matched,
   matchedOf,
 } from '../../campaign/known-failures/failure-key.ts';
+import { readSignature } from '../../campaign/known-failures/signature.ts';
 import type { Runner } from '../../campaign/reduce/runner.ts';
 import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
@@ -31,7 +32,7 @@ interface Chosen {
 }
 
 /** For these, a replay may show more than a bundle says. */
-const REPLAYED = /^INV-(WORKLOAD|ALWAYS|NO-EXCEPTION|RECOVERS|QUORUM-SERVES) /;
+const REPLAYED = ['INV-WORKLOAD', 'INV-ALWAYS', 'INV-NO-EXCEPTION', 'INV-RECOVERS', 'INV-QUORUM-SERVES'];
 
 /**
  * `explore` names the failure in its bundles, because the system of a test cannot be loaded by a command. Where a run has
@@ -42,7 +43,7 @@ export async function failureIn(path: string, accepted: Accepted, engine: Engine
   refusePlanted(Object(content['plan']), path);
   const { data: named } = FAILURE_KEY.safeParse(content['failure']);
   if (named === undefined) return replayed(path, accepted, engine);
-  const isReplayed = REPLAYED.test(named.signature) && named.files === undefined;
+  const isReplayed = REPLAYED.includes(readSignature(named.signature).property) && named.files === undefined;
   const again = isReplayed ? await replayed(path, accepted, engine, named).catch(ignoreUserError) : undefined;
   return again ?? { failure: matchedOf(named), others: 0 };
 }

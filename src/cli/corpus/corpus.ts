@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { versionForNames } from '../../plan/former-names/wanted.ts';
 import { join } from 'node:path';
 import {
   type CorpusEntry,
@@ -26,6 +25,7 @@ import type { Engine } from '../../commands/runner/engine.ts';
 import { withWorkers } from '../../commands/runner/retest-workers.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import { versionForNames } from '../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';

@@ -85,12 +85,12 @@ function mergedEnding(endings: readonly Ending[], reports: string): Ending {
       events: sum(({ session }) => session.events),
       virtualUs: sum(({ session }) => session.virtualUs),
       wallMs: Math.max(...endings.map(({ session }) => session.wallMs)),
-              spentMs: {
-          start: sum(({ session }) => session.spentMs!.start),
-          search: sum(({ session }) => session.spentMs!.search),
-          further: sum(({ session }) => session.spentMs!.further),
-          explaining: sum(({ session }) => session.spentMs!.explaining),
-        },
+      spentMs: {
+        start: sum(({ session }) => session.spentMs!.start),
+        search: sum(({ session }) => session.spentMs!.search),
+        further: sum(({ session }) => session.spentMs!.further),
+        explaining: sum(({ session }) => session.spentMs!.explaining),
+      },
     },
   };
 }

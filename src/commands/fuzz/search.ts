@@ -1,5 +1,4 @@
 import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
-import { memoryIn, NO_MEMORY } from './merged-memory.ts';
 import { Search } from '../../campaign/search/search.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { DEFAULT_STRATEGY, refuseMissingStrategy, strategyOf } from '../../campaign/strategy.ts';
@@ -9,6 +8,7 @@ import { RARE_AFTER_RUNS } from '../../faults/search/weights.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { OpenCampaign } from './campaign.ts';
+import { memoryIn, NO_MEMORY } from './merged-memory.ts';
 
 /** The search of a campaign, which goes on from what earlier ones have kept. `remember` stores its own memory at the end. */
 export function beginSearch(

@@ -64,8 +64,7 @@ function plansOf({ config }: SearchSetting['work'], system: System, strategy: st
 export function searchOf(work: SearchSetting['work'], shard: Shard, system: System, strategy: string): Search {
   const random = work.policy.random!;
   const runsMax = runsOfShard(random, shard);
-  const derivers =
-    (strategy === DEFAULT_STRATEGY ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
+  const derivers = (strategy === DEFAULT_STRATEGY ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
   const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && derivers.length > 0;
   const seeds = random.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
   const order = new CampaignOrder(

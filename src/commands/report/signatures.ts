@@ -1,3 +1,4 @@
+import { readSignature } from '../../campaign/known-failures/signature.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { systemIds } from '../../cluster/registry/registry.ts';
 import { propertyMeaning } from '../../report/findings.ts';
@@ -49,12 +50,11 @@ function signatureRow(
   { count, seeds, scenarios, unexpected }: Sum,
   shown: ReportRun,
 ): ReportSignature {
-  const at = signature.indexOf(' @ ');
-  const property = at < 0 ? '' : signature.slice(0, at);
+  const { property, site } = readSignature(signature);
   return {
     signature,
     property,
-    site: at < 0 ? '' : signature.slice(at + 3),
+    site,
     meaning: property === '' || isAbsent(shown) ? shown.explanation : propertyMeaning(property),
     count,
     unexpected: unexpected !== null,

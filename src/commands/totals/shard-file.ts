@@ -89,10 +89,7 @@ export async function readShardFiles<Content>(
   return files.sort((one, other) => one.shard.index - other.shard.index);
 }
 
-async function readIntact<Content>(
-  command: Command,
-  path: string,
-): Promise<(ShardFile & Content) | undefined> {
+async function readIntact<Content>(command: Command, path: string): Promise<(ShardFile & Content) | undefined> {
   const texts = command === 'gate' ? linesOf(path) : [readFileSync(path, 'utf8')];
   const parsed = [];
   for await (const text of texts) parsed.push(JSON.parse(text));

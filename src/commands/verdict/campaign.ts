@@ -63,7 +63,8 @@ export function judgeCampaign(
   const error = store.errorOf(id);
   // Each of these is a gap, which gives the cause of the missing runs.
   const isExplained = spec.prunedFrom !== undefined || (error !== '' && record.state !== 'finished');
-  const noWork = beside.noWork || spec.untested || (hasTested || isExplained ? '' : 'nothing was tested: the campaign has no run');
+  const noWork =
+    beside.noWork || spec.untested || (hasTested || isExplained ? '' : 'nothing was tested: the campaign has no run');
   const tested = {
     outcomes: totals.outcomes,
     systems: [{ id: spec.system, totals, noWork }],

@@ -40,7 +40,11 @@ export function formerNamesOf<Failure>(finding: Finding, naming: Naming<Failure>
     names.circumstance = naming.circumstanceOf({ ...finding, args: writeFacts({ printed: formerPrinted }) });
   if (wrapperSite !== undefined) {
     const facts = { wrapperSite: undefined, wrapperFunction: undefined, function: wrapperFunction };
-    names.atWrapper = naming.failureOf({ ...finding, site: `crash at ${wrapperSite}`, args: writeFacts(facts, finding.args) });
+    names.atWrapper = naming.failureOf({
+      ...finding,
+      site: `crash at ${wrapperSite}`,
+      args: writeFacts(facts, finding.args),
+    });
   }
   return names;
 }

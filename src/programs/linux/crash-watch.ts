@@ -1,6 +1,6 @@
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
 import { formerArgs } from '../../plan/former-names/findings.ts';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { ownPlaceOf, type Place, thrownPlaceOf } from './crash-place.ts';
@@ -134,10 +134,14 @@ export class CrashWatch {
     const lines = this.printed.map(({ line }) => line);
     const at = lines.lastIndexOf(exit.error);
     const asPrinted = (): FindingFacts => this.originOfLine(exit.printed, this.printed);
-    const second = exit.error === exit.printed ? asPrinted() : this.originOfLine(exit.error, this.printed.slice(0, at + 1));
+    const second =
+      exit.error === exit.printed ? asPrinted() : this.originOfLine(exit.error, this.printed.slice(0, at + 1));
     const thrown = at < 0 ? [] : ownFunctions(printedFunctions(javaStackAt(lines, at)));
     const present = { ...second, ...originArgs(thrown, [], exit.error) };
-    return { ...present, ...formerly(() => ({ ...formerArgs(present, second, 'second'), ...formerArgs(second, asPrinted()) })) };
+    return {
+      ...present,
+      ...formerly(() => ({ ...formerArgs(present, second, 'second'), ...formerArgs(second, asPrinted()) })),
+    };
   }
 
   onChildKilled(signal: string): void {

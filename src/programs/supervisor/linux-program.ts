@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { formerly } from '../../plan/former-names/wanted.ts';
 import { StringDecoder } from 'node:string_decoder';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-names/findings.ts';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
 import type { TraceEvent } from '../../sim/events.ts';

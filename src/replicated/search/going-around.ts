@@ -18,7 +18,8 @@ import { POWER_CUT } from '../copies/risks.ts';
 import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
 
-const OF_INVARIANT = `${INVARIANT} @ `;
+const brokenInvariantOf = ({ verdict, property, site }: Lesson): string | undefined =>
+  verdict === 'failed' && property === INVARIANT ? site : undefined;
 
 /** The plain level takes the place of each one that is left out. A round itself leaves out the kinds of faults. */
 function withoutLevels(plan: RunPlan, all: readonly Avoided[]): RunPlan {
@@ -63,18 +64,16 @@ export class GoingAround implements Deriver {
   learn(lesson: Lesson): void {
     const signature = lesson.verdict === 'failed' ? (lesson.signature ?? '') : '';
     this.costs.set(signature, (this.costs.get(signature) ?? 0) + lesson.cost);
-    const name = signature.startsWith(OF_INVARIANT) ? signature.slice(OF_INVARIANT.length) : undefined;
+    const name = brokenInvariantOf(lesson);
     if (name !== undefined) this.invariants.set(name, lesson.isAccepted === true || this.invariants.has(name));
     // A run can go on behind a broken invariant. To leave out its cause would also hide its harm.
     this.known.learn(name === undefined ? lesson : { ...lesson, signature: '' });
   }
 
-  isRepeat({ verdict, signature }: Lesson): boolean {
-    const known = [
-      ...this.known.avoided().map(({ failure }) => failure),
-      ...this.knownInvariants.map((name) => OF_INVARIANT + name),
-    ];
-    return verdict === 'failed' && known.includes(signature ?? '');
+  isRepeat(lesson: Lesson): boolean {
+    const name = brokenInvariantOf(lesson);
+    if (name !== undefined) return this.knownInvariants.includes(name);
+    return lesson.verdict === 'failed' && this.known.avoided().some(({ failure }) => failure === lesson.signature);
   }
 
   derive(_name: string, drawOf: (label: string) => Stream): RunPlan | null {

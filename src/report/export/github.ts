@@ -47,7 +47,7 @@ function gateAnnotations({ gate }: ReportModel): Annotation[] {
 
 function signatureAnnotations({ signatures }: ReportModel): Annotation[] {
   return signatures
-    .filter(({ unexpected, signature }) => unexpected && !isLostSignature(signature))
+    .filter(({ unexpected, property }) => unexpected && property !== '')
     .map(({ signature, meaning, count, scenarios, seeds, derived, replay, shrink, detail, note }) => ({
       level: 'error',
       title: signature,
@@ -59,10 +59,6 @@ function signatureAnnotations({ signatures }: ReportModel): Annotation[] {
         ...(shrink === null ? [] : [`shrink: ${shrink}`]),
       ].join('\n'),
     }));
-}
-
-function isLostSignature(signature: string): boolean {
-  return !signature.includes(' @ ');
 }
 
 /** What no failed signature tells: lost runs, passes that had to fail, and inconclusive ones together. */

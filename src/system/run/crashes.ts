@@ -1,9 +1,9 @@
 import type { Engine } from '../../engine/engine.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
 import { excusedLineOf } from '../../plan/excused-line.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-names/findings.ts';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
@@ -211,7 +211,10 @@ export class Crashes implements CrashJudge {
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
     this.checkExit(host, unit, exit, startedUs, origin);
     const { error, printed } = exit;
-    this.exits.note(host, error, { ...origin, ...formerly(() => formerArgs({ lastWords: error }, { lastWords: printed })) });
+    this.exits.note(host, error, {
+      ...origin,
+      ...formerly(() => formerArgs({ lastWords: error }, { lastWords: printed })),
+    });
   }
 
   /** Web services exit to be restarted, so only their aborts count unless the user asks for every crash. */

@@ -1,5 +1,4 @@
 import type { Engine } from '../../engine/engine.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
@@ -8,6 +7,7 @@ import { factsIn } from '../../plan/facts/fact-log.ts';
 import { AT_END } from '../../plan/facts/facts.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerArgs } from '../../plan/former-names/findings.ts';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { SPARES_CRASH, SPARES_INVARIANTS } from '../../plan/losses.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';

@@ -1,9 +1,9 @@
 /** A system with journeys also runs plans that have a trial. */
 
-import { formerly } from '../../plan/former-names/wanted.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { System } from '../../engine/system.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
+import { formerly } from '../../plan/former-names/wanted.ts';
 import type { RunPlan, TrialPlan } from '../../plan/plan.ts';
 import { giveExplanation } from '../../report/explain/given.ts';
 import { runTrial } from './confirm.ts';
@@ -73,7 +73,9 @@ function drive(engine: Engine, driver: RunDriver, trial: TrialPlan, ignored: rea
   if (verdict === null || !isSerious(verdict.grade)) return '';
   const { world } = engine;
   const site = siteOf(trial, verdict);
-  const former = formerly(() => (formerSiteOf(trial, verdict) === site ? {} : { formerSite: formerSiteOf(trial, verdict) }));
+  const former = formerly(() =>
+    formerSiteOf(trial, verdict) === site ? {} : { formerSite: formerSiteOf(trial, verdict) },
+  );
   const args: FindingFacts = { harm: harmOf(trial, verdict), ...former };
   // Naming a statement's tables may ask a server, so this is done whether or not the run is recorded.
   const explanation = explanationOf(trial, verdict, (name) => world.machine(name)?.id ?? -1);

@@ -46,17 +46,14 @@ it.each(Array.from({ length: SCHEMA_VERSION }, (_, index) => index + 1))(
   },
 );
 
-it.each([true, false])(
-  'whether races were tried (%s) is stored and copied apart from the text',
-  (hasTried) => {
-    const store = CampaignStore.open(join(testFolder(), 'campaign.db'));
-    const [id, copy] = [store.create(SPEC), store.create(SPEC)];
-    store.setRaces(id, ['Any words.'], hasTried);
-    copyRuns({ store, id }, { store, id: copy });
-    expect(store.hasTriedRaces(copy)).toBe(hasTried);
-    store.close();
-  },
-);
+it.each([true, false])('whether races were tried (%s) is stored and copied apart from the text', (hasTried) => {
+  const store = CampaignStore.open(join(testFolder(), 'campaign.db'));
+  const [id, copy] = [store.create(SPEC), store.create(SPEC)];
+  store.setRaces(id, ['Any words.'], hasTried);
+  copyRuns({ store, id }, { store, id: copy });
+  expect(store.hasTriedRaces(copy)).toBe(hasTried);
+  store.close();
+});
 
 it('a campaign that runs is read beside it', () => {
   const path = join(testFolder(), 'campaign.db');

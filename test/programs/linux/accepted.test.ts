@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { accepts, failuresOf, narrowSignatureOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { crashIn } from '../../../src/programs/linux/last-words.ts';
 import type { DefinedSystem } from '../../../src/system/definition/definition.ts';
 import { compiled } from './kit.ts';

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { describe, expect, it } from 'vitest';
 import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../../src/campaign/known-failures/identity/sort.ts';
@@ -7,6 +6,7 @@ import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { keepPlanOf } from '../../../src/cli/keep-plan.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { ownPlaceOf } from '../../../src/programs/linux/crash-place.ts';
 import { crashIn, exitIn } from '../../../src/programs/linux/last-words.ts';
 import { refusalIn } from '../../../src/programs/linux/usage-text.ts';

@@ -1,5 +1,5 @@
 /** The table of runtimes, against what the real ones print. */
-import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, replay } from '../../../src/library/node.ts';
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { ACCIDENT, crashIn } from '../../../src/programs/linux/last-words.ts';
 import { passedOnIn } from '../../../src/programs/linux/passed-on-errors.ts';
 import { sweep } from '../../support/sweep.ts';

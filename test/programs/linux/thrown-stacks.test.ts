@@ -1,5 +1,5 @@
 /** The place of an exception, in what the real JVM and the real Python print. */
-import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
+
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,6 +8,7 @@ import { accepts, failuresOf } from '../../../src/campaign/known-failures/failur
 import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
+import { wantFormerNames } from '../../../src/plan/former-names/wanted.ts';
 import { thrownPlaceOf } from '../../../src/programs/linux/crash-place.ts';
 import { crashIn } from '../../../src/programs/linux/last-words.ts';
 import { scratch } from '../../support/scratch.ts';

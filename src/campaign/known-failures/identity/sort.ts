@@ -1,17 +1,17 @@
 /** What an accepted failure knows its bug by. Any number of bugs may share a symptom, so a symptom covers no run. */
+
 import { hasNeeds, INVARIANT } from '../../../plan/losses.ts';
 import type { FailureKey } from '../failure-key.ts';
+import { readSignature } from '../signature.ts';
 import { isAssertionPlace } from './needs.ts';
 import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 
 export type Sort = 'crash' | 'rule' | 'loss' | 'symptom';
 
 const CRASH = 'INV-NO-EXCEPTION';
-const AT_LINE = / @ crash at .+:\d+$/;
+const AT_LINE = /^crash at .+:\d+$/;
 /** The signatures of these name the handlers of a web service, and each of their trials stands alone. */
 const OF_HANDLERS = ['INV-NO-RACE', 'INV-ALL-OR-NOTHING'];
-
-const propertyOf = ({ signature }: FailureKey): string => signature.split(' @ ')[0]!;
 
 function namesFunction({ stack, function: name, message = '' }: FailureKey): boolean {
   const functions = (stack ?? name)?.split(' < ') ?? [];
@@ -19,9 +19,8 @@ function namesFunction({ stack, function: name, message = '' }: FailureKey): boo
 }
 
 export function sortOf(key: FailureKey): Sort {
-  const property = propertyOf(key);
-  if (property === CRASH && (namesFunction(key) || key.code !== undefined || AT_LINE.test(key.signature)))
-    return 'crash';
+  const { property, site } = readSignature(key.signature);
+  if (property === CRASH && (namesFunction(key) || key.code !== undefined || AT_LINE.test(site))) return 'crash';
   if (hasNeeds(property) && key.files?.length) return 'loss';
   if (property === INVARIANT && (namesFunction(key) || key.needs?.some(isAssertionPlace))) return 'rule';
   return OF_HANDLERS.includes(property) ? 'rule' : 'symptom';
@@ -31,8 +30,8 @@ export const ONLY_A_SYMPTOM = 'names only a symptom, which another bug may share
 
 /** What the user can do about an entry that names only a symptom. */
 export function symptomRemedy(key: FailureKey): string {
-  const property = propertyOf(key);
-  if (key.signature.includes(' @ fatal-exit'))
+  const { property, site } = readSignature(key.signature);
+  if (site.startsWith('fatal-exit'))
     return 'fix the bug, or name its message under `logLines` in the config if the exit is meant';
   if (property === CRASH) return 'fix the bug, or accept it again from a build with -g, in which it has a stack';
   const crash = 'let the program crash where the bug is, and accept that crash';

@@ -1,9 +1,11 @@
 /** Whether the runs of a retest have made the check that had failed. Without a count for it they prove no fix. */
+
 import { readCircumstance } from '../../../plan/circumstance.ts';
 import { FactLog } from '../../../plan/facts/fact-log.ts';
 import { AT_END, type CheckKind, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../../plan/facts/facts.ts';
 import { lackingIn } from '../../../plan/facts/lacking.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import { readSignature } from '../../known-failures/signature.ts';
 import { isWithoutRestart, type Sought } from './sought.ts';
 
 interface Needed {
@@ -62,7 +64,7 @@ export class CheckMade {
 
   /** Why these runs could not have had the failure, or ''. */
   whyNot({ property, signature = '', checks = [], circumstance }: Sought): string {
-    const site = signature.slice(`${property} @ `.length);
+    const { site } = readSignature(signature);
     const [counts, idle] = [this.sum.list('comparisons'), this.sum.list('idleChecks')];
     const isCounted = ({ kinds, name }: Needed): boolean =>
       counts.some((each) => kinds.includes(each.kind) && (name ?? each.name) === each.name);

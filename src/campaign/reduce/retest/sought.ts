@@ -10,7 +10,7 @@ import { readFacts } from '../../../plan/finding-facts.ts';
 import { allNamesOf } from '../../../plan/former-names/findings.ts';
 import { fileOfOffset } from '../../../plan/own-code.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
-import { failureSignature } from '../../known-failures/signature.ts';
+import { failureSignature, readSignature } from '../../known-failures/signature.ts';
 import type { BundleContent } from '../../storage/bundle-form.ts';
 
 /** Older bundles and entries have only the property. */
@@ -66,20 +66,19 @@ export function withChecks(sought: Sought, failures: readonly RunResult[]): Soug
 export function soughtIn({ expected, failure }: BundleContent): Sought {
   if (failure === undefined) return { property: expected.property };
   const { signature, circumstance } = failure;
-  return { property: signature.split(' @ ')[0]!, signature, function: failure.function, circumstance };
+  return { property: readSignature(signature).property, signature, function: failure.function, circumstance };
 }
 
 /** Lines move, and the sources may be in another folder. */
 export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
 
-/** No lost write causes the anomalies whose signatures begin so. */
-const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer'].map((name) =>
-  failureSignature('INV-WORKLOAD', name),
-);
+/** No lost write causes the anomalies whose sites begin so. */
+const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer'];
 
 /** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
 function mayBeLoss({ property, signature = '', circumstance }: Sought): boolean {
-  if (property !== 'INV-WORKLOAD' || NO_LOSSES.some((start) => signature.startsWith(start))) return false;
+  const { site } = readSignature(signature);
+  if (property !== 'INV-WORKLOAD' || NO_LOSSES.some((start) => site.startsWith(start))) return false;
   return readCircumstance(circumstance)?.restart !== 'none';
 }
 

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { addedSystems } from '../../../cluster/registry/registry.ts';
 import { bundleExpectedForm } from '../../../plan/document-form.ts';
+import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { pathOf } from '../../../plan/input/diagnostics.ts';
 import { isRecord, parseJson } from '../../../plan/input/json.ts';
 import { readText } from '../../../plan/input/text.ts';

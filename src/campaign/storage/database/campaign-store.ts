@@ -3,14 +3,14 @@
  * Single failures are stored as files instead: the folder bundles has their plans, and the folder pack their programs.
  */
 
-import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
-import { presentStrategy } from '../../../plan/older-files/names.ts';
-import { hadTriedRaces, upgradedMemory } from './older-rows.ts';
+import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
+import { presentStrategy } from '../../../plan/older-files/names.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
+import { hadTriedRaces, upgradedMemory } from './older-rows.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
 import type {
@@ -382,5 +382,11 @@ export class CampaignStore {
 
 function readCampaign({ id, spec, started_ms, ended_ms, state }: StoredCampaign): CampaignRecord {
   const stored = JSON.parse(spec) as CampaignSpec;
-  return { id, spec: { ...stored, strategy: presentStrategy(stored.strategy) }, startedMs: started_ms, endedMs: ended_ms, state };
+  return {
+    id,
+    spec: { ...stored, strategy: presentStrategy(stored.strategy) },
+    startedMs: started_ms,
+    endedMs: ended_ms,
+    state,
+  };
 }

@@ -1,6 +1,5 @@
-
-import { presentStrategy } from '../../../plan/older-files/names.ts';
 import { fromStoredMarks } from '../../../plan/facts/stored.ts';
+import { presentStrategy } from '../../../plan/older-files/names.ts';
 import type { RunRow } from './rows.ts';
 
 /** A row of `run`, joined with what was observed, its plan and its failure, as SQLite gives it. */

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { areFormerNamesWanted, wantFormerNames } from '../../../plan/former-names/wanted.ts';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { z } from 'zod';
 import { countText } from '../../../plan/count-text.ts';
 import type { Facts } from '../../../plan/facts/facts.ts';
+import { areFormerNamesWanted, wantFormerNames } from '../../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { readPlan } from '../../../plan/plan-file.ts';
 import { INCONCLUSIVE_REASONS } from '../../../plan/result.ts';

@@ -1,7 +1,7 @@
 import { activeConfig } from '../../../campaign/active-config.ts';
-import { noteVersion } from '../../../plan/former-names/wanted.ts';
 import { profilesOf } from '../../../cluster/registry/profiles.ts';
 import { addedSystems } from '../../../engine/systems/known.ts';
+import { noteVersion } from '../../../plan/former-names/wanted.ts';
 import type { Diagnostic, Mistake, Parsed, Path } from '../../../plan/input/diagnostics.ts';
 import type { FormerKey } from '../../../plan/input/former-keys.ts';
 import { suggestion } from '../../../plan/input/issues.ts';
@@ -48,7 +48,8 @@ function parsePolicy(content: string, file: string, relations?: (policy: GatePol
 /** `scenarios: [a, b]` is short for `scenarios: {names: [a, b]}`. An older policy may have a former name of a strategy. */
 function normalise(value: unknown): void {
   const policy: { scenarios?: unknown; random?: { strategies?: unknown } } = Object(value);
-  if (Array.isArray(policy.random?.strategies)) policy.random.strategies = policy.random.strategies.map(presentStrategy);
+  if (Array.isArray(policy.random?.strategies))
+    policy.random.strategies = policy.random.strategies.map(presentStrategy);
   if (Array.isArray(policy.scenarios)) policy.scenarios = { names: policy.scenarios };
 }
 

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { wantFormerNames } from '../../../../src/plan/former-names/wanted.ts';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { accepts, failuresOf } from '../../../../src/campaign/known-failures/failure-key.ts';
 import { runHere, systemOf } from '../../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../../src/library/node.ts';
+import { wantFormerNames } from '../../../../src/plan/former-names/wanted.ts';
 import { ACCESS, lineAt } from '../../../../src/programs/linux/jvm/classes.ts';
 import type { JavaFrame } from '../../../../src/programs/linux/jvm/frames.ts';
 import { jvmOf } from '../../../../src/programs/linux/jvm/jvm.ts';
