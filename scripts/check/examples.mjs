@@ -28,11 +28,11 @@ const CHECKS = {
   },
   kafka: { script: `./build.sh; ${INCIDENTS}`, needs: 'test "$KAFKA_JARS" && javac --release 25 --version' },
   kimberlite: { script: failsAsDocumented('quorum-loss'), needs: 'test "$KIMBERLITE"' },
-  // Its root is the folder above it, from which it imports the example raft.
+  // One of log and raft imports the other.
   log: { script: `cd log; ${INCIDENTS}`, folders: ['log', 'raft'] },
   nats: { script: INCIDENTS, needs: 'test "$NATS_SERVER"' },
   orders: { script: 'npm test' },
-  raft: { script: `firedrill explore --seeds 3; ${INCIDENTS}` },
+  raft: { script: `cd raft; firedrill explore --seeds 3; ${INCIDENTS}`, folders: ['log', 'raft'] },
   raftkv: { script: failsAsDocumented('torn-writes'), needs: 'test "$RAFTKV"' },
   register: { script: OWN_TESTS },
   'rust-log': {

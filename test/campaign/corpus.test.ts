@@ -100,7 +100,7 @@ describe('an entry', () => {
   });
 
   it.each<[string, object, string]>([
-    ['another version', { version: 2 }, 'version: '],
+    ['another version', { version: 3 }, 'version: '],
     ['no note', { note: ' ' }, 'note: '],
     ['a note of two lines', { note: 'one\ntwo' }, 'note: must be one line'],
     ['an unknown field', { extra: 1 }, 'extra'],

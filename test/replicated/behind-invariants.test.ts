@@ -80,6 +80,7 @@ it('derived runs go on behind an invariant that has been broken twice, and leave
   const lesson: Lesson = {
     ...result,
     signature: narrowSignatureOf(result),
+    site: result.findings[0]!.site,
     derived: undefined,
     cost: 1,
     plan: () => plan,

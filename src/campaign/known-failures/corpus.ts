@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { noteVersion } from '../../plan/former-names/wanted.ts';
 import { parseJson } from '../../plan/input/json.ts';
@@ -134,7 +135,7 @@ export function readEntry(path: string): CorpusEntry {
   }
   const { plan: unread, measured, ...head } = read.data;
   const plan = planAt(`${path}: plan`, unread);
-  noteVersion(head.version);
+  if (!isBuiltIn(plan.system)) noteVersion(head.version);
   const needs = needsOf(plan);
   const wanted = head.expect === 'fails' ? needs : [];
   if (head.expect === 'fails' && needs.length === 0) {
