@@ -2,6 +2,8 @@
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
+import { addAcceptedFailure } from '../src/campaign/known-failures/accepted-file.ts';
+import { readIntact } from '../src/campaign/storage/bundles/bundle.ts';
 import { areFormerNamesWanted, wantFormerNames } from '../src/plan/former-names/wanted.ts';
 import { firedrillIn } from './support/firedrill.ts';
 import { inProcess } from './support/in-process.ts';
@@ -29,11 +31,14 @@ it('a corpus file with a former name finds its failure', async () => {
   expect([code, JSON.parse(out).entries[0].retest.answer]).toEqual([1, 'fails']);
 });
 
-it('an older bundle is accepted in a file of version 1', async () => {
-  const cwd = projectWith();
-  cpSync(join(import.meta.dirname, 'fixtures/released/ee4f22b/bundle.json'), join(cwd, 'bundle.json'));
-  expect((await inProcess(cwd, 'accept', 'bundle.json', '--reason', 'known')).code).toBe(0);
-  expect(readFileSync(join(cwd, ACCEPTED), 'utf8')).toContain('version: 1');
+it('after an older bundle has been read, a failure is accepted in a file of version 1', () => {
+  const path = join(projectWith(), ACCEPTED);
+  const entry = { scenario: 'db-swarm', signature: 'INV-NO-EXCEPTION @ crash at Db.java', reason: 'known' };
+  addAcceptedFailure(path, entry);
+  expect(readFileSync(path, 'utf8')).toContain('version: 2');
+  readIntact(join(import.meta.dirname, 'fixtures/released/ee4f22b/bundle.json'));
+  addAcceptedFailure(path, entry);
+  expect(readFileSync(path, 'utf8')).toContain('version: 1');
 });
 
 it("today's files make no run compute a former name", async () => {

@@ -5,6 +5,7 @@ import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
 import type { System } from '../../src/engine/system.ts';
 import { type FindingFacts, writeFacts } from '../../src/plan/finding-facts.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { type Finding, shownArgs } from '../../src/plan/result.ts';
 import { FindingDetails } from '../../src/replicated/finding-details.ts';
@@ -138,6 +139,7 @@ describe('a stall is known by', () => {
   });
 
   it('the last line of a traceback, and still by the error that was stored for it', () => {
+    wantFormerNames();
     const failure = stallAfter([...TRACEBACK, 'INFO tick'], { printed: TRACEBACK[0]! });
     expect([failure.finding.args['printed'], failure.key.lines]).toEqual(['Torn: 7', ['Torn: #']]);
     const stored = { scenario: 'app-swarm', signature: failure.exact, circumstance: 'printing ERROR cannot apply' };
