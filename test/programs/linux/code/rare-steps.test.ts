@@ -13,20 +13,21 @@ import { definitionOf } from '../../../fixtures/linux/regressions/definition.mjs
 import { compiled } from '../kit.ts';
 
 const SOURCES = ['bugs', 'disk', 'machine', 'main', 'raft'].map((name) => `../regressions/store/${name}.c`);
-const root = compiled({ store: ['-g', ...SOURCES] });
+const root = compiled({ store: ['-g', ...SOURCES, 'background-file.c'] });
 const LAGGING = { writes: 'many', link: 'reset' };
 const drawOf = (seed: number) => (label: string) => stream(seed, label);
 const roundsOf = ({ faults }) => faults.filter(({ kind }) => kind === 'cluster.round');
 const lessonOf = (result, derived?: string) => ({ ...result, derived, cost: 1, plan: () => result.plan });
 
-async function storeWith(faults: readonly string[]) {
-  const definition = definitionOf({ root, faults });
-  for (const name in definition.services) definition.services[name].command[0] = './store';
+async function storeWith(faults: readonly string[], { state = 'adapter', env = {} } = {}) {
+  const definition = definitionOf({ root, faults, state });
+  for (const service of Object.values(definition.services))
+    Object.assign(service, { command: service.command.with(0, './store'), env });
   const system = await systemOf(defineSystem({ ...definition, durationMs: 500, finalRestart: false }));
   const whole = strategyOf(RARE_STEPS, { system })(1);
-  const run = (rounds: object[], isRecorded = false) => {
+  const run = (rounds: object[], isRecorded = false, seed = whole.seed) => {
     const faults = rounds.map((params, at) => ({ ...whole.faults[at]!, params }));
-    return runHere(system, { ...whole, faults }, isRecorded);
+    return runHere(system, { ...whole, faults, seed }, isRecorded);
   };
   return { system, run };
 }
@@ -80,6 +81,26 @@ it("a leader's sync stays pending until another node leads, and then fails", asy
   expect(elected.filter(({ host }) => host !== records[from!]!.host)).not.toEqual([]);
   expect([result.verdict, failure > to!, records[failure]!.host]).toEqual(['passed', true, records[from!]!.host]);
   expect((await runHere(system, result.plan, false)).result.traceHash).toBe(result.traceHash);
+});
+
+it('the call of another thread is in the background, and may end as soon as its node stands for election', async () => {
+  const { run } = await storeWith(['net.partition', 'disk.stall'], { state: 'hook', env: { BACKGROUND: '1' } });
+  const { facts } = (await run([{ survey: 'yes' }])).result;
+  const sites = facts!.sites!.filter(({ id }) => facts!.backgroundSteps!.some(({ place }) => place === `site:${id}`));
+  expect(new Set(sites.map(({ words }) => / of (\w+)/.exec(words)![1]))).toEqual(new Set(['side']));
+  const round = { step: `site:${sites[0]!.id}`, reaction: 'hold' };
+  const endsAsCandidate = async (seed: number): Promise<boolean> => {
+    const { result, records } = await run([round], true, seed);
+    const end = records.find(({ event }) => event?.type === 'fault-end' && event.fault.kind === 'disk.stall-in-call')!;
+    const stood = records.find(
+      ({ host, event, atUs }) =>
+        host === end.host && event?.role === 'candidate' && atUs <= end.atUs && end.atUs - atUs < 1_000,
+    );
+    expect([result.verdict, result.facts!.logged]).toEqual(['passed', undefined]);
+    return stood !== undefined;
+  };
+  let seed = 1;
+  while (!(await endsAsCandidate(seed))) expect(++seed).toBeLessThan(20);
 });
 
 it('a round that waits in vain runs as it would without its step, and counts as a miss', async () => {
