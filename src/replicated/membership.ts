@@ -8,38 +8,7 @@ import type { Definition } from '../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, changesMembers, PROMOTE, REMOVE } from '../system/definition/hosts.ts';
 import type { Change } from './absences.ts';
 import { type Listing, MemberChanges } from './member-changes.ts';
-
-type Standing = 'voter' | 'learner' | 'spare' | 'removed';
-
-interface Entry {
-  standing: Standing;
-  /** What the node itself, or the leader's list, has last said about it. */
-  reported?: Standing;
-  /** It was seen to be a voter, so what it served then says nothing about learners. */
-  hasVoted?: boolean;
-  /** It is outside because of an action or the definition. Many such nodes go on calling themselves followers. */
-  isHeldOut: boolean;
-  /** Since then a report has agreed, so a later one that calls it a member is news. */
-  wasReportedOut: boolean;
-  /** A removal has ended with an unknown outcome. */
-  isInDoubt: boolean;
-  /** An attempt to add it has not succeeded, and it has neither joined nor been removed since. */
-  failedAdd?: Exclude<Attempt['outcome'], 'ok'> | undefined;
-  /** A promotion has ended with an unknown outcome. */
-  mayBePromoted?: boolean;
-  /** An action whose effect is not known has been directed at it since it was last added or removed. */
-  wasActedOn: boolean;
-  /** Its removal was acknowledged, and nothing can have added it since. */
-  isSurelyRemoved?: boolean;
-  /** An action has begun to remove or add it, which may give it a new identity and an empty disk. */
-  mayBeRenewed?: boolean;
-  /** It is known to be a member, so a report that says otherwise excuses nothing. */
-  mustStay: boolean;
-  /** It was added after its process had ended for good, and cannot take part before its next start. */
-  awaitsStart: boolean;
-  /** The latest action that may have added or removed it. */
-  change?: Change | undefined;
-}
+import { doubtAbout, type Entry, type Standing } from './member-entry.ts';
 
 interface Action {
   readonly name: string;
@@ -127,8 +96,10 @@ export class Membership {
   /** The nodes that count as outside, but may be members. Only their states can settle that. */
   get unsettled(): Machine[] {
     return this.quorumGroup.filter((node) => {
-      const { isInDoubt, isHeldOut, wasActedOn, wasReportedOut, reported = 'voter' } = this.entries.get(node)!;
-      return isInside(reported) && (isInDoubt || (isHeldOut && (wasActedOn || wasReportedOut || this.hasOperator)));
+      const entry = this.entries.get(node)!;
+      const { isUnsettled } = doubtAbout(entry);
+      const mayBeMember = isUnsettled === 'always' || (isUnsettled === 'with-operator' && this.hasOperator);
+      return mayBeMember && isInside(entry.reported ?? 'voter');
     });
   }
 
@@ -294,7 +265,7 @@ export class Membership {
    */
   settle(node: Machine, evidence: 'committed' | 'claims' | undefined): void {
     const entry = this.entries.get(node)!;
-    const isCredible = evidence === 'claims' && (entry.isInDoubt || entry.wasReportedOut);
+    const isCredible = evidence === 'claims' && doubtAbout(entry).trustsClaim;
     if (!this.hasLists && evidence !== 'committed' && !isCredible) return;
     if (entry.isInDoubt) this.learnEffect(entry, REMOVE, false);
     entry.standing = entry.reported ?? 'voter';
@@ -331,10 +302,11 @@ export class Membership {
   }
 
   private mayVoteUnseen(node: Machine): boolean {
-    const { standing, isHeldOut, wasActedOn, mayBePromoted } = this.entries.get(node)!;
+    const entry = this.entries.get(node)!;
+    const { standing, mayBePromoted } = entry;
     if (standing === 'voter') return this.absenceOf(node) !== undefined;
     if (standing === 'learner' && mayBePromoted && !this.hasLists && !this.namesLearners) return true;
-    return this.actions.some((each) => each.node === node) || (isHeldOut && wasActedOn);
+    return this.actions.some((each) => each.node === node) || doubtAbout(entry).mayVote;
   }
 
   private learnEffect(entry: Entry, name: string, hadEffect: boolean): void {

@@ -32,6 +32,30 @@ export interface End extends Reported {
   readonly manner: 'orderly' | 'fatal' | 'accident';
 }
 
+/**
+ * How far an absent node is on its way into the cluster. It is `repeating` if it was asked to join, and now ends as it did
+ * while it was outside.
+ */
+type Stage = 'outside' | 'repeating' | 'joining' | 'failed-to-join';
+type Judgement = 'excused' | 'excused-if-proven-absent' | 'undecided' | 'failure';
+
+/**
+ * An orderly exit is a usual answer to the request to remove a node. An absence ends with the request to add it.
+ * If that request has failed, a new end on purpose may still be a late answer to the removal.
+ */
+const JUDGEMENTS: Readonly<Record<Stage, Readonly<Record<End['manner'], Judgement>>>> = {
+  outside: { orderly: 'excused', fatal: 'excused-if-proven-absent', accident: 'excused-if-proven-absent' },
+  repeating: { orderly: 'excused', fatal: 'excused', accident: 'failure' },
+  joining: { orderly: 'undecided', fatal: 'failure', accident: 'failure' },
+  'failed-to-join': { orderly: 'undecided', fatal: 'undecided', accident: 'failure' },
+};
+
+function stageOf({ isJoining, wasAskedToJoin }: Absence, hadThisEnd: boolean): Stage {
+  if (!isJoining && !wasAskedToJoin) return 'outside';
+  if (hadThisEnd) return 'repeating';
+  return isJoining ? 'joining' : 'failed-to-join';
+}
+
 const kindOf = (line: unknown): string => messageOf(maskedOutput(String(line)));
 
 const kindOfEnd = ({ site, args }: Reported): string =>
@@ -84,25 +108,19 @@ export class Exits {
       putOff.report();
   }
 
-  /**
-   * Lets the absence of a node excuse the end of its program. Returns false if the caller must report that end.
-   * An absence ends with the request to add the node, except for an end on purpose that it already had while it was outside.
-   * After a failed request, a new end on purpose may also be a late answer to its removal, so it is left undecided.
-   */
+  /** Lets the absence of a node excuse the end of its program. Returns false if the caller must report that end. */
   excuseByAbsence(end: End, absence: Absence | undefined, onExcused?: () => void): boolean {
     if (absence === undefined) return false;
     const { host, site, args, manner } = end;
-    const isOrderly = manner === 'orderly';
     const kind = `${host} ${kindOfEnd(end)}`;
-    const wasAsked = absence.isJoining === true || absence.wasAskedToJoin === true;
-    const isNewcomer = wasAsked && (manner === 'accident' || !this.whileAbsent.has(kind));
-    if (isNewcomer && (absence.isJoining ? !isOrderly : manner === 'accident')) return false;
-    if (!isNewcomer) this.whileAbsent.add(kind);
+    const stage = stageOf(absence, this.whileAbsent.has(kind));
+    const judgement = JUDGEMENTS[stage][manner];
+    if (judgement === 'failure') return false;
+    if (stage === 'outside') this.whileAbsent.add(kind);
     const scope = this.excuses.now(host);
     const decide = (): void => {
       const isTrue = absence.isTrue();
-      // An orderly exit is a usual answer to the request to remove a node.
-      const isCertain = wasAsked ? !isNewcomer : isTrue === true || isOrderly;
+      const isCertain = judgement === 'excused' || (judgement === 'excused-if-proven-absent' && isTrue === true);
       const question = absence.wasAskedToJoin ? 'ended because of the attempt to add it' : 'was a member then';
       const doubt = isCertain ? undefined : `whether ${args.on} ${question}`;
       const cover = isTrue === false ? undefined : { ...scope, evidence: ON_EXCUSED_NODE, doubt };
