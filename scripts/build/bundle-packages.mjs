@@ -1,27 +1,31 @@
 // Puts some packages into dist/ as one file each. Installed as a package, ink would bring 25 MB, of which it runs less than 2.
-// Almost every process loads yaml and zod, which have 170 files.
+// Almost every process loads the others, which have over 200 files.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 
 const FOLDER = 'dist/vendor';
-const PACKAGES = ['ink', 'yaml', 'zod'];
+const PACKAGES = ['ink', 'yaml', 'zod', 'yargs', 'string-width', 'wrap-ansi', '@exodus/bytes/encoding-lite.js'];
+const HAVE_ONLY_DEFAULT = ['yargs', 'string-width', 'wrap-ansi'];
 const IMPORT = new RegExp(`^(import .* from )'(${PACKAGES.join('|')})';$`, 'gm');
+
+const fileOf = (name) => `${basename(name, '.js')}.js`;
 
 /** The text of a built file, with the bundles in the place of the packages. `file` is its path from the root. */
 export function withBundledPackages(file, text) {
   const folder = relative(dirname(file), FOLDER).replaceAll('\\', '/');
-  return text.replace(IMPORT, `$1'${folder}/$2.js';`);
+  return text.replace(IMPORT, (_, head, name) => `${head}'${folder}/${fileOf(name)}';`);
 }
 
 /** Returns the paths of the files that went into the bundle. */
 async function bundle(root, name) {
-  const outfile = `${FOLDER}/${name}.js`;
+  const outfile = `${FOLDER}/${fileOf(name)}`;
   // yaml is CommonJS, whose names a bundler cannot see.
   const names = name === 'yaml' ? `{ ${Object.keys((await import('yaml')).default)} }` : '*';
+  const exported = HAVE_ONLY_DEFAULT.includes(name) ? '{ default }' : names;
   const { metafile } = await build({
     absWorkingDir: root,
-    stdin: { contents: `export ${names} from '${name}';`, resolveDir: root },
+    stdin: { contents: `export ${exported} from '${name}';`, resolveDir: root },
     outfile,
     bundle: true,
     format: 'esm',
@@ -30,7 +34,7 @@ async function bundle(root, name) {
     // Our components must use the same React as ink.
     external: ['react'],
     plugins: [{ name: 'no-devtools', setup: withoutDevtools }],
-    banner: { js: "import { createRequire } from 'node:module';\nconst require = createRequire(import.meta.url);" },
+    banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
   });
   return Object.keys(metafile.outputs[outfile].inputs).filter((path) => path !== '<stdin>');
 }

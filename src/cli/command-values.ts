@@ -18,7 +18,7 @@ export type CommandLine =
 
 export class UsageMistake extends Error {}
 
-/** Makes a command of the values that a parser has found. Throws a `UsageMistake` or a `UserError` for bad ones. */
+/** Makes a command of the values that yargs has found. Throws a `UsageMistake` or a `UserError` for bad ones. */
 export function commandOf(row: CommandRow, values: Record<string, unknown>): CommandLine {
   return {
     kind: 'command',

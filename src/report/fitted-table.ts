@@ -1,4 +1,6 @@
 import Table from 'cli-table3';
+import stringWidth from 'string-width';
+import wrapAnsi from 'wrap-ansi';
 
 type Cell = string | number;
 
@@ -8,11 +10,6 @@ const FRAME_PER_COLUMN = 3;
 const WORDS_MIN = 16;
 const NAME_MIN = 10;
 const FEW_ROWS = 8;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with one
-const PAINTED = /^(\u001b\[\d+m)([\s\S]*?)(\u001b\[\d+m)$/;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with one
-const COLOUR = /\u001b\[\d+m/g;
-const WIDE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{Emoji_Presentation}]/gu;
 
 /**
  * A table that fits into `columns`: as it is, else with its words wrapped, else without a frame, else as one paragraph for
@@ -44,8 +41,7 @@ function boxed(head: readonly string[], rows: readonly (readonly string[])[]): s
 
 /** Cells on the screen that the longest line of a text takes. */
 export function widthOf(text: string): number {
-  const lines = text.replace(COLOUR, '').split('\n');
-  return Math.max(...lines.map((line) => [...line].length + (line.match(WIDE)?.length ?? 0)));
+  return Math.max(...text.split('\n').map((line) => stringWidth(line)));
 }
 
 /** A column can be as narrow as its longest word; names and figures are never broken. */
@@ -56,11 +52,9 @@ function leastWidth(cells: readonly string[], natural: number): number {
 
 /** Breaks a cell at its spaces, and a word that is longer than the cell where it must be; each line keeps the colour. */
 export function wrappedCell(text: string, width: number): string {
-  const [, start = '', plain = text, end = ''] = PAINTED.exec(text) ?? [];
-  return plain
+  return text
     .split('\n')
     .flatMap((line) => wrappedLine(line, width))
-    .map((line) => start + line + end)
     .join('\n');
 }
 
@@ -69,24 +63,7 @@ function wrappedLine(text: string, width: number): string[] {
   // The place in a signature stays on one line if it can, so that it can be searched for and pasted.
   const [, property, place] = /^(\S+ @) (.+)/.exec(text) ?? [];
   if (property && place && Math.max(widthOf(property), widthOf(place)) <= width) return [property, place];
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`;
-    if (widthOf(longer) <= width) {
-      line = longer;
-      continue;
-    }
-    if (line !== '') lines.push(line);
-    line = word;
-    while (widthOf(line) > width) {
-      const signs = [...line].slice(0, width);
-      while (signs.length > 1 && widthOf(signs.join('')) > width) signs.pop();
-      lines.push(signs.join(''));
-      line = line.slice(signs.join('').length);
-    }
-  }
-  return [...lines, line];
+  return wrapAnsi(text, width, { hard: true }).split('\n');
 }
 
 /**

@@ -1,3 +1,5 @@
+import wrapAnsi from 'wrap-ansi';
+
 /** A scenario as `firedrill explain` shows it: a page for somebody on call. All texts are ready to print. */
 export interface ScenarioPage {
   /** R30: what it is that was tried. */
@@ -181,18 +183,7 @@ function wrongLines(wrong: PageLiteral | null, wrapped: Wrap): string[] {
 }
 
 function wrap(text: string, indent: string, bullet: string, width: number): string[] {
-  const lines: string[] = [];
-  let line = indent + bullet;
-  const rest = indent + ' '.repeat(bullet.length);
-  let words = 0;
-  for (const word of text.split(/\s+/).filter((each) => each !== '')) {
-    if (words > 0 && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = rest;
-      words = 0;
-    }
-    line += words === 0 ? word : ` ${word}`;
-    words++;
-  }
-  return [...lines, line];
+  // A long word may be a command or a path, which must stay whole.
+  const lines = wrapAnsi(text.replace(/\s+/g, ' '), width - indent.length - bullet.length).split('\n');
+  return lines.map((line, at) => indent + (at === 0 ? bullet : ' '.repeat(bullet.length)) + line);
 }

@@ -1,6 +1,8 @@
 /** `init` for a cluster that Kubernetes manifests, a chart or a kustomization describe. */
+
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { looseText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { BYTES_MAX, MANIFEST_NAME, type Manifest } from '../../programs/containers/kubernetes/documents.ts';
 import { containersIn, isInstalled } from '../../programs/containers/kubernetes/project.ts';
@@ -17,7 +19,7 @@ const NOT_SEARCHED = /^(node_modules|vendor|target|reports|tests?|testdata|examp
 
 function textOf(file: string): string {
   const status = statSync(file, { throwIfNoEntry: false });
-  return status?.isFile() && status.size <= BYTES_MAX ? readFileSync(file, 'utf8').replace(/^\uFEFF/, '') : '';
+  return status?.isFile() && status.size <= BYTES_MAX ? looseText(readFileSync(file)) : '';
 }
 
 /** The chart or kustomization that a file belongs to, or else the manifests beside it. */

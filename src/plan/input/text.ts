@@ -2,7 +2,9 @@
  * The one reader of text files: UTF-8 with or without a byte order mark, UTF-16 with one, any line ends. Other bytes are
  * refused with their place, since a guess would garble names and titles in silence.
  */
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { attempt } from '../attempt.ts';
 import { systemReason, UserError } from '../user-error.ts';
 import { InputError, wholeFile } from './diagnostics.ts';
 
@@ -10,6 +12,7 @@ const CHUNK_BYTES = 1 << 16;
 const MIB = 1 << 20;
 /** Characters of a file that is read whole, or of one line; strings of the engine end at twice as many. */
 const LENGTH_MAX = 256 * MIB;
+const NOT_TEXT = 'this is not text in UTF-8, nor in UTF-16 with a byte order mark';
 const SAVE = 'save the file as UTF-8';
 
 /** The text of a file, with `\n` for every line end. `what` names its kind in messages. Throws errors of the user. */
@@ -37,67 +40,30 @@ export function* readLines(path: string, what: string): Generator<string> {
   if (open !== '') yield open;
 }
 
+/** For bytes that are only searched. What is not text in them becomes U+FFFD. */
+export const looseText = (bytes: Uint8Array): string => legacyHookDecode(bytes);
+
 function* pieces(path: string, what: string): Generator<string> {
-  const place = { file: path, line: 1, column: 1, path: '' };
-  let encoding: string | undefined;
-  let kept: Buffer = Buffer.alloc(0);
-  let previous = '';
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let endsInReturn = false;
   for (const chunk of chunks(path, what)) {
-    const bytes = Buffer.concat([kept, chunk]);
-    encoding ??=
-      bytes[0] === 0xff && bytes[1] === 0xfe
-        ? 'utf-16le'
-        : bytes[0] === 0xfe && bytes[1] === 0xff
-          ? 'utf-16be'
-          : 'utf-8';
-    const { text, problem } = decode(bytes, encoding, chunk.length > 0);
-    kept = bytes.subarray(encoding === 'utf-8' ? Buffer.byteLength(text) : text.length * 2);
-    const skips = previous === '' ? text[0] === '\ufeff' : previous === '\r' && text[0] === '\n';
-    const piece = text.slice(skips ? 1 : 0).replace(/\r\n?/g, '\n');
-    previous = text.at(-1) ?? previous;
-    place.column += piece.length;
-    for (let at = piece.indexOf('\n'); at !== -1; at = piece.indexOf('\n', at + 1)) {
-      place.line += 1;
-      place.column = piece.length - at;
-    }
-    if (problem !== undefined) throw new InputError([{ ...place, problem, remedy: SAVE }]);
-    yield piece;
+    decoder ??= new TextDecoder(getBOMEncoding(chunk) ?? 'utf-8', { fatal: true });
+    const text = attempt(() => decoder!.decode(chunk, { stream: chunk.length > 0 }), undefined);
+    if (text === undefined || text.includes('\0')) throw notText(path);
+    yield text.slice(endsInReturn && text[0] === '\n' ? 1 : 0).replace(/\r\n?/g, '\n');
+    endsInReturn = text.endsWith('\r');
   }
 }
 
-/** The text up to the first bytes that are none. With `stream`, a character that is cut off at the end is left over. */
-function decode(bytes: Buffer, encoding: string, stream: boolean): { text: string; problem?: string } {
-  const upTo = (end: number, goesOn: boolean): string | undefined => {
-    try {
-      return new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes.subarray(0, end), {
-        stream: goesOn,
-      });
-    } catch {
-      return undefined;
-    }
-  };
-  const whole = upTo(bytes.length, stream);
-  let good = 0;
-  for (let bad = bytes.length; whole === undefined && bad - good > 1; ) {
-    const middle = (good + bad) >>> 1;
-    if (upTo(middle, true) === undefined) bad = middle;
-    else good = middle;
-  }
-  const text = whole ?? upTo(good, true)!;
-  const zero = text.indexOf('\0');
-  if (zero !== -1) {
-    return {
-      text: text.slice(0, zero),
-      problem: 'a zero byte: this is not text, or UTF-16 without a byte order mark, or UTF-32',
-    };
-  }
-  if (whole !== undefined) return { text };
-  if (encoding !== 'utf-8') return { text, problem: 'the UTF-16 is broken here' };
-  const byte = bytes[Buffer.byteLength(text)]!.toString(16).toUpperCase();
-  return {
-    text,
-    problem: `the byte 0x${byte} is not UTF-8: the file seems to be in Windows-1252 or another old encoding`,
-  };
+/** The decoder does not say where it has stopped, so this reads the file again. */
+function notText(path: string): InputError {
+  const status = statSync(path);
+  if (!status.isFile() || status.size > LENGTH_MAX) return wholeFile(path, NOT_TEXT, SAVE);
+  const lines = looseText(readFileSync(path))
+    .split(/[\0\ufffd]/, 1)[0]!
+    .split(/\r\n?|\n/);
+  const place = { file: path, line: lines.length, column: lines.at(-1)!.length + 1, path: '' };
+  return new InputError([{ ...place, problem: NOT_TEXT, remedy: SAVE }]);
 }
 
 /** The last one is empty. Each is valid until the next is asked for. */

@@ -2,6 +2,7 @@
  * Secrets in the files that programs read or are given. Those that a pattern knows are masked everywhere. Any other value
  * may be a secret too, so it stays out of what firedrill quotes of a program's messages, writes and output.
  */
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { declarePrivateKeys, declareSecret } from './masking.ts';
 import { isSecretName, namesCredential } from './names.ts';
 import { declareQuotable } from './quotes.ts';
@@ -24,17 +25,14 @@ const DISTRIBUTED = [
   /\/lib\/(classlist|jvm\.cfg|security\/(default\.policy|blocked\.certs))$/,
 ];
 
-const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
-
 export const mayHoldSecrets = (path: string, size: number): boolean =>
   size <= SETTINGS_LENGTH_MAX && !WITHOUT_SETTINGS.test(path) && !DISTRIBUTED.some((pattern) => pattern.test(path));
 
 /** `path` is that of the simulation. */
 export function declareFile(path: string, bytes: Uint8Array): void {
   if (!mayHoldSecrets(path, bytes.length)) return;
-  const encoding = BYTE_ORDER_MARKS[Buffer.from(bytes.subarray(0, 2)).toString('hex')];
-  const text =
-    encoding !== undefined || !bytes.includes(0) ? new TextDecoder(encoding).decode(bytes).trim() : undefined;
+  const decoded = legacyHookDecode(bytes);
+  const text = decoded.includes('\0') ? undefined : decoded.trim();
   if (CODE.test(path)) {
     declareLiterals(path.split('/').at(-1)!, text ?? '');
     return;

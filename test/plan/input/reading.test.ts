@@ -25,12 +25,12 @@ describe('text', () => {
 
   it.each([
     [
-      /f:70001:4: the byte 0xE9 .*Windows-1252/,
+      /f:70001:4: this is not text in UTF-8/,
       Buffer.concat([Buffer.from(windows), Buffer.from('café au lait', 'latin1')]),
     ],
-    [/f:2:4: the byte 0xE9/, Buffer.from('\ncafé', 'latin1')],
-    [/f:1:2: .*UTF-16 without a byte order mark/, Buffer.from('id: a', 'utf16le')],
-    [/f:1:2: the UTF-16 is broken/, Buffer.from('\ufeffa\ud800b', 'utf16le')],
+    [/f:2:4: this is not text in UTF-8/, Buffer.from('\ncafé', 'latin1')],
+    [/f:1:2: this is not text in UTF-8/, Buffer.from('id: a', 'utf16le')],
+    [/f:1:2: this is not text in UTF-8/, Buffer.from('\ufeffa\ud800b', 'utf16le')],
   ])('refuses with %s', (message, bytes) => expect(() => readText(saved(bytes), 'text')).toThrow(message));
 });
 

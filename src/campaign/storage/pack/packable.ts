@@ -39,8 +39,10 @@ function holdsSecret(name: string, bytes: Buffer, depth = 0): boolean {
   if (!isTrustStore && KEY_BYTES.test(bytes.toString('hex', 0, 12))) return true;
   if (!beginsWith(bytes, ZIP)) return hasSecretText(bytes);
   const anyMember = (): boolean => {
-    for (const [member, read] of zipMembers(bytes)) if (holdsSecret(member, read(), depth + 1)) return true;
-    return false;
+    const members = zipMembers(bytes);
+    // Of two members with one name, only the later one can be read.
+    if (new Map(members).size < members.length) return true;
+    return members.some(([member, read]) => holdsSecret(member, read(), depth + 1));
   };
   return depth >= NESTING_MAX || attempt(anyMember, true);
 }

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
+import { looseText } from '../../../plan/input/text.ts';
 import { memo } from '../../../sim/memo.ts';
 import { HOME } from '../../kernel/calls.ts';
 
@@ -26,7 +27,7 @@ export const isWithin = (path: string, folder: string, separator: string = sep):
 function manifestIn(folder: string): Manifest | null {
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return null;
-  return attempt(() => Object(JSON.parse(readFileSync(file, 'utf8').replace(/^\ufeff/, ''))), {});
+  return attempt(() => Object(JSON.parse(looseText(readFileSync(file)))), {});
 }
 
 /** The folder of the package that an entry file belongs to. For a file in node_modules, the folder that installed it. */

@@ -1,3 +1,4 @@
+import { wrappedCell } from '../../fitted-table.ts';
 import { cellText, type Line, line, ruled } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
 import { failureRow } from '../seek.ts';
@@ -117,19 +118,5 @@ function failureLines(run: Recording, row: number, width: number): Line[] {
 
 /** Words in lines of at most `width` cells; a longer word is cut up. */
 export function wrapped(text: string, width: number): string[] {
-  const lines: string[] = [];
-  let current = '';
-  for (const word of text.split(' ')) {
-    let rest = word;
-    if (current !== '' && current.length + 1 + rest.length > width) {
-      lines.push(current);
-      current = '';
-    }
-    while (rest.length > width) {
-      lines.push(rest.slice(0, width));
-      rest = rest.slice(width);
-    }
-    current = current === '' ? rest : `${current} ${rest}`;
-  }
-  return current === '' ? lines : [...lines, current];
+  return text === '' ? [] : wrappedCell(text, width).split('\n');
 }

@@ -27,7 +27,7 @@ function membersOf(files: readonly string[]): Member[] {
   const folders = new Set<string>();
   for (const file of files) {
     const read = (): Buffer => readFileSync(file);
-    if (file.endsWith('.jar')) members.push(...attempt(() => [...zipMembers(read())], []));
+    if (file.endsWith('.jar')) members.push(...attempt(() => zipMembers(read()), []));
     else if (file.endsWith(ENDING)) {
       const folder = attempt(() => folderOf(file), undefined);
       if (folder !== undefined) folders.add(folder);

@@ -2,8 +2,10 @@
  * Reads the dialect of VS Code's REST Client, with the additions of JetBrains and httpYac that need no script. Of their
  * parsers only httpYac's is published, inside a whole client. Parsing here gives every error its line and column.
  */
+
 import { basename } from 'node:path';
 import { InputError, wholeFile } from '../../../plan/input/diagnostics.ts';
+import { looseText } from '../../../plan/input/text.ts';
 import { declareSecret, declareVariable, masked } from '../../../plan/secrets/masking.ts';
 import { type Header, headerOf } from '../../../system/http/messages.ts';
 import { formLines, isRequestLine, OTHER_DIALECT, withoutAdditions } from './dialects.ts';
@@ -71,9 +73,7 @@ function setupIn(source: Source, line: Line): Setup[] {
     return [];
   }
   const { name, bytes } = source.read(line, path);
-  return [
-    { line: line.number, host, name, text: source.withEnvironment(line, bytes.toString().replace(/^\uFEFF/, '')) },
-  ];
+  return [{ line: line.number, host, name, text: source.withEnvironment(line, looseText(bytes)) }];
 }
 
 /** In REST Client a variable holds for the whole file, and its last definition counts. The other editors disagree. */
