@@ -1,9 +1,10 @@
 import { createInterface } from 'node:readline/promises';
-import { type InitReport, initialise } from '../../commands/init/initialise.ts';
+import { initialise } from '../../commands/init/initialise.ts';
+import type { InitReport } from '../../commands/init/report.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Ask, InitOptions } from '../../web/init/answers.ts';
-import { JOURNEY } from '../../web/init/templates.ts';
+import { JOURNEY } from '../../project/names.ts';
+import type { Ask, InitOptions } from '../../project/options.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 /** Writes what a project needs for firedrill, runs one seed without faults, and says what is still missing. */

@@ -1,10 +1,11 @@
 /** The CI jobs that `init` writes, for clusters and for web services. */
+
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
-import type { Answers } from '../../web/init/answers.ts';
-import { near } from '../../web/init/project.ts';
-import { commandOf } from '../../web/init/templates.ts';
+import { commandOf } from '../../project/names.ts';
+import type { CiSetting } from '../../project/options.ts';
+import { near } from '../../project/package.ts';
 import { aptStep, type CiStep } from './toolchains.ts';
 
 export const example = (name: string): string =>
@@ -39,7 +40,7 @@ function stepText(step: CiStep, head: string, folder: string): string {
 
 /** The files of examples/ci, with this project's package manager, servers and folder. */
 export function ciFiles(
-  answers: Pick<Answers, 'ci' | 'tooling'> & Partial<Answers>,
+  answers: CiSetting & Partial<Record<'postgres' | 'redis' | 'mongodb' | 'mysql', boolean>>,
   cluster?: ClusterBuild,
 ): (readonly [path: string, text: string])[] {
   const { ci, tooling, postgres, redis, mongodb, mysql } = answers;

@@ -1,8 +1,9 @@
 /** The CI jobs of a cluster. One builds it, a matrix of shards tests that build, and the last merges their results. */
+
 import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
+import type { CiSetting } from '../../project/options.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import type { Answers } from '../../web/init/answers.ts';
 import { buildFolders } from './build-files.ts';
 import { downloadCaches, ownCache } from './ci-caches.ts';
 import { ciFiles } from './ci-files.ts';
@@ -57,7 +58,7 @@ function noToolchainNote(): string {
 /** The files of the jobs, and what the user must still arrange for them. */
 export function clusterJobs(
   { services, workload, clients = {}, operations }: SystemDefinition,
-  answers: Pick<Answers, 'ci' | 'tooling'>,
+  answers: CiSetting,
   config = '',
 ) {
   const isGithub = answers.ci === 'github';

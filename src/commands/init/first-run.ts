@@ -2,16 +2,16 @@
 
 import { readConfig } from '../../campaign/config.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { ignoreUserError, isUserError } from '../../plan/user-error.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { explanation } from '../../report/findings.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { isServerPart } from '../../system/definition/servers.ts';
 import { excerptOf } from '../../system/explain/excerpt.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { afterLastRestart } from '../../system/work/first-run.ts';
-import { SERVICE } from '../../web/init/setup.ts';
 import { headline, systemOf } from '../explore/seeds.ts';
 
 export interface FirstRun {
@@ -29,7 +29,8 @@ export interface FirstRun {
   readonly unfit?: readonly string[];
 }
 
-export async function firstRun(config: string): Promise<FirstRun> {
+/** If the run fails, the report shows what the host `service` has printed. */
+export async function firstRun(config: string, service = ''): Promise<FirstRun> {
   try {
     const [defined] = await readConfig(config);
     const system = await systemOf(defined!);
@@ -46,7 +47,7 @@ export async function firstRun(config: string): Promise<FirstRun> {
     const unfit = Object.keys(system.own?.replicated?.unfit ?? {});
     if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings, notes, unfit };
     const [finding] = result.findings;
-    const host = subject.world.machine(SERVICE);
+    const host = subject.world.machine(service);
     const printed = excerptOf(host === null ? [] : subject.evidence.logs(host.id)).map((line) => `  ${line}`);
     const problem = [
       `The run without faults fails${afterLastRestart(subject.lastRestart)}: ${finding === undefined ? explanation(result) : headline(finding)}`,
@@ -74,4 +75,10 @@ function writesIn(result: RunResult, hasStore: boolean): Pick<FirstRun, 'verdict
     ? 'No request changed a database or a file, so a search could find no lost or duplicated data. Changes in memory are not seen.'
     : 'No request wrote to the database, so a search could find no lost or duplicated data.';
   return { verdict: 'no write', problems: [problem], writes: [] };
+}
+
+/** Undefined for a broken config, which the last run reports. */
+export async function definitionIn(config: string): Promise<SystemDefinition | undefined> {
+  const systems = await readConfig(config).catch(ignoreUserError);
+  return systems && definitionOf(systems[0]!);
 }

@@ -3,9 +3,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { parse } from 'smol-toml';
 import { attempt } from '../../plan/attempt.ts';
-import type { Answers } from '../../web/init/answers.ts';
-import { isFile } from '../../web/init/project.ts';
-import { commandOf } from '../../web/init/templates.ts';
+import { commandOf } from '../../project/names.ts';
+import { isFile, type Tooling } from '../../project/package.ts';
 import { buildFile } from './build-files.ts';
 import { GRADLE_FILES } from './jvm-build.ts';
 import { textOf } from './toolchains.ts';
@@ -117,7 +116,7 @@ const RUNNERS = [
   ...GRADLE_FILES.map((name) => [name, ofGradle] as const),
 ] as const;
 
-export function ownTest(config: string, tooling: Answers['tooling']): OwnTest {
+export function ownTest(config: string, tooling: Tooling): OwnTest {
   // Without this flag, npx would fetch whatever package has that name where firedrill is not installed.
   const command = commandOf({ tooling }).replace(/^npx/, 'npx --no-install');
   const fill: Fill = (template, folder) =>

@@ -1,10 +1,10 @@
 /** The ways into a service that lets nobody register: accounts, keys and secrets that the project's own files name. */
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import type { Package, Variables } from '../../project/package.ts';
 import type { Header } from '../../system/http/messages.ts';
 import type { Recall } from './body.ts';
 import type { Observed } from './observed.ts';
-import type { Package, Variables } from './project.ts';
 
 export type Account = Readonly<Partial<Record<'email' | 'username' | 'password', string | undefined>>>;
 

@@ -1,46 +1,23 @@
 /** What `init` has to know. A flag gives the answer; else the project does; else a person at the terminal. */
 import { existsSync } from 'node:fs';
-import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Header } from '../../system/http/messages.ts';
+import { type Ask, type Ci, ciOf, type InitOptions, nameOf, type TestRunner } from '../../project/options.ts';
+import { isFile, near, Package, type Tooling, toolingOf } from '../../project/package.ts';
+import {
+  type Launch,
+  mainFileOf,
+  otherServicesOf,
+  rejectFramework,
+  scriptedService,
+  serviceOf,
+} from '../../project/scripts.ts';
 import { originsOf, seededPasswords } from './accounts.ts';
 import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
 import { mongoVariables, needsMongo } from './mongodb.ts';
 import { mysqlVariables, needsMysql } from './mysql.ts';
-import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
-import { type Launch, mainFileOf, otherServicesOf, rejectFramework, scriptedService, serviceOf } from './scripts.ts';
 import { sqliteFileOf, usesSqlite } from './sqlite.ts';
 import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
-
-export interface InitOptions {
-  readonly name: string | undefined;
-  readonly language?: 'go' | 'rust' | 'java' | 'cpp' | 'python' | 'javascript' | undefined;
-  readonly workload?: 'log' | 'key-value' | 'register' | 'set' | 'lock' | 'transactions' | 'queue' | 'own' | undefined;
-  readonly package: string | undefined;
-  /** The path of a Compose file, or `none`. */
-  readonly compose?: string | undefined;
-  /** The paths of manifests, of a chart or of a kustomization, or `none`, and the files with a chart's values. */
-  readonly kubernetes?: readonly string[] | undefined;
-  readonly values?: readonly string[] | undefined;
-  readonly entry: string | undefined;
-  readonly port: number | undefined;
-  readonly postgres: boolean | undefined;
-  readonly redis: boolean | undefined;
-  readonly mongodb?: boolean | undefined;
-  readonly mysql?: boolean | undefined;
-  /** A path, or `none`; so is `openapi`. */
-  readonly migrations: string | undefined;
-  readonly openapi: string | undefined;
-  /** Variables of the service, and headers of every request, that the project's files do not show. */
-  readonly env?: Readonly<Record<string, string>> | undefined;
-  readonly headers?: readonly Header[] | undefined;
-  readonly runner: Answers['runner'] | undefined;
-  readonly ci: Answers['ci'] | undefined;
-  readonly manager: Tooling['manager'] | undefined;
-  readonly yes: boolean;
-  readonly json: boolean;
-}
 
 export interface Answers {
   readonly options: InitOptions;
@@ -67,14 +44,11 @@ export interface Answers {
   /** The addresses of front ends that the service may insist on. */
   readonly origins: readonly string[];
   readonly hints: RouteHints;
-  readonly runner: 'vitest' | 'jest' | 'node';
-  readonly ci: 'github' | 'gitlab' | 'none';
+  readonly runner: TestRunner;
+  readonly ci: Ci;
   /** Variables that the sources read and that have no value. */
   readonly unset: readonly string[];
 }
-
-/** Resolves with what was typed; with '' where nobody can be asked. */
-export type Ask = (question: string) => Promise<string>;
 
 export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers> {
   if (!isFile('package.json'))
@@ -185,17 +159,3 @@ async function launchFor(own: Package, options: InitOptions, ask: Ask): Promise<
     'name the file with --entry FILE; for a cluster, give --language',
   );
 }
-
-export function nameOf(given: string | undefined, project: string): string {
-  const own = project.toLowerCase().replace(/^@.*\//, '');
-  const name = given ?? own.replace(/[^a-z0-9]+/g, '-').replace(/^[^a-z]+|-$/g, '');
-  if (/^[a-z][a-z0-9-]*$/.test(name) && !isBuiltIn(name)) return name;
-  if (given === undefined) return 'app';
-  throw new UserError(
-    `--name ${given} cannot be used`,
-    'use lower-case letters, digits and dashes, and no name of a built-in system',
-  );
-}
-
-export const ciOf = ({ ci }: InitOptions, { root }: Tooling): Answers['ci'] =>
-  ci ?? (existsSync(`${root}/.gitlab-ci.yml`) ? 'gitlab' : 'github');

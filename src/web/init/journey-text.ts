@@ -1,10 +1,10 @@
 /** Writes the visits of a tour as a journey, and checks that it plays. */
 
+import { JOURNEY } from '../../project/names.ts';
 import { parseJourney } from '../races/journeys/parse.ts';
 import { REFERENCE } from '../races/journeys/references.ts';
 import { bodyText, headersOf, type Line } from './line.ts';
 import type { OpenSystem } from './play.ts';
-import { JOURNEY } from './templates.ts';
 import type { Visit } from './tour.ts';
 
 /** Every seed plays the whole journey, and the search for races grows with the square of its writes. */

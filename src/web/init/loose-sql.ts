@@ -1,8 +1,8 @@
 /** Small projects keep their schema in the README, or in an SQL file among notes and trial queries. */
 import { readFileSync } from 'node:fs';
+import type { Package } from '../../project/package.ts';
 import { statementsOf } from '../databases/sql-statements.ts';
 import type { Generated } from './companions.ts';
-import type { Package } from './project.ts';
 
 export const CREATES_TABLE = /\bCREATE\s+TABLE\b/i;
 

@@ -1,9 +1,9 @@
 /** Small projects have a program for each table, and tell their users to run these one after the other. */
 import { posix } from 'node:path';
+import type { Package } from '../../project/package.ts';
+import type { Launch } from '../../project/scripts.ts';
 import type { Generated } from './companions.ts';
 import { CREATES_TABLE } from './loose-sql.ts';
-import type { Package } from './project.ts';
-import type { Launch } from './scripts.ts';
 
 /** A file that exports something is meant for a tool or for another file. */
 const EXPORTS = /\bexports\b|^\s*export\s/m;

@@ -2,6 +2,8 @@
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { CONFIG, commandOf, JOURNEY } from '../../project/names.ts';
+import { isFile, Package } from '../../project/package.ts';
 import { excerptOf } from '../../system/explain/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
@@ -9,12 +11,10 @@ import type { Entry } from './journey-text.ts';
 import { mongoClientOf } from './mongodb.ts';
 import { mysqlClientOf } from './mysql.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
-import { isFile, Package } from './project.ts';
 import { connectionsOf } from './repairs/connections.ts';
 import { missingSqlite } from './sqlite.ts';
 import { unsupportedStores } from './stores.ts';
 import { hasWrite, lacksOwnModule, lacksTables } from './symptoms.ts';
-import { CONFIG, commandOf, JOURNEY } from './templates.ts';
 
 const some = (names: readonly string[]): string =>
   `${names.slice(0, 8).join(', ')}${names.length > 8 ? ` and ${names.length - 8} more` : ''}`;

@@ -1,9 +1,9 @@
 /** What only the schema of a Prisma project says. */
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
+import type { Package } from '../../project/package.ts';
 import type { Generated } from './companions.ts';
 import { prismaStatements } from './prisma-tables.ts';
-import type { Package } from './project.ts';
 
 /** The file that has the datasource, if that is PostgreSQL. */
 function schemaOf(own: Package): { readonly file: string; readonly text: string } | undefined {

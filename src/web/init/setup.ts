@@ -2,6 +2,8 @@
 
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { JOURNEY, quoted } from '../../project/names.ts';
+import type { Launch } from '../../project/scripts.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { unreachable } from '../../system/definition/unreachable.ts';
 import { mongodb } from '../databases/mongodb.ts';
@@ -13,9 +15,8 @@ import type { Answers } from './answers.ts';
 import { EMPTY_ANSWERS, EMPTY_ANSWERS_TEXT, OLDER_NODE, OLDER_NODE_TEXT } from './companions.ts';
 import { MONGODB_PLACE } from './mongodb.ts';
 import { MYSQL_PLACE } from './mysql.ts';
-import type { Launch } from './scripts.ts';
 import type { Migrations } from './stores.ts';
-import { CLIENT, JOURNEY, quoted, STAND_IN, STAND_IN_TEXT } from './templates.ts';
+import { CLIENT, STAND_IN, STAND_IN_TEXT } from './templates.ts';
 
 export const SERVERS = {
   postgres: { host: 'db', port: 5_432 },

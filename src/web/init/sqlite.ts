@@ -1,7 +1,7 @@
 /** Whether a project keeps its data in SQLite, and in which file. */
 import { posix, resolve } from 'node:path';
+import type { Package } from '../../project/package.ts';
 import { commandToInstall } from '../sqlite/build.ts';
-import type { Package } from './project.ts';
 
 const DRIVERS = ['better-sqlite3', 'sqlite3', '@libsql/client', 'libsql'];
 const FILE = String.raw`(?:file:|sqlite:(?://)?)?((?:[\w.-]*/)*[\w.-]*\w\.(?:db3?|sqlite3?))`;

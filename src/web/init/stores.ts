@@ -2,13 +2,13 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
+import type { Package } from '../../project/package.ts';
+import { ANY_PROGRAM, binOf, type Launch, launchesOf } from '../../project/scripts.ts';
 import { type Generated, tablesFromDrizzle, tablesFromModels } from './companions.ts';
 import { type Compose, POSTGRES_IMAGE } from './environment.ts';
 import { CREATES_TABLE, looseSchema } from './loose-sql.ts';
 import { migrationScripts } from './migration-scripts.ts';
 import { tablesFromPrisma } from './prisma.ts';
-import type { Package } from './project.ts';
-import { ANY_PROGRAM, binOf, type Launch, launchesOf } from './scripts.ts';
 import { startsOnSqlite } from './sqlite.ts';
 
 /** SQL in a file or folder, or a program. */

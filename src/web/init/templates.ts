@@ -1,16 +1,11 @@
 /** The files that `init` writes. What comes from the project enters them as a string literal, never as code. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { CONFIG, commandOf, quoted } from '../../project/names.ts';
 import type { Answers } from './answers.ts';
 
-export const CONFIG = 'firedrill.config.ts';
 export const CLIENT = 'firedrill.client.mjs';
-export const JOURNEY = 'firedrill.http';
 export const STAND_IN = 'firedrill.stand-in.cts';
-export const POLICY = 'firedrill.gate.yaml';
-
-export const quoted = (text: string): string =>
-  `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 
 export const STAND_IN_TEXT = `// @ts-nocheck
 // Stands in for packages that cannot run in the simulation. Whatever a program asks of it, it does nothing and returns itself.
@@ -69,10 +64,6 @@ await Promise.all(
 );
 `;
 }
-
-const EXEC = { npm: 'npx', pnpm: 'pnpm exec', yarn: 'yarn run' } as const;
-
-export const commandOf = ({ tooling }: Pick<Answers, 'tooling'>): string => `${EXEC[tooling.manager]} firedrill`;
 
 const ABOUT = '// FIREDRILL_SEED=17 replays one seed. FIREDRILL_SEEDS=5000 or FIREDRILL_FOR=30m searches for longer.';
 /** `firedrill record -- npm test` runs this test too, and must not wait for a search. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { Package } from '../../../src/project/package.ts';
+import { rejectFramework } from '../../../src/project/scripts.ts';
 import { excerptOf } from '../../../src/system/explain/excerpt.ts';
 import type { Boot } from '../../../src/web/init/boot.ts';
 import { serviceVariables } from '../../../src/web/init/environment.ts';
-import { Package } from '../../../src/web/init/project.ts';
-import { rejectFramework } from '../../../src/web/init/scripts.ts';
 import { settle } from '../../../src/web/init/settle.ts';
 import { testFile } from '../../../src/web/init/templates.ts';
 import { answersWith, bootWith, WORKING } from '../../support/init-situation.ts';

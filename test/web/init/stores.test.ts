@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { Package } from '../../../src/project/package.ts';
 import { composeOf, declaredVariables, serviceVariables } from '../../../src/web/init/environment.ts';
 import { migrationScripts } from '../../../src/web/init/migration-scripts.ts';
-import { Package } from '../../../src/web/init/project.ts';
 import { sqliteFileOf } from '../../../src/web/init/sqlite.ts';
 import { migrationsOf, nameOfMigration, storesOf } from '../../../src/web/init/stores.ts';
 import { valuesByComplaint } from '../../../src/web/init/values.ts';

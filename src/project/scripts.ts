@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { UserError } from '../../plan/user-error.ts';
-import { isFile, Package } from './project.ts';
+import { UserError } from '../plan/user-error.ts';
+import { isFile, Package } from './package.ts';
 
 export interface Launch {
   readonly entry: string;

@@ -3,11 +3,11 @@
 import { hash } from 'node:crypto';
 import { lstatSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
-import { jsonOf } from '../races/journeys/journey.ts';
-import type { InitOptions } from './answers.ts';
-import { isFile } from './project.ts';
+import { attempt } from '../plan/attempt.ts';
+import { makeFolder, writeUnmasked } from '../plan/input/write-file.ts';
+import { systemReason, UserError } from '../plan/user-error.ts';
+import type { InitOptions } from './options.ts';
+import { isFile } from './package.ts';
 
 const NOTE = 'This is a draft. firedrill init writes it anew until the system works or you edit it.';
 const STAMP = /^(?<text>.*\n)(?:#|\/\/) This is a draft\.[^[\n]*\[(?<sum>[\da-f]{8})\](?<flags>[^\n]*)\n$/s;
@@ -26,7 +26,7 @@ export const mayWrite = (path: string): boolean => !exists(path) || draftFlags(p
 
 /** The options with the answers that a draft has kept, so that a second `init` need not repeat them. */
 export function withEarlierAnswers(options: InitOptions, config: string): InitOptions {
-  const earlier: Partial<InitOptions> = Object(jsonOf(draftFlags(config) ?? ''));
+  const earlier: Partial<InitOptions> = attempt(() => JSON.parse(draftFlags(config) ?? ''), {});
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   const env = earlier.env && { env: { ...earlier.env, ...options.env } };
   return { ...options, ...earlier, ...given, ...env };
