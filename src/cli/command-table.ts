@@ -3,7 +3,7 @@ import { INCIDENTS } from '../engine/systems/incidents.ts';
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
-import type { InitOptions } from '../project/options.ts';
+import type { InitOptions } from '../system/project/options.ts';
 import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
 import type { RecordOptions } from '../web/record/record.ts';
 import type { AcceptOptions } from './accept/accept.ts';

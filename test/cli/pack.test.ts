@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { appendFileSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { deflateRawSync } from 'node:zlib';
+import { zipSync } from 'fflate';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { differingCallLines, packedCalls } from '../../src/campaign/settle/differing-call.ts';
 import { fillPack } from '../../src/campaign/storage/pack/pack.ts';
@@ -168,17 +168,11 @@ describe.skipIf(!needs())('a pack', () => {
   });
 });
 
-function zipOf(name, text) {
-  const [data, header, entry, end] = [deflateRawSync(text), Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22)];
-  header.write('PK\x03\x04');
-  entry.write('PK\x01\x02');
-  entry.writeUInt16LE(8, 10);
-  entry.writeUInt32LE(data.length, 20);
-  entry.writeUInt16LE(name.length, 28);
-  end.write('PK\x05\x06');
-  end.writeUInt32LE(header.length + data.length, 16);
-  return Buffer.concat([header, data, entry, Buffer.from(name), end]);
-}
+const zipOf = (name, text) => Buffer.from(zipSync({ [name]: Buffer.from(text) }));
+/** The count of members stands 14 bytes before the end. */
+const withoutCount = (zip) => zip.fill(0, zip.length - 14, zip.length - 10);
+const twice = zipSync({ 'a.txt': Buffer.from(`login: ${SECRET}`), 'b.txt': Buffer.from('x') });
+const withOneName = Buffer.from(Buffer.from(twice).toString('latin1').replaceAll('b.txt', 'a.txt'), 'latin1');
 
 it.each([
   [true, '/app/server', '\x7fELF code that names -----BEGIN PRIVATE KEY-----\0'],
@@ -187,6 +181,8 @@ it.each([
   [true, '/app/lib/a.jar', zipOf('A.class', 'code')],
   [false, '/app/lib/a.jar', zipOf('application.yaml', `login: ${SECRET}`)],
   [false, '/app/lib/a.jar', zipOf('lib/b.jar', zipOf('server.p12', 'x'))],
+  [false, '/app/lib/a.jar', withoutCount(zipOf('a.yaml', `login: ${SECRET}`))],
+  [false, '/app/lib/a.jar', withOneName],
   [false, '/app/lib/a.jar', 'PK\x03\x04 cut off'],
   [true, '/app/start.sh', '#!/bin/sh\nexec server --password "$PASSWORD"'],
   [false, '/app/start.sh', '#!/bin/sh\nPASSWORD=hunter2000 exec server'],

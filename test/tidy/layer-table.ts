@@ -7,13 +7,13 @@
 export const FOLDERS = [
   ...['sim', 'plan', 'faults', 'platform', 'engine'],
   ...['programs', 'cluster', 'scenarios', 'campaign', 'report'],
-  ...['system', 'runbooks', 'replicated', 'project', 'web', 'commands', 'library', 'cli'],
+  ...['system', 'runbooks', 'replicated', 'web', 'commands', 'library', 'cli'],
 ];
 
 /** The folders of `src/system`, in the same way. Its README says what each does. */
 export const SYSTEM_FOLDERS = [
   ...['http', 'definition', 'code', 'faults', 'programs', 'planner'],
-  ...['explain', 'work', 'pods', 'boot', 'run', 'prepare'],
+  ...['explain', 'work', 'pods', 'boot', 'run', 'prepare', 'project'],
 ];
 
 /**
@@ -52,11 +52,11 @@ const PROGRAMS = ['containers', 'kernel', 'linux', 'node', 'supervisor', 'toolch
 /** A user's system loads no model, shell or alerts. */
 const SYSTEM = [...SIMULATOR, ...PROGRAMS, ...CAMPAIGNS, ...REPORTS, 'system'];
 const WEB = ['web', 'web/sqlite', 'web/databases', 'web/checks'];
-const FOR_INIT = ['sim', 'plan', 'plan/input', 'campaign', 'system', 'project', 'web/races', ...WEB];
+const FOR_INIT = ['sim', 'plan', 'plan/input', 'campaign', 'system', 'system/project', 'web/races', ...WEB];
 /** All that the commands may use, apart from each other. */
 const BELOW_COMMANDS = [
   ...[...SCENARIOS, ...SYSTEM, ...VIEWS, ...WEB, 'campaign/storage/bundles'],
-  ...['runbooks', 'runbooks/oncall', 'replicated', 'project', 'web/races', 'web/init', 'web/record'],
+  ...['runbooks', 'runbooks/oncall', 'replicated', 'system/project', 'web/races', 'web/init', 'web/record'],
 ];
 const FOR_RUNNER = [
   ...BELOW_COMMANDS,
@@ -158,7 +158,7 @@ export const LAYERS: readonly Row[] = [
   row('web/sqlite', SYSTEM),
   row('web/databases', [...SYSTEM, 'web/sqlite']),
   row('web/checks', SYSTEM),
-  row('project', ['plan', 'plan/input', 'campaign', 'engine/systems'], ['system']),
+  row('system/project', ['plan', 'plan/input', 'campaign', 'engine/systems'], ['system']),
 
   row('web', [...SYSTEM, 'web/sqlite', 'web/checks']),
   row('web/races', [...SYSTEM, ...WEB]),

@@ -6,7 +6,7 @@ const SEE = 'see test/tidy/layer-table.ts';
 
 /** The layers of users' systems that may meet files and processes. */
 const USERS_SYSTEMS =
-  /^src\/(system|runbooks(?!\/oncall\/)|replicated|project|web|commands\/(assembly|explore|init))\//;
+  /^src\/(system|runbooks(?!\/oncall\/)|replicated|web|commands\/(assembly|explore|init))\//;
 
 /** Observation types that checkers may also import as values (their constants and guards). */
 const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;

@@ -32,7 +32,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'cli/runbook/runbook.ts',
     'cli/shrink/shrink.ts',
     'commands/init/',
-    'project/',
+    'system/project/',
     'web/init/',
     'web/record/',
   ],

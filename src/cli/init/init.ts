@@ -3,8 +3,8 @@ import { initialise } from '../../commands/init/initialise.ts';
 import type { InitReport } from '../../commands/init/report.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { JOURNEY } from '../../project/names.ts';
-import type { Ask, InitOptions } from '../../project/options.ts';
+import { JOURNEY } from '../../system/project/names.ts';
+import type { Ask, InitOptions } from '../../system/project/options.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 /** Writes what a project needs for firedrill, runs one seed without faults, and says what is still missing. */

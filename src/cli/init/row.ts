@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import type { InitOptions } from '../../project/options.ts';
+import type { InitOptions } from '../../system/project/options.ts';
 import { readInteger } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, text, value } from '../row.ts';
 

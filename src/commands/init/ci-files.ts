@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
-import { commandOf } from '../../project/names.ts';
-import type { CiSetting } from '../../project/options.ts';
-import { near } from '../../project/package.ts';
+import { commandOf } from '../../system/project/names.ts';
+import type { CiSetting } from '../../system/project/options.ts';
+import { near } from '../../system/project/package.ts';
 import { aptStep, type CiStep } from './toolchains.ts';
 
 export const example = (name: string): string =>

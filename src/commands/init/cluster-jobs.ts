@@ -2,7 +2,7 @@
 
 import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
-import type { CiSetting } from '../../project/options.ts';
+import type { CiSetting } from '../../system/project/options.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { buildFolders } from './build-files.ts';
 import { downloadCaches, ownCache } from './ci-caches.ts';

@@ -1,10 +1,10 @@
 /** What `init` writes and reports for a cluster that a Compose file or manifests describe. The config reads those at every run. */
 import { relative } from 'node:path';
 import { isUserError, UserError } from '../../plan/user-error.ts';
-import { Files } from '../../project/files.ts';
-import { commandOf, quoted } from '../../project/names.ts';
-import type { InitOptions } from '../../project/options.ts';
-import { isFile, toolingOf } from '../../project/package.ts';
+import { Files } from '../../system/project/files.ts';
+import { commandOf, quoted } from '../../system/project/names.ts';
+import type { InitOptions } from '../../system/project/options.ts';
+import { isFile, toolingOf } from '../../system/project/package.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
 import {
   adapterTemplate,

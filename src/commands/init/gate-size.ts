@@ -3,7 +3,7 @@
 import { readConfig } from '../../campaign/config.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { countText } from '../../plan/count-text.ts';
-import { POLICY } from '../../project/names.ts';
+import { POLICY } from '../../system/project/names.ts';
 import { RANDOM_RUNS_MIN } from '../../report/screen/tested.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { systemOf } from '../explore/seeds.ts';

@@ -3,9 +3,9 @@
 import { dirname } from 'node:path';
 import { findConfig, readConfig } from '../../campaign/config.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { mayWrite } from '../../project/files.ts';
-import { CONFIG } from '../../project/names.ts';
-import type { Ask, InitOptions } from '../../project/options.ts';
+import { mayWrite } from '../../system/project/files.ts';
+import { CONFIG } from '../../system/project/names.ts';
+import type { Ask, InitOptions } from '../../system/project/options.ts';
 import { composeFileOf, initialiseCompose } from './compose-project.ts';
 import { definitionIn } from './first-run.ts';
 import { initialiseKubernetes, manifestPathsOf } from './kubernetes-project.ts';

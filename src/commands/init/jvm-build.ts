@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
-import { isFile } from '../../project/package.ts';
+import { isFile } from '../../system/project/package.ts';
 import { buildFile } from './build-files.ts';
 
 export interface JvmBuild {

@@ -1,9 +1,9 @@
 /** Sets firedrill up for a Node web service: finds a system that boots, generates a journey for it, and checks both. */
 import { basename } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
-import { asDraft, Files, mayWrite, withEarlierAnswers } from '../../project/files.ts';
-import { commandOf, JOURNEY, POLICY } from '../../project/names.ts';
-import type { Ask, InitOptions } from '../../project/options.ts';
+import { asDraft, Files, mayWrite, withEarlierAnswers } from '../../system/project/files.ts';
+import { commandOf, JOURNEY, POLICY } from '../../system/project/names.ts';
+import type { Ask, InitOptions } from '../../system/project/options.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { type Answers, answersOf } from '../../web/init/answers.ts';
 import { type Boot, boot, Systems, serviceHostOf } from '../../web/init/boot.ts';

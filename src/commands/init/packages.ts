@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { basename, isAbsolute, join, relative } from 'node:path';
-import { isFile } from '../../project/package.ts';
+import { isFile } from '../../system/project/package.ts';
 import { SYSTEM_PATH } from '../../system/programs/locate.ts';
 
 /** Steps of their own install these. */

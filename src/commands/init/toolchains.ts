@@ -1,7 +1,7 @@
 /** Which compilers and runtimes a project needs, and the steps with which a CI job installs them. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { isFile } from '../../project/package.ts';
+import { isFile } from '../../system/project/package.ts';
 import { buildFile } from './build-files.ts';
 
 export type Toolchain = 'go' | 'rust' | 'java' | 'cpp' | 'python';

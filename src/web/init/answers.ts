@@ -1,8 +1,8 @@
 /** What `init` has to know. A flag gives the answer; else the project does; else a person at the terminal. */
 import { existsSync } from 'node:fs';
 import { UserError } from '../../plan/user-error.ts';
-import { type Ask, type Ci, ciOf, type InitOptions, nameOf, type TestRunner } from '../../project/options.ts';
-import { isFile, near, Package, type Tooling, toolingOf } from '../../project/package.ts';
+import { type Ask, type Ci, ciOf, type InitOptions, nameOf, type TestRunner } from '../../system/project/options.ts';
+import { isFile, near, Package, type Tooling, toolingOf } from '../../system/project/package.ts';
 import {
   type Launch,
   mainFileOf,
@@ -10,7 +10,7 @@ import {
   rejectFramework,
   scriptedService,
   serviceOf,
-} from '../../project/scripts.ts';
+} from '../../system/project/scripts.ts';
 import { originsOf, seededPasswords } from './accounts.ts';
 import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
 import { mongoVariables, needsMongo } from './mongodb.ts';

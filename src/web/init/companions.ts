@@ -1,7 +1,7 @@
 /** Small programs that `init` writes beside the config where a project needs them. */
 import { posix } from 'node:path';
-import { isFile, type Package } from '../../project/package.ts';
-import type { Launch } from '../../project/scripts.ts';
+import { isFile, type Package } from '../../system/project/package.ts';
+import type { Launch } from '../../system/project/scripts.ts';
 import type { Statement } from './tables.ts';
 
 export const OLDER_NODE = 'firedrill.older-node.cjs';

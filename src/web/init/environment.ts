@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
-import { isFile, type Package } from '../../project/package.ts';
+import { isFile, type Package } from '../../system/project/package.ts';
 import { parseDotenv } from '../../system/definition/dotenv.ts';
 import { prismaVariables } from './prisma.ts';
 

@@ -1,6 +1,6 @@
 /** Writes the visits of a tour as a journey, and checks that it plays. */
 
-import { JOURNEY } from '../../project/names.ts';
+import { JOURNEY } from '../../system/project/names.ts';
 import { parseJourney } from '../races/journeys/parse.ts';
 import { REFERENCE } from '../races/journeys/references.ts';
 import { bodyText, headersOf, type Line } from './line.ts';

@@ -1,6 +1,6 @@
 /** Small projects keep their schema in the README, or in an SQL file among notes and trial queries. */
 import { readFileSync } from 'node:fs';
-import type { Package } from '../../project/package.ts';
+import type { Package } from '../../system/project/package.ts';
 import { statementsOf } from '../databases/sql-statements.ts';
 import type { Generated } from './companions.ts';
 

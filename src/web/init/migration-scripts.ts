@@ -1,7 +1,7 @@
 /** Small projects have a program for each table, and tell their users to run these one after the other. */
 import { posix } from 'node:path';
-import type { Package } from '../../project/package.ts';
-import type { Launch } from '../../project/scripts.ts';
+import type { Package } from '../../system/project/package.ts';
+import type { Launch } from '../../system/project/scripts.ts';
 import type { Generated } from './companions.ts';
 import { CREATES_TABLE } from './loose-sql.ts';
 

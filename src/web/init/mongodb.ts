@@ -1,5 +1,5 @@
 /** Whether a project needs MongoDB, and the variables that lead its service to the simulated one. */
-import type { Package, Variables } from '../../project/package.ts';
+import type { Package, Variables } from '../../system/project/package.ts';
 
 export const MONGODB_PLACE = { host: 'mongo', port: 27_017 } as const;
 

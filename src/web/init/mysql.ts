@@ -1,5 +1,5 @@
 /** Whether a project needs MySQL, the variables that lead its service to the simulated one, and the columns of its tables. */
-import type { Package, Variables } from '../../project/package.ts';
+import type { Package, Variables } from '../../system/project/package.ts';
 import { startsOnSqlite } from './sqlite.ts';
 
 export const MYSQL_PLACE = { host: 'mysql', port: 3_306 } as const;

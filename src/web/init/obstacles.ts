@@ -2,8 +2,8 @@
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { CONFIG, commandOf, JOURNEY } from '../../project/names.ts';
-import { isFile, Package } from '../../project/package.ts';
+import { CONFIG, commandOf, JOURNEY } from '../../system/project/names.ts';
+import { isFile, Package } from '../../system/project/package.ts';
 import { excerptOf } from '../../system/explain/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';

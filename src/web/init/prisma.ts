@@ -1,7 +1,7 @@
 /** What only the schema of a Prisma project says. */
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
-import type { Package } from '../../project/package.ts';
+import type { Package } from '../../system/project/package.ts';
 import type { Generated } from './companions.ts';
 import { prismaStatements } from './prisma-tables.ts';
 

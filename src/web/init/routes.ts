@@ -1,7 +1,7 @@
 /** Asks the running service for its routes: from its router, and from the OpenAPI document that it serves. */
 import { parseYaml } from '../../plan/input/yaml.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import type { Package } from '../../project/package.ts';
+import type { Package } from '../../system/project/package.ts';
 import type { Line } from './line.ts';
 import type { Route } from './observed.ts';
 import { baseOf, bodiesOf, isDocument, keyHeadersOf, METHODS, type Operation, operationsOf } from './openapi.ts';

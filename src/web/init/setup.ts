@@ -2,8 +2,8 @@
 
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { JOURNEY, quoted } from '../../project/names.ts';
-import type { Launch } from '../../project/scripts.ts';
+import { JOURNEY, quoted } from '../../system/project/names.ts';
+import type { Launch } from '../../system/project/scripts.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { unreachable } from '../../system/definition/unreachable.ts';
 import { mongodb } from '../databases/mongodb.ts';

@@ -1,6 +1,6 @@
 /** Whether a project keeps its data in SQLite, and in which file. */
 import { posix, resolve } from 'node:path';
-import type { Package } from '../../project/package.ts';
+import type { Package } from '../../system/project/package.ts';
 import { commandToInstall } from '../sqlite/build.ts';
 
 const DRIVERS = ['better-sqlite3', 'sqlite3', '@libsql/client', 'libsql'];

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
-import type { Package } from '../../project/package.ts';
-import { ANY_PROGRAM, binOf, type Launch, launchesOf } from '../../project/scripts.ts';
+import type { Package } from '../../system/project/package.ts';
+import { ANY_PROGRAM, binOf, type Launch, launchesOf } from '../../system/project/scripts.ts';
 import { type Generated, tablesFromDrizzle, tablesFromModels } from './companions.ts';
 import { type Compose, POSTGRES_IMAGE } from './environment.ts';
 import { CREATES_TABLE, looseSchema } from './loose-sql.ts';

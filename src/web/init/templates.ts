@@ -1,7 +1,7 @@
 /** The files that `init` writes. What comes from the project enters them as a string literal, never as code. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { CONFIG, commandOf, quoted } from '../../project/names.ts';
+import { CONFIG, commandOf, quoted } from '../../system/project/names.ts';
 import type { Answers } from './answers.ts';
 
 export const CLIENT = 'firedrill.client.mjs';

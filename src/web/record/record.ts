@@ -5,7 +5,7 @@ import { createTwoFilesPatch } from 'diff';
 import { readText } from '../../plan/input/text.ts';
 import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
-import { isFile, Package } from '../../project/package.ts';
+import { isFile, Package } from '../../system/project/package.ts';
 import { capture } from './capture.ts';
 import { type Converted, convert } from './convert.ts';
 import { OLD_CONFIG_FILE, SECRETS_FILE } from './files.ts';

@@ -10,8 +10,8 @@ import { clusterJobs } from '../../../src/commands/init/cluster-jobs.ts';
 import { gateSize } from '../../../src/commands/init/gate-size.ts';
 import { lacksNodeCode } from '../../../src/commands/init/languages.ts';
 import { buildScript } from '../../../src/commands/init/linux-project.ts';
-import type { InitOptions } from '../../../src/project/options.ts';
-import { toolingOf } from '../../../src/project/package.ts';
+import type { InitOptions } from '../../../src/system/project/options.ts';
+import { toolingOf } from '../../../src/system/project/package.ts';
 import { scratch } from '../../support/scratch.ts';
 
 function enter(files: Record<string, string>, below = '.'): void {
@@ -164,7 +164,7 @@ it('a folder above that cannot be written gets no jobs', () => {
   enter({ 'package.json': '{}', 'package-lock.json': '{}', 'log/go.mod': '' }, 'log');
   expect(toolingOf('npm').root).toBe('..');
   // Root may write anywhere.
-  const script = `const { toolingOf } = await import('${new URL('../../../src/project/package.ts', import.meta.url)}');
+  const script = `const { toolingOf } = await import('${new URL('../../../src/system/project/package.ts', import.meta.url)}');
     if (process.getuid() === 0) process.setuid(65534);
     console.log(toolingOf('npm').root);`;
   chmodSync('..', 0o555);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Package } from '../../../src/project/package.ts';
-import { rejectFramework } from '../../../src/project/scripts.ts';
+import { Package } from '../../../src/system/project/package.ts';
+import { rejectFramework } from '../../../src/system/project/scripts.ts';
 import { excerptOf } from '../../../src/system/explain/excerpt.ts';
 import type { Boot } from '../../../src/web/init/boot.ts';
 import { serviceVariables } from '../../../src/web/init/environment.ts';

@@ -6,9 +6,9 @@ import { parse } from 'yaml';
 import { clusterJobs } from '../../../src/commands/init/cluster-jobs.ts';
 import { writeTemplates } from '../../../src/commands/init/languages.ts';
 import { ownTest } from '../../../src/commands/init/own-tests.ts';
-import { Files } from '../../../src/project/files.ts';
-import type { InitOptions } from '../../../src/project/options.ts';
-import { toolingOf } from '../../../src/project/package.ts';
+import { Files } from '../../../src/system/project/files.ts';
+import type { InitOptions } from '../../../src/system/project/options.ts';
+import { toolingOf } from '../../../src/system/project/package.ts';
 import { needsPrograms } from '../../support/programs.ts';
 import { scratch } from '../../support/scratch.ts';
 

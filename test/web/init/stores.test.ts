@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Package } from '../../../src/project/package.ts';
+import { Package } from '../../../src/system/project/package.ts';
 import { composeOf, declaredVariables, serviceVariables } from '../../../src/web/init/environment.ts';
 import { migrationScripts } from '../../../src/web/init/migration-scripts.ts';
 import { sqliteFileOf } from '../../../src/web/init/sqlite.ts';

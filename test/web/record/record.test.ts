@@ -8,7 +8,7 @@ import { afterAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { POSTGRES } from '../../../src/programs/servers/postgres/install.ts';
 import { REDIS } from '../../../src/programs/servers/redis/server.ts';
 import { findBinary } from '../../../src/programs/toolchain/binaries.ts';
-import { asDraft } from '../../../src/project/files.ts';
+import { asDraft } from '../../../src/system/project/files.ts';
 import { freePort, realPostgres } from '../../support/real-postgres.ts';
 import { skipWithout } from '../../support/servers.ts';
 import { userProject } from '../../support/user-project.ts';

@@ -11,6 +11,7 @@ export function zipMembers(zip: Buffer): [name: string, read: () => Buffer][] {
     return false;
   };
   unzipSync(zip, { filter: list });
+  if (listed.length === 0) throw new Error('The archive has no directory.');
   const byEnding = new Map<string, Unzipped>();
   const unpacked = (ending: string): Unzipped => {
     const filter = ({ name }: UnzipFileInfo): boolean => extname(name) === ending;

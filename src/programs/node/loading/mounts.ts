@@ -1,7 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
-import { looseText } from '../../../plan/input/text.ts';
 import { memo } from '../../../sim/memo.ts';
 import { HOME } from '../../kernel/calls.ts';
 
@@ -27,7 +26,7 @@ export const isWithin = (path: string, folder: string, separator: string = sep):
 function manifestIn(folder: string): Manifest | null {
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return null;
-  return attempt(() => Object(JSON.parse(looseText(readFileSync(file)))), {});
+  return attempt(() => Object(JSON.parse(new TextDecoder().decode(readFileSync(file)))), {});
 }
 
 /** The folder of the package that an entry file belongs to. For a file in node_modules, the folder that installed it. */

@@ -1,7 +1,7 @@
 /** Repairs of how the service is started: its entry, its mode and the files that it expects. */
 import { readFileSync } from 'node:fs';
 import { parse, relative } from 'node:path';
-import { isFile } from '../../../project/package.ts';
+import { isFile } from '../../../system/project/package.ts';
 import { PLACEHOLDER } from '../environment.ts';
 import { type Change, type Setup, withEnv } from '../setup.ts';
 import { complaintOf, hasErrors, hasWrite, lacksOwnModule, type Situation } from '../symptoms.ts';

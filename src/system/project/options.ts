@@ -1,8 +1,8 @@
 /** The flags of `init`, and the defaults that every kind of project shares. */
 import { existsSync } from 'node:fs';
-import { isBuiltIn } from '../engine/systems/known.ts';
-import { UserError } from '../plan/user-error.ts';
-import type { Header } from '../system/http/messages.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { Header } from '../http/messages.ts';
 import type { Tooling } from './package.ts';
 
 export type TestRunner = 'vitest' | 'jest' | 'node';

@@ -1,11 +1,11 @@
 /** Reads the files of a Node project. Every path is relative to the working folder, with forward slashes. */
 import { accessSync, constants, existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
-import { projectFolders } from '../campaign/config.ts';
-import { isRecord, parseJson } from '../plan/input/json.ts';
-import { readText } from '../plan/input/text.ts';
-import { parseYaml } from '../plan/input/yaml.ts';
-import { isUserError } from '../plan/user-error.ts';
+import { projectFolders } from '../../campaign/config.ts';
+import { isRecord, parseJson } from '../../plan/input/json.ts';
+import { readText } from '../../plan/input/text.ts';
+import { parseYaml } from '../../plan/input/yaml.ts';
+import { isUserError } from '../../plan/user-error.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 

@@ -3,9 +3,9 @@
 import { hash } from 'node:crypto';
 import { lstatSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { attempt } from '../plan/attempt.ts';
-import { makeFolder, writeUnmasked } from '../plan/input/write-file.ts';
-import { systemReason, UserError } from '../plan/user-error.ts';
+import { attempt } from '../../plan/attempt.ts';
+import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { InitOptions } from './options.ts';
 import { isFile } from './package.ts';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { UserError } from '../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { isFile, Package } from './package.ts';
 
 export interface Launch {
