@@ -5,8 +5,7 @@ import type { Finding } from './source.ts';
 const SEE = 'see test/tidy/layer-table.ts';
 
 /** The layers of users' systems that may meet files and processes. */
-const USERS_SYSTEMS =
-  /^src\/(system|runbooks(?!\/oncall\/)|replicated|web|commands\/(assembly|explore|init))\//;
+const USERS_SYSTEMS = /^src\/(system|runbooks(?!\/oncall\/)|replicated|web|commands\/(assembly|explore|init))\//;
 
 /** Observation types that checkers may also import as values (their constants and guards). */
 const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;

@@ -2,8 +2,8 @@
 
 import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
-import type { CiSetting } from '../../system/project/options.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
+import type { CiSetting } from '../../system/project/options.ts';
 import { buildFolders } from './build-files.ts';
 import { downloadCaches, ownCache } from './ci-caches.ts';
 import { ciFiles } from './ci-files.ts';

@@ -3,9 +3,9 @@
 import { readConfig } from '../../campaign/config.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { countText } from '../../plan/count-text.ts';
-import { POLICY } from '../../system/project/names.ts';
 import { RANDOM_RUNS_MIN } from '../../report/screen/tested.ts';
 import { runOn } from '../../system/prepare/system.ts';
+import { POLICY } from '../../system/project/names.ts';
 import { systemOf } from '../explore/seeds.ts';
 
 /** CI may have far fewer cores than this machine. */

@@ -8,9 +8,9 @@ import { BYTES_MAX, MANIFEST_NAME, type Manifest } from '../../programs/containe
 import { containersIn, isInstalled } from '../../programs/containers/kubernetes/project.ts';
 import { hasStatefulSet, looksLikeManifest } from '../../programs/containers/kubernetes/signs.ts';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
+import { deployed, manifestsOf } from '../../system/definition/kubernetes/kubernetes.ts';
 import { quoted } from '../../system/project/names.ts';
 import { type InitOptions, nameOf } from '../../system/project/options.ts';
-import { deployed, manifestsOf } from '../../system/definition/kubernetes/kubernetes.ts';
 import { initialiseDescribed, quotedPath } from './described-cluster.ts';
 import { hasNodeService } from './languages.ts';
 

@@ -1,10 +1,10 @@
 /** Sets firedrill up for a Node web service: finds a system that boots, generates a journey for it, and checks both. */
 import { basename } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
+import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from '../../system/project/files.ts';
 import { commandOf, JOURNEY, POLICY } from '../../system/project/names.ts';
 import type { Ask, InitOptions } from '../../system/project/options.ts';
-import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { type Answers, answersOf } from '../../web/init/answers.ts';
 import { type Boot, boot, Systems, serviceHostOf } from '../../web/init/boot.ts';
 import { type Entry, entriesOf, journeyText, verified } from '../../web/init/journey-text.ts';

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { basename, isAbsolute, join, relative } from 'node:path';
-import { isFile } from '../../system/project/package.ts';
 import { SYSTEM_PATH } from '../../system/programs/locate.ts';
+import { isFile } from '../../system/project/package.ts';
 
 /** Steps of their own install these. */
 const RUNTIMES = /^(node|java|python[\d.]*)$/;

@@ -1,8 +1,8 @@
 /** The ways into a service that lets nobody register: accounts, keys and secrets that the project's own files name. */
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { Package, Variables } from '../../system/project/package.ts';
 import type { Header } from '../../system/http/messages.ts';
+import type { Package, Variables } from '../../system/project/package.ts';
 import type { Recall } from './body.ts';
 import type { Observed } from './observed.ts';
 

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
-import { isFile, type Package } from '../../system/project/package.ts';
 import { parseDotenv } from '../../system/definition/dotenv.ts';
+import { isFile, type Package } from '../../system/project/package.ts';
 import { prismaVariables } from './prisma.ts';
 
 type Variables = Record<string, string>;

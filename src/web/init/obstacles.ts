@@ -2,9 +2,9 @@
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { excerptOf } from '../../system/explain/excerpt.ts';
 import { CONFIG, commandOf, JOURNEY } from '../../system/project/names.ts';
 import { isFile, Package } from '../../system/project/package.ts';
-import { excerptOf } from '../../system/explain/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import type { Entry } from './journey-text.ts';

@@ -2,10 +2,10 @@
 
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { JOURNEY, quoted } from '../../system/project/names.ts';
-import type { Launch } from '../../system/project/scripts.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { unreachable } from '../../system/definition/unreachable.ts';
+import { JOURNEY, quoted } from '../../system/project/names.ts';
+import type { Launch } from '../../system/project/scripts.ts';
 import { mongodb } from '../databases/mongodb.ts';
 import { mysql } from '../databases/mysql.ts';
 import { postgres } from '../databases/postgres.ts';

@@ -1,8 +1,8 @@
 /** What a recording shows of the service: how it starts, its variables, its stores and the outside APIs that it calls. */
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { near, type Package } from '../../system/project/package.ts';
 import { parseDotenv } from '../../system/definition/dotenv.ts';
+import { near, type Package } from '../../system/project/package.ts';
 import type { Peer } from './events.ts';
 import type { Answer } from './material.ts';
 import { isLoopback, type Of, type Recording } from './recording.ts';

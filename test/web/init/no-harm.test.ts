@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { excerptOf } from '../../../src/system/explain/excerpt.ts';
 import { Package } from '../../../src/system/project/package.ts';
 import { rejectFramework } from '../../../src/system/project/scripts.ts';
-import { excerptOf } from '../../../src/system/explain/excerpt.ts';
 import type { Boot } from '../../../src/web/init/boot.ts';
 import { serviceVariables } from '../../../src/web/init/environment.ts';
 import { settle } from '../../../src/web/init/settle.ts';
