@@ -76,20 +76,26 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
     expect(atStore.filter(({ kind }) => !kind.startsWith('outside.'))).toEqual([]);
   });
 
-  it('passes the first run of the search, which tries its faults and those of the sender', async () => {
-    const result = await resultOf((await logCalled('sound')).derived(1));
+  it('passes the first runs of the search, which try its faults and those of the sender', async () => {
+    const { derived } = await logCalled('sound');
+    const tried: string[] = [];
+    for (const key of [1, 2, 3]) {
+      const result = await resultOf(derived(key));
+      expect(result.verdict).toBe('passed');
+      expect(result.faultsFired).toContain(result.plan.faults.at(-1).label);
+      tried.push(...triedRequestsOf(result).map(([aim]) => aim));
+    }
     const kinds = [
-      'outside.silence-after',
+      'outside.reset-before',
       'outside.hold-for-delete',
+      'outside.hold-one',
       'outside.cut-off',
       'process.crash',
       'process.pause',
     ];
-    expect(result.verdict).toBe('passed');
-    expect(result.faultsFired).toContain(result.plan.faults.at(-1).label);
-    expect(triedRequestsOf(result).map(([key]) => key)).toEqual(
-      expect.arrayContaining(kinds.map((kind) => `${kind} store PutObject /set/index if-match`)),
-    );
+    // One delay of a step may keep the request of another from coming, so that a later run has to hit it.
+    expect(tried.join()).toContain('outside.silence-after store PutObject');
+    expect(tried).toEqual(expect.arrayContaining(kinds.map((kind) => `${kind} store PutObject /set/index if-match`)));
   });
 
   it('has errors that outlast the retries of an SDK, also in a recovery, and a rival that meets the old writer', async () => {
@@ -103,7 +109,7 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
     expect(pauses.map(({ endsOn }) => byLabel(endsOn?.mark)?.params.what)).toContain('writes');
   });
 
-  it('fails that run if it takes an unknown outcome for a failure', async () => {
+  it('fails the first of those if it takes an unknown outcome for a failure', async () => {
     const { derived } = await logCalled('denying', setOnStore('denying', 'denies'));
     const { brief } = (await explained(derived(1)))!;
     expect(brief!.symptom).toContain('reported as not done');

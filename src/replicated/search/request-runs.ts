@@ -24,18 +24,14 @@ import {
   triedRequestsOf,
 } from '../../plan/requests.ts';
 import { type Stream, stream } from '../../sim/random.ts';
-import { SECOND, type Us } from '../../sim/time.ts';
 import type { PlanOf, Strategy } from '../../system/planner/strategy.ts';
 import type { Repertoire } from './repertoire.ts';
 import { type Aim, RequestSteps, type Scene } from './request-steps.ts';
 import { type CheckedScript, checkedStrategy, KILL, PAUSE } from './scripts/checked-script.ts';
-import { partsOfShortRun } from './short-runs.ts';
 
 const STRATEGY = 'requests';
-/** A step with its check takes about so long. */
-const STEP_US: Us = 3 * SECOND;
-/** The scenes take their turns in this order. Each run has all of them, and a cheap system has them twice. */
-const TURNS: readonly Scene[] = ['alone', 'errors', 'stall', 'rivals', 'alone', 'recovery', 'delays', 'stall', 'alone'];
+/** The steps of a run. More would save little, and a failed run is repeated several times to be explained. */
+const STEPS: readonly Scene[] = ['alone', 'errors', 'stall', 'rivals', 'alone', 'recovery', 'delays', 'stall', 'alone'];
 /** How many classes one step hits. Errors are soon over, while a request that waits may keep the others from coming. */
 const WIDTHS: Readonly<Record<Scene, number>> = { alone: 1, stall: 1, rivals: 1, delays: 3, errors: 6, recovery: 8 };
 /** No step waits for a class that the run without faults has had less often. Its faults wait beside the steps. */
@@ -114,9 +110,8 @@ export class RequestPlans {
 
   /** Those of these aims for which one run has room, beginning with the first of each scene. */
   ofOneRun(aims: readonly Aim[]): Choice {
-    const isCheap = partsOfShortRun(this.repertoire.ground, STEP_US) >= 2 * TURNS.length;
     const left = new Set(aims.filter((aim) => !isRare(aim)));
-    const steps = (isCheap ? [...TURNS, ...TURNS] : TURNS).map((scene) => {
+    const steps = STEPS.map((scene) => {
       const step: Aim[] = [];
       for (const aim of left) {
         const isTaken = step.some(({ host, what }) => host === aim.host && what === aim.what);
