@@ -31,7 +31,7 @@ function lost(error: unknown): void {
 }
 
 async function start(): Promise<void> {
-  (await import('../campaign/loading/quick-load.ts')).loadQuickly(import.meta.main);
+  (await import('../campaign/quick-load.ts')).loadQuickly();
   await (await import('../campaign/workers/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
   ({ masked } = await import('../plan/secrets/masking.ts'));
   const { processOutput } = await import('./terminal/output.ts');

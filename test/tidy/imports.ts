@@ -81,8 +81,6 @@ export function importsOf(source: Source): Import[] {
       if (
         [
           'src/campaign/config.ts',
-          // It makes the literal imports of the modules that it has linked.
-          'src/campaign/loading/linker.ts',
           'src/cli/bench/paired-worker.ts',
           'src/programs/servers/outside/serve.ts',
           'src/replicated/adapters/functions.ts',

@@ -48,7 +48,6 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
     name: /^(acorn|bcryptjs|cjs-module-lexer|@noble\/hashes|oxc-(resolver|transform))$/,
     from: [/^src\/programs\/node\/loading\//],
   },
-  { name: /^es-module-lexer$/, from: [/^src\/campaign\/loading\//] },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
   { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/web\/races\/journeys\//] },
   { name: /^tar(\/.*)?$/, from: [/^src\/programs\/containers\/images\/tar-file/] },

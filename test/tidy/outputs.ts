@@ -50,7 +50,6 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'caches of code and images, and counters of coverage': [
     'campaign/code-coverage/',
-    'campaign/loading/',
     'programs/containers/images/',
     'programs/node/',
     'scenarios/selection/prebuilt.ts',

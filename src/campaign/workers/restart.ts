@@ -1,4 +1,4 @@
-import { saveCompiledCode } from '../loading/quick-load.ts';
+import { flushCompileCache } from 'node:module';
 import { workerFlags } from './worker-flags.ts';
 
 /**
@@ -15,7 +15,7 @@ export async function restartWithWorkerFlags(args: readonly string[]): Promise<v
   try {
     const hasConfig = args.some((arg) => /^--config(=|$)/.test(arg)) || (await import('../config.ts')).findConfig();
     if (!hasConfig) return;
-    saveCompiledCode();
+    flushCompileCache();
     process.execve?.(execPath, [execPath, ...missing, ...execArgv, ...process.argv.slice(1)], process.env);
   } catch {
     // The command reports a bad config itself, and works without the flags.

@@ -1,6 +1,6 @@
+import { flushCompileCache } from 'node:module';
 import { systemOf } from '../../engine/systems/known.ts';
 import { collectReached } from '../code-coverage/reached.ts';
-import { saveCompiledCode } from '../loading/quick-load.ts';
 import { inheritKnownSystems } from './known-systems.ts';
 import { sendRunProgress } from './run-progress.ts';
 import { type RunPlanFunction, serveRuns } from './worker-protocol.ts';
@@ -26,7 +26,7 @@ async function loadRunner(): Promise<RunPlanFunction> {
     reportReached(outcome.result.traceHash);
     await collector?.take(systemOf(plan.system));
     // A worker is mostly killed, and any run may have loaded further modules.
-    saveCompiledCode();
+    flushCompileCache();
     return outcome;
   };
 }

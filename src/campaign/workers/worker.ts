@@ -1,5 +1,5 @@
 /** The entry of a worker process: see `pool.ts`. */
-import { loadQuickly } from '../loading/quick-load.ts';
+import { loadQuickly } from '../quick-load.ts';
 
-loadQuickly(import.meta.main);
+loadQuickly();
 (await import('./worker-runs.ts')).servePlans();
