@@ -51,7 +51,7 @@ function gatedProject(policy: string, more = ''): string {
 
 it('a gate counts each plan once, finds its own canary, and attests the files of every host and run', async () => {
   const folder = gatedProject(
-    'random: {system: log, seeds: 2, strategies: [portfolio, guided]}\ncanaries: {releases: [buggy]}',
+    'random: {system: log, seeds: 2, strategies: [portfolio, swarm]}\ncanaries: {releases: [buggy]}',
   );
   const { code, out, err } = await gateIn(folder, withWorkers);
   expect(code, out + err).toBe(0);
