@@ -2,9 +2,7 @@
 import type { MemoryRow } from '../../campaign/storage/database/rows.ts';
 import { type Memory, SORTS, type Sort } from '../../faults/search/targets.ts';
 
-export const NO_MEMORY = '{"targets":{}}';
-
-export const memoryIn = (json: string): Memory => JSON.parse(json).targets;
+export const memoryIn = (json: string): Memory => JSON.parse(json).targets ?? {};
 
 type Table = NonNullable<Memory[Sort]>;
 

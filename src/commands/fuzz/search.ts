@@ -8,7 +8,7 @@ import { RARE_AFTER_RUNS } from '../../faults/search/weights.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { OpenCampaign } from './campaign.ts';
-import { memoryIn, NO_MEMORY } from './merged-memory.ts';
+import { memoryIn } from './merged-memory.ts';
 
 /** The search of a campaign, which goes on from what earlier ones have kept. `remember` stores its own memory at the end. */
 export function beginSearch(
@@ -30,7 +30,7 @@ export function beginSearch(
   const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point'];
   // With those of earlier campaigns, their source would take runs from a campaign that has few.
   if (!isDefault || (spec.runs ?? Infinity) > RARE_AFTER_RUNS) sorts.push('rare step');
-  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, NO_MEMORY));
+  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
   const runs = memory['crash point']?.runs.length ?? 0;
   if (runs > 0 && isDefault)
