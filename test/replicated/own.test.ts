@@ -8,6 +8,7 @@ import { defineSystem, explore } from '../../src/library/node.ts';
 import { Checker } from '../../src/replicated/own/check.ts';
 import { Connection, UNSUPPORTED } from '../../src/replicated/own/connection.ts';
 import { OwnScript } from '../../src/replicated/own/script.ts';
+import { valuesAfter } from '../../src/replicated/scripts.ts';
 import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { folder } from '../programs/node/programs.ts';
@@ -150,6 +151,20 @@ it('reads a write back with every read, and most often with those that name its 
   );
   const keys = times(16, () => script.readOf(historyOf(['add', 1, { key: 'f' }])[0]).input.key);
   expect(keys.join('')).toBe('fafbfcfdfefffgfh');
+});
+
+it('shows a generator the latest writes from the newest, and now and then each older one', () => {
+  const seen: string[][] = [];
+  const generate = ({ token, recent }) => seen.push(recent.map(({ input }) => input)) && token;
+  const script = new OwnScript(checkerOf({ generate }).checker.model, stream(1, 'shape'), valuesAfter(), () => 0);
+  const draw = stream(1, 'client');
+  for (let count = 0; count < 300; count++) {
+    const steps = script.write(draw);
+    steps.next({ input: steps.next().value, outcome: 'ok' });
+  }
+  expect(seen.at(-1).slice(0, 16)).toEqual(times(16, (at) => `v${399 - at}`));
+  const older = new Set(seen.flatMap((each) => each.slice(16)));
+  expect(times(50, (at) => `v${101 + at}`).filter((token) => !older.has(token))).toEqual([]);
 });
 
 describe('a system with its own operations', () => {

@@ -7,7 +7,8 @@ import { shellWord } from '../../plan/shell-word.ts';
 const BUILDS = [
   ['Makefile', 'make'],
   ['go.mod', 'go build -o . ./...'],
-  ['Cargo.toml', 'cargo build --release'],
+  // Without debug information, the steps of a failure have no source lines.
+  ['Cargo.toml', 'CARGO_PROFILE_RELEASE_DEBUG=true cargo build --release'],
   ['pom.xml', 'mvn --batch-mode -DskipTests package'],
   ['gradlew', './gradlew assemble'],
   ['build.gradle', 'gradle assemble'],

@@ -9,7 +9,7 @@ import { canonical, type Model, SETUP } from './model.ts';
 type Write = InputOf<'write'>;
 type Query = InputOf<'query'>;
 
-/** A generator gets so many acknowledged writes to refer to. */
+/** A generator gets so many of the latest acknowledged writes to refer to. */
 const RECENT_MAX = 16;
 /** Each write without an answer makes the history harder to check. Beyond so many, clients avoid further ones. */
 const UNANSWERED_MAX = 4;
@@ -179,17 +179,22 @@ export class OwnScript implements Script {
     return undefined;
   }
 
-  private generate(name: string, draw: Stream, value: string, recent = this.recent): Write | undefined {
-    const input = this.model.generate(name, draw.int(0, 2 ** 30), value, recent);
+  private generate(name: string, draw: Stream, value: string): Write | undefined {
+    const input = this.model.generate(name, draw.int(0, 2 ** 30), value, this.earlierWrites(draw));
     return input === null ? undefined : { op: 'write', name, value, input };
   }
 
-  /** The newest comes first. No other write may refer to the one that an aim waits for. */
-  private get recent(): Attempt[] {
-    return this.acknowledged
-      .slice(-RECENT_MAX)
-      .filter((each) => each !== this.aim?.earlier)
-      .reverse();
+  /**
+   * The newest comes first. Sometimes older ones follow, whose objects may last and have been through a snapshot by now.
+   * No other write may refer to the one that an aim waits for.
+   */
+  private earlierWrites(draw: Stream): Attempt[] {
+    const { acknowledged } = this;
+    const olderCount = acknowledged.length - RECENT_MAX;
+    const from = olderCount > 0 && draw.chance(1, 4) ? draw.int(1 - RECENT_MAX, olderCount - 1) : undefined;
+    const older =
+      from === undefined ? [] : acknowledged.slice(Math.max(0, from), Math.min(olderCount, from + RECENT_MAX));
+    return [...older, ...acknowledged.slice(-RECENT_MAX)].filter((each) => each !== this.aim?.earlier).reverse();
   }
 
   private anyWrite(draw: Stream): Write {

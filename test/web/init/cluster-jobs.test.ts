@@ -227,7 +227,7 @@ it.each([
 
 it.each([
   ['kv/go.mod', '(cd ./kv && go build -o ../bin/ ./...)', 'go-version-file: "kv/go.mod"'],
-  ['src/my log/Cargo.toml', "(cd './src/my log' && cargo build --release)", 'rustup'],
+  ['src/my log/Cargo.toml', "(cd './src/my log' && CARGO_PROFILE_RELEASE_DEBUG=true cargo build --release)", 'rustup'],
   ['server/Makefile', '(cd ./server && make)', 'build-essential'],
 ])('the jobs build the subfolder of %s', (file, line, step) => {
   enter({ [file]: '', 'docs/Makefile': '', 'node_modules/a/Makefile': '', 'firedrill-adapter/Cargo.toml': '' });

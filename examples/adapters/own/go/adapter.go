@@ -59,7 +59,8 @@ func change(kind string) func(*Generator[Op, Reply]) *Op {
 }
 
 func main() {
-	// kit.go describes the further fields.
+	// If writes have ids, take them from g.Token and set Idempotent. If something expires, set Timeouts.
+	// Add Dump, so that the nodes' own copies are compared. kit.go describes these and the further fields.
 	Workload[Op, Reply, State]{
 		Do: do,
 		// FILL IN: the errors after which an operation certainly has had no effect, such as that of a follower.

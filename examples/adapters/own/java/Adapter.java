@@ -15,6 +15,8 @@ class Adapter extends Workload<Adapter.Op, String, Map<String, Integer>> {
 
     static final List<String> ITEMS = List.of("nails", "screws");
 
+    // If writes have ids, take them from from.token() and override isIdempotent. If something expires, override timeoutsMs.
+    // Override dump, so that the nodes' own copies are compared.
     List<String> writes() {
         return List.of("add", "take");
     }

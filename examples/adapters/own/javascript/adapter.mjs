@@ -7,6 +7,8 @@ const ITEMS = ['nails', 'screws'];
 // FILL IN: your operations.
 const change = (kind) => (from) => ({ kind, item: ITEMS[from.below(ITEMS.length)], amount: 1 + from.below(9) });
 
+// If writes have ids, take them from from.token and set idempotent. If something expires, set timeoutsMs.
+// Add dump, so that the nodes' own copies are compared.
 export default adapterOf({
   writes: { add: change('add'), take: change('take') },
   reads: { count: ITEMS.map((item) => ({ kind: 'count', item, amount: 0 })) },

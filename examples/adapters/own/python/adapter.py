@@ -35,7 +35,8 @@ def perform(node, op, timeout):
     return body
 
 
-# kit.py describes the further fields.
+# If writes have ids, take them from given.token and set idempotent. If something expires, set timeouts_ms.
+# Add dump, so that the nodes' own copies are compared. kit.py describes these and the further fields.
 Workload(
     perform=perform,
     # FILL IN: the errors after which an operation certainly has had no effect, such as that of a follower.

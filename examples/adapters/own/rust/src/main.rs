@@ -19,7 +19,8 @@ struct Op {
 
 struct Stock;
 
-// kit.rs describes the further functions.
+// If writes have ids, take them from from.token and set IDEMPOTENT. If something expires, set TIMEOUTS.
+// Add dump, so that the nodes' own copies are compared. kit.rs describes these and the further functions.
 impl Workload for Stock {
     type Op = Op;
     type Reply = String;
