@@ -65,6 +65,24 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
     expect(aimed.join()).not.toContain('outside.503');
   });
 
+  it('counts a fault of a recovery as tried only if it has hit a request', async () => {
+    const { system } = await logCalled('sound');
+    const aimsOf = ({ faults }) =>
+      faults.filter(({ trigger, params }) => params.what && /struck:.*crash/.test(trigger.mark));
+    const triedAfter = (hasHit: boolean) => {
+      const [runs, targets] = [system.derivers()[0], new Targets()];
+      const first = aimsOf(runs.derive('requests-1', (label: string) => stream(1, label), targets));
+      const hitRequests = first.map(({ kind, params }) => ({ kind, server: 'store', what: params.what, count: 1 }));
+      runs.learn(
+        { derived: 'requests-1', verdict: 'passed', reason: '', facts: hasHit ? { hitRequests } : {} },
+        targets,
+      );
+      return targets.all('request').filter(({ key, tries }) => key.endsWith('in a recovery') && tries > 0).length;
+    };
+    expect(triedAfter(false)).toBe(0);
+    expect(triedAfter(true)).toBeGreaterThan(0);
+  });
+
   it('has a fault in each seed that waits for no request, and only faults of the way at its store', async () => {
     const { system } = await logCalled('sound');
     const plans = Array.from({ length: 100 }, (_, seed) => system.draw(seed + 1));

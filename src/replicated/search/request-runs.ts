@@ -33,7 +33,7 @@ const STRATEGY = 'requests';
 /** The steps of a run. More would save little, and a failed run is repeated several times to be explained. */
 const STEPS: readonly Scene[] = ['alone', 'errors', 'stall', 'rivals', 'alone', 'recovery', 'delays', 'stall', 'alone'];
 /** How many classes one step hits. Errors are soon over, while a request that waits may keep the others from coming. */
-const WIDTHS: Readonly<Record<Scene, number>> = { alone: 1, stall: 1, rivals: 1, delays: 3, errors: 6, recovery: 8 };
+const WIDTHS: Readonly<Record<Scene, number>> = { alone: 1, stall: 1, rivals: 1, delays: 3, errors: 6, recovery: 12 };
 /** No step waits for a class that the run without faults has had less often. Its faults wait beside the steps. */
 const COMMON_MIN = 2;
 const RARE_MAX = 3;
@@ -179,9 +179,9 @@ export class RequestRuns implements Deriver {
     for (const key of tried.keys()) targets.get('request', key).try();
     // A failure ends a run before its later steps.
     for (const aim of lesson.verdict === 'failed' ? [] : (this.underWay.get(lesson.derived ?? '') ?? [])) {
-      // A run does not report in which scene a fault has hit. These counts only order the aims.
-      if (isOfTakeover(aim)) targets.get('request', aim.key).try();
-      else if (!tried.has(aim.key)) targets.get('request', aim.key).misses++;
+      // A run does not report in which scene a fault has hit, nor at which write. These counts only order the aims.
+      if (aim.scene !== 'rivals' && !tried.has(requestKey(aim))) targets.get('request', aim.key).misses++;
+      else if (isOfTakeover(aim)) targets.get('request', aim.key).try();
     }
     this.underWay.delete(lesson.derived ?? '');
   }
@@ -191,7 +191,9 @@ export class RequestRuns implements Deriver {
     const planned = [...this.underWay.values()].flat();
     const useOf = (aim: Aim): number => {
       const { tries, misses } = targets.get('request', aim.key);
-      const uses = tries + misses + planned.filter((each) => each === aim).length + (targets.isOwn(aim.key) ? 0 : 1);
+      // A miss beside other faults has cost no time, so the aim comes again soon.
+      const missed = WIDTHS[aim.scene] > 1 ? misses / 4 : misses;
+      const uses = tries + missed + planned.filter((each) => each === aim).length + (targets.isOwn(aim.key) ? 0 : 1);
       return (uses + 1 / 2) / this.weightOf(aim);
     };
     const rankOf = ({ sort }: Aim): number => REQUEST_SORTS.indexOf(sort);
