@@ -26,6 +26,20 @@ it('an accepted failure with a former name matches, also in the processes of wor
   expect(JSON.parse(out).summary, err).toMatchObject({ accepted: 1, unexpected: 0 });
 });
 
+it('an accepted failure with a former name matches the run without faults, also when that comes from the cache', () => {
+  const cwd = projectWith(ACCEPTED);
+  const config = join(cwd, 'firedrill.config.js');
+  const crashesAtOnce = readFileSync(config, 'utf8')
+    .replace('[ -e once ] && ', '')
+    .replace(/ {2}strikes.*\n/, '');
+  writeFileSync(config, crashesAtOnce);
+  for (const _ of ['first', 'cached']) {
+    const { out, err } = firedrillIn(cwd, 'explore', '--seeds', '1', '--jobs', '1');
+    expect(out + err).toMatch(/accepted/i);
+    expect(out + err).not.toContain('FAILED');
+  }
+});
+
 it('a corpus file with a former name finds its failure', async () => {
   const { code, out } = await inProcess(projectWith('corpus'), 'corpus', 'run', '--jobs', '1', '--json');
   expect([code, JSON.parse(out).entries[0].retest.answer]).toEqual([1, 'fails']);

@@ -90,4 +90,4 @@ const CHECKS = {
 };
 
 for (const name of named.length > 0 ? named : sweep(['one'], ['verdicts', 'drill', 'gate', 'guide'])) CHECKS[name]();
-console.log('The rehearsals end as expected.');
+console.log('The scenarios end as expected.');

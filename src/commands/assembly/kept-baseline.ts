@@ -1,7 +1,9 @@
 /** Keeps what the run without faults of a Linux cluster has shown, and its saved disks, for as long as all that it read is unchanged. */
+
 import { randomUUID } from 'node:crypto';
 import { whenRepeated } from '../../campaign/settle/first-run.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
+import { withFormerNames } from '../../plan/former-names/wanted.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
@@ -39,7 +41,9 @@ async function runAnew(
   await requireLoadableAdapter(parts);
   try {
     const runnable = runnableOf({ ...parts, definition }, REPLICATION);
-    const run = await blamingCertificates(parts.hosts.flat(), disks.saving(runnable, definition));
+    const run = await withFormerNames(() =>
+      blamingCertificates(parts.hosts.flat(), disks.saving(runnable, definition)),
+    );
     // A run without a verdict may have met a limit of the real machine. The build of SQLite is read past the sources.
     const hasVerdict = run.result.verdict !== 'inconclusive' && run.result.leftOpen === undefined;
     const isRepeatable = hasVerdict && run.subject.realServers.embedded.size === 0;

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { FilesRead } from '../../engine/system.ts';
 import { attempt } from '../../plan/attempt.ts';
+import { noteWriter } from '../../plan/former-names/wanted.ts';
 import { readText } from '../../plan/input/text.ts';
 import { withoutSettings } from '../../plan/secrets/leaving.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
@@ -137,6 +138,7 @@ export function attestationText(content: Attested): string {
  */
 export function readBaseline(path: string): Attestation {
   const read = readAttestation(path);
+  noteWriter(read.versions?.firedrill);
   if (read.verdict !== 'passed') {
     throw new UserError(`${path}: the gate that wrote it did not pass, so it accepts nothing`, BASELINE_REMEDY);
   }

@@ -1,4 +1,5 @@
 /** `gate --verify` asks the machine again what the runs of a gate have asked it. */
+
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { accepts, failuresOf } from '../../campaign/known-failures/failure-key.ts';
@@ -6,6 +7,7 @@ import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { CODE_PART, isKey, isLookup, LOOKED_FOR, MISSING, MODULES_PART, RESOLVED } from '../../plan/attested-keys.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import { wantFormerNames } from '../../plan/former-names/wanted.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -69,6 +71,8 @@ async function failedRunOf(system: System, release: string, engine: Engine): Pro
 /** Its gate has had the same run, so any failure that the gate has not accepted shows a difference. */
 async function failedChecksOf(system: System, { release }: Build, attestation: Attestation, engine: Engine) {
   const accepted = await Accepted.read(activeConfig()?.file);
+  // A policy of any age may have given the attestation these entries.
+  if (attestation.waived.length > 0) wantFormerNames();
   const mayLoseWrites = attestation.policy.durability === 'none';
   const signatures = new Set<string>();
   for (const failed of await failedRunOf(system, release, engine)) {

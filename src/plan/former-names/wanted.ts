@@ -7,15 +7,24 @@ import type { FindingFacts } from '../finding-facts.ts';
 /** A config may have loaded another copy of firedrill than the command did. */
 const shared = globalThis as unknown as Record<symbol, boolean | undefined>;
 const WANTED = Symbol.for('firedrill.formerNames');
+const IN_FIRST_RUN = Symbol.for('firedrill.formerNamesInFirstRun');
 
-export const areFormerNamesWanted = (): boolean => shared[WANTED] === true;
+export const areFormerNamesWanted = (): boolean => shared[WANTED] === true || shared[IN_FIRST_RUN] === true;
 
 /** It holds for the rest of this process, and for the runs that it hands to workers. It changes no run and no hash. */
 export function wantFormerNames(areWanted = true): void {
   shared[WANTED] = areWanted;
 }
 
-/** For a bundle or a campaign, which says what wrote it. */
+/** The run without faults comes before any such file is read, and its failure is cached for later commands. */
+export function withFormerNames<Result>(firstRun: () => Promise<Result>): Promise<Result> {
+  shared[IN_FIRST_RUN] = true;
+  return firstRun().finally(() => {
+    shared[IN_FIRST_RUN] = false;
+  });
+}
+
+/** For a bundle, a campaign or an attestation, which says what wrote it. */
 export function noteWriter(firedrill: unknown): void {
   if (/^0\.[0-5]\./.test(`${firedrill}`)) wantFormerNames();
 }

@@ -17,7 +17,10 @@ export function element(
 
 export function xmlText(root: XmlElement): string {
   const options = { preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '', suppressEmptyNode: true };
-  const text = new XmlBuilder({ ...options, format: true }).build([nodeOf(root)]).trimStart();
+  const text = new XmlBuilder({ ...options, format: true })
+    .build([nodeOf(root)])
+    .trimStart()
+    .replaceAll('\r', '&#13;');
   // XML cannot hold most control characters, and a terminal would obey them.
   return `<?xml version="1.0" encoding="UTF-8"?>\n${text.toWellFormed().replace(/[^\P{Cc}\t\n]|[\ufffe\uffff]/gu, '\ufffd')}\n`;
 }

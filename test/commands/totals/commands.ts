@@ -147,7 +147,7 @@ async function judgingOf(script: Script, keys: object): Promise<Judging> {
   const builds = await buildsOf(null, context.engine);
   // A file cannot give less than a second.
   if (script.isUnfinished) Object.assign(inputs.policy, { time_max: 30_000 });
-  const earlier = { accepted: null, last: null };
+  const earlier = { baseline: null, last: null };
   return { work: workOf(inputs, 'a'), context, builds, today: '2026-01-01', isCommitNamed: true, ...earlier };
 }
 
