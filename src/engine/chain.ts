@@ -1,4 +1,5 @@
 /** The shortest story of a cluster's failure, before `src/report/explain/brief.ts` adds the faults and cuts it to size. */
+import type { StepName } from '../plan/acts.ts';
 import type { CodeStack, LogsAround, OperationEvent } from '../sim/events.ts';
 import type { Placed } from './recorded-events.ts';
 
@@ -119,4 +120,6 @@ export interface Cause {
   /** The last words and the stack of a node that has crashed or stopped. */
   readonly exit?: string;
   readonly stack?: string;
+  /** Of a broken rule. */
+  readonly step?: StepName;
 }

@@ -5,9 +5,11 @@ import type { PlanMistake } from '../plan/contradictions.ts';
 import type { UserBinary } from '../plan/own-code.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RealFiles } from '../plan/real-files.ts';
+import type { Finding } from '../plan/result.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
+import type { TraceRecord } from '../sim/trace.ts';
 import type { Deriver } from './deriver.ts';
 import type { Engine } from './engine.ts';
 import type { FirstRun } from './first-run.ts';
@@ -63,6 +65,16 @@ export interface RunnableSystem {
   hosts(plan: Pick<RunPlan, 'cluster'>): readonly HostEntry[];
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;
+  /** For a run that has ended with these findings. Undefined if a repetition would add nothing to them. */
+  secondLook?(findings: readonly Finding[], subject: Subject): SecondLook | undefined;
+}
+
+/** Watches a recorded repetition of a failed run more closely than every run could afford. It must not change that run. */
+export interface SecondLook {
+  begin(engine: Engine): void;
+  readonly pauses: { readonly atUs: readonly Us[]; act(): void };
+  /** The findings of the first run, with what the repetition has shown. */
+  findings(records: readonly TraceRecord[]): Finding[];
 }
 
 /** What a search needs to generate plans, to derive further ones and to shrink them. */

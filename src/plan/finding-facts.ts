@@ -98,6 +98,14 @@ const FORMS = {
   breach: TEXT,
   /** The functions in which the node has reported the state that breaks it, from the innermost. */
   hookStack: LINES,
+  /** What the nodes did before a broken rule, as JSON. `actsOf` parses it. */
+  acts: TEXT,
+  /** The least usual functions of the step that has broken the rule, which an accepted entry demands. */
+  entered: LINES,
+  /** All that this step offers to meet the `entered` of an entry. */
+  alsoEntered: LINES,
+  /** The functions in which the node has sent the message that breaks the rule, from the innermost. */
+  messageStack: LINES,
   /** The term that has two leaders or two votes. */
   term: NUMBER,
   /** The ballot that has two leaders. */

@@ -1,5 +1,6 @@
 /** The one rule by which all lists show failures with one cause as one entry. It decides no verdict, and accepts nothing. */
 import type { Cause } from '../engine/chain.ts';
+import { areOneStep } from '../plan/acts.ts';
 
 function haveOneCause(one: Cause | undefined, other: Cause | undefined): boolean {
   if (one === undefined || other === undefined || haveOtherStacks(one, other)) return false;
@@ -8,8 +9,9 @@ function haveOneCause(one: Cause | undefined, other: Cause | undefined): boolean
   return one.exit !== undefined && one.exit === other.exit && one.stack === other.stack;
 }
 
-function haveOtherStacks({ stack: one }: Cause = {}, { stack: other }: Cause = {}): boolean {
-  return one !== undefined && other !== undefined && one !== other;
+function haveOtherStacks(one: Cause = {}, other: Cause = {}): boolean {
+  if (one.step !== undefined && other.step !== undefined && !areOneStep(one.step, other.step)) return true;
+  return one.stack !== undefined && other.stack !== undefined && one.stack !== other.stack;
 }
 
 /** Keeps the order. A failure joins the first entry that has one with its cause, and none with another stack. */

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import { isStepOf, type StepName, stepNameOf } from '../../plan/acts.ts';
 import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { type FormerNames, formerNamesOf, type Identity, identitiesOf } from '../../plan/former-names/identities.ts';
@@ -44,6 +45,8 @@ export const ACCEPTED_FAILURE = z.strictObject({
   function: WORDS.optional().describe('only a crash in this function'),
   detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
   stack: WORDS.optional().describe('only a crash or exit in these functions, of which the innermost comes first'),
+  entered: z.array(WORDS).optional().describe('only a rule that a node breaks in a step with all of these functions'),
+  sentIn: WORDS.optional().describe('only a rule that a node breaks by a message from these functions'),
   exit: z.int().optional().describe('only an exit with this code'),
   message: WORDS.optional().describe(
     'only a failure with this whole line, in which # stands for times, numbers and ids',
@@ -73,6 +76,7 @@ export interface KeyedFailure {
   /** The losses and crashes between the operations that contradict each other. */
   readonly conditions?: readonly string[];
   readonly origin?: Origin;
+  readonly step?: StepName;
   /** The sources of a binary may be missing where it is tested. */
   readonly lacksSource?: boolean;
   readonly isOfModel?: boolean;
@@ -91,7 +95,9 @@ export function matchedOf(key: FailureKey): Matched {
     lines: key.lines ?? [],
     stack: (key.stack ?? key.function)?.split(' < ') ?? [],
   };
-  return { key, exact: key.signature, conditions: key.needs ?? [], origin };
+  const { entered = [], sentIn } = key;
+  const step = { entered, alsoEntered: entered, sentIn };
+  return { key, exact: key.signature, conditions: key.needs ?? [], origin, step };
 }
 
 /** A failed run, or what a campaign has stored of one. */
@@ -152,6 +158,7 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
   const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
   const { needs, conditions } = needsOf(finding);
+  const step = stepNameOf(args);
   const withoutLines = (inFunction === '' ? site : site.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1');
   const key = {
     scenario: plan.scenario,
@@ -159,6 +166,8 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(code && { code }),
     ...(inFunction && { function: inFunction }),
     ...(stack && stack !== inFunction && { stack }),
+    ...(step.entered.length > 0 && { entered: [...step.entered] }),
+    ...(step.sentIn && { sentIn: step.sentIn }),
     ...(site.startsWith('fatal-exit: ') && exit !== undefined && { exit }),
     ...(detail && (isWhole || property !== 'INV-NO-EXCEPTION') && { detail }),
     ...(!isWhole && said),
@@ -173,6 +182,7 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     exact,
     finding,
     origin,
+    step,
     former: { ...formerNamesOf(finding, naming), detail },
     lacksSource: inFunction !== '' && code === '',
     ...(conditions.length > 0 && { conditions }),
@@ -207,7 +217,8 @@ const narrowed = (signature: string, circumstance = ''): string =>
 export function keyText(key: FailureKey): string {
   const { signature, code, stack: inFunction = key.function, circumstance } = key;
   const detail = [key.detail, key.message, ...(key.lines ?? [])].filter(Boolean).join('; ') || undefined;
-  const place = inFunction === undefined ? signature : `${signature} in ${inFunction}`;
+  const step = [key.entered && `after ${key.entered.join(', ')}`, key.sentIn && `sent in ${key.sentIn}`];
+  const place = [signature, inFunction && `in ${inFunction}`, ...step].filter(Boolean).join(' ');
   const symptom = `${place}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
   return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;
 }
@@ -238,6 +249,7 @@ function matches(entry: FailureKey, failure: Matched & Identity): boolean {
     (entry.circumstance === undefined || circumstances.some((each) => isSameCircumstance(entry.circumstance!, each))) &&
     (entry.function === undefined || entry.function === key.function) &&
     (entry.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&
+    isStepOf(entry, failure.step) &&
     hasOrigin(entry, failure) &&
     (entry.code === undefined || failure.lacksSource === true || isSameLine(masked(entry.code), key.code ?? '')) &&
     (entry.detail === undefined || isSameMessage(entry.detail, failure.detail))

@@ -1,5 +1,6 @@
 /** Several bugs can share a signature. Reports list them apart by the keys that also tell accepted failures apart. */
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
+import { areOneStep, type StepName, stepNameOf } from '../../plan/acts.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRow } from '../storage/database/rows.ts';
@@ -9,6 +10,8 @@ import { failuresOf, narrowSignatureOf } from './failure-key.ts';
 const SYMPTOMS_MAX = 5;
 
 const DISK_ERROR_MARK = /^fault:disk\.(.*error|short-write)/;
+/** JSON has no line break, so this sets the step of a broken rule off from the rest of a symptom. */
+const STEP = '\n\n';
 const NO_PLACE = JSON.stringify([undefined, undefined]);
 
 type Failed = Pick<RunResult, 'plan' | 'property' | 'findings'>;
@@ -33,15 +36,26 @@ export function bareSymptomOf({ plan, property, findings }: Failed): string {
   return `${JSON.stringify(place)}\n${JSON.stringify(rest)}`;
 }
 
+export function stepOf({ property, findings }: Pick<Failed, 'property' | 'findings'>): StepName {
+  return stepNameOf(findings.find((each) => each.property === property)?.args ?? {});
+}
+
 const placeOf = (symptom: string): string => symptom.split('\n', 1)[0]!;
+
+function partsOf(symptom: string): { bare: string; step: StepName | undefined } {
+  const [bare = '', step] = symptom.split(STEP);
+  return { bare, step: step === undefined ? undefined : JSON.parse(step) };
+}
 
 /**
  * A stall or a wrong answer names no code, so a mishandled disk error and a bug of the protocol can look alike. A run
  * with disk errors and one without are therefore both explained. Their causes decide whether they are one entry.
  */
 export function symptomOf(run: Failed & Partial<Pick<RunResult, 'reached'>>): string {
-  const symptom = bareSymptomOf(run);
-  const mayBeOfDisk = placeOf(symptom) === NO_PLACE && findSystem(run.plan.system)?.hasWorkload === true;
+  const step = stepOf(run);
+  const symptom = bareSymptomOf(run) + (step.entered.length > 0 ? STEP + JSON.stringify(step) : '');
+  const mayBeOfDisk =
+    step.entered.length === 0 && placeOf(symptom) === NO_PLACE && findSystem(run.plan.system)?.hasWorkload === true;
   return mayBeOfDisk && run.reached?.some(([mark]) => DISK_ERROR_MARK.test(mark)) ? `${symptom} disk` : symptom;
 }
 
@@ -57,8 +71,10 @@ export class Symptoms {
   numberOf(signature: string, symptom: string): number {
     const known = this.seen.get(signature) ?? [];
     this.seen.set(signature, known);
-    if (known.includes(symptom)) return known.indexOf(symptom);
-    const alike = known.filter((each) => placeOf(each) === placeOf(symptom));
+    const { bare, step } = partsOf(symptom);
+    const alike = known.filter((each) => placeOf(each) === placeOf(symptom) && areOneStep(partsOf(each).step, step));
+    const same = alike.find((each) => partsOf(each).bare === bare);
+    if (same !== undefined) return known.indexOf(same);
     return alike.length < SYMPTOMS_MAX ? known.push(symptom) - 1 : known.indexOf(alike[0]!);
   }
 }

@@ -9,6 +9,8 @@ export function coverageLines(key: FailureKey): string[] {
   const { scenario, signature, stack = key.function, code, message = key.detail, exit, lines = [], needs = [] } = key;
   const conditions = [
     stack && `is in ${stack}`,
+    key.entered && `comes in a step that enters ${key.entered.join(' and ')}`,
+    key.sentIn && `comes of a message that is sent in ${key.sentIn}`,
     code && `is at the line \`${code}\``,
     exit !== undefined && `has the exit code ${exit}`,
     message && `has the message "${message}"${message.includes('#') ? ', with any number or id for #' : ''}`,

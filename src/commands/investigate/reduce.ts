@@ -5,6 +5,7 @@ import { begunFaults } from '../../campaign/reduce/shrink/last-faults.ts';
 import { type Attempt, attemptIn, Search } from '../../campaign/reduce/shrink/search.ts';
 import { shrink } from '../../campaign/reduce/shrink/shrink.ts';
 import { costOf } from '../../campaign/search/cost.ts';
+import { areOneStep, stepNameOf } from '../../plan/acts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { failureAt } from '../../plan/same-failure.ts';
@@ -99,6 +100,7 @@ async function shrunk(inquiry: Inquiry, waitUs: number | undefined, isQuick: boo
   const { failed, budget, finding } = inquiry;
   const { system, first, enough } = failed;
   const { untilMs, recordingMs = 0, runsMax, signal, onPass, onRun } = budget;
+  const step = stepNameOf(finding.args);
   const nowMs = performance.now();
   const share = system.digest === undefined ? 1 : SHARE_BESIDE_CHECKS;
   const search = await shrink(first.result.plan, inquiry.recorder, {
@@ -111,6 +113,8 @@ async function shrunk(inquiry: Inquiry, waitUs: number | undefined, isQuick: boo
     untilMs: nowMs + share * (untilMs - nowMs - recordingMs),
     whole: { ...first, records: [] },
     failure: failureAt(finding),
+    // Another bug may break the same rule in a smaller run.
+    keeps: (attempt) => step.entered.length === 0 || areOneStep(step, stepNameOf(attempt.finding.args)),
     enough,
     named: namedIn(inquiry),
     hasSlowRuns: system.environment !== undefined,

@@ -2,8 +2,9 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { withOpenFirst } from '../../campaign/known-failures/accepted-runs.ts';
 import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/failure-key.ts';
-import { bareSymptomOf } from '../../campaign/known-failures/symptoms.ts';
+import { bareSymptomOf, stepOf } from '../../campaign/known-failures/symptoms.ts';
 import { systemOf } from '../../engine/systems/known.ts';
+import { areOneStep } from '../../plan/acts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 
@@ -23,6 +24,7 @@ export async function listingOf(original: RunResult): Promise<Listing> {
   const isSame = (result: RunResult): boolean =>
     result.verdict === 'failed' &&
     nameOf(opened(result)) === nameOf(named) &&
+    areOneStep(stepOf(opened(result)), stepOf(named)) &&
     !accepted.coversAll(failuresOf(systemOf(result.plan.system), result));
   return { named, isSame };
 }

@@ -1,4 +1,10 @@
-import type { DrivenRun, RunOutcome } from '../run.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding } from '../../plan/result.ts';
+import type { Engine } from '../engine.ts';
+import { runRandom } from '../random-run.ts';
+import { type Drive, type DrivenRun, type RunOptions, type RunOutcome, runSystem } from '../run.ts';
+import type { Subject } from '../subject.ts';
+import type { RunnableSystem } from '../system.ts';
 
 /** A subject whose last check is asynchronous leaves its promise here. No event happens while it is awaited. */
 export interface Judging {
@@ -8,8 +14,10 @@ export interface Judging {
 /** By system. Its runs share real servers, so the next one must wait for the check of the one before. */
 const busy = new Map<string, Promise<unknown>>();
 
-/** Makes a run of a system whose verdict may come through a promise. */
-export async function runToEnd(system: string, run: () => DrivenRun): Promise<RunOutcome> {
+/** The findings of the latest second look, because a failure is usually run several times in a row. */
+const latest = new WeakMap<RunnableSystem, { readonly run: string; readonly findings: readonly Finding[] }>();
+
+async function judged(system: string, run: () => DrivenRun): Promise<{ outcome: RunOutcome; subject: Subject }> {
   while (busy.has(system)) await busy.get(system);
   const { subject, outcome } = run();
   const { judging } = subject as Judging;
@@ -18,5 +26,47 @@ export async function runToEnd(system: string, run: () => DrivenRun): Promise<Ru
     busy.set(system, judging.then(free, free));
     await judging;
   }
-  return outcome();
+  return { outcome: outcome(), subject };
+}
+
+/** `watched` drives the run that the caller sees. */
+interface Driving {
+  readonly drive?: Drive;
+  readonly watched?: Drive;
+}
+
+/** Makes a run of a system whose verdict may come through a promise. A failed one may be repeated for a second look. */
+export async function runToEnd(
+  system: RunnableSystem,
+  plan: RunPlan,
+  options: RunOptions,
+  { drive = runRandom, watched = drive }: Driving = {},
+): Promise<{ outcome: RunOutcome; subject: Subject }> {
+  const first = await judged(system.id, () => runSystem(system, plan, options, watched));
+  const { result } = first.outcome;
+  const isOfPlan = options.pauses === undefined && options.untilEvent === undefined;
+  const look = isOfPlan && result.verdict === 'failed' && system.secondLook?.(result.findings, first.subject);
+  if (!look) return first;
+  const run = JSON.stringify([result.traceHash, result.findings]);
+  let findings = latest.get(system)?.run === run ? latest.get(system)!.findings : undefined;
+  if (findings === undefined) {
+    const { recordOnly, stopAt, waitUs } = options;
+    // It has no deadline, because the findings decide whether the failure is accepted, and real time must not.
+    const how = {
+      recording: true,
+      ...(recordOnly !== undefined && { recordOnly }),
+      stopAt,
+      waitUs,
+      pauses: look.pauses,
+    };
+    const looking = (engine: Engine): ReturnType<Drive> => {
+      look.begin(engine);
+      return drive(engine);
+    };
+    const { outcome } = await judged(system.id, () => runSystem(system, plan, how, looking));
+    if (outcome.result.traceHash !== result.traceHash) return first;
+    findings = look.findings(outcome.records);
+    latest.set(system, { run, findings });
+  }
+  return { ...first, outcome: { ...first.outcome, result: { ...result, findings } } };
 }

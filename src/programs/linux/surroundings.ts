@@ -29,6 +29,7 @@ export interface Surroundings {
     onLookup?: ((host: number, name: string, isKnown: boolean) => void) | undefined;
     /** Hears of each call that sends data to a host, or receives data from one. */
     onMessage?: ((host: number, peer: number, isSent: boolean) => void) | undefined;
+    onTransfer?: ((transfer: Transfer) => void) | undefined;
     /** For how long a fault holds up a thread at the system call that it is making. */
     threadDelayUs(host: number, isOnDisk: boolean): Us;
     /** Ends the run as inconclusive. */
@@ -180,4 +181,14 @@ export interface Commands {
   files(): Record<string, string>;
   /** The present digest of the real file that programs see at this path, or `missing`. */
   digestAt(path: string): string;
+}
+
+/** Bytes that a program has sent to a host, or has read from one. */
+export interface Transfer {
+  readonly host: number;
+  readonly peer: number;
+  readonly isSent: boolean;
+  /** Names one direction of a connection, in the same way at both ends. A datagram has none. */
+  readonly stream: string | undefined;
+  readonly bytes: Uint8Array;
 }

@@ -65,7 +65,10 @@ export class StateHook {
   start(faults: ProgramFaults): void {
     const { world } = this.cluster.run.engine;
     const { afterEvent } = world;
-    faults.onStateLine = (...line) => this.take(...line);
+    faults.onStateLine = (host, writer, ...line) => {
+      this.take(host, writer, ...line);
+      faults.afterStateLine?.(host, writer);
+    };
     world.afterEvent = (host) => {
       this.afterEvent(host);
       afterEvent?.(host);

@@ -61,6 +61,10 @@ export class CodeWatcher {
     return thread?.hasEnded === false && thread.process.job === owner ? thread : undefined;
   }
 
+  get hasLinuxServices(): boolean {
+    return [...this.hosts.keys()].some((host) => host < this.engine.plan.cluster.replicaCount);
+  }
+
   /** The process whose thread runs on a host, or ran last. */
   runningOn(host: number): Process | undefined {
     return this.hosts.get(host)?.running?.process;

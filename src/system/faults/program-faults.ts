@@ -6,6 +6,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { CallInProgress } from '../../programs/kernel/call-watcher.ts';
 import type { SendWatcher } from '../../programs/kernel/send-watcher.ts';
+import type { Transfer } from '../../programs/linux/surroundings.ts';
 import type { Conditions } from '../../programs/supervisor/facilities.ts';
 import type { Installation } from '../../programs/supervisor/kernel.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
@@ -41,7 +42,9 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   sends: (SendWatcher & { writtenInto(plan: RunPlan): RunPlan }) | undefined;
   onLookup: Conditions['onLookup'];
   onStateLine: Conditions['onStateLine'];
+  afterStateLine: ((host: number, writer: object) => void) | undefined;
   onMessage: ((host: number, peer: number, isSent: boolean) => void) | undefined;
+  onTransfer: ((transfer: Transfer) => void) | undefined;
 
   constructor(engine: Engine, definition: Resolved, writesBack: boolean) {
     this.engine = engine;

@@ -3,7 +3,7 @@ import { cutOffAt, preparationLimitMs } from '../../campaign/time-limit.ts';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
-import { type RunOptions, runSystem } from '../../engine/run.ts';
+import type { RunOptions } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
 import { runToEnd } from '../../engine/systems/run-to-end.ts';
@@ -26,6 +26,7 @@ import { PLANNER_SETTINGS } from '../planner/strategy.ts';
 import { collectGarbageIfDue, collectGarbageWithin } from '../programs/garbage.ts';
 import { historyOf } from '../run/history.ts';
 import type { Replication } from '../run/replication.ts';
+import { lookAtBrokenRules } from '../run/second-look/second-look.ts';
 import type { UserSubject } from '../run/subject.ts';
 import { judgedFirstRun } from '../work/first-run.ts';
 
@@ -37,13 +38,9 @@ export const FIRST_SEED = Symbol('first seed');
 
 /** Runs a plan of this system, although other tests of the process may have one of the same name. */
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
-  let subject: UserSubject | undefined;
-  const build: System['build'] = (engine, how) => (subject = system.build(engine, how) as UserSubject);
   lend(system);
-  return {
-    ...(await runToEnd(system.id, () => runSystem({ ...system, build }, plan, options))),
-    subject: subject as UserSubject,
-  };
+  const { outcome, subject } = await runToEnd(system, plan, options);
+  return { ...outcome, subject: subject as UserSubject };
 }
 
 export type Builder<Run = UserSubject> = (engine: Engine, options: BuildOptions, baseline: Baseline | null) => Run;
@@ -99,6 +96,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
       ...(definition.state !== undefined && { isReplicated: true }),
       ...(canProbe(definition) && { nextProbeUs }),
     },
+    ...(definition.state !== undefined && { secondLook: lookAtBrokenRules }),
     build(engine, options) {
       const { cluster } = engine.plan;
       // This also keeps shrinking from taking a client away, whose absence `atEnd` might take for the failure.

@@ -22,7 +22,8 @@ export function sortOf(key: FailureKey): Sort {
   const { property, site } = readSignature(key.signature);
   if (property === CRASH && (namesFunction(key) || key.code !== undefined || AT_LINE.test(site))) return 'crash';
   if (hasNeeds(property) && key.files?.length) return 'loss';
-  if (property === INVARIANT && (namesFunction(key) || key.needs?.some(isAssertionPlace))) return 'rule';
+  if (property === INVARIANT && (namesFunction(key) || key.entered?.length || key.needs?.some(isAssertionPlace)))
+    return 'rule';
   return OF_HANDLERS.includes(property) ? 'rule' : 'symptom';
 }
 

@@ -47,7 +47,7 @@ import { calmScheduling } from './scheduling.ts';
 import { type Attempt, attemptIn, compare, Search, type SearchRules } from './search.ts';
 import { asTriggers, pullTogether } from './times.ts';
 
-export interface ShrinkOptions extends Pick<SearchRules, 'runsMax' | 'untilMs' | 'signal' | 'waitUs'> {
+export interface ShrinkOptions extends Pick<SearchRules, 'runsMax' | 'untilMs' | 'signal' | 'waitUs' | 'keeps'> {
   /** Hears how far the search is, after each pass. */
   readonly onPass?: ((progress: ShrinkProgress) => void) | undefined;
   /** For a test that waits for its message: numbers only shrink by large steps, and no neighbours are run. */

@@ -88,19 +88,21 @@ export class UdpSocket extends DatagramSocket {
     if (isSame(to, NAME_SERVER))
       answerQuery(this.owner.surroundings, Buffer.from(bytes), (answer) => this.arrives(to, answer));
     else this.port!.send(to, bytes);
-    this.noteMessage(to, true);
+    this.noteMessage(to, true, bytes);
     return bytes.length;
   }
 
   override receive(length: number, peeks: boolean): Message | null {
     const message = super.receive(length, peeks);
-    if (message?.peer !== undefined) this.noteMessage(message.peer, false);
+    if (message?.peer !== undefined) this.noteMessage(message.peer, false, message.bytes);
     return message;
   }
 
-  private noteMessage({ address }: Address, isSent: boolean): void {
+  private noteMessage({ address }: Address, isSent: boolean, bytes: Uint8Array): void {
     const { conditions, machine, world } = this.owner.surroundings;
-    conditions.onMessage?.(machine.id, hostAmong(world.machines, address, machine.id), isSent);
+    const peer = (): number => hostAmong(world.machines, address, machine.id);
+    conditions.onMessage?.(machine.id, peer(), isSent);
+    conditions.onTransfer?.({ host: machine.id, peer: peer(), isSent, stream: undefined, bytes });
   }
 
   protected override close(): void {

@@ -112,7 +112,7 @@ export class TcpSocket extends Socket implements StreamEvents {
     const count = connection!.write(bytes);
     if (count === 0) return WOULD_BLOCK;
     this.owner.steps?.sends(connection!.remote, this.wasAccepted && this.hasReceived, bytes.subarray(0, count));
-    this.noteMessage(true);
+    this.noteMessage(true, bytes, count);
     this.noteCork(hasMore || this.option('TCP_CORK') !== 0);
     if (this.wasAccepted && !this.hasReceived && this.option('TCP_DEFER_ACCEPT') > 0)
       this.owner.launch.onIgnored?.(DEFERRED);
@@ -124,7 +124,7 @@ export class TcpSocket extends Socket implements StreamEvents {
     if (unread.length > 0) {
       const bytes = peeks ? unread.peek(length) : unread.take(length);
       if (unread.length < RECEIVE_BYTES) this.connection?.setReading(true);
-      this.noteMessage(false);
+      this.noteMessage(false, bytes, peeks ? 0 : bytes.length);
       return { bytes };
     }
     if (this.error !== 'EPIPE') this.failIfError();
@@ -227,9 +227,14 @@ export class TcpSocket extends Socket implements StreamEvents {
     this.corkedUs = isCorked ? (this.corkedUs ?? nowUs) : undefined;
   }
 
-  private noteMessage(isSent: boolean): void {
+  private noteMessage(isSent: boolean, bytes: Uint8Array, count: number): void {
     const { conditions, machine } = this.owner.surroundings;
-    conditions.onMessage?.(machine.id, this.connection!.peer, isSent);
+    const { peer, flow } = this.connection!;
+    const host = machine.id;
+    conditions.onMessage?.(host, peer, isSent);
+    if (conditions.onTransfer === undefined) return;
+    const stream = `${flow.connection} ${isSent ? flow.fromPort : flow.toPort}`;
+    conditions.onTransfer({ host, peer, isSent, stream, bytes: bytes.subarray(0, count) });
   }
 
   /** After the end of the stream, the shared kernel reports a reset only when it is asked. */

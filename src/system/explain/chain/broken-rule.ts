@@ -2,11 +2,13 @@
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { actsOf } from '../../../plan/acts.ts';
 import { frameText } from '../../../report/explain/words.ts';
 import type { CodeStack } from '../../../sim/events.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { RECORD } from '../../../sim/trace.ts';
 import { STATE_RULES } from '../../definition/state-rules.ts';
+import { messageAt } from './acts.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil } from './elections.ts';
 import { withoutTransport } from './message-frames.ts';
@@ -20,6 +22,9 @@ const FRAMES_SHOWN = 3;
 
 /** The last message in which the blamed node can have made its promise, or else the last one that has reached the reporting node. */
 function messageOf(scene: Scene, { host, atUs, event: { promise, last } }: Broken): Message | undefined {
+  const acts = actsOf(scene.run.finding.args);
+  // A second look has seen the reads, and `withActs` shows those of the blamed node.
+  if (acts[0]?.isExact) return messageAt(scene, acts[0].sent ?? acts[0].read);
   if (promise !== undefined)
     return scene.messages(host, [promise.to], 0, promise.byUs).findLast(hasArrived(scene, promise.to, promise.byUs));
   // What was sent before the node's present start went to another process.
@@ -46,7 +51,7 @@ function goesOnTo(scene: Scene, call: Placed<object>, message: Message | undefin
 const stackText = (stack: CodeStack): string => stack.slice(0, FRAMES_SHOWN).map(frameText).join(', called from ');
 
 export function ofBrokenRule(scene: Scene): Chain | undefined {
-  const { site } = scene.run.finding;
+  const { site, args } = scene.run.finding;
   const broken = scene.all('broken-rule').find(({ event }) => event.rule === site);
   if (broken === undefined) return undefined;
   const { last, earlier, logs, stack } = broken.event;
@@ -70,7 +75,7 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
     ],
     links: [
       ...(earlier === undefined ? [] : [linkOf(earlier)]),
-      ...(sent === undefined ? [] : [sent]),
+      ...(sent === undefined || message === messageAt(scene, actsOf(args)[0]?.read) ? [] : [sent]),
       ...lossesBehind(scene, broken.host),
       ...failed.map((call) => callLink(scene, call, goesOnTo(scene, call, message) ? RANK.evidence : RANK.context)),
       ...elections.map((link) => ({ ...link, rank: Math.max(link.rank, RANK.context) })),

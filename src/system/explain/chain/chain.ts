@@ -4,6 +4,7 @@ import type { FailedRun, Moment } from '../../../engine/narrator.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { READY } from '../../definition/cluster.ts';
 import { exitsMeant } from '../exits-meant.ts';
+import { withActs } from './acts.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { ofBrokenRule } from './broken-rule.ts';
 import { callLink } from './calls.ts';
@@ -123,7 +124,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       ...noteLinks(scene, chain),
       ...asides(scene, chain),
     ];
-    const told = withOwnWords(scene, withMembers(scene, { ...allowingHintOf(run), ...chain, links }));
+    const told = withOwnWords(scene, withMembers(scene, withActs(scene, { ...allowingHintOf(run), ...chain, links })));
     const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
     return { ...withLastDiskError(scene, whole), ...objectHistory(scene, whole), cause: causeOf(scene, whole) };
   }

@@ -1,0 +1,73 @@
+/** What the nodes did between their last good states and a broken rule, as a second look at the run has found it. */
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { type Act, actsOf, type EnteredFunction, type Sending } from '../../../plan/acts.ts';
+import { readFacts } from '../../../plan/finding-facts.ts';
+import { callersText } from '../../../plan/site-words.ts';
+import { countText, listText } from '../../../report/explain/words.ts';
+import { secondsText } from '../../../report/explanation.ts';
+import { callLink } from './calls.ts';
+import type { Scene } from './scene.ts';
+
+const FAILURES_SHOWN = 2;
+
+export function messageAt(scene: Scene, sending: Sending | undefined): Placed<EventOf<'send' | 'answer'>> | undefined {
+  if (sending === undefined) return undefined;
+  const { from, atUs, place } = sending;
+  return scene.on(from, atUs, atUs, 'send', 'answer').find((each) => each.place === place);
+}
+
+function functionText({ name, caller }: EnteredFunction): string {
+  const place = caller?.source ? ` (${caller.source})` : '';
+  return callersText([name]) + (caller === undefined ? '' : ` from ${callersText([caller.name])}${place}`);
+}
+
+function factsOf(scene: Scene, { host, atUs, isStart, sent, functions, rareCount }: Act): string[] {
+  if (functions.length === 0) return [];
+  const when = isStart
+    ? 'At its start'
+    : sent
+      ? `Before its message at ${secondsText(atUs)}`
+      : 'Since its last good state';
+  const further = rareCount > functions.length ? [countText(rareCount - functions.length, 'other')] : [];
+  const what = rareCount > 0 ? 'rare code' : 'no rare code, but';
+  return [`${when}, ${scene.names(host)} ran ${what}: ${listText([...functions.map(functionText), ...further])}.`];
+}
+
+function linksOf(scene: Scene, { host, fromUs, atUs, read, sent }: Act): Link[] {
+  const [message, promise] = [read, sent].map((each) => messageAt(scene, each));
+  const failed = scene.on(host, fromUs, atUs, 'failure', 'short-write').slice(-FAILURES_SHOWN);
+  return [
+    ...(promise ? [callLink(scene, promise, RANK.evidence)] : []),
+    ...failed.map((call) => callLink(scene, call, RANK.evidence)),
+    ...(message ? [{ ...callLink(scene, message, RANK.evidence), mark: `${scene.names(host)} acts on this` }] : []),
+  ];
+}
+
+/** The latest function stands first, so that a screen which cuts a fact keeps what is closest to the failure. */
+export function withActs(scene: Scene, chain: Chain): Chain {
+  const { args } = scene.run.finding;
+  const acts = actsOf(args).toReversed();
+  const own = acts.filter(({ host }) => host === scene.hostOf(readFacts(args).on));
+  const [first = [], rest = []] = own.length > 0 ? [own, acts.filter((act) => !own.includes(act))] : [acts];
+  const [leading, later] = [true, false].map((isRare) =>
+    first.filter(({ rareCount, sent }) => (rareCount > 0 || sent === undefined) === isRare),
+  );
+  const [rule, ...others] = chain.facts;
+  const said = (some: readonly Act[]): string[] => some.flatMap((act) => factsOf(scene, act));
+  // A link of the chain for the same call may have an arrow.
+  const links = first
+    .flatMap((act) => linksOf(scene, act))
+    .map((link) => chain.links.find(({ place, rank }) => place === link.place && rank === link.rank) ?? link);
+  return {
+    ...chain,
+    facts: [
+      rule ?? [],
+      said(leading!),
+      others,
+      said(later!),
+      said(rest.filter(({ rareCount }) => rareCount > 0)),
+    ].flat(),
+    links: [...links, ...chain.links],
+  };
+}
