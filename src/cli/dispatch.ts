@@ -4,7 +4,7 @@ import { setActiveConfig } from '../campaign/active-config.ts';
 import type { addSystems } from '../campaign/config.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import { limitPreparation } from '../campaign/time-limit.ts';
-import { showRunProgress } from '../campaign/workers/run-progress.ts';
+import { during } from '../campaign/workers/tasks.ts';
 import { ownEngine } from '../commands/runner/own-engine.ts';
 import { lastMsOf, tellOutOfTime } from '../commands/runner/time-limit.ts';
 import { EXIT } from '../plan/exit-codes.ts';
@@ -19,6 +19,7 @@ import { withoutEarlierFiles } from './earlier-files.ts';
 import { mayBeBugReport } from './report/options.ts';
 import type { CommandOutput } from './terminal/output.ts';
 import { displayOf } from './terminal/progress.ts';
+import { tellWhileWaiting } from './terminal/waiting.ts';
 
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
@@ -76,6 +77,8 @@ function limitOf({
 
 /** These write to the terminal by themselves, so a panel would be in their way. */
 const INTERACTIVE: readonly Command['name'][] = ['tui', 'shell', 'record', 'init', 'bisect'];
+/** These also wait for a person, or for work that others send. */
+const WAITING: readonly Command['name'][] = ['debug', 'worker'];
 
 const SEARCHES: readonly Command['name'][] = ['fuzz', 'explore', 'gate'];
 const SLOW_SEARCH =
@@ -91,7 +94,8 @@ async function startInTime(
   const engine = ownEngine(versions, places, tell);
   const limit = limitOf(command);
   const display = displayOf(out, INTERACTIVE.includes(command.name) || Object(command.options).json === true);
-  showRunProgress(tell, (line) => display.showRun(line));
+  const mayWait = [...INTERACTIVE, ...WAITING].includes(command.name);
+  const stopTelling = tellWhileWaiting(mayWait ? undefined : command.name, display, tell);
   onSlowdown(SEARCHES.includes(command.name) ? () => tell(SLOW_SEARCH) : undefined);
   limitPreparation(lastMsOf(limit?.forMs, engine));
   try {
@@ -102,6 +106,7 @@ async function startInTime(
     throw error;
   } finally {
     limitPreparation(Infinity);
+    stopTelling();
     display.end();
   }
 }
@@ -159,6 +164,15 @@ async function runOrSearch(
   return (await import('./run/run.ts')).run(options, out, engine);
 }
 
+async function checkInTime(
+  { options }: Extract<Command, { name: 'check-history' }>,
+  out: CommandOutput,
+): Promise<number> {
+  const { checkHistory } = await import('./check-history/check-history.ts');
+  const untilMs = performance.now() + (options.seconds ?? Infinity) * 1_000;
+  return during(SILENT.get('check-history')!, { untilMs }, async () => checkHistory(options, out));
+}
+
 const ownTerminal = () => ({ stdin: process.stdin, stdout: process.stdout, variables: process.env });
 
 async function runCommand(command: Command, out: CommandOutput, engine: ReturnType<typeof ownEngine>): Promise<number> {
@@ -212,7 +226,7 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
     case 'bench':
       return (await import('./bench/bench.ts')).bench(command.options, out);
     case 'check-history':
-      return (await import('./check-history/check-history.ts')).checkHistory(command.options, out);
+      return checkInTime(command, out);
     case 'corpus':
       return (await import('./corpus/corpus.ts')).corpus(command.options, out, engine);
     case 'bisect':

@@ -11,6 +11,9 @@ export interface Heard extends CommandOutput {
   err: string;
 }
 
+/** Leaves out what a command says only on a slow machine. */
+export const withoutWaiting = (text: string): string => text.replace(/^firedrill: still .*\n/gm, '');
+
 /** Listens to a command. */
 export function listen(style: Pick<CommandOutput, 'isVerbose'> = {}): Heard {
   const heard: Heard = {
@@ -20,7 +23,7 @@ export function listen(style: Pick<CommandOutput, 'isVerbose'> = {}): Heard {
     colour: false,
     terminal: false,
     stdout: (text) => void (heard.out += text),
-    stderr: (text) => void (heard.err += text),
+    stderr: (text) => void (heard.err += withoutWaiting(text)),
   };
   return heard;
 }

@@ -1,7 +1,9 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { during } from '../../src/campaign/workers/tasks.ts';
 import { canDraw, wantsColour } from '../../src/cli/terminal/output.ts';
 import { Panel } from '../../src/cli/terminal/panel.ts';
 import { displayOf, progressOn } from '../../src/cli/terminal/progress.ts';
+import { tellWhileWaiting } from '../../src/cli/terminal/waiting.ts';
 import { listen } from './kit.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -26,6 +28,47 @@ function terminal(rows = 24) {
 
 const stateAt = (done: number) => ({ label: 'running', total: 600, done, latest: 'x' });
 
+describe('a command that takes long', () => {
+  function waiting(name: string | undefined) {
+    vi.useFakeTimers();
+    const display = {
+      hasOwnProgress: false,
+      lines: [] as string[],
+      showRun: (line: string) => display.lines.push(line),
+    };
+    onTestFinished(tellWhileWaiting(name, display, () => {}));
+    return display;
+  }
+
+  it('says within ten seconds what it does, also if it knows no end', () => {
+    const { lines } = waiting('report');
+    vi.advanceTimersByTime(7_000);
+    expect(lines).toEqual([]);
+    vi.advanceTimersByTime(3_000);
+    expect(lines).toEqual(['still working on `report`, for 8 s so far; its end is not known yet']);
+  });
+
+  it('expects its end by its pace, or by its deadline if that comes first', async () => {
+    const { lines } = waiting('confirm');
+    await during('playing', { total: 5, untilMs: performance.now() + 100_000 }, async (advance) => {
+      vi.advanceTimersByTime(8_000);
+      advance();
+      vi.advanceTimersByTime(18_000);
+    });
+    expect(lines).toEqual(
+      ['at most 1 min 32 s', 'about 56 s', 'about 1 min 20 s', 'at most 1 min 14 s'].map(
+        (left) => `still playing, ${left} left`,
+      ),
+    );
+  });
+
+  it('says nothing beside its own progress, or while it may wait for a person', () => {
+    const [own, interactive] = [Object.assign(waiting('fuzz'), { hasOwnProgress: true }), waiting(undefined)];
+    vi.advanceTimersByTime(30_000);
+    expect([own.lines, interactive.lines]).toEqual([[], []]);
+  });
+});
+
 describe('progress', () => {
   it('gives a log at most one line a minute, of the command and of its slow runs together', () => {
     vi.useFakeTimers();
@@ -36,7 +79,9 @@ describe('progress', () => {
       if (second % 5 === 4) displayOf(heard, false).showRun('still running y');
       vi.advanceTimersByTime(1_000);
     }
-    expect(heard.err).toBe('running 1/600: x\nrunning 62/600: x\nrunning 99/600: x; still running y\n');
+    expect(heard.err).toBe(
+      'running 1/600: x\nrunning 62/600 (about 9 min left): x\nrunning 99/600 (about 8 min left): x; still running y\n',
+    );
   });
 
   it('gives the log of a quick command no line', () => {

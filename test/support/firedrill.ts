@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { dispatch } from '../../src/cli/dispatch.ts';
-import { listen } from '../cli/kit.ts';
+import { listen, withoutWaiting } from '../cli/kit.ts';
 
 export interface Ended {
   readonly code: number | null;
@@ -21,5 +21,5 @@ export function firedrillIn(cwd: string, ...argv: string[]): Ended {
   const main = join(import.meta.dirname, '../../src/cli/main.ts');
   const env = { ...process.env, COLUMNS: '120' };
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...argv], { cwd, env, encoding: 'utf8' });
-  return { code: status, out: stdout, err: stderr };
+  return { code: status, out: stdout, err: withoutWaiting(stderr) };
 }

@@ -2,6 +2,7 @@
  * The one runner for the changed plans of a failure. Shrinking, the tests of causes, `why` and retests all use it. It makes
  * no run whose result is known, ends its runs at a deadline, and may have workers.
  */
+
 import { setImmediate } from 'node:timers/promises';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
@@ -10,6 +11,7 @@ import type { Ended } from '../../plan/shrinking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { RunOptions, RunOutcome } from '../../scenarios/run.ts';
 import type { Pool } from '../workers/pool.ts';
+import { noteWork } from '../workers/tasks.ts';
 import type { RunPlanFunction } from '../workers/worker-protocol.ts';
 
 export interface Limits {
@@ -80,6 +82,7 @@ export class Runner {
   readonly run = async (plan: RunPlan, options: RunOptions, next: Iterable<RunPlan> = []): Promise<RunOutcome> => {
     await this.limits.beforeRun?.(this.runs);
     this.runs++;
+    noteWork();
     if (this.limits.signal) await setImmediate();
     // Only the result of a run is kept.
     for (const isHasty of options.recording || options.recordDecisions || options.pauses ? [] : [false, true]) {

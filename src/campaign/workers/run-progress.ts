@@ -6,15 +6,15 @@ import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { progressTitle } from '../../plan/run-name.ts';
 import { seldom } from '../../plan/seldom.ts';
-import { SECOND } from '../../sim/time.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 
 const PREFIX = 'still running ';
 /** Tells progress from all else that a worker prints. */
 const TAG = 'progress:';
 /** Well below the time after which a campaign takes a worker for hung. */
-const EVERY_MS = 5_000;
+const EVERY_MS = 4_000;
 /** A command that ends sooner says nothing of its single runs. */
-const SHOWN_AFTER_MS = 15_000;
+const SHOWN_AFTER_MS = 6_000;
 
 let listener: ((line: string) => void) | undefined;
 let announcer: ((line: string) => void) | undefined;
@@ -62,6 +62,14 @@ export function addToProgress(engine: Engine, linesOf: () => readonly string[]):
   details.set(engine, linesOf);
 }
 
+/** The latest run, because a failure is often run again at once. */
+let latest = { title: '', lengthUs: 0 };
+
+/** For a command that knows how long the next run of this plan will be. */
+export function expectLength(plan: RunPlan, virtualUs: Us): void {
+  latest = { title: progressTitle(plan), lengthUs: virtualUs };
+}
+
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
   // Crash points add faults during a run, so the plan does not say how many there will be.
   const fired = nemesis.fired.length;
@@ -75,18 +83,29 @@ function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): 
 }
 
 /** Real time decides only when a line is written, and never reaches the run. */
-export function reportRunProgress(engine: Engine): void {
+export function reportRunProgress(engine: Engine, workloadUs: Us): void {
   if (listener === undefined) return;
   const { world } = engine;
+  const title = progressTitle(engine.plan);
+  const knownUs = latest.title === title ? latest.lengthUs : undefined;
+  latest = { title, lengthUs: 0 };
+  let last = { ms: performance.now(), us: world.nowUs };
   const { afterEvent } = world;
   let dueMs = performance.now() + EVERY_MS;
   const report = seldom(() => {
     if (performance.now() < dueMs) return;
     dueMs = performance.now() + EVERY_MS;
-    listener?.([progressLine(engine), ...(details.get(engine)?.() ?? [])].join('\n  '));
+    const now = { ms: performance.now(), us: world.nowUs };
+    const endUs = knownUs ?? (engine.subject.isBooting ? 0 : engine.nemesis.originUs + workloadUs);
+    const seconds = Math.ceil((((endUs - now.us) / (now.us - last.us)) * (now.ms - last.ms)) / 1_000);
+    const until = knownUs === undefined ? 'of its workload left' : 'left';
+    const left = seconds > 0 && seconds < Infinity ? `, about ${seconds} s ${until}` : '';
+    last = now;
+    listener?.([progressLine(engine) + left, ...(details.get(engine)?.() ?? [])].join('\n  '));
   });
   world.afterEvent = (host) => {
     afterEvent?.(host);
+    latest.lengthUs = world.nowUs;
     report();
   };
 }

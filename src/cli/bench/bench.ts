@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { during } from '../../campaign/workers/tasks.ts';
 import { workerFlags } from '../../campaign/workers/worker-flags.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
 import { NODE_WORKLOADS } from '../../commands/assembly/bench/workloads.ts';
@@ -45,10 +46,14 @@ export async function bench({ json, workloads, against }: BenchOptions, out: Com
   const names = workloads.length === 0 ? known.filter((name) => !onRequest.includes(name)) : workloads;
   const results: BenchResult[] = [];
   const isFresh = names.length === 1 && missingFlags().length === 0;
-  for (const workload of offered.filter(({ name }) => names.includes(name))) {
-    if (!isFresh) results.push(...(await inFreshProcess(workload.name, report)).results);
-    else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
-  }
+  const chosen = offered.filter(({ name }) => names.includes(name));
+  await during('measuring workloads', { total: chosen.length }, async (advance) => {
+    for (const workload of chosen) {
+      if (!isFresh) results.push(...(await inFreshProcess(workload.name, report)).results);
+      else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
+      advance();
+    }
+  });
   const compared: Comparison[] = [];
   if (names.includes(AGAINST_REAL))
     compared.push(isFresh ? await compareWithReal(report) : (await inFreshProcess(AGAINST_REAL, report)).againstReal);

@@ -1,5 +1,7 @@
 /** `firedrill check-history`: judges a recorded history file by the linearizability search. */
+
 import { performance } from 'node:perf_hooks';
+import { noteWork } from '../../campaign/workers/tasks.ts';
 import { ednForms } from '../../engine/histories/formats/edn.ts';
 import type { Reading, RecordedHistory, RecordedOperation } from '../../engine/histories/formats/history-record.ts';
 import { registerValue } from '../../engine/histories/formats/jepsen-dialects.ts';
@@ -161,7 +163,10 @@ function search<State, Input, Output>(
 
 function budgetOf({ seconds, steps, memoryMb }: CheckHistoryOptions): SearchBudget {
   const memory = memoryMb === undefined ? {} : { memoBytesMax: memoryMb * 1024 * 1024 };
-  const endMs = performance.now() + (seconds ?? 0) * 1_000;
-  const time = seconds === undefined ? {} : { shouldStop: () => performance.now() >= endMs };
-  return { stepsMax: steps ?? STEPS_MAX, ...memory, ...time };
+  const endMs = performance.now() + (seconds ?? Infinity) * 1_000;
+  const shouldStop = (): boolean => {
+    noteWork();
+    return performance.now() >= endMs;
+  };
+  return { stepsMax: steps ?? STEPS_MAX, ...memory, shouldStop };
 }

@@ -5,6 +5,7 @@ import { variablesChange, variablesOf } from '../../campaign/project.ts';
 import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
+import { during } from '../../campaign/workers/tasks.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -118,7 +119,15 @@ async function playAndTell(
   };
   const { signal, release } = interruptOfProcess();
   const seconds = runMs && Math.ceil(runMs / 1_000);
-  const made = await playSeries({ ...prepared, runs, controls, jobs, seconds, signal }, onRun).finally(release);
+  const made = await during(
+    'playing the failure on real processes',
+    { total: runs + controls, mayEndSooner: true },
+    (advance) =>
+      playSeries({ ...prepared, runs, controls, jobs, seconds, signal }, (run) => {
+        advance();
+        onRun(run);
+      }),
+  ).finally(release);
   if (signal.aborted) return INTERRUPTED;
   const verdict = verdictOf(prepared.schedule, prepared.machine.disk, made);
   const reproduction = options.out ?? null;

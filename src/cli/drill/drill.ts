@@ -5,6 +5,7 @@ import { commandFor } from '../../campaign/target-words.ts';
 import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
+import { during } from '../../campaign/workers/tasks.ts';
 import { againOf } from '../../commands/report/context.ts';
 import { viewOf, writeOwnReport } from '../../commands/report/of-runs.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
@@ -150,7 +151,10 @@ class Session {
         toldMs = performance.now();
         out.stderr(`drilling ${entry.id}: ${countText(runs, 'run')}\n`);
       }
-      return (await this.pool.run(plans, untilMs)).map(({ result }) => result);
+      const made = await during(`drilling ${entry.id}`, { untilMs: startedMs + wallMs }, () =>
+        this.pool.run(plans, untilMs),
+      );
+      return made.map(({ result }) => result);
     };
     const runWhole = async (plans: readonly RunPlan[]): Promise<RunResult[]> => {
       if (options.forMs === undefined) return run(plans);

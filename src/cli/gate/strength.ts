@@ -1,5 +1,7 @@
 /** `gate --strength`. It gives no verdict, and leaves an attestation in its folder alone. */
+
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
+import { during } from '../../campaign/workers/tasks.ts';
 import type { Judging } from '../../commands/gate/judgement.ts';
 import { emptyRecords } from '../../commands/gate/records.ts';
 import { RunStream } from '../../commands/gate/stream.ts';
@@ -74,12 +76,16 @@ export async function tellStrength(
     out.stderr(`gate: running the policy on the unchanged ${system.id}, to find its syncs\n`);
     const sites = await strength.sites();
     out.stderr(`gate: ${system.id} syncs at ${countText(sites.length, 'site')}, and each can take as long as a gate\n`);
-    const trying = sites.map(async (site) => {
-      const row = await strength.of(site, context);
-      out.stderr(`gate: ${site}: ${outcomeText(row)}\n`);
-      return row;
-    });
-    report.sites.push(...(await Promise.all(trying)));
+    const trying = (advance: () => void) =>
+      sites.map(async (site) => {
+        const row = await strength.of(site, context);
+        advance();
+        out.stderr(`gate: ${site}: ${outcomeText(row)}\n`);
+        return row;
+      });
+    report.sites.push(
+      ...(await during('leaving out each sync', { total: sites.length }, (advance) => Promise.all(trying(advance)))),
+    );
     report.ownFailures.push(...[...strength.ownFailures].sort());
     report.lost += strength.lost;
   }

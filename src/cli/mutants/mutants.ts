@@ -1,6 +1,7 @@
 import { MODEL_STRATEGIES, strategyInAnySystem } from '../../campaign/strategy.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool } from '../../campaign/workers/pool.ts';
+import { during } from '../../campaign/workers/tasks.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { compareStrategies } from '../../commands/selfcheck/compare.ts';
@@ -95,9 +96,20 @@ export async function mutants(
 }
 
 function huntAll(options: MutantOptions, execute: Execute, out: CommandOutput): Promise<MutantRow[]> {
+  const total = options.ids.length || plantedBugs().length + HARNESS_MUTANTS.length;
+  return during('looking for mutants', { total }, (advance) => huntEach(options, execute, out, advance));
+}
+
+function huntEach(
+  options: MutantOptions,
+  execute: Execute,
+  out: CommandOutput,
+  advance: () => void,
+): Promise<MutantRow[]> {
   const { ids, seedsMax, starts } = options;
   const missed: string[] = [];
   const progress = (row: MutantRow): void => {
+    advance();
     if (!row.killed) missed.push(`${row.id}: ${row.status}`);
     out.stderr(progressLine(row));
   };

@@ -7,7 +7,6 @@ import type { InterruptedFailures } from '../../commands/runner/interrupted-fail
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { roughText } from '../../report/duration.ts';
 import { runWords } from '../../report/failure.ts';
 import { isMainIncident, mainIncidentsText } from '../../report/main-incidents.ts';
 import { painter } from '../../report/paint.ts';
@@ -19,8 +18,6 @@ interface Workers {
   readonly jobs: number | null;
 }
 
-const ESTIMATED_FROM_MS = 10_000;
-
 export async function runJobs(
   jobs: readonly Job[],
   label: string,
@@ -30,7 +27,6 @@ export async function runJobs(
   failures?: InterruptedFailures,
 ): Promise<PoolRun[]> {
   let done = 0;
-  const beganMs = performance.now();
   progress.show({ label, total: jobs.length, done, latest: '' });
   const heard = ({ result }: PoolRun, index: number, pool: Pool): void => {
     const { plan, verdict } = result;
@@ -38,11 +34,7 @@ export async function runJobs(
     // A scenario on a model is over before anybody waits for it.
     if (verdict === 'failed' && !expected) failures?.add(result, isBuiltIn(plan.system));
     const latest = `${runWords(plan)} ${expected && verdict !== 'passed' ? 'done' : verdict}`;
-    const tookMs = performance.now() - beganMs;
-    const leftMs = (tookMs / ++done) * (jobs.length - done);
-    // Before each worker has ended a run, the time so far says too little.
-    const isKnown = leftMs > 0 && tookMs + leftMs > ESTIMATED_FROM_MS && done >= pool.jobs;
-    progress.show({ label, total: jobs.length, done, latest, left: isKnown ? `about ${roughText(leftMs)} left` : '' });
+    progress.show({ label, total: jobs.length, done: ++done, latest, atOnce: pool.jobs });
     if (jobs.length - done <= pool.jobs || !areStepsAwaited(result)) return;
     // The steps of a failure do not wait for the runs that have not begun. The worker sends them before its answer.
     const explain = new ExplainRequests(engine.versions).within(result, 0);

@@ -178,7 +178,8 @@ async function search(
       signal: interrupt.signal,
       onPass: ({ pass, runs, counts: { faults, decisions, operations } }) => {
         const latest = `${pass}: ${countText(faults, 'fault')}, ${countText(decisions, 'decision')}, ${countText(operations, 'operation')}`;
-        progress.show({ label: 'shrinking, runs', total: options.runsMax, done: runs, latest });
+        const extent = { total: options.runsMax, mayEndSooner: true, untilMs: budget.untilMs };
+        progress.show({ label: 'shrinking, runs', ...extent, done: runs, latest });
       },
     });
   } finally {

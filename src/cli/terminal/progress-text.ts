@@ -1,13 +1,16 @@
+import type { Extent } from '../../campaign/workers/tasks.ts';
 import { plainText } from '../../report/plain-text.ts';
 
 /** What has happened so far in a long command. */
-export interface ProgressState {
+export interface ProgressState extends Extent {
   readonly label: string;
   readonly total: number;
   readonly done: number;
   /** The latest run, in a few words. */
   readonly latest: string;
-  /** How long the rest will take, if that is known. */
+  /** How many parts are made at a time. Before each worker has ended one, the time so far says too little. */
+  readonly atOnce?: number;
+  /** How long the rest will take. By default it follows from the pace so far. */
   readonly left?: string;
 }
 

@@ -2,6 +2,7 @@
 import { type CommandOutput, printable } from './output.ts';
 import type { Panel } from './panel.ts';
 import { type ProgressState, runLine, runLines } from './progress-text.ts';
+import { timeLeftText } from './waiting.ts';
 
 /** Where progress is shown. */
 export interface Progress {
@@ -11,6 +12,7 @@ export interface Progress {
 }
 
 interface Display {
+  readonly hasOwnProgress: boolean;
   /** How far the command is, as a panel and as the line of a log. */
   show(lines: readonly string[], line: string): void;
   /** How far a single slow run is, or other work that reports every few seconds. */
@@ -20,6 +22,7 @@ interface Display {
 
 /** Nobody waits longer for the first word of what is done. A quicker command needs no progress in its log. */
 const SILENT_MS_MAX = 1_500;
+const ESTIMATED_FROM_MS = 5_000;
 const LINE_EVERY_MS = 60_000;
 /** Such work reports at least every ten seconds, so it has ended if it is silent for longer. */
 const RUN_SHOWN_MS = 12_000;
@@ -32,6 +35,10 @@ class PanelDisplay implements Display {
 
   constructor(panel: Panel) {
     this.panel = panel;
+  }
+
+  get hasOwnProgress(): boolean {
+    return this.lines.length > 0;
   }
 
   show(lines: readonly string[]): void {
@@ -65,6 +72,10 @@ class LogDisplay implements Display {
 
   constructor(out: CommandOutput) {
     this.out = out;
+  }
+
+  get hasOwnProgress(): boolean {
+    return this.line !== '';
   }
 
   show(_lines: readonly string[], line: string): void {
@@ -102,5 +113,11 @@ export function displayOf(out: CommandOutput, json: boolean): Display {
 
 export function progressOn(out: CommandOutput, json: boolean): Progress {
   const display = displayOf(out, json);
-  return { show: (state) => display.show(runLines(state), runLine(state)), end: () => display.end() };
+  const beganMs = performance.now();
+  const show = (given: ProgressState): void => {
+    const isKnown = performance.now() - beganMs >= ESTIMATED_FROM_MS && given.done >= (given.atOnce ?? 1);
+    const state = { left: isKnown ? timeLeftText({ ...given, beganMs }) : '', ...given };
+    display.show(runLines(state), runLine(state));
+  };
+  return { show, end: () => display.end() };
 }

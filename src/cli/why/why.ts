@@ -80,7 +80,14 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     runs.keep(bundle.plan, result);
     const progress = progressOn(out, given.json);
     const beforeRun = (done: number): void =>
-      progress.show({ label: 'continuing the run', total: given.runsMax, done, latest: '' });
+      progress.show({
+        label: 'continuing the run',
+        total: given.runsMax,
+        mayEndSooner: true,
+        untilMs,
+        done,
+        latest: '',
+      });
     const runner = runs.within({ runsMax: given.runsMax, untilMs, beforeRun });
     const odds = await search(recorded, finding, runner, beganMs + given.seconds * 1_000).finally(() => progress.end());
     const saved = save(path, result.traceHash, odds, out);

@@ -1,6 +1,7 @@
 /** The one way from a failed run to its explanation: reduce it, record the smallest run, and test its causes. */
 
 import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
+import { during } from '../../campaign/workers/tasks.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { type Depth, TRIAL_WAIT_US } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
@@ -32,14 +33,16 @@ export async function investigate(failed: FailedPlan, depth: Depth, budget: Budg
     );
   // A hasty result is lost unless there is time to record it.
   const hasRoom = budget.untilMs - performance.now() > 2 * (budget.recordingMs ?? 0);
-  return concluded(inquiry, depth, failed.system.hasWorkload && hasRoom ? TRIAL_WAIT_US : undefined);
+  const waitUs = failed.system.hasWorkload && hasRoom ? TRIAL_WAIT_US : undefined;
+  return during('explaining a failure', { untilMs: budget.untilMs }, () => concluded(inquiry, depth, waitUs));
 }
 
 /** The plans with the fewest faults, for a caller that runs them itself. It explains nothing, and the last plan has failed. */
 export async function smallestPlans(failed: FailedPlan, budget: Budget): Promise<Reduced['plans']> {
   const { result } = failed.first;
   budget.runs.keep(result.plan, result);
-  return (await REDUCTIONS.faults(new Inquiry(failed, budget, result, undefined)))?.plans ?? [];
+  const reduce = () => REDUCTIONS.faults(new Inquiry(failed, budget, result, undefined));
+  return (await during('looking for the fewest faults', { untilMs: budget.untilMs }, reduce))?.plans ?? [];
 }
 
 async function concluded(inquiry: Inquiry, depth: Depth, waitUs?: number): Promise<Investigation | null> {

@@ -44,6 +44,7 @@ import type { AcceptedFailure } from '../../known-failures/failure-key.ts';
 import { signatureOf } from '../../known-failures/signature.ts';
 import { outcomeAlone, type Settled, settle } from '../../settle/settle.ts';
 import { SPARED } from '../../settle/spared-runs.ts';
+import { during } from '../../workers/tasks.ts';
 import type { Execute } from '../runner.ts';
 import { Batches } from './batches.ts';
 import { MISS_CHANCE_MAX, missChance, rulesOutHidden } from './chance.ts';
@@ -116,8 +117,18 @@ function teller({ say, width, ownMs }: RetestRunner, kept: KeptRuns | undefined,
 }
 
 /** `own` is the result of the stored plan in this build, if it has run already. */
-export async function retest(stored: StoredFailure, given: RetestRunner, own?: RunResult): Promise<Retest> {
+export function retest(stored: StoredFailure, given: RetestRunner, own?: RunResult): Promise<Retest> {
   const endsAtMs = endOf(given);
+  const untilMs = performance.now() + endsAtMs - Date.now();
+  return during('retesting a failure', { untilMs }, () => retestUntil(endsAtMs, stored, given, own));
+}
+
+async function retestUntil(
+  endsAtMs: number,
+  stored: StoredFailure,
+  given: RetestRunner,
+  own?: RunResult,
+): Promise<Retest> {
   const acceptedFailures = given.acceptedFailures ?? (await Accepted.read(activeConfig()?.file)).inForce;
   const kept = given.keeping?.(stored.measured?.plan ?? stored.plan, acceptedFailures);
   const execute: Execute = (plans, atMs) => Promise.all(plans.map((plan) => kept!.resultOf(plan, atMs)));

@@ -1,5 +1,7 @@
 /** One run does not show what its failure depends on. This file has the order of the tests that do. */
+
 import { Runner } from '../../../campaign/reduce/runner.ts';
+import { during } from '../../../campaign/workers/tasks.ts';
 import type { RunPlanFunction } from '../../../campaign/workers/worker-protocol.ts';
 import type { System } from '../../../engine/system.ts';
 import { withOnly } from '../../../faults/dropping.ts';
@@ -87,7 +89,8 @@ export async function explainChecked(
   const untilMs = performance.now() + VIEW_MS * slowdown();
   showFirstSteps(system, recorded, finding, untilMs);
   const tester = new Runner(run).within({ untilMs });
-  const { explanation } = await checkCauses(system, recorded, finding, tester.run, { odds });
+  const check = () => checkCauses(system, recorded, finding, tester.run, { odds });
+  const { explanation } = await during('testing the causes of a failure', { untilMs }, check);
   return tester.isCutShort
     ? { ...explanation, notes: [...explanation.notes, uncheckedNote(recorded.result.plan)] }
     : explanation;
