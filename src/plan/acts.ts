@@ -54,6 +54,8 @@ type Demand = { readonly [Key in 'entered' | 'sentIn']?: StepName[Key] | undefin
 
 /** Whether a step has all that an accepted failure demands. */
 export function isStepOf({ entered = [], sentIn }: Demand, step: StepName | undefined): boolean {
+  // A step that goes on into further rare functions may have its bug there.
+  if (entered.length === 1 && step?.entered[0] === entered[0] && step?.entered.length !== 1) return false;
   return (sentIn === undefined || sentIn === step?.sentIn) && entered.every((name) => step?.alsoEntered.includes(name));
 }
 

@@ -56,9 +56,7 @@ describe('a command that takes long', () => {
       vi.advanceTimersByTime(18_000);
     });
     expect(lines).toEqual(
-      ['at most 1 min 32 s', 'about 56 s', 'about 1 min 20 s', 'at most 1 min 14 s'].map(
-        (left) => `still playing, ${left} left`,
-      ),
+      ['at most 1 min 32 s', 'about 1 min', 'at most 1 min 18 s'].map((left) => `still playing, ${left} left`),
     );
   });
 

@@ -157,8 +157,7 @@ async function makeRuns(
       own: context.engine,
       out,
       onFailure: (result) => failures.add(result),
-      // Its runs differ too much for an estimate by their number, so the gate prints one by their kinds.
-      onProgress: (state) => progress.show({ label: 'gate: runs', left: '', ...state }),
+      onProgress: (state) => progress.show({ label: 'gate: runs', ...state }),
     }).run();
   await withWorkers(options, context.engine, out, run).finally(() => progress.end());
 }

@@ -30,7 +30,7 @@ function factsOf(scene: Scene, { host, atUs, isStart, sent, functions, rareCount
       ? `Before its message at ${secondsText(atUs)}`
       : 'Since its last good state';
   const further = rareCount > functions.length ? [countText(rareCount - functions.length, 'other')] : [];
-  const what = rareCount > 0 ? 'rare code' : 'no rare code, but';
+  const what = rareCount > 0 ? 'rare code' : 'only usual code, such as';
   return [`${when}, ${scene.names(host)} ran ${what}: ${listText([...functions.map(functionText), ...further])}.`];
 }
 
@@ -44,16 +44,13 @@ function linksOf(scene: Scene, { host, fromUs, atUs, read, sent }: Act): Link[] 
   ];
 }
 
-/** The latest function stands first, so that a screen which cuts a fact keeps what is closest to the failure. */
+/** The rare code of the blamed node comes first, because a screen has room for only a few facts. */
 export function withActs(scene: Scene, chain: Chain): Chain {
   const { args } = scene.run.finding;
   const acts = actsOf(args).toReversed();
   const own = acts.filter(({ host }) => host === scene.hostOf(readFacts(args).on));
   const [first = [], rest = []] = own.length > 0 ? [own, acts.filter((act) => !own.includes(act))] : [acts];
-  const [leading, later] = [true, false].map((isRare) =>
-    first.filter(({ rareCount, sent }) => (rareCount > 0 || sent === undefined) === isRare),
-  );
-  const [rule, ...others] = chain.facts;
+  const isRare = ({ rareCount }: Act): boolean => rareCount > 0;
   const said = (some: readonly Act[]): string[] => some.flatMap((act) => factsOf(scene, act));
   // A link of the chain for the same call may have an arrow.
   const links = first
@@ -62,12 +59,11 @@ export function withActs(scene: Scene, chain: Chain): Chain {
   return {
     ...chain,
     facts: [
-      rule ?? [],
-      said(leading!),
-      others,
-      said(later!),
-      said(rest.filter(({ rareCount }) => rareCount > 0)),
-    ].flat(),
+      ...said(first.filter(isRare)),
+      ...chain.facts,
+      ...said(first.filter((act) => !isRare(act))),
+      ...said(rest.filter(isRare)),
+    ],
     links: [...links, ...chain.links],
   };
 }

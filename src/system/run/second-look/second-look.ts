@@ -76,10 +76,7 @@ export function lookAtBrokenRules(findings: readonly Finding[], subject: Subject
       act: () => watch.log.widen(),
     },
     findings(records) {
-      const rarity = new Rarity(
-        watch.log.uses,
-        records.find(({ event }) => event?.type === 'origin')?.atUs ?? Infinity,
-      );
+      const rarity = new Rarity(watch.log.uses, subject.bootUs ?? 0);
       return findings.map((finding) => {
         if (!isOfRule(finding)) return finding;
         const steps = stepsBefore(watch, records, finding, hostOf);
