@@ -43,17 +43,20 @@ export interface StepName {
   readonly entered: readonly string[];
   readonly alsoEntered: readonly string[];
   readonly sentIn: string | undefined;
+  /** A file call of the node has failed in the step, or just before it. */
+  readonly diskError: boolean;
 }
 
 export function stepNameOf(args: Args): StepName {
-  const { entered = [], alsoEntered = [], messageStack } = readFacts(args);
-  return { entered, alsoEntered, sentIn: messageStack?.join(' < ') };
+  const { entered = [], alsoEntered = [], messageStack, diskErrors = 0 } = readFacts(args);
+  return { entered, alsoEntered, sentIn: messageStack?.join(' < '), diskError: diskErrors > 0 };
 }
 
-type Demand = { readonly [Key in 'entered' | 'sentIn']?: StepName[Key] | undefined };
+type Demand = { readonly [Key in 'entered' | 'sentIn' | 'diskError']?: StepName[Key] | undefined };
 
 /** Whether a step has all that an accepted failure demands. */
-export function isStepOf({ entered = [], sentIn }: Demand, step: StepName | undefined): boolean {
+export function isStepOf({ entered = [], sentIn, diskError }: Demand, step: StepName | undefined): boolean {
+  if (diskError !== undefined && diskError !== step?.diskError) return false;
   // A step that goes on into further rare functions may have its bug there.
   if (entered.length === 1 && step?.entered[0] === entered[0] && step?.entered.length !== 1) return false;
   return (sentIn === undefined || sentIn === step?.sentIn) && entered.every((name) => step?.alsoEntered.includes(name));

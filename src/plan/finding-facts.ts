@@ -106,6 +106,8 @@ const FORMS = {
   alsoEntered: LINES,
   /** The functions in which the node has sent the message that breaks the rule, from the innermost. */
   messageStack: LINES,
+  /** How many file calls of the node have failed in that step, or just before it. */
+  diskErrors: NUMBER,
   /** The term that has two leaders or two votes. */
   term: NUMBER,
   /** The ballot that has two leaders. */

@@ -21,6 +21,7 @@ const UNSHOWN_ARGS: readonly string[] = [
   'entered',
   'alsoEntered',
   'messageStack',
+  'diskErrors',
   'needs',
   'causes',
   'acrossLastKill',

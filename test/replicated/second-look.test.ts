@@ -38,7 +38,8 @@ it('the rare functions of a step explain a broken rule, and tell its bugs apart'
   const { key } = cutAgain.failure;
   expect([key.entered, sortOf(key)]).toEqual([['cut_log'], 'rule']);
   expect(all.map(({ failure }) => accepts(key, failure))).toEqual([false, true, true, false]);
-  const { entered: _, ...stored } = key;
+  expect(accepts({ ...key, diskError: true }, cut.failure)).toBe(false);
+  const { entered: _, diskError: __, ...stored } = key;
   expect(all.map(({ failure }) => accepts(stored, failure))).toEqual([true, true, true, true]);
 });
 
@@ -49,9 +50,9 @@ it('a broken promise shows the message that was read, and not the last one that 
   });
   expect(failure.key).toMatchObject({ entered: ['answer_snapshot'], sentIn: 'put < answer_snapshot < follow < main' });
   const messages = explanation.brief.steps.filter(({ text }) => text.startsWith('sends'));
-  expect(messages.map(({ actor, text, mark }) => [actor, text, mark])).toEqual([
-    ['n1', 'sends to n2, in send_snapshot', 'n2 acts on this'],
-    ['n2', 'sends to n1, in answer_snapshot', undefined],
+  expect(messages.map(({ actor, text }) => [actor, text])).toEqual([
+    ['n1', 'sends what n2 acts on, in send_snapshot'],
+    ['n2', 'sends to n1, in answer_snapshot'],
   ]);
 });
 

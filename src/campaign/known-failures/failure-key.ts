@@ -47,6 +47,7 @@ export const ACCEPTED_FAILURE = z.strictObject({
   stack: WORDS.optional().describe('only a crash or exit in these functions, of which the innermost comes first'),
   entered: z.array(WORDS).optional().describe('only a rule that a node breaks in a step with all of these functions'),
   sentIn: WORDS.optional().describe('only a rule that a node breaks by a message from these functions'),
+  diskError: z.boolean().optional().describe('only such a step with a disk error just before it, or only one without'),
   exit: z.int().optional().describe('only an exit with this code'),
   message: WORDS.optional().describe(
     'only a failure with this whole line, in which # stands for times, numbers and ids',
@@ -95,8 +96,8 @@ export function matchedOf(key: FailureKey): Matched {
     lines: key.lines ?? [],
     stack: (key.stack ?? key.function)?.split(' < ') ?? [],
   };
-  const { entered = [], sentIn } = key;
-  const step = { entered, alsoEntered: entered, sentIn };
+  const { entered = [], sentIn, diskError = false } = key;
+  const step = { entered, alsoEntered: entered, sentIn, diskError };
   return { key, exact: key.signature, conditions: key.needs ?? [], origin, step };
 }
 
@@ -166,7 +167,7 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(code && { code }),
     ...(inFunction && { function: inFunction }),
     ...(stack && stack !== inFunction && { stack }),
-    ...(step.entered.length > 0 && { entered: [...step.entered] }),
+    ...(step.entered.length > 0 && { entered: [...step.entered], diskError: step.diskError }),
     ...(step.sentIn && { sentIn: step.sentIn }),
     ...(site.startsWith('fatal-exit: ') && exit !== undefined && { exit }),
     ...(detail && (isWhole || property !== 'INV-NO-EXCEPTION') && { detail }),
@@ -217,7 +218,11 @@ const narrowed = (signature: string, circumstance = ''): string =>
 export function keyText(key: FailureKey): string {
   const { signature, code, stack: inFunction = key.function, circumstance } = key;
   const detail = [key.detail, key.message, ...(key.lines ?? [])].filter(Boolean).join('; ') || undefined;
-  const step = [key.entered && `after ${key.entered.join(', ')}`, key.sentIn && `sent in ${key.sentIn}`];
+  const step = [
+    key.entered && `after ${key.entered.join(', ')}`,
+    key.diskError && 'and a disk error',
+    key.sentIn && `sent in ${key.sentIn}`,
+  ];
   const place = [signature, inFunction && `in ${inFunction}`, ...step].filter(Boolean).join(' ');
   const symptom = `${place}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
   return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;

@@ -10,6 +10,7 @@ export function coverageLines(key: FailureKey): string[] {
   const conditions = [
     stack && `is in ${stack}`,
     key.entered && `comes in a step that enters ${key.entered.join(' and ')}`,
+    key.diskError !== undefined && `has ${key.diskError ? 'a' : 'no'} disk error in that step`,
     key.sentIn && `comes of a message that is sent in ${key.sentIn}`,
     code && `is at the line \`${code}\``,
     exit !== undefined && `has the exit code ${exit}`,

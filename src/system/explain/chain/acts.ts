@@ -40,7 +40,9 @@ function linksOf(scene: Scene, { host, fromUs, atUs, read, sent }: Act): Link[] 
   return [
     ...(promise ? [callLink(scene, promise, RANK.evidence)] : []),
     ...failed.map((call) => callLink(scene, call, RANK.evidence)),
-    ...(message ? [{ ...callLink(scene, message, RANK.evidence), mark: `${scene.names(host)} acts on this` }] : []),
+    ...(message
+      ? [{ ...callLink(scene, message, RANK.evidence), text: `sends what ${scene.names(host)} acts on` }]
+      : []),
   ];
 }
 

@@ -10,6 +10,7 @@
  *
  * Read watch.ts, steps.ts and rarity.ts first. src/system/explain/chain/acts.ts puts the result into words.
  */
+import { isOfType } from '../../../engine/recorded-events.ts';
 import type { Subject } from '../../../engine/subject.ts';
 import type { SecondLook } from '../../../engine/system.ts';
 import type { Act } from '../../../plan/acts.ts';
@@ -61,7 +62,14 @@ function nameOf(step: Step | undefined, rarity: Rarity, records: readonly TraceR
   const event = records[step.sent?.sending.place ?? -1]?.event;
   const messageStack = (event && 'stack' in event && event.stack?.map(({ name }) => name)) || [];
   const names = rarity.namesFor(step.sent ? step.afterRead : step.entries, messageStack.length > 0);
-  return names.entered.length === 0 ? {} : nonEmpty({ ...names, messageStack });
+  const { length: diskErrors } = records.filter(
+    ({ host, atUs, event }) =>
+      host === step.host &&
+      atUs <= step.atUs &&
+      atUs >= step.atUs - STEP_US_MAX &&
+      isOfType(event, 'failure', 'short-write'),
+  );
+  return names.entered.length === 0 ? {} : { ...nonEmpty({ ...names, messageStack }), diskErrors };
 }
 
 export function lookAtBrokenRules(findings: readonly Finding[], subject: Subject): SecondLook | undefined {
