@@ -35,8 +35,8 @@ it('an accepted failure with a former name matches the run without faults, also 
   writeFileSync(config, crashesAtOnce);
   for (const _ of ['first', 'cached']) {
     const { out, err } = firedrillIn(cwd, 'explore', '--seeds', '1', '--jobs', '1');
-    expect(out + err).toMatch(/accepted/i);
-    expect(out + err).not.toContain('FAILED');
+    expect(out, err).toContain('Accepted: INV-NO-EXCEPTION @ crash at Db.java');
+    expect(out).not.toContain('Accept it:');
   }
 });
 
