@@ -4,6 +4,7 @@ import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { groupedByFailure } from '../../src/campaign/known-failures/symptoms.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
+import { actsOf } from '../../src/plan/acts.ts';
 import { groupedByCause } from '../../src/report/causes.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
@@ -12,12 +13,12 @@ import { compiled } from '../programs/linux/kit.ts';
 const root = compiled({ node: ['-g', 'broken-steps.c'] });
 const SHORT = { root, name: 'steps', faults: [], bootMs: 500, durationMs: 3_000, finalRestart: false } as const;
 
-const systemWith = (services: SystemDefinition['services']) =>
-  systemOf(defineSystem({ ...SHORT, state: 'hook', properties: { 'nodes converge': false }, services }));
+const systemWith = (services: SystemDefinition['services'], more = {}) =>
+  systemOf(defineSystem({ ...SHORT, state: 'hook', properties: { 'nodes converge': false }, services, ...more }));
 const alone = (names: string) => ({ n1: { command: ['./node', 'alone', names] } });
 
-async function failureOf(services: SystemDefinition['services']) {
-  const system = await systemWith(services);
+async function failureOf(services: SystemDefinition['services'], more = {}) {
+  const system = await systemWith(services, more);
   const recorded = await runOn(system, system.draw(1), { recording: true });
   const { result } = recorded;
   return { result, failure: failuresOf(system, result)[0]!, explanation: explainRun(system, recorded)! };
@@ -29,7 +30,7 @@ it('the rare functions of a step explain a broken rule, and tell its bugs apart'
   const [snapshot, cut, cutAgain, tail] = all;
   expect(cutAgain.explanation.brief.facts).toContainEqual(
     expect.stringMatching(
-      /^Since its last good state, n1 ran rare code: cut_log from alone \(.*c:32\) and rotate_log /,
+      /^Since its last good state, n1 ran rare code: cut_log from alone \(.*c:33\) and rotate_log /,
     ),
   );
   expect(groupedByFailure(all)).toEqual([[snapshot], [cut, cutAgain], [tail]]);
@@ -54,6 +55,17 @@ it('a broken promise shows the message that was read, and not the last one that 
     ['n1', 'sends what n2 acts on, in send_snapshot'],
     ['n2', 'sends to n1, in answer_snapshot'],
   ]);
+});
+
+it('a restarted process is not shown with what its predecessor has read', async () => {
+  const { result, explanation } = await failureOf(
+    { n1: { command: ['./node', 'lead', '{ip:n2}'] }, n2: { command: ['./node', 'forget'] } },
+    { strikes: [{ fault: 'process.crash', host: 'n2', atMs: 800 }] },
+  );
+  expect(result.findings[0].site).toBe('commit_number <= op_number');
+  const [act] = actsOf(result.findings[0].args);
+  expect([act.isStart, act.read]).toEqual([true, undefined]);
+  expect(JSON.stringify(explanation.brief)).not.toContain('heartbeat');
 });
 
 it('a run that passes is made once', async () => {

@@ -115,7 +115,7 @@ function Command({ command }: { command: ReportIncident['commands'][number] }) {
     <>
       {step}{' '}
       <span class="quiet">
-        took {durationOf(endedUs - startedUs)}, exit code {code}
+        {endedUs > startedUs ? `took ${durationOf(endedUs - startedUs)}` : 'ended at once'}, exit code {code}
       </span>{' '}
       {asExpected ? null : <b class="bad">✗ not what the scenario expects</b>}
       <pre>

@@ -4,12 +4,14 @@ import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { type Act, actsOf, type EnteredFunction, type Sending } from '../../../plan/acts.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { callersText } from '../../../plan/site-words.ts';
-import { countText, listText } from '../../../report/explain/words.ts';
+import { listText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import { callLink } from './calls.ts';
 import type { Scene } from './scene.ts';
 
 const FAILURES_SHOWN = 2;
+/** What surely fits into the two lines that the short screen has for a fact. */
+const FACT_MAX = 165;
 
 export function messageAt(scene: Scene, sending: Sending | undefined): Placed<EventOf<'send' | 'answer'>> | undefined {
   if (sending === undefined) return undefined;
@@ -29,9 +31,13 @@ function factsOf(scene: Scene, { host, atUs, isStart, sent, functions, rareCount
     : sent
       ? `Before its message at ${secondsText(atUs)}`
       : 'Since its last good state';
-  const further = rareCount > functions.length ? [countText(rareCount - functions.length, 'other')] : [];
-  const what = rareCount > 0 ? 'rare code' : 'only usual code, such as';
-  return [`${when}, ${scene.names(host)} ran ${what}: ${listText([...functions.map(functionText), ...further])}.`];
+  const head = `${when}, ${scene.names(host)} ran ${rareCount > 0 ? 'rare code' : 'only usual code, such as'}: `;
+  const sentenceOf = (count: number): string => {
+    const further = rareCount > count ? [`${rareCount - count} more`] : [];
+    return `${head}${listText([...functions.slice(0, count).map(functionText), ...further])}.`;
+  };
+  const all = functions.map((_, at) => sentenceOf(at + 1));
+  return [all.findLast(({ length }) => length <= FACT_MAX) ?? all[0]!];
 }
 
 function linksOf(scene: Scene, { host, fromUs, atUs, read, sent }: Act): Link[] {

@@ -3,7 +3,7 @@ import { isOfType } from '../../../engine/recorded-events.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import type { TraceRecord } from '../../../sim/trace.ts';
+import { RECORD, type TraceRecord } from '../../../sim/trace.ts';
 import type { Entry } from '../../code/entries/entry-log.ts';
 import type { Mark, NodeWatch, Send } from './watch.ts';
 
@@ -25,11 +25,22 @@ export interface Step {
   readonly sent: Send | undefined;
 }
 
+/** What came before a node's present start was done by another process. */
+function startUs(records: readonly TraceRecord[], host: number, atUs: Us): Us {
+  const isStart = ({ kind, event }: TraceRecord): boolean => kind === RECORD.start || event?.type === 'restart';
+  return records.findLast((each) => each.host === host && each.atUs <= atUs && isStart(each))?.atUs ?? 0;
+}
+
 /** The step that ends with `last`. It begins after the latest mark for which `isBoundary` holds. */
-function stepUntil({ log, marks }: NodeWatch, last: Mark, isBoundary: (mark: Mark) => boolean): Step {
+function stepUntil(
+  { log, marks }: NodeWatch,
+  records: readonly TraceRecord[],
+  last: Mark,
+  isBoundary: (mark: Mark) => boolean,
+): Step {
   const { host, atUs } = last;
   const kind = last.type === 'send' ? 'message' : last.type === 'report' && last.isFirst ? 'start' : 'report';
-  const fromUs = atUs - (kind === 'start' ? STRETCH_US_MAX : STEP_US_MAX);
+  const fromUs = Math.max(startUs(records, host, atUs), atUs - (kind === 'start' ? STRETCH_US_MAX : STEP_US_MAX));
   const own = marks.slice(0, marks.indexOf(last)).filter((each) => each.host === host);
   const begin = own.findLastIndex(isBoundary);
   const read = own.slice(begin + 1).findLast((each) => each.type === 'read' && each.atUs >= fromUs);
@@ -48,7 +59,13 @@ function stepUntil({ log, marks }: NodeWatch, last: Mark, isBoundary: (mark: Mar
 }
 
 /** The step in which a node has sent the last message that another one had read by then. */
-function promiseStep(watch: NodeWatch, bad: Mark, from: number, { to, byUs }: { to: number; byUs: Us }): Step[] {
+function promiseStep(
+  watch: NodeWatch,
+  records: readonly TraceRecord[],
+  bad: Mark,
+  from: number,
+  { to, byUs }: { to: number; byUs: Us },
+): Step[] {
   const read = watch.marks
     .slice(0, watch.marks.indexOf(bad))
     .findLast((each) => each.type === 'read' && each.host === to && each.origin.host === from && each.atUs <= byUs);
@@ -56,13 +73,18 @@ function promiseStep(watch: NodeWatch, bad: Mark, from: number, { to, byUs }: { 
   const { origin } = read;
   // One message may take several calls.
   return [
-    stepUntil(watch, origin, (each) => each.type === 'send' && each.sending.to === to && each.atUs < origin.atUs),
+    stepUntil(
+      watch,
+      records,
+      origin,
+      (each) => each.type === 'send' && each.sending.to === to && each.atUs < origin.atUs,
+    ),
   ];
 }
 
 function stretchOf({ log }: NodeWatch, records: readonly TraceRecord[], host: number, atUs: Us): Step {
   const before = records.findLast((each) => each.host === host && each.atUs < atUs && each.event?.type === 'state');
-  const fromUs = Math.max(before?.atUs ?? 0, atUs - STRETCH_US_MAX);
+  const fromUs = Math.max(before?.atUs ?? 0, startUs(records, host, atUs), atUs - STRETCH_US_MAX);
   const entries = log.all.filter((each) => each.host === host && each.atUs >= fromUs && each.atUs <= atUs);
   return { host, fromUs, atUs, kind: 'stretch', entries, afterRead: entries, read: undefined, sent: undefined };
 }
@@ -80,7 +102,7 @@ export function stepsBefore(
   const { event } = records.find(({ event }) => isOfType(event, 'broken-rule') && event.rule === site) ?? {};
   const promise = isOfType(event, 'broken-rule') ? event.promise : undefined;
   return [
-    ...(promise === undefined ? [] : promiseStep(watch, bad, blamed, promise)),
-    stepUntil(watch, bad, (each) => each.type === 'report'),
+    ...(promise === undefined ? [] : promiseStep(watch, records, bad, blamed, promise)),
+    stepUntil(watch, records, bad, (each) => each.type === 'report'),
   ];
 }
