@@ -21,7 +21,7 @@ export function coverageLines(key: FailureKey): string[] {
   ].filter((each) => typeof each === 'string');
   const stripped = fileOfOffset(stack ?? '');
   return [
-    `The accepted failure covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
+    `The entry covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
     ...conditions.map((each) => `  ${each}`),
     ...(stripped ? [`Its offsets hold only for this build of ${stripped}, which has no symbols for them.`] : []),
     ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),

@@ -19,7 +19,7 @@ export function secondsOf(us: number): string {
 
 /** Minutes and seconds with a tenth, as in `2:05.3`. */
 export function clockOf(us: number): string {
-  const tenths = Math.floor(us / 100_000);
+  const tenths = Math.round(us / 100_000);
   return `${Math.floor(tenths / 600)}:${((tenths % 600) / 10).toFixed(1).padStart(4, '0')}`;
 }
 

@@ -92,7 +92,7 @@ it('accept says that an entry names only a symptom, and no gate passes with it',
   expect(await inProcess(cwd, 'accept', bundle, '--reason', 'x')).toMatchObject({
     code: 0,
     out: expect.stringMatching(
-      /The accepted failure covers every .*names only a symptom.*It covers \d+ of \d+ failures? in campaign 1/s,
+      /The entry covers every .*names only a symptom.*It covers \d+ of \d+ failures? in campaign 1/s,
     ),
   });
   const gate = await inProcess(cwd, 'gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
