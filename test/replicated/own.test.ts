@@ -69,6 +69,32 @@ describe("a team's model", () => {
     });
   });
 
+  describe('whose server numbers its objects', () => {
+    const numbering = ({ state, input: { kind, key } }) =>
+      kind === 'open'
+        ? [{ state: state + 1, reply: { id: state + 1 } }]
+        : [{ state, reply: { known: key.id <= state } }];
+    const opened = times(12, (at) => ['open', 0, { output: { id: at + 1 } }]);
+    const check = (history) => checkerOf({ step: numbering }).checker.check(history);
+
+    it('shows the write that made the object, and blames no write whose loss would renumber the others', () => {
+      const history = historyOf(...opened, ['ask', 0, { key: { id: 5 }, output: { known: false } }]);
+      const { attempts, text } = check(history);
+      expect(attempts).toEqual([history[4], history[12]]);
+      expect(text).not.toMatch(/an earlier operation open had been lost/);
+      const last = historyOf(...opened, ['open', 0, { output: { id: 12 } }]);
+      expect(check(last).attempts).toEqual([last[11], last[12]]);
+    });
+
+    it('says whose reply a repeated write got', () => {
+      const history = historyOf(...opened, ['open', 0, { value: 'v101', output: { id: 9 } }]);
+      expect(check(history)).toMatchObject({
+        text: expect.stringContaining('it is the reply that another operation open got'),
+        attempts: [history[0], history[8], history[12]],
+      });
+    });
+  });
+
   it('keeps all outcomes of a step until a reply rules one out', () => {
     for (const read of [0, 1, 2, 3]) expect(judged(['maybe', 1], ['maybe', 2], ['read', read])).toBeNull();
     expect(judged(['maybe', 1], ['read', 2]).replies.want).toBe('0 or 1');

@@ -16,6 +16,7 @@ import type { OwnChecker } from '../../engine/histories/workloads/kinds.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { ModelError } from './connection.ts';
 import { Model } from './model.ts';
+import { soleOwnerOf } from './related.ts';
 import { type Merged, ModelSteps, withinBudget } from './steps.ts';
 import { briefName, wrongReply } from './suspects.ts';
 
@@ -104,9 +105,13 @@ export class Checker implements OwnChecker {
       const [first, ...later] = answersOf(attempts);
       const other = later.find(({ output }) => steps.textOf(output) !== steps.textOf(first!.output));
       if (first === undefined || other === undefined) continue;
-      const text = `${briefName(first.input, 'an')} got another reply when it was sent again with the same id`;
+      const owner = soleOwnerOf(operations.flatMap(answersOf), other);
+      const whose = owner ? `; it is the reply that ${briefName(owner.input, 'another')} got` : '';
+      const text = `${briefName(first.input, 'an')} got another reply when it was sent again with the same id${whose}`;
+      // The steps end with the wrong reply.
+      const earlier = owner && owner.returnSeq < other.returnSeq ? owner : undefined;
       const replies = { got: steps.textOf(other.output), want: steps.textOf(first.output) };
-      return { ...anomaly('repeated write has another reply', text, first, other), replies };
+      return { ...anomaly('repeated write has another reply', text, first, earlier, other), replies };
     }
     return null;
   }

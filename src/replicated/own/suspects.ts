@@ -1,11 +1,13 @@
 /** Finds the few operations that explain a wrong reply, by asking the model which small change of the history would make it right. */
 import { type Anomaly, anomaly, isOk, type OwnInput } from '../../engine/histories/workloads/attempt.ts';
+import { relatedWrites } from './related.ts';
 import { type Merged, type ModelSteps, withinBudget } from './steps.ts';
 
 /** To leave each of these operations out costs about half the square of this number in steps. */
 const LOOKED_BACK = 50;
 const STEPS_MAX = 10_000;
-const MENTIONED_MAX = 2;
+/** Without a write that numbers its objects, all later ones get other ids. A reply then fits only by chance. */
+const UPSET_MAX = 2;
 
 interface Suspect {
   readonly operation: Merged;
@@ -24,11 +26,14 @@ export function briefName(input: OwnInput, article: string): string {
 
 /** `path` has the states before each operation of `order`. */
 function suspectIn(steps: ModelSteps, order: readonly Merged[], path: number[][], wrong: Merged): Suspect | undefined {
-  const fitsAfter = (states: number[], rest: readonly Merged[]): boolean =>
-    steps.after(
-      rest.reduce((before, each) => steps.afterAnyway(before, each), states),
-      wrong,
-    ).length > 0;
+  const fitsAfter = (first: number[], rest: readonly Merged[]): boolean => {
+    let [states, upset] = [first, 0];
+    for (const each of rest) {
+      if (isWrite(each) && steps.after(states, each).length === 0 && ++upset > UPSET_MAX) return false;
+      states = steps.afterAnyway(states, each);
+    }
+    return steps.after(states, wrong).length > 0;
+  };
   const writes = [...order.keys()].filter((at) => isWrite(order[at]!) && isOk(order[at]!.attempt)).reverse();
   const recent = writes.filter((at) => at >= order.length - LOOKED_BACK);
   const suspect = (at: number | undefined, words: string): Suspect | undefined =>
@@ -51,16 +56,6 @@ function suspectIn(steps: ModelSteps, order: readonly Merged[], path: number[][]
   );
 }
 
-/** The writes whose tokens are in the wrong operation itself, or in only one of the two replies. */
-function mentioned(steps: ModelSteps, order: readonly Merged[], wrong: Merged, got: string, want: string): Merged[] {
-  const [inGot, inWant] = [new Set(tokensIn(got)), new Set(tokensIn(want))];
-  const differing = [...inGot, ...inWant].filter((token) => inGot.has(token) !== inWant.has(token));
-  const tokens = new Set([...tokensIn(steps.textOf(wrong.attempt.input.input)), ...differing]);
-  const mentions = ({ attempt }: Merged): boolean =>
-    tokensIn(steps.textOf(attempt.input.input) + steps.textOf(attempt.output)).some((token) => tokens.has(token));
-  return order.filter((each) => isWrite(each) && mentions(each)).slice(-MENTIONED_MAX);
-}
-
 /** `order` is a legal order of the operations of its partition that had been answered before the wrong one. */
 export function wrongReply(steps: ModelSteps, order: readonly Merged[], wrong: Merged): Anomaly {
   const { input, output } = wrong.attempt;
@@ -68,19 +63,22 @@ export function wrongReply(steps: ModelSteps, order: readonly Merged[], wrong: M
   const { budget } = steps;
   steps.budget = Infinity;
   for (const operation of order) path.push(steps.afterAnyway(path.at(-1)!, operation));
-  const [got, want] = [steps.textOf(output), steps.wanted(path.at(-1)!, wrong).join(' or ')];
+  const wanted = steps.wanted(path.at(-1)!, wrong);
+  const [got, want] = [steps.textOf(output), wanted.join(' or ')];
   steps.budget = STEPS_MAX;
   const suspect = withinBudget(() => suspectIn(steps, order, path, wrong));
   steps.budget = budget;
-  const named = [...mentioned(steps, order, wrong, got, want), ...(suspect ? [suspect.operation] : [])];
+  const writes = order.filter(isWrite).map(({ attempt }) => attempt);
+  const related = relatedWrites(writes, wrong.attempt, JSON.parse(wanted[0]!));
+  const named = [...new Set([...related, ...(suspect ? [suspect.operation.attempt] : [])])];
   // Without a suspect, the problem has arisen since the last read that was right.
-  const shown = named.length > 0 ? named : [order.findLast((each) => !isWrite(each)), order.findLast(isWrite)];
+  const shown = named.length > 0 ? named : [order.findLast((each) => !isWrite(each))?.attempt, writes.at(-1)];
   const text = `no order of the operations explains the reply to ${briefName(input, 'an')}`;
   return {
     ...anomaly(
       `wrong reply to ${input.name}`,
       suspect ? `${text}; it would be right if ${suspect.condition}` : text,
-      ...shown.map((each) => each?.attempt),
+      ...shown,
       wrong.attempt,
     ),
     op: input.name,

@@ -86,6 +86,12 @@ export function lastError(scene: Scene, hosts: readonly number[], fromUs: number
   return errors.slice(-1).map((line) => printLink(line, RANK.context));
 }
 
+/** Where no file or function is named after snapshots, only a node's own words show that it has made or loaded one. */
+export function printedSnapshot(scene: Scene, host: number, fromUs: number, toUs: number): Link[] {
+  const last = scene.on(host, fromUs, toUs, 'print').findLast(({ event }) => /snapshot|checkpoint/i.test(event.line));
+  return last === undefined ? [] : [printLink(last, RANK.evidence)];
+}
+
 /** The last line of a leader or its follower about the transfer of a snapshot, unless it names a third node. */
 export function lastTransfer(
   scene: Scene,

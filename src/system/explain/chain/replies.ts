@@ -6,6 +6,7 @@ import { contradictionOf, notesOfFinding } from '../notes.ts';
 import { aroundAnswer, endOf, wasDeposed } from './answers.ts';
 import { markedCalls } from './files.ts';
 import { restartsOf, snapshotBefore } from './first-wrong/acts.ts';
+import { printedSnapshot } from './printed.ts';
 import type { Scene } from './scene.ts';
 
 /** A longer reply is shown from shortly before its first difference. The finding has all of it. */
@@ -34,13 +35,15 @@ export function ofWrongReply(scene: Scene): Chain | undefined {
   });
   const sinceUs = Math.min(...[...operations, wrong].map(({ callUs }) => callUs));
   const restart = restartsOf(scene, host).findLast(({ atUs }) => atUs >= sinceUs && atUs <= endOf(wrong));
+  const snapshots = restart ? snapshotBefore(scene, restart) : [];
   const around = aroundAnswer(scene, host, wrong, sinceUs);
   return {
     facts: around.facts,
     links: [
       linkOf(wrong, `${wrong.label[0]} returns ${excerpt(`${got}`, `${want}`)}`),
       ...operations.map((each) => linkOf(each, each.words)),
-      ...(restart ? snapshotBefore(scene, restart) : []),
+      ...snapshots,
+      ...(snapshots.length > 0 ? [] : printedSnapshot(scene, host, sinceUs, endOf(wrong))),
       ...around.links,
       ...markedCalls(scene, nodes, RANK.context).filter(({ atUs }) => atUs >= sinceUs),
     ],
