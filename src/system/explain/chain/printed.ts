@@ -153,5 +153,9 @@ export function withOwnWords(scene: Scene, chain: Chain): Chain {
       isWhole: true,
     }));
   const others = chain.links.filter((link) => !own.some(({ place }) => place === link.place));
-  return { ...chain, links: [...own, ...others], end: { ...chain.end, isWhole: lines.some(isQuoted) } };
+  return {
+    ...chain,
+    links: [...own, ...others],
+    end: { ...chain.end, isWhole: chain.end.isWhole === true || lines.some(isQuoted) },
+  };
 }
