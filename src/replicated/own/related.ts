@@ -28,7 +28,13 @@ function idsOf(wrong: Own, wanted: unknown): Leaf[] {
   return [...lacking(want, got), ...lacking(got, want), ...leavesOf(wrong.input.input)];
 }
 
-/** The earlier writes about the first id that few of them have. An item of a list may be an id under any key. */
+/** A text with digits is most likely an id. A number may be a count, and a word is mostly a status. */
+function rankOf(value: string): number {
+  if (!/\d/.test(value)) return 2;
+  return value.startsWith('"') ? 0 : 1;
+}
+
+/** The earlier writes about the likeliest id that few of them have. An item of a list may be an id under any key. */
 export function relatedWrites(writes: readonly Own[], wrong: Own, wanted: unknown): Own[] {
   const byValue = Map.groupBy(
     writes.flatMap((write) =>
@@ -40,10 +46,10 @@ export function relatedWrites(writes: readonly Own[], wrong: Own, wanted: unknow
     // Texts mean the same everywhere. Equal numbers under different keys seldom do.
     const isAnywhere = key === IN_LIST || value.startsWith('"');
     const named = (byValue.get(value) ?? []).filter((each) => isAnywhere || each.key === key);
-    return { isWord: /^"\D*"$/.test(value), writes: [...new Set(named.map(({ write }) => write))] };
+    return { rank: rankOf(value), writes: [...new Set(named.map(({ write }) => write))] };
   });
   const rare = groups.filter(({ writes: { length } }) => length > 0 && length <= SHARED_MAX);
-  const found = (rare.find(({ isWord }) => !isWord) ?? rare[0])?.writes ?? [];
+  const found = rare.sort((one, other) => one.rank - other.rank)[0]?.writes ?? [];
   return [...new Set([...found.slice(0, 1), ...found.slice(-LAST_SHOWN)])];
 }
 
