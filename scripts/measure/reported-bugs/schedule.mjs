@@ -23,12 +23,13 @@ register(system);
 
 async function runSchedule(file, seed) {
   const plan = toPlan(loadScenarioFile(file, knownNames()), 'safe', seed);
-  let driven;
-  const { result } = await runToEnd(system.id, () => {
-    driven = runSystem(system, plan, { recording: false }, (engine) => runScenario(engine, null));
-    return driven;
-  });
-  return { result, subject: driven.subject };
+  const { outcome, subject } = await runToEnd(system, { recording: false }, (options, onBuilt) =>
+    runSystem(system, plan, options, (engine) => {
+      onBuilt?.(engine);
+      return runScenario(engine, null);
+    }),
+  );
+  return { result: outcome.result, subject };
 }
 
 /** A release with the bug must show it in some seed, and one with the fix must pass them all. */

@@ -34,6 +34,7 @@ import { oddsPath, saveOdds } from '../../report/recording/saved-odds.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
+import type { ProgressState } from '../terminal/progress-text.ts';
 
 export interface WhyOptions {
   readonly bundle: string;
@@ -79,15 +80,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const inquire = async (runs: Runner) => {
     runs.keep(bundle.plan, result);
     const progress = progressOn(out, given.json);
-    const beforeRun = (done: number): void =>
-      progress.show({
-        label: 'continuing the run',
-        total: given.runsMax,
-        mayEndSooner: true,
-        untilMs,
-        done,
-        latest: '',
-      });
+    const beforeRun = (done: number): void => progress.show(stateOf(done, given.runsMax, untilMs));
     const runner = runs.within({ runsMax: given.runsMax, untilMs, beforeRun });
     const odds = await search(recorded, finding, runner, beganMs + given.seconds * 1_000).finally(() => progress.end());
     const saved = save(path, result.traceHash, odds, out);
@@ -150,4 +143,8 @@ function curveLines({ points, jumps, untilUs }: Odds, runs: number, isBisected: 
     ? ['faults end at', 'still fails']
     : ['run kept up to', `same failure by ${secondsText(untilUs)}`];
   return [`${left.padStart(15)}  ${right} (${countText(runs, 'run')})`, ...rows];
+}
+
+function stateOf(done: number, total: number, untilMs: number): ProgressState {
+  return { label: 'continuing the run', total, mayEndSooner: true, untilMs, done, latest: '' };
 }

@@ -1,8 +1,6 @@
-import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import type { Engine } from '../engine.ts';
-import { runRandom } from '../random-run.ts';
-import { type Drive, type DrivenRun, type RunOptions, type RunOutcome, runSystem } from '../run.ts';
+import type { DrivenRun, RunOptions, RunOutcome } from '../run.ts';
 import type { Subject } from '../subject.ts';
 import type { RunnableSystem } from '../system.ts';
 
@@ -29,20 +27,16 @@ async function judged(system: string, run: () => DrivenRun): Promise<{ outcome: 
   return { outcome: outcome(), subject };
 }
 
-/** `watched` drives the run that the caller sees. */
-interface Driving {
-  readonly drive?: Drive;
-  readonly watched?: Drive;
-}
+/** Makes the run. For a second look it calls `onBuilt` before the first event, and the caller's own watchers stay out. */
+type Start = (options: RunOptions, onBuilt?: (engine: Engine) => void) => DrivenRun;
 
 /** Makes a run of a system whose verdict may come through a promise. A failed one may be repeated for a second look. */
 export async function runToEnd(
   system: RunnableSystem,
-  plan: RunPlan,
   options: RunOptions,
-  { drive = runRandom, watched = drive }: Driving = {},
+  start: Start,
 ): Promise<{ outcome: RunOutcome; subject: Subject }> {
-  const first = await judged(system.id, () => runSystem(system, plan, options, watched));
+  const first = await judged(system.id, () => start(options));
   const { result } = first.outcome;
   const isOfPlan = options.pauses === undefined && options.untilEvent === undefined;
   const look = isOfPlan && result.verdict === 'failed' && system.secondLook?.(result.findings, first.subject);
@@ -59,11 +53,7 @@ export async function runToEnd(
       waitUs,
       pauses: look.pauses,
     };
-    const looking = (engine: Engine): ReturnType<Drive> => {
-      look.begin(engine);
-      return drive(engine);
-    };
-    const { outcome } = await judged(system.id, () => runSystem(system, plan, how, looking));
+    const { outcome } = await judged(system.id, () => start(how, look.begin));
     if (outcome.result.traceHash !== result.traceHash) return first;
     findings = look.findings(outcome.records);
     latest.set(system, { run, findings });

@@ -3,7 +3,8 @@ import { cutOffAt, preparationLimitMs } from '../../campaign/time-limit.ts';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
-import type { RunOptions } from '../../engine/run.ts';
+import { runRandom } from '../../engine/random-run.ts';
+import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
 import { runToEnd } from '../../engine/systems/run-to-end.ts';
@@ -39,7 +40,12 @@ export const FIRST_SEED = Symbol('first seed');
 /** Runs a plan of this system, although other tests of the process may have one of the same name. */
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
   lend(system);
-  const { outcome, subject } = await runToEnd(system, plan, options);
+  const { outcome, subject } = await runToEnd(system, options, (how, onBuilt) =>
+    runSystem(system, plan, how, (engine) => {
+      onBuilt?.(engine);
+      return runRandom(engine);
+    }),
+  );
   return { ...outcome, subject: subject as UserSubject };
 }
 
