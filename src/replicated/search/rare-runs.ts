@@ -31,8 +31,10 @@ const PATTERNS: readonly Partial<Choices>[] = [
   { writes: ['few'], members: ['changed'] },
   {},
 ];
+const THIRD_SURVEY_AFTER = 8;
 /** A survey costs as much as three other runs, so the default search makes one only after so many runs of this source. */
-const isSurveyAfter = (runs: number): boolean => runs < 2 || (runs >= 8 && Number.isInteger(Math.log2(runs / 8) / 2));
+const isSurveyAfter = (runs: number): boolean =>
+  runs < 2 || (runs >= THIRD_SURVEY_AFTER && Number.isInteger(Math.log2(runs / THIRD_SURVEY_AFTER) / 2));
 /** The table counts the runs of all sources under this key, so that short campaigns in a row get to the rare steps too. */
 const ALL_RUNS = 'runs';
 /** A pair whose run has checked nothing counts as so much of a try. */
@@ -84,6 +86,9 @@ export class RareRuns implements Deriver {
   /** By the name of a run: the keys that it aims at. */
   private readonly underWay = new Map<string, readonly string[]>();
   private readonly background = new Set<string>();
+  /** The names of the surveys under way. */
+  private readonly surveys = new Set<string>();
+  private hasLostSurvey = false;
   private runs = 0;
 
   /** Without `survey`, the seeds of the search are the surveys. */
@@ -97,6 +102,7 @@ export class RareRuns implements Deriver {
   learn(lesson: Lesson, targets: Targets): void {
     targets.get('rare step', ALL_RUNS).reach(1).try();
     this.learnSteps(lesson, targets);
+    if (this.surveys.delete(lesson.derived ?? '')) this.hasLostSurvey = lesson.verdict !== 'passed';
     // A step that cannot be reached must not take ever more rounds, so a miss counts as a try. So does the cause of an accepted failure.
     const tried = (lesson.facts?.stepFaults ?? [])
       .filter(({ outcome }) => (countsAsTried(lesson) ? outcome !== 'open' : outcome === 'open'))
@@ -113,7 +119,11 @@ export class RareRuns implements Deriver {
     const seed = draw.int(1, 0x7fff_ffff);
     const { tries: earlier } = targets.get('rare step', ALL_RUNS);
     if (survey !== undefined && earlier * targets.shard.count < RARE_AFTER_RUNS) return null;
-    const plan = survey && isSurveyAfter(runs) ? this.planOf(survey, seed) : this.aimed(name, seed, draw, targets);
+    // Without any step the source would make no further run, and so never get to its next survey.
+    const isStuck = this.hasLostSurvey && this.surveys.size + this.known.all.length === 0 && runs < THIRD_SURVEY_AFTER;
+    const isSurvey = survey !== undefined && (isSurveyAfter(runs) || isStuck);
+    if (isSurvey) this.surveys.add(name);
+    const plan = isSurvey ? this.planOf(survey, seed) : this.aimed(name, seed, draw, targets);
     if (plan !== null) this.runs++;
     return plan;
   }
