@@ -21,6 +21,13 @@ const brief = z.object({
 });
 const tested = z.object({ faults: z.array(z.unknown()) });
 
+const stepName = z.object({
+  entered: z.array(z.string()),
+  alsoEntered: z.array(z.string()),
+  sentIn: z.string().optional(),
+  diskError: z.boolean(),
+});
+
 /** The parts of a bundle's account on which a report relies. */
 export const accountForm = z.object({
   explanation: z.object({
@@ -28,7 +35,7 @@ export const accountForm = z.object({
     steps: z.array(step),
     notes: lines,
     brief: brief.optional(),
-    cause: z.record(z.string(), z.string().or(z.boolean())).optional(),
+    cause: z.record(z.string(), z.union([z.string(), z.boolean(), stepName])).optional(),
     firstWrong: z.looseObject({ kind: z.string(), node: z.string(), atUs: z.number() }).optional(),
     tested: tested.optional(),
   }),

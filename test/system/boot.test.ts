@@ -127,7 +127,9 @@ it('a long run tells its progress, which does not change it', async () => {
   fakeClock(() => (nowMs += 1_000));
   showRunProgress((line) => lines.push(line));
   expect((await runOf(SEALED, 1)).result.traceHash).toBe(quiet.result.traceHash);
-  expect(lines.join('\n')).toMatch(/s simulated, not ready yet\n.*s simulated, \d+ operations? acknowledged/);
+  expect(lines.join('\n')).toMatch(
+    /s simulated, not ready yet(, about \d+ s left)?\n.*s simulated, \d+ operations? acknowledged/,
+  );
 });
 
 describe('with Linux programs', () => {

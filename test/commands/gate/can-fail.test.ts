@@ -52,7 +52,7 @@ it('a sound store finds both canaries, says so at once, and keeps their runs apa
   expect(code, said).toBe(0);
   for (const summary of [out, readFileSync(join(folder, 'reports/gate/summary.md'), 'utf8').replaceAll('\\', '')])
     expect(summary.split('\n', 12).join('\n')).toMatch(
-      /2 runs with random faults.*points in I\/O code.*Canaries: found 2 of 2.*Data: .*1 of 1 node.*at least 40/s,
+      /2 runs with random faults.*crash points tried.*Canaries: found 2 of 2.*Data: .*1 of 1 node.*at least 40/s,
     );
   expect(out).toContain('2 runs: 2 passed');
   const [bundle] = /reports\/gate\/canaries\/\S+/.exec(out)!;
