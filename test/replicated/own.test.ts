@@ -70,15 +70,15 @@ describe("a team's model", () => {
   });
 
   describe('whose server numbers its objects', () => {
-    const numbering = ({ state, input: { kind, key } }) =>
+    const numbering = ({ state, input: { kind, amount, key } }) =>
       kind === 'open'
-        ? [{ state: state + 1, reply: { id: state + 1 } }]
-        : [{ state, reply: { known: key.id <= state } }];
-    const opened = times(12, (at) => ['open', 0, { output: { id: at + 1 } }]);
+        ? [{ state: [...(state || []), amount], reply: { id: (state.length ?? 0) + 1 } }]
+        : [{ state, reply: { size: state[key.id - 1] } }];
+    const opened = times(12, (at) => ['open', 100 + at, { output: { id: at + 1 } }]);
     const check = (history) => checkerOf({ step: numbering }).checker.check(history);
 
     it('shows the write that made the object, and blames no write whose loss would renumber the others', () => {
-      const history = historyOf(...opened, ['ask', 0, { key: { id: 5 }, output: { known: false } }]);
+      const history = historyOf(...opened, ['ask', 0, { key: { id: 5 }, output: { size: 105 } }]);
       const { attempts, text } = check(history);
       expect(attempts).toEqual([history[4], history[12]]);
       expect(text).not.toMatch(/an earlier operation open had been lost/);
