@@ -15,9 +15,6 @@ const NONE = [''];
 /** The rows of `series` get their faults from the search's table of crash points. */
 export type RowsName = 'maintenance' | 'activities' | 'ordeal' | 'storm' | 'series';
 
-/** A strategy keeps the random stream of its former name, so that its seeds keep their plans. */
-const STREAMS: Partial<Record<RowsName, string>> = { activities: 'rounds' };
-
 /** A strategy for each row of this name. */
 export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[] {
   const { definition } = repertoire.ground;
@@ -33,7 +30,7 @@ export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[]
       ...(name === 'series' && !('fileSystem' in definition) && { fileSystem: 'ext4' }),
     };
     const write = (script: Script): void => writeMeetings(script, repertoire, mixture);
-    return { ...repertoire.moves.strategy(STREAMS[name] ?? name, 0, write, settings), name };
+    return repertoire.moves.strategy(name, 0, write, settings);
   });
 }
 

@@ -28,8 +28,6 @@ import type { Repertoire } from './repertoire.ts';
 import { partsOfShortRun } from './short-runs.ts';
 
 const STRATEGY = 'rounds';
-/** The plans of `activities` take their choices from the stream `rounds`. */
-const STREAM = 'returns';
 /** These ways take any node away at once. A leader with a tail is cut off anyway. */
 const AT_ONCE = ['cut', 'pause', 'kill', 'power', 'shutdown', 'clock'] as const;
 
@@ -118,7 +116,7 @@ export class RoundPlans {
   /** Without `given`, the levels follow from the seed alone. `targets` has the tries of the message points. */
   strategy(given?: readonly Levels[], targets = new Targets()): Strategy {
     const plan = (blank: RunPlan): RunPlan => {
-      const draw = stream(blank.seed, STREAM);
+      const draw = stream(blank.seed, STRATEGY);
       const rounds = given ?? this.choose(new CoveringArray(), draw, targets);
       const faults = rounds.map((levels, at) => this.faultOf(levels, at, draw));
       const messageTries = Object.fromEntries(targets.all('message point').map(({ key, tries }) => [key, tries]));
