@@ -11,13 +11,9 @@ export interface AwaitedCall {
   readonly mark: string;
   readonly name: string;
   readonly fromMs: number;
-  /** Only stored plans of earlier releases name a host. */
-  readonly host?: string;
 }
 
 export function awaitedCall(mark: string): AwaitedCall | undefined {
   const [, name, fromMs = 0] = /^call:(.+?)(?: from ([\d.]+) ms)?$/.exec(mark) ?? [];
-  if (name !== undefined) return { mark, name, fromMs: Number(fromMs) };
-  const [, host, entered] = /^code:(\S+) enters (.+)$/.exec(mark) ?? [];
-  return host === undefined ? undefined : { mark, name: entered!, fromMs: 0, host };
+  return name === undefined ? undefined : { mark, name, fromMs: Number(fromMs) };
 }

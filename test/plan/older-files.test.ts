@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
-import { upgraded } from '../../src/plan/older-files/documents.ts';
+import { upgraded, upgradedAttestation } from '../../src/plan/older-files/documents.ts';
+import { readPlan } from '../../src/plan/plan-file.ts';
 import { recordingBeside } from '../../src/report/recording/load.ts';
+import { samplePlan } from '../support/sample-plan.ts';
 
 it('two lists of steps become one, which counts its own hidden faults and knows its operations', () => {
   const cut = { atUs: 1_000, actor: 'n2', kind: 'fault', text: 'is cut off' };
@@ -35,4 +37,22 @@ it('a recording of version 1 opens with a heading for each number', () => {
     opNumber: text,
     commitNumber: text,
   });
+});
+
+it('the failures of a bundle and of an attestation get the present wording of their circumstance', () => {
+  const worded = (circumstance: string) => {
+    const failure = { signature: `INV-RECOVERS @ nodes converge: ${circumstance}`, circumstance };
+    return { failure, waived: [failure], baseline: { failures: [failure] } };
+  };
+  for (const upgrade of [upgraded, upgradedAttestation])
+    expect(upgrade(worded('without a printed error'))).toEqual(worded('without an identifying error'));
+});
+
+it('a plan that waits for a function on one host waits for its call, and one that waits for a line is kept', () => {
+  const planWith = (mark: string) => {
+    const trigger = { kind: 'on', mark, nth: 1, host: -1, delayUs: 0 } as const;
+    return samplePlan({ faults: [{ ...samplePlan().faults[0]!, trigger }], mustReach: [mark] });
+  };
+  expect(readPlan(planWith('code:n1 enters log_append'))).toEqual({ kind: 'plan', plan: planWith('call:log_append') });
+  expect(readPlan(planWith('code:n1 enters here.ts:7'))).toMatchObject({ plan: planWith('code:n1 enters here.ts:7') });
 });

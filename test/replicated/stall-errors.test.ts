@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
+import { accepts, FAILURE_KEY, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
@@ -44,5 +44,5 @@ it('a stall that was accepted "without a printed error" is still covered, unless
     { scenario, signature, circumstance: 'without a printed error' },
     { scenario, signature: `${signature}: without a printed error` },
   ])
-    expect([accepts(stored, shared), accepts(stored, identified)]).toEqual([true, false]);
+    expect([shared, identified].map((each) => accepts(FAILURE_KEY.parse(stored), each))).toEqual([true, false]);
 });

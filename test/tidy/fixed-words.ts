@@ -8,7 +8,6 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   [/campaign\/known-failures\/identity\/needs/, ['the assertion in ']],
   [/retest\/check-made/, ['the last restart']],
   [/replicated\/circumstances/, ['watch skips', 'watch goes back']],
-  [/former-names\/identities/, ['without an identifying error']],
   [/causes\/needed-hits|plan\/site-words/, ['an error', ' at the ', ', after the ', 'send of']],
   [/gate\/verify|plan\/attested-keys/, ['the limits, policies and groups of the pod ', 'not simulated: ', 'the key ']],
   [/system\/faults\/planted-syncs|servers\/redis\/store|linux\/last-words/, ['sync at ', 'before a command', 'system call ']],

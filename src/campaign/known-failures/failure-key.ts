@@ -10,6 +10,7 @@ import { type FormerNames, formerNamesOf, type Identity, identitiesOf } from '..
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { listIn, neededFilesOf, SPARES } from '../../plan/losses.ts';
 import { withoutValues } from '../../plan/messages.ts';
+import { presentWording } from '../../plan/older-files/names.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
@@ -37,7 +38,7 @@ export const WORDS = z.string().trim().min(1, 'is empty');
 
 export const ACCEPTED_FAILURE = z.strictObject({
   scenario: WORDS,
-  signature: WORDS.refine(
+  signature: WORDS.overwrite(presentWording).refine(
     (text) => readSignature(text).property !== '',
     'is not a signature: write it as INV-DURABLE-ACK @ site',
   ),
@@ -53,7 +54,9 @@ export const ACCEPTED_FAILURE = z.strictObject({
     'only a failure with this whole line, in which # stands for times, numbers and ids',
   ),
   lines: z.array(WORDS).optional().describe('only a crash or exit that comes with all of these lines'),
-  circumstance: WORDS.optional().describe('only a failure across such a restart, or with this error in a log'),
+  circumstance: WORDS.overwrite(presentWording)
+    .optional()
+    .describe('only a failure across such a restart, or with this error in a log'),
   needs: z.array(WORDS).optional().describe('only a failure across all of these losses and crashes'),
   files: z.array(WORDS).optional().describe('the files that a run must be spared to pass'),
   owner: WORDS.optional(),

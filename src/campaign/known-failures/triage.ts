@@ -5,7 +5,6 @@
 
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { allNamesOf } from '../../plan/former-names/findings.ts';
-import { storedWordings } from '../../plan/former-names/identities.ts';
 import type { CampaignStore } from '../storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../storage/database/rows.ts';
 import type { Accepted } from './accepted.ts';
@@ -136,8 +135,7 @@ export class Triage {
   private namesOf(signature: string): string[] {
     const [run] = this.hasKeys && this.earlier.size + this.entries.size > 0 ? this.ownRuns(signature) : [];
     const failure = run && this.openFailuresOf(run).find(({ finding }) => narrowSignatureAt(finding) === signature);
-    const names = failure === undefined ? [signature] : allNamesOf(failure.finding).map(narrowSignatureAt).reverse();
-    return names.flatMap(storedWordings);
+    return failure === undefined ? [signature] : allNamesOf(failure.finding).map(narrowSignatureAt).reverse();
   }
 
   private openFailuresOf({ campaign, index }: { campaign: number; index: number }): readonly KeyedFailure[] {

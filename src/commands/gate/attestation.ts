@@ -4,6 +4,7 @@ import type { FilesRead } from '../../engine/system.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { noteWriter } from '../../plan/former-names/wanted.ts';
 import { readText } from '../../plan/input/text.ts';
+import { upgradedAttestation } from '../../plan/older-files/documents.ts';
 import { withoutSettings } from '../../plan/secrets/leaving.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -167,5 +168,5 @@ export function readAttestation(path: string): Attestation {
       'fetch it again from where the baseline was kept',
     );
   }
-  return rest as Attestation;
+  return upgradedAttestation(rest as Attestation);
 }

@@ -1,10 +1,11 @@
 import { z } from 'zod';
+import { presentMark } from '../older-files/names.ts';
 import { count, us } from './units.ts';
 
 const onState = z.strictObject({
   kind: z.literal('on'),
   /** A mark of `Host.reached`, or an operator mark `operator:<step id>`, or `ack` (n-th acknowledged operation). */
-  mark: z.string().min(1),
+  mark: z.string().min(1).overwrite(presentMark),
   /** Counted from 1 over all hosts, or over `host` when it is given (-1: any). */
   nth: z.int().min(1),
   host: z.int().min(-1),

@@ -1,13 +1,8 @@
 /** Earlier versions named some failures differently. The entries that users have stored since then must still match. */
 
-import { UNIDENTIFIED } from '../circumstance.ts';
 import { readFacts, writeFacts } from '../finding-facts.ts';
 import type { Finding } from '../result.ts';
 import { formerFinding } from './findings.ts';
-
-/** A circumstance, or a signature that ends with one, in each wording that releases have stored. The oldest comes first. */
-export const storedWordings = (name: string): string[] =>
-  name.endsWith(UNIDENTIFIED) ? [`${name.slice(0, -UNIDENTIFIED.length)}without a printed error`, name] : [name];
 
 export interface FormerNames<Failure> {
   signature?: string | undefined;
@@ -67,7 +62,7 @@ export function identitiesOf<Failure extends Named<Failure>>(failure: Failure): 
   const own = {
     ...failure,
     aliases: former.signature === undefined ? [] : [former.signature],
-    circumstances: [failure.key.circumstance, former.circumstance].flatMap((each) => each && storedWordings(each)),
+    circumstances: [failure.key.circumstance, former.circumstance],
     detail: failure.key.detail ?? former.detail,
   };
   return [

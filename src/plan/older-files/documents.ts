@@ -4,6 +4,7 @@
  */
 import { withoutFileText } from '../secrets/older-files.ts';
 import { type StoredExplanation, upgradedExplanation } from './explanations.ts';
+import { presentWording } from './names.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -16,6 +17,11 @@ const SHORTFALLS = [
 const labelOf = (text: string): string[] =>
   /^(.*? on \S+) (?:is (?:reported as )?|has an )?(.*)$/s.exec(text)?.slice(1) ?? [text];
 
+function withPresentWording(key: Fields): Fields {
+  const worded = ['signature', 'circumstance'].filter((name) => typeof key[name] === 'string');
+  return { ...key, ...Object.fromEntries(worded.map((name) => [name, presentWording(`${key[name]}`)])) };
+}
+
 /** By the key under which a document has such an object, or a list of them. */
 const UPGRADES: Readonly<Record<string, (stored: Fields) => object>> = {
   account: upgradedFields,
@@ -26,6 +32,10 @@ const UPGRADES: Readonly<Record<string, (stored: Fields) => object>> = {
   signatures: upgradedFields,
   explanation: (stored) =>
     Array.isArray(stored['steps']) ? upgradedExplanation(stored as unknown as StoredExplanation) : stored,
+  failure: withPresentWording,
+  failures: withPresentWording,
+  waived: withPresentWording,
+  baseline: upgradedFields,
   operations: (stored) => ({ ...stored, label: stored['label'] ?? labelOf(`${stored['text']}`) }),
   statements: (stored) => ({ isTrouble: /^(ERROR|waits)|lost|rolled back/.test(`${stored['outcome']}`), ...stored }),
   layout: (stored) => {
@@ -49,6 +59,9 @@ function upgradedFields(stored: Fields): Fields {
 /** For a bundle, a part of a recording, an explained failure of a database, and a report. Its form has been checked. */
 export const upgraded = <Stored extends object>(stored: Stored): Stored =>
   upgradedFields(withoutFileText(stored) as Fields) as Stored;
+
+export const upgradedAttestation = <Stored extends object>(stored: Stored): Stored =>
+  upgradedFields(stored as Fields) as Stored;
 
 /** The report of a campaign had its shortfalls only among its problems. */
 export function upgradedReport<Stored extends { readonly problems: readonly string[] }>(stored: Stored): Stored {

@@ -53,7 +53,6 @@ export class Failpoints {
 
   watch(thread: Thread, code: CodeMapping, own: OwnBinary): void {
     for (const call of this.named) {
-      if (call.host !== undefined && call.host !== machineOf(thread).name) continue;
       const { addresses, names } = entriesOf(own, (name) => isNamed(name, call.name));
       own.watch(thread, code, addresses, (caller, index) => this.onCall(caller, call, names[index]![0]!));
     }

@@ -33,9 +33,8 @@ export function partsOfPlace({ place }: CodePlace): { operation: string; number:
 
 function markAt(mark: string, to: CodePlace): string {
   const call = awaitedCall(mark);
-  const head = mark.split(' ')[0];
-  if (call === undefined) return `${head} ${to.function}:${partsOfPlace(to).number}`;
-  return call.host === undefined ? callMark(to.function, call.fromMs) : `${head} enters ${to.function}`;
+  if (call !== undefined) return callMark(to.function, call.fromMs);
+  return `${mark.split(' ')[0]} ${to.function}:${partsOfPlace(to).number}`;
 }
 
 function placeOfSleep({ kind, params }: FaultPlan): CodePlace | undefined {

@@ -10,7 +10,7 @@ import { upgraded } from '../../../plan/older-files/documents.ts';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
-import { hadTriedRaces, upgradedMemory } from './older-rows.ts';
+import { hadTriedRaces, SIGNATURE_TEXT, upgradedMemory } from './older-rows.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
 import type {
@@ -43,7 +43,7 @@ interface StoredCampaign {
 
 /** Earlier versions stored no source. Their origin `storm` is that of a derived run, unless the campaign had that strategy. */
 const SELECT_RUNS = `
-SELECT run.*, observed.coverage, observed.reached, plan.json, failure.detail, signature.text AS signature,
+SELECT run.*, observed.coverage, observed.reached, plan.json, failure.detail, ${SIGNATURE_TEXT} AS signature,
   coalesce(source.name, iif(origin = 'storm' AND campaign.spec ->> 'strategy' != origin, origin, NULL)) AS source,
   source.strategy FROM run
 JOIN campaign ON campaign.id = run.campaign
@@ -56,7 +56,7 @@ WHERE run.campaign = ? AND run.idx BETWEEN ? AND ? ORDER BY run.idx`;
 
 /** The first run of a signature is that of its oldest campaign: SQLite takes the bare columns from the row of `min`. */
 const SELECT_SIGNATURES = `
-SELECT signature.text AS signature, signature.known, signature.note, per.count, per.idx AS firstIndex,
+SELECT ${SIGNATURE_TEXT} AS signature, signature.known, signature.note, per.count, per.idx AS firstIndex,
   run.seed AS firstSeed
 FROM (
   SELECT signature, sum(count) AS count, min(campaign) AS campaign, idx
@@ -74,21 +74,21 @@ const IS_OTHER_SEARCH = `(present.spec ->> 'shards' IS NULL OR (earlier.spec ->>
   AND json_remove(earlier.spec, '$.mergedFrom', '$.untested', '$.prunedFrom') != json_remove(present.spec, '$.mergedFrom', '$.untested', '$.prunedFrom')))`;
 
 const SELECT_EARLIER = `
-SELECT signature.text AS signature, min(failure.campaign) AS campaign FROM failure
+SELECT ${SIGNATURE_TEXT} AS signature, min(failure.campaign) AS campaign FROM failure
 JOIN signature ON signature.id = failure.signature
 JOIN run ON run.campaign = failure.campaign AND run.idx = failure.idx
 JOIN campaign AS earlier ON earlier.id = failure.campaign
 JOIN campaign AS present ON present.id = ? AND present.spec ->> 'system' = earlier.spec ->> 'system'
 WHERE earlier.id < present.id AND run.expected = 0 AND ${IS_OTHER_SEARCH}
-GROUP BY signature.id ORDER BY signature.text`;
+GROUP BY 1 ORDER BY 1`;
 
 const SELECT_FAILED = `
 SELECT failure.campaign, failure.idx AS "index" FROM failure
-JOIN signature ON signature.id = failure.signature AND signature.text = @signature
 JOIN run ON run.campaign = failure.campaign AND run.idx = failure.idx
 JOIN campaign AS earlier ON earlier.id = failure.campaign
 JOIN campaign AS present ON present.id = @id AND present.spec ->> 'system' = earlier.spec ->> 'system'
-WHERE run.expected = 0 AND (earlier.id = present.id OR (earlier.id < present.id AND ${IS_OTHER_SEARCH}))
+WHERE failure.signature IN (SELECT id FROM signature WHERE ${SIGNATURE_TEXT} = @signature)
+  AND run.expected = 0 AND (earlier.id = present.id OR (earlier.id < present.id AND ${IS_OTHER_SEARCH}))
 ORDER BY failure.campaign, failure.idx`;
 
 const SELECT_COUNTS = `
@@ -323,11 +323,8 @@ export class CampaignStore {
 
   /** Marks a signature as known to us, in all campaigns, whether it was met already or not. */
   setKnown(signature: string, note: string): void {
-    this.run(
-      'INSERT INTO signature (text, known, note) VALUES (?, 1, ?) ON CONFLICT (text) DO UPDATE SET known = 1, note = excluded.note',
-      signature,
-      note,
-    );
+    this.run('INSERT OR IGNORE INTO signature (text) VALUES (?)', signature);
+    this.run(`UPDATE signature SET known = 1, note = ? WHERE ${SIGNATURE_TEXT} = ?`, note, signature);
   }
 
   throughput(id: number, { atMs, runs, events, features }: ThroughputPoint): void {

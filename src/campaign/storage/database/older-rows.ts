@@ -1,5 +1,11 @@
 /** What earlier releases stored in the columns that have text or JSON, in today's form. */
+
+import { UNIDENTIFIED } from '../../../plan/circumstance.ts';
+import { ONCE_UNIDENTIFIED } from '../../../plan/older-files/names.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
+
+/** The text of a signature in a query. Two rows of that table may differ only in the wording of their circumstance. */
+export const SIGNATURE_TEXT = `replace(signature.text, ': ${ONCE_UNIDENTIFIED}', ': ${UNIDENTIFIED}')`;
 
 type Counts = Readonly<Record<string, number>>;
 
