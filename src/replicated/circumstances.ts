@@ -3,7 +3,7 @@
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { type Circumstance, writeCircumstance } from '../plan/circumstance.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
-import { formerly } from '../plan/former-names/wanted.ts';
+import { formerly } from '../plan/former-names/findings.ts';
 import { A_POWER_LOSS, A_RESTART } from '../plan/losses.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';

@@ -5,8 +5,7 @@ import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtFileCall, pointsOf } from '../plan/crash-points.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
-import { formerArgs } from '../plan/former-names/findings.ts';
-import { formerly } from '../plan/former-names/wanted.ts';
+import { formerly } from '../plan/former-names/findings.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
 import type { Undone } from '../sim/disk/undone.ts';
@@ -102,7 +101,7 @@ export class Conditions {
     const former = (): string[] => linesOf([...groups.flat(), ...this.hitsAmong(this.hits.filter(isWithin), true)]);
     return {
       conditions,
-      ...formerly(() => formerArgs({ conditions }, { conditions: former() })),
+      ...formerly(() => ({ now: { conditions }, beforeFirst: { conditions: former() } })),
       needs: needsOf(needs),
       ...nonEmpty({ causes: changes.length > 0 ? JSON.stringify(causes) : '' }),
     };

@@ -2,8 +2,7 @@
 
 import type { Engine } from '../engine/engine.ts';
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
-import { formerArgs } from '../plan/former-names/findings.ts';
-import { formerly } from '../plan/former-names/wanted.ts';
+import { formerly } from '../plan/former-names/findings.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { INVARIANT } from '../plan/losses.ts';
@@ -75,7 +74,7 @@ export class FindingDetails {
       )
         continue;
       const line = shown(log[end]!);
-      const former = formerly(() => formerArgs({ printed: line }, { printed }, 'second'));
+      const former = formerly(() => ({ now: { printed: line }, beforeSecond: { printed } }));
       return { printed: line, ...former, ...nonEmpty({ linesAround: levelOf(line) === 'error' ? [] : [line] }) };
     }
     const reason = hasError ? undefined : this.reasonIn(logs);

@@ -8,9 +8,7 @@ import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/
 import { kindOf } from '../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
-import type { FindingFacts } from '../plan/finding-facts.ts';
-import { formerArgs, isFormerArg } from '../plan/former-names/findings.ts';
-import { formerly } from '../plan/former-names/wanted.ts';
+import { formerly, isFormerArg } from '../plan/former-names/findings.ts';
 import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Evidence } from '../system/run/evidence.ts';
@@ -107,18 +105,14 @@ export class HistoryChecks {
     const isSilent = found.attempts.some((each) => (each as Attempt).input.op === 'poll' && (each as Attempt).isFinal);
     const allowance = isSilent ? 'watch stalls' : found.name;
     const hint = isAllowance(allowance) ? allowHint(allowance) : {};
+    const { former } = found;
+    const namesOf = (each: Anomaly) => ({ ...this.circumstances.of(each), site: each.name });
     this.engine.report('INV-WORKLOAD', found.name, {
       problem: found.text,
       ...(found.replies && { got: maskedOutput(found.replies.got), want: maskedOutput(found.replies.want) }),
       ...args,
       ...hint,
-      ...formerly(() => this.formerArgsOf(found)),
+      ...(former && formerly(() => ({ now: namesOf(found), beforeFirst: namesOf(former) }))),
     });
-  }
-
-  private formerArgsOf(found: Anomaly): FindingFacts {
-    if (found.former === undefined) return {};
-    const namesOf = (each: Anomaly) => ({ ...this.circumstances.of(each), site: each.name });
-    return formerArgs(namesOf(found), namesOf(found.former));
   }
 }

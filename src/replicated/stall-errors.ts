@@ -1,7 +1,7 @@
 /** Chooses the printed line that most likely says why a cluster or one of its nodes makes no progress. */
 
 import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
-import { formerly } from '../plan/former-names/wanted.ts';
+import { formerly } from '../plan/former-names/findings.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { maskedOutput } from '../plan/secrets/quotes.ts';

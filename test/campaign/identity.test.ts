@@ -4,6 +4,7 @@ import { accepts, type FailureKey, failuresOf } from '../../src/campaign/known-f
 import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { comparisonLines } from '../../src/cli/accept/others.ts';
 import type { System } from '../../src/engine/system.ts';
+import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { Finding } from '../../src/plan/result.ts';
 import { firedrill } from '../support/firedrill.ts';
@@ -171,6 +172,8 @@ describe("the folders of the build's machine", () => {
   });
 
   it('still count in a stored entry that has them', () => {
+    wantFormerNames();
+    onTestFinished(() => wantFormerNames(false));
     const message = 'panicked at /root/.cargo/registry/src/index.crates.io-#/raft-#/src/log.rs:#: gap';
     const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-line: .', message };
     const isCovered = (home: string) =>

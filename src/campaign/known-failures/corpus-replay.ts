@@ -1,5 +1,4 @@
-import { readFacts } from '../../plan/finding-facts.ts';
-import { formerFinding } from '../../plan/former-names/findings.ts';
+import { allSitesOf } from '../../plan/former-names/findings.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
 import type { RetestRunner } from '../reduce/retest/progress.ts';
@@ -105,11 +104,8 @@ function insteadOfFailing(
   { property, site }: Pick<KeptEntry['entry'], 'property' | 'site'>,
   [result, honest]: readonly RunResult[],
 ): string {
-  const findings = result!.findings.flatMap((each) => [each, formerFinding(each) ?? each]);
-  const isFound = findings.some(
-    (each) =>
-      each.property === property &&
-      (site === '' || covers(site, each.site) || site === readFacts(each.args).formerSite),
+  const isFound = result!.findings.some(
+    (each) => each.property === property && (site === '' || allSitesOf(each).some((found) => covers(site, found))),
   );
   if (!isFound) return `it ${ending(result!)}`;
   const isOpen = honest?.verdict === 'failed' || honest?.reason === 'undecided' || honest?.reason === 'out-of-budget';

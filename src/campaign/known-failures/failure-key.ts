@@ -7,6 +7,7 @@ import { isStepOf, type StepName, stepNameOf } from '../../plan/acts.ts';
 import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { type FormerNames, formerNamesOf, type Identity, identitiesOf } from '../../plan/former-names/identities.ts';
+import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { listIn, neededFilesOf, SPARES } from '../../plan/losses.ts';
 import { withoutValues } from '../../plan/messages.ts';
@@ -138,11 +139,10 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
 }
 
 function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
-  const asPrinted = keyedFailure(system, plan, finding);
   const portable = withoutBuildFolders(finding);
-  if (portable === undefined) return asPrinted;
-  const failure = keyedFailure(system, plan, portable);
-  return { ...failure, finding, former: { ...failure.former, withBuildFolders: asPrinted } };
+  const failure = keyedFailure(system, plan, portable ?? finding);
+  const withBuildFolders = portable && areFormerNamesWanted() ? keyedFailure(system, plan, finding) : undefined;
+  return { ...failure, finding, former: { ...failure.former, withBuildFolders } };
 }
 
 function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {

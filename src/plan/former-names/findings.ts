@@ -1,6 +1,7 @@
 /** A finding carries each former value that differs, in an argument that is never shown. `wanted.ts` says when it does. */
 
-import { type Args, argNamed, type FindingFacts, writeFacts } from '../finding-facts.ts';
+import { type Args, argNamed, type FindingFacts, readFacts, writeFacts } from '../finding-facts.ts';
+import { areFormerNamesWanted } from './wanted.ts';
 
 /** Each renaming has its own prefix, and the latest comes first. Its values are relative to the names that followed it. */
 const PREFIXES = { second: 'was2:', first: 'was:' } as const;
@@ -14,8 +15,25 @@ const hasPrefix = (name: string): boolean => Object.values(PREFIXES).some((each)
 
 export const isFormerArg = (name: string): boolean => OWN_ARGS.includes(name) || hasPrefix(name);
 
-/** The arguments that record what differs in `former`. The key `site` stands for the site of the finding. */
-export function formerArgs(present: Names, former: Names, renaming: keyof typeof PREFIXES = 'first'): FindingFacts {
+/** What earlier releases would have reported. The key `site` stands for the site of the finding. */
+interface Former
+  extends Pick<
+    FindingFacts,
+    'formerSite' | 'formerCircumstance' | 'formerPrinted' | 'wrapperSite' | 'wrapperFunction'
+  > {
+  readonly now?: Names;
+  readonly beforeSecond?: Names | undefined;
+  readonly beforeFirst?: Names | undefined;
+}
+
+/** The one call by which a run gives former names to a finding. `describe` runs only if a reader has asked for them. */
+export function formerly(describe: () => Former): FindingFacts {
+  if (!areFormerNamesWanted()) return {};
+  const { now = {}, beforeSecond = now, beforeFirst = beforeSecond, ...own } = describe();
+  return { ...differences(now, beforeSecond, 'second'), ...differences(beforeSecond, beforeFirst, 'first'), ...own };
+}
+
+function differences(present: Names, former: Names, renaming: keyof typeof PREFIXES): FindingFacts {
   const [now, then] = [writeFacts(present), writeFacts(former)];
   const changed = Object.keys({ ...present, ...former }).filter((name) => argNamed(now, name) !== argNamed(then, name));
   return Object.fromEntries(changed.map((name) => [PREFIXES[renaming] + name, argNamed(then, name) ?? '']));
@@ -42,3 +60,6 @@ export function allNamesOf<Found extends { readonly site: string; readonly args:
   const former = formerFinding(finding);
   return [finding, ...(former === undefined ? [] : allNamesOf(former))];
 }
+
+export const allSitesOf = (finding: { readonly site: string; readonly args: Args }): string[] =>
+  allNamesOf(finding).flatMap(({ site, args }) => [site, readFacts(args).formerSite ?? site]);

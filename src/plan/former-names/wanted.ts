@@ -2,7 +2,6 @@
  * Releases before 0.6.0 gave some failures other names, and users have stored those. Only a run can tell which name such
  * a release would have given. So runs work that out, but only after a reader has met a file that may need it.
  */
-import type { FindingFacts } from '../finding-facts.ts';
 
 /** A config may have loaded another copy of firedrill than the command did. */
 const shared = globalThis as unknown as Record<symbol, boolean | undefined>;
@@ -36,6 +35,3 @@ export function noteVersion(version: 1 | 2): void {
 
 /** A name that is stored now may come from an older file. */
 export const versionForNames = (): 1 | 2 => (areFormerNamesWanted() ? 1 : 2);
-
-/** Every former name of a run is computed through this. */
-export const formerly = (facts: () => FindingFacts): FindingFacts => (areFormerNamesWanted() ? facts() : {});

@@ -1,6 +1,5 @@
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
-import { formerArgs } from '../../plan/former-names/findings.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
+import { formerly } from '../../plan/former-names/findings.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { ownPlaceOf, type Place, thrownPlaceOf } from './crash-place.ts';
@@ -138,10 +137,7 @@ export class CrashWatch {
       exit.error === exit.printed ? asPrinted() : this.originOfLine(exit.error, this.printed.slice(0, at + 1));
     const thrown = at < 0 ? [] : ownFunctions(printedFunctions(javaStackAt(lines, at)));
     const present = { ...second, ...originArgs(thrown, [], exit.error) };
-    return {
-      ...present,
-      ...formerly(() => ({ ...formerArgs(present, second, 'second'), ...formerArgs(second, asPrinted()) })),
-    };
+    return { ...present, ...formerly(() => ({ now: present, beforeSecond: second, beforeFirst: asPrinted() })) };
   }
 
   onChildKilled(signal: string): void {

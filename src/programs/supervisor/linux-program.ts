@@ -2,8 +2,7 @@ import { posix } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
-import { formerArgs } from '../../plan/former-names/findings.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
+import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
 import type { TraceEvent } from '../../sim/events.ts';
@@ -310,14 +309,12 @@ export class LinuxProgram implements Running {
       ...origin,
       ...(conflict && conflictArgs(conflict)),
       ...(frames.length === 0 && site && { binary: site }),
-      ...formerly(() => {
-        const second = namesAt(whole, whole.site);
-        return {
-          ...formerArgs(present, second, 'second'),
-          ...formerArgs(second, namesAt(crash, crash.frames[0])),
-          ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
-        };
-      }),
+      ...formerly(() => ({
+        now: present,
+        beforeSecond: namesAt(whole, whole.site),
+        beforeFirst: namesAt(crash, crash.frames[0]),
+        ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
+      })),
     });
   }
 

@@ -2,8 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { excusedLineOf } from '../../plan/excused-line.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
-import { formerArgs } from '../../plan/former-names/findings.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
+import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
@@ -213,7 +212,7 @@ export class Crashes implements CrashJudge {
     const { error, printed } = exit;
     this.exits.note(host, error, {
       ...origin,
-      ...formerly(() => formerArgs({ lastWords: error }, { lastWords: printed })),
+      ...formerly(() => ({ now: { lastWords: error }, beforeFirst: { lastWords: printed } })),
     });
   }
 
@@ -239,7 +238,10 @@ export class Crashes implements CrashJudge {
       exitedUs: world.nowUs,
       ...this.hintAt(host, exit.excuse, exit.reason ?? error, startedUs),
       ...origin,
-      ...formerly(() => formerArgs({ site, error }, { site: `fatal-exit: ${unit.image.name}`, error: printed })),
+      ...formerly(() => ({
+        now: { site, error },
+        beforeFirst: { site: `fatal-exit: ${unit.image.name}`, error: printed },
+      })),
     };
     const manner = exit.isFatal || exit.excuse === ACCIDENT ? mannerOfCrash(exit.excuse, error) : 'orderly';
     if (excuse !== '') this.excuse(host, excuse, error);

@@ -6,8 +6,7 @@ import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { AT_END } from '../../plan/facts/facts.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
-import { formerArgs } from '../../plan/former-names/findings.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
+import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { SPARES_CRASH, SPARES_INVARIANTS } from '../../plan/losses.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
@@ -82,7 +81,8 @@ export class Evidence {
     const printed = lastErrorIn(withoutUsage(recent));
     // Earlier versions looked at older starts too.
     const former = formerly(() => ({
-      ...formerArgs({ printed }, { printed: lastErrorIn(recent) }),
+      now: { printed },
+      beforeFirst: { printed: lastErrorIn(recent) },
       ...(lastErrorIn(log) !== printed && nonEmpty({ formerPrinted: lastErrorIn(log) })),
     }));
     return { ...this.exits.latestOf(host), ...nonEmpty({ printed }), ...former };

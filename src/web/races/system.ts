@@ -3,7 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { System } from '../../engine/system.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
-import { formerly } from '../../plan/former-names/wanted.ts';
+import { formerly } from '../../plan/former-names/findings.ts';
 import type { RunPlan, TrialPlan } from '../../plan/plan.ts';
 import { giveExplanation } from '../../report/explain/given.ts';
 import { runTrial } from './confirm.ts';
