@@ -1,7 +1,7 @@
 /** The run behind an accepted failure, in a system that has its own clients and no workload. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
+import { failuresOf, withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { settle } from '../../src/campaign/settle/settle.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
@@ -57,7 +57,9 @@ async function openFailures(server: string, client: string) {
   register(system);
   const run = async (plan) => ({ result: (await runOn(system, plan, { recording: false })).result, wallMs: 0 });
   const plan = system.draw(1);
-  const acceptedFailures = [{ ...failuresOf(system, (await run(plan)).result)[0].key, reason: 'known' }];
+  const acceptedFailures = [{ ...failuresOf(system, (await run(plan)).result)[0].key, reason: 'known' }].map(
+    withSignatureRead,
+  );
   const settled = await settle(plan, { acceptedFailures, sparedName: 'spared', run, confirm: async () => null });
   return settled.map(({ isAccepted, result }) => {
     if (!isAccepted) return result.findings[0]?.site;

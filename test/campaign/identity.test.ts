@@ -1,6 +1,11 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
-import { accepts, type FailureKey, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
+import {
+  accepts,
+  type FailureKey,
+  failuresOf,
+  withSignatureRead,
+} from '../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { comparisonLines } from '../../src/cli/accept/others.ts';
 import type { System } from '../../src/engine/system.ts';
@@ -36,7 +41,11 @@ describe.each(Object.entries(STYLES))('with %s lines', (_, style) => {
     const failure = (second: number, message: string) => failureOf(property, site, { [name]: style(second, message) });
     const { key } = failure(10, 'cannot register metric 7');
     const others = [failure(42, 'cannot register metric 815'), failure(10, 'entry 7 is missing')];
-    expect([sortOf(key), ...others.map((each) => accepts(key, each))]).toEqual(['symptom', true, false]);
+    expect([sortOf(withSignatureRead(key)), ...others.map((each) => accepts(key, each))]).toEqual([
+      'symptom',
+      true,
+      false,
+    ]);
   });
 });
 
@@ -67,7 +76,7 @@ it('a stored entry still matches, but only as a symptom', () => {
   const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-exit: db', detail: '#:#:#' };
   const error = STYLES['timestamped']!(10, 'anything');
   expect(accepts(stored, failureOf('INV-NO-EXCEPTION', 'fatal-exit: db', { error }))).toBe(true);
-  expect(sortOf(stored)).toBe('symptom');
+  expect(sortOf(withSignatureRead(stored))).toBe('symptom');
 });
 
 it.each<[string, Partial<FailureKey>, string]>([
@@ -82,7 +91,7 @@ it.each<[string, Partial<FailureKey>, string]>([
   ['INV-AT-END @ charged twice', {}, 'symptom'],
   ['INV-NO-RACE @ POST /audits races on audits', {}, 'rule'],
 ])('%s with %j is known as a %s', (signature, more, sort) => {
-  expect(sortOf({ scenario: 'app-swarm', signature, ...more })).toBe(sort);
+  expect(sortOf(withSignatureRead({ scenario: 'app-swarm', signature, ...more }))).toBe(sort);
 });
 
 it('lint warns about the entry of a symptom, and fails nothing', async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { acceptanceOf } from '../../src/campaign/known-failures/acceptance.ts';
-import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
+import { accepts, failuresOf, withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
 import type { System } from '../../src/engine/system.ts';
@@ -33,7 +33,7 @@ describe.each([
     const restarted = await brokenIf(({ hasRestarted }) => hasRestarted);
     const running = await brokenIf(({ upMs }) => upMs > 1_000);
     expect([restarted.key.needs, running.key.needs]).toEqual([['an earlier restart'], undefined]);
-    for (const { key } of [restarted, running]) expect(sortOf(key)).toBe('symptom');
+    for (const { key } of [restarted, running]) expect(sortOf(withSignatureRead(key))).toBe('symptom');
     expect(accepts(restarted.key, running)).toBe(false);
     expect(shownArgs(restarted.finding.args).flat()).not.toContain('earlierEvents');
   });
@@ -56,8 +56,8 @@ it.each<[string, string, Finding['args'], string]>([
   ['INV-WRITE-NEEDS-QUORUM', 'write', {}, 'symptom'],
 ])('%s at %s with %j is known as a %s', (property, site, args, sort) => {
   const failure = failureOf(property, site, args);
-  expect(sortOf(failure.key)).toBe(sort);
-  const { isAccepted, isIdentified = false } = acceptanceOf([failure.key], [failure]);
+  expect(sortOf(withSignatureRead(failure.key))).toBe(sort);
+  const { isAccepted, isIdentified = false } = acceptanceOf([failure.key].map(withSignatureRead), [failure]);
   expect([isAccepted, isIdentified]).toEqual([true, sort !== 'symptom']);
 });
 
@@ -65,14 +65,17 @@ it('the entry of a rule matches no breach in another function', () => {
   const [one, other] = ['on_vote', 'on_append'].map((name) =>
     failureOf('INV-ALWAYS', 'a rule', { earlierEvents: '', hookStack: `report\n${name}` }),
   );
-  expect(acceptanceOf([one!.key], [other!]).isAccepted).toBe(false);
+  expect(acceptanceOf([one!.key].map(withSignatureRead), [other!]).isAccepted).toBe(false);
 });
 
 it('a run is judged only if each of its failures is identified', () => {
   const crash = failureOf('INV-NO-EXCEPTION', 'crash at db', { function: 'compact' });
   const stale = failureOf('INV-WORKLOAD', 'not linearizable', {});
-  expect(acceptanceOf([crash.key, stale.key], [crash])).toEqual({ isAccepted: true, isIdentified: true });
-  expect(acceptanceOf([crash.key, stale.key], [crash, stale])).toEqual({
+  expect(acceptanceOf([crash.key, stale.key].map(withSignatureRead), [crash])).toEqual({
+    isAccepted: true,
+    isIdentified: true,
+  });
+  expect(acceptanceOf([crash.key, stale.key].map(withSignatureRead), [crash, stale])).toEqual({
     isAccepted: true,
     why: expect.stringContaining('not linearizable names only a symptom'),
   });
@@ -83,8 +86,8 @@ it('a loss that stays when its files are spared is not judged', () => {
   const findings = [{ property: 'INV-WORKLOAD', site: 'lost', atUs: 0, args: {} }];
   const run = { isAccepted: true, property: 'INV-WORKLOAD', facts: {}, findings };
   const ends = [];
-  for (let each: RunPlan | undefined = plan; each; each = sparedPlan([entry], run, () => each!))
-    ends.push(acceptanceOf([entry], failuresOf(system, { ...run, plan: each })).isIdentified);
+  for (let each: RunPlan | undefined = plan; each; each = sparedPlan([entry].map(withSignatureRead), run, () => each!))
+    ends.push(acceptanceOf([entry].map(withSignatureRead), failuresOf(system, { ...run, plan: each })).isIdentified);
   expect(ends).toEqual([true, true, undefined]);
 });
 
@@ -93,7 +96,7 @@ describe('an entry that has only the name of an invariant', () => {
 
   it('still matches, and says why the run is not judged', () => {
     const failure = failureOf('INV-ALWAYS', BOUND, { earlierEvents: LOSS, needs: LOSS, files: '*.wal' });
-    expect(acceptanceOf([stored], [failure])).toEqual({
+    expect(acceptanceOf([stored].map(withSignatureRead), [failure])).toEqual({
       isAccepted: true,
       why: expect.stringMatching(/symptom.*; fix/),
     });
@@ -101,7 +104,9 @@ describe('an entry that has only the name of an invariant', () => {
 
   it('has its run repeated without the loss once it names files', () => {
     const run = { isAccepted: true, property: 'INV-ALWAYS', facts: {}, findings: [] };
-    const spared = [stored, { ...stored, files: ['*.wal'] }].map((entry) => sparedPlan([entry], run, () => plan));
+    const spared = [stored, { ...stored, files: ['*.wal'] }].map((entry) =>
+      sparedPlan([entry].map(withSignatureRead), run, () => plan),
+    );
     expect(spared.map((each) => each?.settings)).toEqual([undefined, { sparesData: '*.wal' }]);
   });
 
@@ -113,7 +118,9 @@ describe('an entry that has only the name of an invariant', () => {
       args: {},
     }));
     const run = { isAccepted: true, property: 'INV-NO-EXCEPTION', facts: { hasFinishedAtEnd: true }, findings };
-    expect(sparedPlan([{ ...stored, files: ['*.wal'] }], run, () => plan)?.settings).toEqual({ sparesData: '*.wal' });
+    expect(sparedPlan([{ ...stored, files: ['*.wal'] }].map(withSignatureRead), run, () => plan)?.settings).toEqual({
+      sparesData: '*.wal',
+    });
   });
 });
 

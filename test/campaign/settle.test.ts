@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
+import { withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import { Search } from '../../src/campaign/search/search.ts';
 import { overLimits } from '../../src/commands/verdict/outcomes.ts';
@@ -24,7 +25,7 @@ const crashes = (): Deriver => ({
 
 describe('the run behind an accepted failure', () => {
   const known = { scenario: 'swarm', signature: 'INV-WORKLOAD @ sample-site', reason: 'known' };
-  const accepted = new Accepted('', [known, { ...known, files: ['log'] }], '2026-01-01');
+  const accepted = new Accepted('', [known, { ...known, files: ['log'] }].map(withSignatureRead), '2026-01-01');
   const result = (plan: RunPlan) => failedResult([plan.derived ? 'INV-RECOVERS' : 'INV-WORKLOAD'], { plan });
 
   it('is made although the time is over', async () => {

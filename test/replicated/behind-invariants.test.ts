@@ -1,5 +1,9 @@
 import { afterAll, expect, it } from 'vitest';
-import { type AcceptedFailure, narrowSignatureOf } from '../../src/campaign/known-failures/failure-key.ts';
+import {
+  type AcceptedFailure,
+  narrowSignatureOf,
+  withSignatureRead,
+} from '../../src/campaign/known-failures/failure-key.ts';
 import { endedRun, settle } from '../../src/campaign/settle/settle.ts';
 import type { PoolRun } from '../../src/campaign/workers/pool.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -44,7 +48,8 @@ async function fallingStore(isHarmful: boolean) {
 async function settledWith(accepted: readonly string[], isHarmful: boolean) {
   const { plan, run } = await fallingStore(isHarmful);
   const acceptedFailures = accepted.map(
-    (site): AcceptedFailure => ({ scenario: plan.scenario, signature: `INV-ALWAYS @ ${site}`, reason: 'known' }),
+    (site): AcceptedFailure =>
+      withSignatureRead({ scenario: plan.scenario, signature: `INV-ALWAYS @ ${site}`, reason: 'known' }),
   );
   const settled = await settle(plan, {
     acceptedFailures,

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { readSignature } from '../../src/campaign/known-failures/signature.ts';
 import { CheckMade } from '../../src/campaign/reduce/retest/check-made.ts';
 import { withChecks } from '../../src/campaign/reduce/retest/sought.ts';
 import type { NodeState } from '../../src/library/firedrill.ts';
@@ -123,7 +124,7 @@ describe('a retest', () => {
   const whyNot = (result: RunResult, signature: string, more = {}): string => {
     const made = new CheckMade();
     made.add(result);
-    return made.whyNot({ property: signature.split(' @ ')[0]!, signature, ...more });
+    return made.whyNot({ ...readSignature(signature), ...more });
   };
   const OPTIONAL = [
     'INV-WORKLOAD @ lost commit',

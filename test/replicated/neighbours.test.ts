@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import type { TestedCommit } from '../../src/campaign/reduce/bisect/users-step.ts';
 import type { StoredFailure } from '../../src/campaign/reduce/retest/experiments.ts';
 import type { Sites } from '../../src/campaign/reduce/retest/moved-sites.ts';
@@ -226,7 +227,7 @@ describe('another failure', () => {
   it('does not if it is accepted, unless it ends every run at some pass', async () => {
     const { id } = await systemOf(storeSystem({ kind: 'key-value' }, ''));
     const acceptedFailures = [
-      { scenario: `${id}-swarm`, signature: 'INV-ALWAYS @ x', stack: 'commit', reason: 'known' },
+      withSignatureRead({ scenario: `${id}-swarm`, signature: 'INV-ALWAYS @ x', stack: 'commit', reason: 'known' }),
     ];
     expect((await retested(FORMER, rareBreach, { acceptedFailures })).answer).toBe('passes');
     const bySymptom = acceptedFailures.map(({ stack: _, ...rest }) => rest);

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
+import { withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { AddedHits } from '../../src/campaign/reduce/retest/added-hits.ts';
 import { measure } from '../../src/campaign/reduce/retest/measure.ts';
 import { movedSites } from '../../src/campaign/reduce/retest/moved-sites.ts';
@@ -302,10 +303,10 @@ it.each([
   const property = 'INV-NO-EXCEPTION';
   const signature = `${property} @ crash at accepted.go`;
   const waiver = { scenario: plan.scenario, signature, function: 'replayLog', reason: 'known' };
-  vi.spyOn(Accepted, 'read').mockResolvedValue(new Accepted('', [waiver], '2026-01-01'));
+  vi.spyOn(Accepted, 'read').mockResolvedValue(new Accepted('', [withSignatureRead(waiver)], '2026-01-01'));
   const findings = [{ property, site, atUs: 0, args: { function: 'replayLog' } }];
   const results = [passed!, { ...passed!, verdict: 'failed', findings } as RunResult, passed!];
-  const stored = { plan, sought: { property, signature: `${property} @ crash at store.go:9`, function: 'replay' } };
+  const stored = { plan, sought: { property, site: 'crash at store.go:9', function: 'replay' } };
   const tested = await retest(stored, { execute: async () => results.splice(0, 1), width: 1, runs: 3 });
   expect(tested.answer).toBe(answer);
 });

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
+import { accepts, failuresOf, withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../src/campaign/known-failures/identity/sort.ts';
 import { groupedByFailure } from '../../src/campaign/known-failures/symptoms.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
@@ -37,7 +37,7 @@ it('the rare functions of a step explain a broken rule, and tell its bugs apart'
   expect(groupedByCause(all, ({ explanation }) => explanation.cause)).toEqual([[snapshot], [cut, cutAgain], [tail]]);
 
   const { key } = cutAgain.failure;
-  expect([key.entered, sortOf(key)]).toEqual([['cut_log'], 'rule']);
+  expect([key.entered, sortOf(withSignatureRead(key))]).toEqual([['cut_log'], 'rule']);
   expect(all.map(({ failure }) => accepts(key, failure))).toEqual([false, true, true, false]);
   expect(accepts({ ...key, diskError: true }, cut.failure)).toBe(false);
   const { entered: _, diskError: __, ...stored } = key;

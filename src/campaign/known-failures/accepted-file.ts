@@ -8,12 +8,19 @@ import type { Diagnostic } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';
 import { readForm } from '../../plan/input/yaml.ts';
-import { ACCEPTED_FAILURE, type AcceptedFailure, entryText } from './failure-key.ts';
+import {
+  ACCEPTED_FAILURE,
+  type AcceptedFailure,
+  entryText,
+  type StoredEntry,
+  withSignatureRead,
+} from './failure-key.ts';
 import { ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
 
 const WHAT = 'list of accepted failures';
 /** Removing the last entry by hand leaves `waivers:` without a value. */
-const FORM = z.strictObject({ version: z.literal([1, 2]), waivers: z.array(ACCEPTED_FAILURE).nullish() });
+const ENTRIES = z.array(ACCEPTED_FAILURE.transform(withSignatureRead)).nullish();
+const FORM = z.strictObject({ version: z.literal([1, 2]), waivers: ENTRIES });
 const EMPTY = `# Known failures, which explore, the tests, fuzz and gate do not report as new.
 # \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
 version: 2
@@ -27,7 +34,7 @@ export function readAcceptedFailures(file: string): AcceptedFailure[] {
 
 /** A warning for each entry whose runs are not judged. The file is a list of accepted failures, or a valid policy. */
 export function symptomEntriesIn(file: string, isOfModel: (scenario: string) => boolean): Diagnostic[] {
-  const { value, located } = readForm(readText(file, WHAT), file, z.object({ waivers: FORM.shape.waivers }));
+  const { value, located } = readForm(readText(file, WHAT), file, z.object({ waivers: ENTRIES }));
   const problem = `the accepted failure ${ONLY_A_SYMPTOM}, so no search or gate passes with a run that it matches`;
   return (value.waivers ?? []).flatMap((entry, at) =>
     sortOf(entry) === 'symptom' && !isOfModel(entry.scenario)
@@ -37,7 +44,7 @@ export function symptomEntriesIn(file: string, isOfModel: (scenario: string) => 
 }
 
 /** Keeps the user's comments. An entry for the same failure is updated, and then the result is false. */
-export function addAcceptedFailure(file: string, entry: AcceptedFailure): boolean {
+export function addAcceptedFailure(file: string, entry: StoredEntry): boolean {
   refuseOddPlace(file, `the ${WHAT}`, 'remove it');
   const isThere = existsSync(file);
   const isSame = (other: AcceptedFailure): boolean =>

@@ -15,6 +15,7 @@ import { systemReason, UserError } from '../../plan/user-error.ts';
 import { activeConfig } from '../active-config.ts';
 import type { StoredFailure } from '../reduce/retest/experiments.ts';
 import { MEASUREMENT, type Measurement } from '../reduce/retest/measure.ts';
+import { storedSought } from '../reduce/retest/sought.ts';
 import { failureSignature } from './signature.ts';
 
 /** What a `fails` entry needs when nothing is planted: a runbook followed to the letter. */
@@ -77,28 +78,11 @@ export function entrySignature({ property, site }: Pick<CorpusEntry, 'property' 
 }
 
 /** The text of an entry: one spelling, so that equal entries are equal files. */
-export function entryText({
-  version,
-  expect,
-  note,
-  property,
-  site,
-  needs,
-  plan,
-  measured,
-  quick,
-}: CorpusEntry): string {
-  const head = {
-    version,
-    expect,
-    note,
-    property,
-    site,
-    needs,
-    plan: JSON.parse(planText(plan)) as unknown,
-    measured,
-    quick,
-  };
+export function entryText(entry: CorpusEntry): string {
+  const { version, expect, note, property, site, needs, quick } = entry;
+  const plan: unknown = JSON.parse(planText(entry.plan));
+  const measured = entry.measured && { ...entry.measured, sought: storedSought(entry.measured.sought) };
+  const head = { version, expect, note, property, site, needs, plan, measured, quick };
   return `${JSON.stringify(head, null, 1)}\n`;
 }
 
@@ -162,7 +146,7 @@ function planAt(place: string, unread: unknown): RunPlan {
 
 export function storedFailure(entry: CorpusEntry): StoredFailure {
   const { plan, property, site, measured } = entry;
-  return { plan, measured, sought: { property, signature: site === '' ? undefined : entrySignature(entry) } };
+  return { plan, measured, sought: { property, site: site || undefined } };
 }
 
 /** In the working folder, or else beside the config. It need not exist. */

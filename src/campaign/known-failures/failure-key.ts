@@ -21,7 +21,7 @@ import { withoutBuildFolders } from './identity/build-folders.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
 import { needsOf } from './identity/needs.ts';
 import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
-import { covers, failureSignature, readSignature, signatureOf } from './signature.ts';
+import { covers, failureSignature, readSignature, type Signature, signatureOf } from './signature.ts';
 
 /** A day that the calendar has. */
 export const DAY = z
@@ -67,7 +67,15 @@ export const ACCEPTED_FAILURE = z.strictObject({
 
 type KeyedSystem = Pick<System, 'id' | 'hosts' | 'narrator'>;
 
-export type AcceptedFailure = z.output<typeof ACCEPTED_FAILURE>;
+/** An accepted failure as a file has it. */
+export type StoredEntry = z.output<typeof ACCEPTED_FAILURE>;
+export type AcceptedFailure = StoredEntry & Signature;
+
+/** The readers of entries call this, so that no other code takes a signature's text apart. */
+export const withSignatureRead = <Key extends FailureKey>(key: Key): Key & Signature => ({
+  ...key,
+  ...readSignature(key.signature),
+});
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
 export const FAILURE_KEY = ACCEPTED_FAILURE.omit({ owner: true, reason: true, expires: true });

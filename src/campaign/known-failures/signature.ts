@@ -9,7 +9,7 @@ const LINE_CHARACTERS_MAX = 160;
 const BETWEEN = ' @ ';
 
 /** A property, and the place that found it violated. Files and tables have it as one text. */
-interface Signature {
+export interface Signature {
   readonly property: string;
   readonly site: string;
 }

@@ -11,7 +11,6 @@ import type { Accepted } from './accepted.ts';
 import { failuresOfRow } from './accepted-runs.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
 import { accepts, type KeyedFailure, narrowSignatureAt } from './failure-key.ts';
-import { readSignature } from './signature.ts';
 import { Symptoms, symptomOfRow } from './symptoms.ts';
 
 /** Whether failures that look like these had been met before, and where. */
@@ -80,9 +79,12 @@ export class Triage {
 
   /** Whether all of this campaign's failures with a signature are accepted. */
   isAccepted(signature: string): boolean {
-    if (!this.accepted?.entries.length || readSignature(signature).property === '') return false;
+    if (!this.accepted?.entries.length) return false;
     const runs = this.ownRuns(signature);
-    return runs.length > 0 && runs.every((run) => this.openFailuresOf(run).length === 0);
+    // A run that crashed or hung has a signature too, but no failure that an entry could accept.
+    const hasFailed =
+      runs.length > 0 && this.store.runs(this.id, runs[0]!.index, runs[0]!.index)[0]!.verdict === 'failed';
+    return hasFailed && runs.every((run) => this.openFailuresOf(run).length === 0);
   }
 
   /** The index of the first run whose failure is new, although earlier campaigns have its signature. */

@@ -22,7 +22,6 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import type { AcceptedFailure } from '../known-failures/failure-key.ts';
-import { readSignature } from '../known-failures/signature.ts';
 
 export const SPARED = 'spared';
 const CRASH = 'INV-NO-EXCEPTION';
@@ -71,9 +70,7 @@ export function sparedPlan(
     (isCutShort && properties.has(INVARIANT) ? behindInvariants(planOf(), findings) : undefined);
   if (behind !== undefined) return behind;
   // Another bug may break the same invariant in a run that has lost these files too.
-  const namesFiles = acceptedFailures.some(
-    ({ signature, files }) => files && readSignature(signature).property === INVARIANT,
-  );
+  const namesFiles = acceptedFailures.some((entry) => entry.files && entry.property === INVARIANT);
   if (![...properties].some((each) => (each === INVARIANT ? namesFiles : hasNeeds(each)))) return undefined;
   const { endsEarly: _, ...plan } = planOf();
   const files = [

@@ -1,7 +1,7 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { addAcceptedFailure } from '../../campaign/known-failures/accepted-file.ts';
-import { entryText, isDay } from '../../campaign/known-failures/failure-key.ts';
+import { entryText, isDay, withSignatureRead } from '../../campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../campaign/known-failures/identity/sort.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -39,9 +39,10 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, engine);
   const { key } = failure;
   const comparison = await compare(key, failure, bundle, db);
-  const sort = failure.isOfModel ? 'rule' : sortOf(key);
+  const asRead = withSignatureRead(key);
+  const sort = failure.isOfModel ? 'rule' : sortOf(asRead);
   const isWide = comparison.alsoCovered.length > 0;
-  const covers = [...coverageLines(key), ...sortLines(sort, key)];
+  const covers = [...coverageLines(key), ...sortLines(sort, asRead)];
   const shown = `${[...covers, ...(hasNeedlessHits ? [NEEDLESS] : []), ...comparisonLines(comparison)].join('\n')}\n`;
   if (json) out.stderr(shown);
   else out.stdout(shown);

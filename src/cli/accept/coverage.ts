@@ -2,6 +2,7 @@
 
 import type { FailureKey } from '../../campaign/known-failures/failure-key.ts';
 import { ONLY_A_SYMPTOM, type Sort, symptomRemedy } from '../../campaign/known-failures/identity/sort.ts';
+import type { Signature } from '../../campaign/known-failures/signature.ts';
 import { fileOfOffset } from '../../plan/own-code.ts';
 
 /** What a failure must have to match, a line for each key. */
@@ -34,11 +35,11 @@ const KNOWN_BY = {
   loss: 'a loss by the run that spares it',
 };
 
-export function sortLines(sort: Sort, key: FailureKey): string[] {
+export function sortLines(sort: Sort, signature: Signature): string[] {
   if (sort !== 'symptom') return [`It identifies ${KNOWN_BY[sort]}, so searches and gates can pass with it.`];
   return [
     `It ${ONLY_A_SYMPTOM}. It keeps that symptom off the list of new failures.`,
     'The runs that it matches are not judged, so searches, gates and retests exit with 2 if they have one.',
-    `To get a pass, ${symptomRemedy(key)}.`,
+    `To get a pass, ${symptomRemedy(signature)}.`,
   ];
 }

@@ -9,8 +9,8 @@ import {
   type KeyedFailure,
   type Matched,
   matchedOf,
+  withSignatureRead,
 } from '../../campaign/known-failures/failure-key.ts';
-import { readSignature } from '../../campaign/known-failures/signature.ts';
 import type { Runner } from '../../campaign/reduce/runner.ts';
 import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
@@ -43,7 +43,7 @@ export async function failureIn(path: string, accepted: Accepted, engine: Engine
   refusePlanted(Object(content['plan']), path);
   const { data: named } = FAILURE_KEY.safeParse(content['failure']);
   if (named === undefined) return replayed(path, accepted, engine);
-  const isReplayed = REPLAYED.includes(readSignature(named.signature).property) && named.files === undefined;
+  const isReplayed = REPLAYED.includes(withSignatureRead(named).property) && named.files === undefined;
   const again = isReplayed ? await replayed(path, accepted, engine, named).catch(ignoreUserError) : undefined;
   return again ?? { failure: matchedOf(named), others: 0 };
 }

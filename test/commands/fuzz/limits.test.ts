@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { Accepted } from '../../../src/campaign/known-failures/accepted.ts';
 import { owedRuns } from '../../../src/campaign/known-failures/accepted-later.ts';
+import { withSignatureRead } from '../../../src/campaign/known-failures/failure-key.ts';
 import { Triage } from '../../../src/campaign/known-failures/triage.ts';
 import { recordingPath } from '../../../src/campaign/storage/bundles/recording-file.ts';
 import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
@@ -52,7 +53,10 @@ it.each(sweep(['empties'], ['empties', 'aborts']))(
     const resumed = await fuzz('--resume --for 1h --reports @/reports');
     expect(resumed.session.runs).toBe(first.summary.failed);
     expect(resumed.exitCode).toBe(binary === 'empties' ? 1 : 0);
-    const [store, accepted] = [CampaignStore.read(first.campaign.db), new Accepted('', waivers, '')];
+    const [store, accepted] = [
+      CampaignStore.read(first.campaign.db),
+      new Accepted('', waivers.map(withSignatureRead), ''),
+    ];
     const triage = new Triage(store, 1, [], accepted);
     for (const { signature, unexpected } of resumed.signatures) expect(triage.isAccepted(signature)).toBe(!unexpected);
     expect(owedRuns(store, 1, accepted)).toEqual([]);

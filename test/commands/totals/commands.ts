@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { expect, vi } from 'vitest';
 import { Accepted } from '../../../src/campaign/known-failures/accepted.ts';
+import { withSignatureRead } from '../../../src/campaign/known-failures/failure-key.ts';
 import { CampaignOrder } from '../../../src/campaign/order.ts';
 import { Search } from '../../../src/campaign/search/search.ts';
 import { copyRuns } from '../../../src/campaign/storage/database/copy.ts';
@@ -40,7 +41,7 @@ export interface Ended {
 }
 
 const SEEDS = 5;
-export const accepted = (): Accepted => new Accepted('', [KNOWN, SYMPTOM], '2026-01-01');
+export const accepted = (): Accepted => new Accepted('', [KNOWN, SYMPTOM].map(withSignatureRead), '2026-01-01');
 
 export function writeCorpus(): void {
   const { plan, measured, sought } = STORED;

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { withSignatureRead } from '../../../src/campaign/known-failures/failure-key.ts';
 import type { StoredFailure } from '../../../src/campaign/reduce/retest/experiments.ts';
 import { retest, retestText } from '../../../src/campaign/reduce/retest/retest.ts';
 import { register } from '../../../src/engine/systems/known.ts';
@@ -27,7 +28,7 @@ async function retested(width: number, endOf: (plan: RunPlan) => End, stored: St
   const tested = await retest(stored, {
     execute: (plans) => Promise.all(plans.map(run)),
     width,
-    acceptedFailures: [KNOWN],
+    acceptedFailures: [withSignatureRead(KNOWN)],
   });
   return { ...tested, text: retestText(tested), made };
 }

@@ -1,7 +1,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
+import { accepts, failuresOf, withSignatureRead } from '../../../src/campaign/known-failures/failure-key.ts';
 import { sparedPlan } from '../../../src/campaign/settle/spared-runs.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { withNeededFiles } from '../../../src/commands/investigate/causes/needed-files.ts';
@@ -74,7 +74,7 @@ it('a lost write is tied to the file that a run must be spared, and the headline
   // An entry for another file leaves the failure to the run that spares it.
   const verdictWith = async (files: string[]) => {
     const spared = sparedPlan(
-      [{ ...key, files, reason: '' }],
+      [withSignatureRead({ ...key, files, reason: '' })],
       { isAccepted: true, property: 'INV-WORKLOAD', findings: [] },
       () => plan,
     );

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
+import { accepts, failuresOf, withSignatureRead } from '../../../src/campaign/known-failures/failure-key.ts';
 import { sortOf } from '../../../src/campaign/known-failures/identity/sort.ts';
 import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { keepPlanOf } from '../../../src/cli/keep-plan.ts';
@@ -41,7 +41,7 @@ describe('a crash in a stripped library', () => {
     const { key } = await failureOf(['./server', bug]);
     expect(key.signature).toBe('INV-NO-EXCEPTION @ crash at libpackaged.so');
     expect(key.stack ?? key.function).toMatch(stack);
-    expect(sortOf(key)).toBe('crash');
+    expect(sortOf(withSignatureRead(key))).toBe('crash');
   });
 
   it('is the same behind a start script, and still has the name that was stored for it', async () => {
@@ -49,8 +49,8 @@ describe('a crash in a stripped library', () => {
     expect(failure.key).toEqual((await failureOf(['./server', 'unexported'])).key);
     const [property, signature] = ['INV-NO-EXCEPTION', 'INV-NO-EXCEPTION @ crash at sh'];
     expect(accepts({ scenario: failure.key.scenario, signature, message: 'SIGSEGV' }, failure)).toBe(true);
-    expect(soughtFinding(failure.result, { property, signature })).toBe(failure.finding);
-    const ofOtherBuild = { property, signature: failure.exact, function: 'libpackaged.so+0x1' };
+    expect(soughtFinding(failure.result, { property, site: 'crash at sh' })).toBe(failure.finding);
+    const ofOtherBuild = { property, site: failure.finding.site, function: 'libpackaged.so+0x1' };
     expect(soughtFinding(failure.result, ofOtherBuild)).toBe(failure.finding);
   });
 });

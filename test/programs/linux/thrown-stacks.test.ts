@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { accepts, failuresOf } from '../../../src/campaign/known-failures/failure-key.ts';
+import { accepts, failuresOf, withSignatureRead } from '../../../src/campaign/known-failures/failure-key.ts';
 import { soughtFinding } from '../../../src/campaign/reduce/retest/sought.ts';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../src/library/node.ts';
@@ -131,6 +131,8 @@ describe('what was stored under an earlier name still means its failure', () => 
       true,
       false,
     ]);
-    expect(soughtFinding(result, { ...stored, property: 'INV-NO-EXCEPTION' })).toBe(failure!.finding);
+    expect(soughtFinding(result, withSignatureRead({ ...stored, scenario: failure!.key.scenario }))).toBe(
+      failure!.finding,
+    );
   });
 });

@@ -2,7 +2,7 @@
 
 import { hasNeeds, INVARIANT } from '../../../plan/losses.ts';
 import type { FailureKey } from '../failure-key.ts';
-import { readSignature } from '../signature.ts';
+import type { Signature } from '../signature.ts';
 import { isAssertionPlace } from './needs.ts';
 import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 
@@ -18,8 +18,8 @@ function namesFunction({ stack, function: name, message = '' }: FailureKey): boo
   return functions.some((each) => BAD_ACCESS.test(message) || !LIKE_HELPER.test(each));
 }
 
-export function sortOf(key: FailureKey): Sort {
-  const { property, site } = readSignature(key.signature);
+export function sortOf(key: FailureKey & Signature): Sort {
+  const { property, site } = key;
   if (property === CRASH && (namesFunction(key) || key.code !== undefined || AT_LINE.test(site))) return 'crash';
   if (hasNeeds(property) && key.files?.length) return 'loss';
   if (property === INVARIANT && (namesFunction(key) || key.entered?.length || key.needs?.some(isAssertionPlace)))
@@ -30,8 +30,7 @@ export function sortOf(key: FailureKey): Sort {
 export const ONLY_A_SYMPTOM = 'names only a symptom, which another bug may share';
 
 /** What the user can do about an entry that names only a symptom. */
-export function symptomRemedy(key: FailureKey): string {
-  const { property, site } = readSignature(key.signature);
+export function symptomRemedy({ property, site }: Signature): string {
   if (site.startsWith('fatal-exit'))
     return 'fix the bug, or name its message under `logLines` in the config if the exit is meant';
   if (property === CRASH) return 'fix the bug, or accept it again from a build with -g, in which it has a stack';

@@ -12,7 +12,7 @@ import { readBundle } from '../../storage/bundles/bundle.ts';
 import { type Measurement, measure } from '../retest/measure.ts';
 import { type Retest, retest, retestText } from '../retest/retest.ts';
 import { endOf } from '../retest/setting.ts';
-import { soughtIn } from '../retest/sought.ts';
+import { soughtIn, storedSought } from '../retest/sought.ts';
 import { Runner } from '../runner.ts';
 import { git, STEP } from './bisect.ts';
 import { buildProject, cleanProject, type UsersProject } from './project.ts';
@@ -66,9 +66,10 @@ async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<O
   const endsAtMs = endOf(runner);
   const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
   const { failure } = tested;
-  if (failure === undefined || bad !== undefined) return { ...commitAfter(tested), signature: sought.signature };
+  if (failure === undefined || bad !== undefined)
+    return { ...commitAfter(tested), signature: storedSought(sought).signature };
   const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner, endsAtMs);
-  const { signature } = measured.sought;
+  const { signature } = storedSought(measured.sought);
   return { outcome: 'fails', runs: measured.runs, passed: passes, failing: measured.failing, signature, measured };
 }
 

@@ -5,7 +5,6 @@ import { FactLog } from '../../../plan/facts/fact-log.ts';
 import { AT_END, type CheckKind, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../../plan/facts/facts.ts';
 import { lackingIn } from '../../../plan/facts/lacking.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import { readSignature } from '../../known-failures/signature.ts';
 import { isWithoutRestart, type Sought } from './sought.ts';
 
 interface Needed {
@@ -63,8 +62,7 @@ export class CheckMade {
   }
 
   /** Why these runs could not have had the failure, or ''. */
-  whyNot({ property, signature = '', checks = [], circumstance }: Sought): string {
-    const { site } = readSignature(signature);
+  whyNot({ property, site = '', checks = [], circumstance }: Sought): string {
     const [counts, idle] = [this.sum.list('comparisons'), this.sum.list('idleChecks')];
     const isCounted = ({ kinds, name }: Needed): boolean =>
       counts.some((each) => kinds.includes(each.kind) && (name ?? each.name) === each.name);

@@ -13,8 +13,7 @@ import type { Finding, RunResult } from '../../../plan/result.ts';
 import { failureSignature, readSignature } from '../../known-failures/signature.ts';
 import type { BundleContent } from '../../storage/bundle-form.ts';
 
-/** Older bundles and entries have only the property. */
-export const SOUGHT = z.strictObject({
+const STORED = z.strictObject({
   property: z.string().min(1),
   signature: z.string().optional(),
   function: z.string().optional(),
@@ -23,15 +22,23 @@ export const SOUGHT = z.strictObject({
   checks: z.array(z.string()).optional(),
 });
 
-export type Sought = z.output<typeof SOUGHT>;
+type Stored = z.output<typeof STORED>;
+
+/** Older bundles and entries have only the property. */
+export type Sought = Omit<Stored, 'signature'> & { readonly site?: string | undefined };
+
+export const SOUGHT = STORED.transform(
+  ({ signature, ...rest }): Sought =>
+    signature === undefined ? rest : { ...rest, site: readSignature(signature).site },
+);
+
+export function storedSought({ property, site, ...rest }: Sought): Stored {
+  return { property, signature: site === undefined ? undefined : failureSignature(property, site), ...rest };
+}
 
 export function soughtOf({ property, site, args }: Finding): Sought {
-  return {
-    property,
-    signature: failureSignature(property, site),
-    function: readFacts(args).function,
-    circumstance: readFacts(args).circumstance,
-  };
+  const facts = readFacts(args);
+  return { property, site, function: facts.function, circumstance: facts.circumstance };
 }
 
 /** Whether faults have taken effect in this run of a workload, but none has ended a node, and no last restart has come. */
@@ -65,8 +72,7 @@ export function withChecks(sought: Sought, failures: readonly RunResult[]): Soug
 
 export function soughtIn({ expected, failure }: BundleContent): Sought {
   if (failure === undefined) return { property: expected.property };
-  const { signature, circumstance } = failure;
-  return { property: readSignature(signature).property, signature, function: failure.function, circumstance };
+  return { ...readSignature(failure.signature), function: failure.function, circumstance: failure.circumstance };
 }
 
 /** Lines move, and the sources may be in another folder. */
@@ -76,8 +82,7 @@ export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w
 const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer'];
 
 /** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
-function mayBeLoss({ property, signature = '', circumstance }: Sought): boolean {
-  const { site } = readSignature(signature);
+function mayBeLoss({ property, site = '', circumstance }: Sought): boolean {
   if (property !== 'INV-WORKLOAD' || NO_LOSSES.some((start) => site.startsWith(start))) return false;
   return readCircumstance(circumstance)?.restart !== 'none';
 }
@@ -87,10 +92,10 @@ const hasName = ({ function: name }: Sought): boolean => name !== undefined && f
 
 function isAlike(found: Sought, sought: Sought): boolean {
   if (found.property !== sought.property) return false;
-  if (sought.signature === undefined) return true;
+  if (sought.site === undefined) return true;
   if (mayBeLoss(found) && mayBeLoss(sought)) return true;
   if (hasName(found) && hasName(sought)) return found.function === sought.function;
-  return withoutLines(found.signature) === withoutLines(sought.signature);
+  return withoutLines(found.site) === withoutLines(sought.site);
 }
 
 export function soughtFinding({ verdict, findings }: RunResult, sought: Sought): Finding | undefined {

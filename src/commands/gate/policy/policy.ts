@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ACCEPTED_FAILURE, DAY, WORDS } from '../../../campaign/known-failures/failure-key.ts';
+import { ACCEPTED_FAILURE, DAY, WORDS, withSignatureRead } from '../../../campaign/known-failures/failure-key.ts';
 import { WINDOW_DEFAULT, WINDOW_MAX } from '../../../campaign/search/window.ts';
 import { STRATEGIES } from '../../../campaign/strategy.ts';
 import { BUILT_IN_CANARIES, type BuiltInCanary } from '../../../plan/planted.ts';
@@ -102,7 +102,7 @@ const readBack = z.union(
 );
 
 /** A release must not wait for a known failure for ever, or with nobody to ask. */
-const acceptedFailure = ACCEPTED_FAILURE.extend({ owner: WORDS, expires: DAY });
+const acceptedFailure = ACCEPTED_FAILURE.extend({ owner: WORDS, expires: DAY }).transform(withSignatureRead);
 
 const baseline = z.strictObject({
   coverage_loss_max: fraction.default(0),
