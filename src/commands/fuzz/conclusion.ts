@@ -54,11 +54,11 @@ export async function conclude(
     exercised: withLoggedErrors(totals, options.reports, engine.versions),
     firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
   };
-  const { unfinished, races } = ending;
+  const { unfinished, races, failedFast } = ending;
   const cutOff = !!unfinished && `the time cut off ${countText(unfinished, 'run')} without a verdict`;
   const own = { 'Left out': races?.leftOut ?? [], Caveats: [cutOff] };
   const gaps = isFinished ? [] : gapsOfEnd(ending);
-  const judged = judgeCampaign(store, id, totals, { ...restsOn, noWork, gaps, accepted, own });
+  const judged = judgeCampaign(store, id, totals, { ...restsOn, noWork, gaps, failedFast, accepted, own });
   const { summary } = judged;
   const isWhole = isFinished && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
   const { session } = ending;

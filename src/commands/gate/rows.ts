@@ -60,7 +60,7 @@ function limitsOfPass(attestation: Attested, { work, runs }: GateFacts, random: 
     ],
     Caveats: [
       attestation.dirty && 'the code has uncommitted changes',
-      seeds.commit === UNKNOWN_COMMIT && 'the commit is unknown (use --commit NAME)',
+      seeds.commit === UNKNOWN_COMMIT && 'the commit under test is unknown (use --commit NAME)',
       !!config?.refusals.length && `the product itself would reject ${config.file}`,
       isShort &&
         `${countText(random, 'run')} with random faults, where a release should have at least ${RANDOM_RUNS_MIN}`,

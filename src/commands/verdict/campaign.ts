@@ -21,7 +21,7 @@ export function resumeWords({ seedTo, runs }: Pick<CampaignRecord['spec'], 'seed
 }
 
 /** `stored` is the error that has stopped the campaign, or what its last session has left open. */
-function gapsOf({ state, spec }: CampaignRecord, stored: string, totals: CampaignTotals): string[] {
+function gapsOf({ state, spec }: CampaignRecord, stored: string, totals: CampaignTotals, isAsAsked: boolean): string[] {
   if (spec.prunedFrom !== undefined)
     return [`of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`];
   const advice = spec.shards === undefined ? `, and ${resumeWords(spec, state)} continues it` : '';
@@ -29,7 +29,7 @@ function gapsOf({ state, spec }: CampaignRecord, stored: string, totals: Campaig
   const hasOpenPoints = spec.strategy === CRASH_POINTS && totals.exercised.result().crashPoints?.open.length !== 0;
   return [
     ...(stored === '' ? [] : [state === 'finished' ? stored : `an error has stopped the search: ${stored}`]),
-    ...(state === 'finished' ? [] : [`the search is ${state}${advice}`]),
+    ...(state === 'finished' || isAsAsked ? [] : [`the search is ${state}${advice}`]),
     ...(hasOpenPoints ? ['the strategy crash-points has not tried every crash point; give it more runs or time'] : []),
   ];
 }
@@ -39,6 +39,8 @@ export interface Beside extends Pick<RowSource, 'exercised' | 'firstRunErrors'> 
   /** Why the system was not put to work, or ''. */
   readonly noWork: string;
   readonly gaps: readonly string[];
+  /** `--fail-fast` has ended the session. Beside its failure, that is no reason against a pass. */
+  readonly failedFast?: boolean | undefined;
   /** Undefined without the config. */
   readonly accepted: Accepted | undefined;
   /** The items that only the session which has just ended knows. */
@@ -65,14 +67,14 @@ export function judgeCampaign(
   const isExplained = spec.prunedFrom !== undefined || (error !== '' && record.state !== 'finished');
   const noWork =
     beside.noWork || spec.untested || (hasTested || isExplained ? '' : 'nothing was tested: the campaign has no run');
+  const summary = totals.summary(store, id);
+  const hasFailed = summary.unexpected > 0;
   const tested = {
     outcomes: totals.outcomes,
     systems: [{ id: spec.system, totals, noWork }],
-    gaps: [...gapsOf(record, error, totals), ...beside.gaps],
+    gaps: [...gapsOf(record, error, totals, hasFailed && beside.failedFast === true), ...beside.gaps],
     isPart: spec.shard !== undefined,
   };
-  const summary = totals.summary(store, id);
-  const hasFailed = summary.unexpected > 0;
   const { accepted, unrepeated } = summary;
   const expected = totals.outcomes.count('expected');
   const expired = beside.accepted?.counts(spec.scenarios).filter((each) => hasExpired(each, todayInUtc())).length;

@@ -28,7 +28,8 @@ export function App({ model }: { model: PageModel }) {
         <p class="subject">{model.subject}</p>
         {verdict === null ? <h1>{model.title}</h1> : null}
         <p class="quiet">
-          firedrill {made.firedrill}, Node {made.node}, commit {made.commit.slice(0, 12)}
+          firedrill {made.firedrill}, Node {made.node}
+          {made.commit === 'unknown' ? '' : `, commit ${made.commit.slice(0, 12)}`}
           {made.dirty ? ' with changes' : ''}, from{' '}
           {verdict !== null && model.kind === 'campaign' ? model.title : made.source}
         </p>

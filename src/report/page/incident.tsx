@@ -61,6 +61,10 @@ export function Incident({ model, number }: { model: ReportModel; number: number
           {page && <a href={addressOf({ view: 'scenario', id: page.id })}>The scenario's script</a>}
         </p>
         <Figures rows={[['recovery', recovery], ...outage]} />
+        <p class="quiet">
+          A system has recovered when it is healthy again, with all the members and copies that it should have. It may
+          answer its clients long before that.
+        </p>
         {run.replay !== '' && <ShellLine line={run.replay} />}
       </Section>
       <Section title="What happened">

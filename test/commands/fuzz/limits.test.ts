@@ -34,6 +34,7 @@ it('--fail-fast ends with a recorded failure, and replay --record makes a record
   const { fuzz, run } = storeProject(root, 'aborts', STOPS);
   const report = await fuzz('--seed 1 --for 8h --fail-fast --reports @/reports');
   expect(report).toMatchObject({ exitCode: 1, failedFast: true, campaign: { seedFrom: 1, seedTo: -1 } });
+  expect(report.reasons.map(({ text }) => text).join()).not.toContain('interrupted');
   const { bundle, record } = report.signatures[0]!;
   expect(record).toBeUndefined();
   rmSync(recordingPath(bundle!));
