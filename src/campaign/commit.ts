@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { attempt } from '../plan/attempt.ts';
 
 /** A commit, and whether tracked files differ from it. */
 export interface Commit {
@@ -16,13 +17,10 @@ const NONE: Commit = { commit: UNKNOWN_COMMIT, dirty: false };
 
 /** The commit of the repository that a folder lies in; unknown where git or the repository is missing. */
 export function commitAround(cwd: string): Commit {
-  try {
-    const git = (...words: string[]): string =>
-      execFileSync('git', words, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
-    return { commit: git('rev-parse', 'HEAD'), dirty: git('status', '--porcelain', '--untracked-files=no') !== '' };
-  } catch {
-    return NONE;
-  }
+  const git = (...words: string[]): string =>
+    execFileSync('git', words, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
+  const isDirty = (): boolean => git('status', '--porcelain', '--untracked-files=no') !== '';
+  return attempt(() => ({ commit: git('rev-parse', 'HEAD'), dirty: isDirty() }), NONE);
 }
 
 /** Asked once: the code that a process has loaded stays the same whatever becomes of the checkout. */

@@ -16,12 +16,8 @@ const RELATIVE_PATHS = /(?<=['"`])[\w.][\w./-]*(?=['"`])/g;
 const NAMED_BYTES_MAX = 1 << 20;
 
 function sizeOfFile(path: string): number | undefined {
-  try {
-    const status = statSync(path);
-    return status.isFile() ? status.size : undefined;
-  } catch {
-    return undefined;
-  }
+  const status = attempt(() => statSync(path), undefined);
+  return status?.isFile() ? status.size : undefined;
 }
 
 /** The files of the project to which an import may lead, also through `imports` of package.json or a linked package. */

@@ -1,5 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../plan/attempt.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { TextOutput } from '../report/text-output.ts';
 
@@ -10,7 +11,7 @@ import type { TextOutput } from '../report/text-output.ts';
 export function bundleOrNewest(given: string, reports: string, out: Pick<TextOutput, 'stderr'>): string {
   if (given !== '') return given;
   const folder = join(reports, 'runs');
-  const newest = writtenBundles(folder).sort((one, other) => other.writtenMs - one.writtenMs)[0];
+  const newest = attempt(() => writtenBundles(folder), []).sort((one, other) => other.writtenMs - one.writtenMs)[0];
   if (newest === undefined) {
     throw new UserError(
       `no bundle is named, and ${folder} has none`,
@@ -22,12 +23,8 @@ export function bundleOrNewest(given: string, reports: string, out: Pick<TextOut
 }
 
 function writtenBundles(folder: string): { path: string; writtenMs: number }[] {
-  try {
-    return readdirSync(folder)
-      .filter((name) => name.endsWith('.json') && !name.endsWith('.plan.json'))
-      .map((name) => join(folder, name))
-      .map((path) => ({ path, writtenMs: statSync(path).mtimeMs }));
-  } catch {
-    return [];
-  }
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.json') && !name.endsWith('.plan.json'))
+    .map((name) => join(folder, name))
+    .map((path) => ({ path, writtenMs: statSync(path).mtimeMs }));
 }

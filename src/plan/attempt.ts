@@ -6,3 +6,9 @@ export function attempt<Value, Other>(read: () => Value, otherwise: Other): Valu
     return otherwise;
   }
 }
+
+/** Whether `work` ends without an error. It is for probes, and for work whose failure changes nothing. */
+export function succeeds(work: () => unknown): boolean {
+  const failed = Symbol();
+  return attempt(work, failed) !== failed;
+}

@@ -1,5 +1,7 @@
 /** Makes a line of a program's log readable, before it is searched or shortened. */
 
+import { attempt } from './attempt.ts';
+
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape
 const COLOUR = /\u001b\[[\d;]*[mK]/g;
 /** The names that the usual loggers give the level, the message and the error. */
@@ -14,13 +16,9 @@ const textOf = (value: unknown): string =>
 
 function fieldsOf(line: string): [string, unknown][] {
   if (!line.startsWith('{"')) return [];
-  try {
-    // Rust's tracing and MongoDB put the details one level down.
-    const { fields, attr, ...outer } = JSON.parse(line);
-    return Object.entries({ ...outer, ...fields, ...attr });
-  } catch {
-    return [];
-  }
+  // Rust's tracing and MongoDB put the details one level down.
+  const { fields, attr, ...outer } = attempt(() => JSON.parse(line), {});
+  return Object.entries({ ...outer, ...fields, ...attr });
 }
 
 /** Drops colours. Of a line in JSON, the level, the message and the error come first, and the time is left out. */

@@ -1,5 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { RE2JS, RE2JSException } from 're2js';
+import { succeeds } from './attempt.ts';
 import { UserError } from './user-error.ts';
 
 const LIMIT_MS = 5_000;
@@ -10,12 +11,7 @@ const ANYTHING = /(?<!\\)\[\^\]/g;
 
 /** Whether a text is a regular expression of JavaScript, which is what scenarios and plans hold. */
 export function isPattern(source: string): boolean {
-  try {
-    new RegExp(source);
-    return true;
-  } catch {
-    return false;
-  }
+  return succeeds(() => new RegExp(source));
 }
 
 /**

@@ -85,12 +85,16 @@ export function ignoreUserError(error: unknown): undefined {
   if (!isUserError(error)) throw error;
 }
 
-/** For work that must not cost a verdict if its files are damaged or cannot be written. Our own errors still pass. */
-export function unlessUserError<Value, Other>(work: () => Value, otherwise: Other): Value | Other {
+/** Hands an error of the user to `handle`, whose result then takes the place of the work's. Our own errors still pass. */
+export function onUserError<Value, Other>(work: () => Value, handle: (error: UserError) => Other): Value | Other {
   try {
     return work();
   } catch (error) {
-    ignoreUserError(error);
-    return otherwise;
+    if (!isUserError(error)) throw error;
+    return handle(error);
   }
 }
+
+/** For work that must not cost a verdict if its files are damaged or cannot be written. */
+export const unlessUserError = <Value, Other>(work: () => Value, otherwise: Other): Value | Other =>
+  onUserError(work, () => otherwise);

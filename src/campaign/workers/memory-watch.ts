@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { attempt } from '../../plan/attempt.ts';
 
 /**
  * Resident memory that one worker may reach: 2 GiB, our own figure. Twice what a run may be charged (`src/sim/memory.ts`),
@@ -44,12 +45,8 @@ export function watchMemory(pid: number, bytesMax: number, onOver: () => void): 
 
 /** Resident bytes of a process as Linux tells them; 0 when it is gone. */
 export function residentBytes(pid: number): number {
-  try {
-    const line = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
-    return line === null ? 0 : Number(line[1]) * 1_024;
-  } catch {
-    return 0;
-  }
+  const status = attempt(() => readFileSync(`/proc/${pid}/status`, 'utf8'), '');
+  return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0) * 1_024;
 }
 
 /** The same from `ps`, which POSIX has: in KiB; 0 when there is no answer. */

@@ -13,7 +13,7 @@ import type { Engine } from '../../commands/runner/engine.ts';
 import { recordingFor } from '../../commands/runner/explained.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { onUserError } from '../../plan/user-error.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import type { TracedRun } from '../../report/recording/trace-of-run.ts';
 import { accountOf } from '../../system/explain/account.ts';
@@ -32,13 +32,7 @@ const UNCHECKED = 'No further run has checked what this failure depends on. `fir
 
 /** A replay works without the corpus, and in a folder that cannot be written. */
 export function orWarn<Value>(out: CommandOutput, action: () => Value): Value | undefined {
-  try {
-    return action();
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    out.stderr(`firedrill: warning: ${error.message}\n`);
-    return undefined;
-  }
+  return onUserError(action, ({ message }) => void out.stderr(`firedrill: warning: ${message}\n`));
 }
 
 /** The path of a new failure that the replay of `file` has met. Only a folder called `runs` is searched for a hash. */

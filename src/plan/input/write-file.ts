@@ -1,6 +1,6 @@
 import { chmodSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { attempt } from '../attempt.ts';
+import { attempt, succeeds } from '../attempt.ts';
 import { leaving, warnOfSecrets } from '../secrets/leaving.ts';
 import { isUserError, systemReason, UserError } from '../user-error.ts';
 
@@ -110,22 +110,14 @@ export function sameFile(one: string, other: string): boolean {
 
 /** Refuses a place that a file of ours would destroy: a symbolic link, a folder, a pipe, a device. */
 export function refuseOddPlace(path: string, what: string, remedy: string): void {
-  let found: ReturnType<typeof lstatSync>;
-  try {
-    found = lstatSync(path, { throwIfNoEntry: false });
-  } catch {
-    // Told by whoever writes there.
-    return;
-  }
+  // Whoever writes there reports an error of the place.
+  const found = attempt(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
   if (found === undefined || found.isFile()) return;
   const kind = found.isSymbolicLink() ? 'a symbolic link' : found.isDirectory() ? 'a folder' : 'no ordinary file';
   throw new UserError(`cannot write ${what} ${path}: it is ${kind}`, remedy);
 }
 
 function discard(path: string): void {
-  try {
-    rmSync(path, { force: true });
-  } catch {
-    // Where nothing could be written nothing can be removed either; the first error is the one to tell.
-  }
+  // Where nothing could be written nothing can be removed either, and the first error is the one to report.
+  succeeds(() => rmSync(path, { force: true }));
 }

@@ -4,7 +4,7 @@ import { lstatSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:
 import type { Socket } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { attempt } from '../../plan/attempt.ts';
+import { attempt, succeeds } from '../../plan/attempt.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { cacheFolder } from '../node/cache-folder.ts';
 
@@ -80,9 +80,6 @@ function isRunning(pid: number): boolean {
 }
 
 function remove(folder: string): void {
-  try {
-    rmSync(folder, { recursive: true, force: true, maxRetries: 2 });
-  } catch {
-    // The server is still writing there. The shell above removes the rest.
-  }
+  // The server may still be writing there. The shell above removes the rest.
+  succeeds(() => rmSync(folder, { recursive: true, force: true, maxRetries: 2 }));
 }

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { accessSync, constants, existsSync, globSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { attempt, succeeds } from '../../plan/attempt.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 /** A program of the real machine, and how to get it. */
@@ -76,12 +77,7 @@ export function searchedFolders({ folders = [] }: Wanted): string[] {
 }
 
 export function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+  return succeeds(() => accessSync(path, constants.X_OK)) && attempt(() => statSync(path).isFile(), false);
 }
 
 function installCommand({ packages }: Wanted): string {

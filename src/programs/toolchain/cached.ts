@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { succeeds } from '../../plan/attempt.ts';
 import { isNoSpace } from '../../plan/user-error.ts';
 import { cacheFolder } from '../node/cache-folder.ts';
 
@@ -18,11 +19,8 @@ function checksumOf(path: string): string {
 }
 
 function remove(path: string): void {
-  try {
-    rmSync(path, { recursive: true, force: true });
-  } catch {
-    // A cache that cannot be changed only costs time.
-  }
+  // A cache that cannot be changed only costs time.
+  succeeds(() => rmSync(path, { recursive: true, force: true }));
 }
 
 /** Copies an entry of the cache to `target`. False if it is missing or damaged, and then `target` is absent. */

@@ -1,6 +1,7 @@
 /** Asks a copy of the adapter that runs outside the simulation, where its answers cost no simulated time and no traced calls. */
 import { extname } from 'node:path';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { attempt } from '../../plan/attempt.ts';
 import type { Launch, Message, ThreadData } from './thread.ts';
 
 /** Real time for one answer. It is below the time after which a campaign takes a worker for hung. */
@@ -9,6 +10,8 @@ const LAST_LINES = 15;
 const LINE_LENGTH_MAX = 300;
 
 /** This file is TypeScript until firedrill is built. */
+type Answer = { id?: unknown; result?: unknown; error?: unknown; unsupported?: unknown };
+
 const THREAD = new URL(`./thread${extname(import.meta.url)}`, import.meta.url);
 
 /** The message completes a sentence about the adapter. */
@@ -38,10 +41,7 @@ export class Connection {
     const id = ++this.lastId;
     port.postMessage(`{"id":${id},"op":"${op}"${fields}}`);
     const line = this.nextLine(port, op);
-    let answer: { id?: unknown; result?: unknown; error?: unknown; unsupported?: unknown } | undefined;
-    try {
-      answer = JSON.parse(line);
-    } catch {}
+    const answer: Answer | undefined = attempt(() => JSON.parse(line), undefined);
     if (answer?.id !== id)
       this.fail(`printed a line that is no answer to ${op} (logs belong on stderr): ${line.slice(0, LINE_LENGTH_MAX)}`);
     if (typeof answer.error === 'string') this.fail(`fails in ${op}: ${answer.error}`);

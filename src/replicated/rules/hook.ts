@@ -1,4 +1,6 @@
 /** With `state: 'hook'`, each node writes a line of JSON whenever its state changes. */
+
+import { attempt } from '../../plan/attempt.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { STATE_VARIABLE, type StateWriter } from '../../programs/kernel/state-file.ts';
@@ -39,12 +41,8 @@ export function stateAfter(
   text: string,
   names: readonly string[],
 ): NodeState | null | string {
-  let line: unknown;
-  try {
-    line = JSON.parse(text);
-  } catch {
-    return 'it is not JSON';
-  }
+  const line: unknown = attempt(() => JSON.parse(text), undefined);
+  if (line === undefined) return 'it is not JSON';
   if (typeof line !== 'object' || Array.isArray(line)) return 'it is neither an object nor null';
   source.fields = line === null ? {} : merged(source.fields, line as Fields);
   return line === null ? null : checkedState(source.fields, names);

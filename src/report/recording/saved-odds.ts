@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { attempt } from '../../plan/attempt.ts';
 import { writeWhole } from '../../plan/input/write-file.ts';
 import { oddsForm } from '../../plan/odds-form.ts';
 import type { Odds } from '../explanation.ts';
@@ -15,10 +16,6 @@ export function saveOdds(bundle: string, traceHash: string, odds: Odds): void {
 /** What `firedrill why` found for this very run. The file is only a cache, so one that does not fit is ignored. */
 export function savedOdds(bundle: string | null, traceHash: string): Odds | undefined {
   if (bundle === null) return undefined;
-  try {
-    const saved = oddsForm.parse(JSON.parse(readFileSync(oddsPath(bundle), 'utf8')));
-    return saved.traceHash === traceHash ? saved.odds : undefined;
-  } catch {
-    return undefined;
-  }
+  const saved = attempt(() => oddsForm.parse(JSON.parse(readFileSync(oddsPath(bundle), 'utf8'))), undefined);
+  return saved?.traceHash === traceHash ? saved.odds : undefined;
 }

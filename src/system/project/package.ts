@@ -2,6 +2,7 @@
 import { accessSync, constants, existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
 import { projectFolders } from '../../campaign/config.ts';
+import { succeeds } from '../../plan/attempt.ts';
 import { isRecord, parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
 import { parseYaml } from '../../plan/input/yaml.ts';
@@ -124,14 +125,7 @@ export interface Tooling {
 
 const LOCKS = { pnpm: 'pnpm-lock.yaml', yarn: 'yarn.lock', npm: 'package-lock.json' } as const;
 
-function isWritable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isWritable = (folder: string): boolean => succeeds(() => accessSync(folder, constants.W_OK));
 
 export function toolingOf(given: Tooling['manager'] | undefined): Tooling {
   // A folder above that cannot be written is no part of the user's project, even if firedrill is installed there.

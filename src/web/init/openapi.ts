@@ -1,5 +1,6 @@
 /** Reads an OpenAPI or Swagger document. openapi-sampler makes the values for its schemas. */
 import { sample } from 'openapi-sampler';
+import { attempt } from '../../plan/attempt.ts';
 import { isRecord } from '../../plan/input/json.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the document is the user's, and every part of it may be missing
@@ -32,13 +33,9 @@ export const isDocument = (value: Part): boolean =>
 
 function sampled(schema: Part, document: Part, skipNonRequired: boolean, maxSampleDepth: number): unknown {
   if (!isRecord(schema) || maxSampleDepth < 1) return undefined;
-  let text: string | undefined;
-  try {
-    const options = { skipReadOnly: true, quiet: true, skipNonRequired, maxSampleDepth };
-    text = JSON.stringify(sample(schema, options, document));
-  } catch {
-    // The schema is broken, or refers to another file.
-  }
+  const options = { skipReadOnly: true, quiet: true, skipNonRequired, maxSampleDepth };
+  // The schema may be broken, or refer to another file.
+  const text = attempt(() => JSON.stringify(sample(schema, options, document)), undefined);
   if (text === undefined) return undefined;
   return text.length > BODY_LENGTH_MAX
     ? sampled(schema, document, skipNonRequired, maxSampleDepth - 1)

@@ -1,5 +1,5 @@
 /** What the simulated database says about the fields of a body: their types, their allowed values, and the rows they refer to. */
-import { isUserError } from '../../plan/user-error.ts';
+import { unlessUserError } from '../../plan/user-error.ts';
 import { normal, resourceOf, singular } from './memory.ts';
 import { MYSQL_COLUMNS } from './mysql.ts';
 import { DATE, UUID } from './values.ts';
@@ -160,12 +160,7 @@ export class Tables {
 
   /** The database may not exist, as when the service has never connected. */
   private rows(text: string): ReturnType<Query> {
-    try {
-      return this.query(text);
-    } catch (error) {
-      if (isUserError(error)) return [];
-      throw error;
-    }
+    return unlessUserError(() => this.query(text), []);
   }
 }
 

@@ -6,6 +6,7 @@ import { mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { readConfig } from '../../campaign/config.ts';
+import { succeeds } from '../../plan/attempt.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
@@ -75,10 +76,7 @@ export class Stage {
     process.off('SIGINT', this.interrupt).off('SIGTERM', this.interrupt);
     this.open?.system.close();
     rmSync(this.folder, { recursive: true, force: true });
-    try {
-      rmdirSync(PARENT_FOLDER);
-    } catch {
-      // It has other files.
-    }
+    // It may have other files.
+    succeeds(() => rmdirSync(PARENT_FOLDER));
   }
 }

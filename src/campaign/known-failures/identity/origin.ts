@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { attempt } from '../../../plan/attempt.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { kindOfLine, levelOf } from '../../../plan/line-kinds.ts';
 import { messageOf, saysWhy } from '../../../plan/messages.ts';
@@ -97,11 +98,5 @@ export function sourceOfBinary(file: string): string | undefined {
   return sources.get(key);
 }
 
-function textIn(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    // The entry then does without the line.
-    return undefined;
-  }
-}
+/** An entry does without the line of a source that cannot be read. */
+const textIn = (path: string): string | undefined => attempt(() => readFileSync(path, 'utf8'), undefined);

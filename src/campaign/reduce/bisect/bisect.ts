@@ -3,6 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { succeeds } from '../../../plan/attempt.ts';
 import { UserError } from '../../../plan/user-error.ts';
 
 /** What the replay command says of a commit, as `git bisect run` reads it. */
@@ -124,12 +125,8 @@ class Search {
   }
 
   kill(): void {
-    if (this.group === 0) return;
-    try {
-      process.kill(-this.group, 'SIGKILL');
-    } catch {
-      // It has just ended.
-    }
+    // It may have just ended.
+    if (this.group !== 0) succeeds(() => process.kill(-this.group, 'SIGKILL'));
   }
 
   /** Takes the worktree away with its bisect state; leaves nothing in the repository. */

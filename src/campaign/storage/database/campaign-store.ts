@@ -5,6 +5,7 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
+import { attempt } from '../../../plan/attempt.ts';
 import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
@@ -215,12 +216,8 @@ export class CampaignStore {
       id,
       index,
     );
-    try {
-      return row && upgraded(JSON.parse(gunzipSync(row.packed).toString()));
-    } catch {
-      // The run's plan gives the same again.
-      return undefined;
-    }
+    // If it is damaged, the run's plan gives the same again.
+    return attempt(() => row && upgraded(JSON.parse(gunzipSync(row.packed).toString())), undefined);
   }
 
   setExplained(id: number, index: number, value: object): void {

@@ -1,6 +1,7 @@
 import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import Database from 'better-sqlite3';
+import { succeeds } from '../../../plan/attempt.ts';
 import { leaving } from '../../../plan/secrets/leaving.ts';
 import { systemReason, UserError } from '../../../plan/user-error.ts';
 import { APPLICATION_ID, migrate, readAsNewest, SCHEMA_VERSION } from './schema.ts';
@@ -88,13 +89,7 @@ export function openToRead(path: string, busyMs: number = BUSY_MS): Database.Dat
 
 /** SQLite reads a database with a write-ahead log only where `-shm` stands beside it, or can be made. */
 function canHaveCompanions(path: string): boolean {
-  if (existsSync(`${path}-shm`)) return true;
-  try {
-    accessSync(dirname(resolve(path)), constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return existsSync(`${path}-shm`) || succeeds(() => accessSync(dirname(resolve(path)), constants.W_OK));
 }
 
 /** A database in memory has no log: bytes 18 and 19 of the header say so (sqlite.org/fileformat2.html, 1.3.3). */

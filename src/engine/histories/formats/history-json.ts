@@ -4,6 +4,7 @@
  * and when it returned, in numbers that rise with real time; `return` is null when nobody knows what became of it.
  */
 
+import { attempt } from '../../../plan/attempt.ts';
 import { NEVER_RETURNED } from '../sequential-model.ts';
 import { isRecord, type JsonRecord, readKv, readLog, readRegister } from './history-json-operation.ts';
 import {
@@ -189,13 +190,7 @@ function isPosition(value: unknown): value is number {
 }
 
 /** The value of a JSON text; undefined if it is none. */
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
-}
+const parsed = (text: string): unknown => attempt(() => JSON.parse(text), undefined);
 
 /** Names the line at which a document stops being JSON, where the engine says so. */
 function brokenDocument(text: string): HistoryFault {

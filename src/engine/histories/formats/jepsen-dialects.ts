@@ -1,5 +1,6 @@
 /** What `:f` and `:value` of an event mean, by model. */
 
+import { attempt } from '../../../plan/attempt.ts';
 import type { KvInput, KvOutput } from '../models/kv.ts';
 import type { Access, Transaction } from '../models/multi-register.ts';
 import type { MutexInput } from '../models/mutex.ts';
@@ -122,9 +123,5 @@ function keyed<const Input>(input: Input, key: string | undefined): Input {
 /** The string that a quoted text stands for; a fresh one that does not keep its line in memory. */
 export function unquoted(value: Edn): string | undefined {
   if (typeof value !== 'string' || !value.startsWith('"')) return undefined;
-  try {
-    return JSON.parse(value) as string;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(value) as string, undefined);
 }

@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { succeeds } from '../../../plan/attempt.ts';
 import { type ContainerImage, type ImageFile, STORED_SECONDS } from './image.ts';
 
 const INDEX = 'index.json';
@@ -23,11 +24,8 @@ const ageMs = (path: string): number =>
   Date.now() - (fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
 
 function touch(path: string): void {
-  try {
-    fs.utimesSync(path, new Date(), new Date());
-  } catch {
-    // A store that cannot be written can still be read.
-  }
+  // A store that cannot be written can still be read.
+  succeeds(() => fs.utimesSync(path, new Date(), new Date()));
 }
 
 /** Undefined if anything is missing or changed. CI restores caches in part, and cleaners prune them. */

@@ -1,5 +1,5 @@
 /** The tables as the search for races sees them. */
-import { isUserError } from '../../../plan/user-error.ts';
+import { unlessUserError } from '../../../plan/user-error.ts';
 import type { Access, Contents, Row, SavedData, ServerData, Table } from '../data.ts';
 import { accessOf, type Relation } from '../sql/access.ts';
 import type { Entity } from './catalog.ts';
@@ -52,13 +52,8 @@ export class MysqlData implements ServerData {
   }
 
   addUniqueIndex(table: string, columns: readonly string[]): boolean {
-    try {
-      this.server.run(`ALTER TABLE ${table.split('.').map(quoted).join('.')} ADD UNIQUE (${columns.map(quoted)})`);
-      return true;
-    } catch (error) {
-      if (isUserError(error)) return false;
-      throw error;
-    }
+    const sql = `ALTER TABLE ${table.split('.').map(quoted).join('.')} ADD UNIQUE (${columns.map(quoted)})`;
+    return unlessUserError(() => this.server.run(sql), false) !== false;
   }
 
   /** By the catalog of the last reading. */
