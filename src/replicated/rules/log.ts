@@ -1,4 +1,6 @@
 /** The terms of a node's entries. All work here is by runs of one term, so it does not grow with the number of entries. */
+
+import { firstIndex } from '../../plan/first-index.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 
 /** The entries between two indexes, both included, which all have one term. */
@@ -28,13 +30,7 @@ export function logOf({ log_terms: pairs = [], op_number: last }: NodeState): Lo
 
 /** The place of the first of these ascending runs that ends at this index or later. */
 export function placeOf(runs: readonly Run[], index: number): number {
-  let [low, high] = [0, runs.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (runs[middle]!.to < index) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(0, runs.length, (at) => runs[at]!.to >= index);
 }
 
 export function termAt({ runs }: Log, index: number): number | undefined {

@@ -1,5 +1,7 @@
 /** What the values that were read of one key say about the order of its appends. */
 
+import { firstIndex } from '../../../plan/first-index.ts';
+
 /** As `startsWith`, which compares a character at a time: values that are appended to grow long. */
 export function begins(text: string, beginning: string): boolean {
   return text.slice(0, beginning.length) === beginning;
@@ -29,13 +31,7 @@ export class SortedTexts {
   }
 
   private countBelow(text: string): number {
-    let low = 0;
-    for (let high = this.texts.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (this.texts[middle]! < text) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(0, this.texts.length, (at) => this.texts[at]! >= text);
   }
 }
 

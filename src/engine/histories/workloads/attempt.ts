@@ -1,4 +1,6 @@
 /** The operations of the ready workloads, and what their checkers say about them. */
+
+import { firstIndex } from '../../../plan/first-index.ts';
 import type { Operation } from '../sequential-model.ts';
 
 /** One step of a transaction on lists. */
@@ -175,13 +177,7 @@ export function compactionOf({ output }: Attempt): number | undefined {
 
 /** The index of the first item of a sorted list whose position is at least `from`. */
 export function firstFrom<Item>(items: readonly Item[], from: number, positionOf: (item: Item) => number): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (positionOf(items[middle]!) < from) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(0, items.length, (at) => positionOf(items[at]!) >= from);
 }
 
 export function isOk({ outcome }: Attempt<unknown>): boolean {

@@ -1,5 +1,6 @@
 /** The headers and plain tables of an executable or library, as elf(5) describes them. */
 import { statSync } from 'node:fs';
+import { firstIndex } from '../../../plan/first-index.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { readReal } from '../files/plain-files.ts';
 import { array, type CType, long, struct, u8, u16, u32 } from '../struct.ts';
@@ -110,12 +111,8 @@ export class Elf {
     const base = this.frameIndex?.address ?? 0;
     const index = (this.frameIndexBytes ??= this.read(this.frameIndex));
     if (index.length < 20 || index.readUInt32LE(0) !== USUAL_INDEX) return undefined;
-    let [low, high] = [0, Math.min(index.readUInt32LE(8), (index.length - 12) >> 3) - 1];
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if (base + index.readInt32LE(12 + 8 * middle) <= address) low = middle;
-      else high = middle - 1;
-    }
+    const count = Math.min(index.readUInt32LE(8), (index.length - 12) >> 3);
+    const low = firstIndex(1, count, (at) => base + index.readInt32LE(12 + 8 * at) > address) - 1;
     const from = base + index.readInt32LE(12 + 8 * low);
     const entry = this.bytesAt(base + index.readInt32LE(16 + 8 * low), 16);
     return entry.length === 16 && from <= address && address < from + entry.readUInt32LE(12) ? from : undefined;

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../../plan/first-index.ts';
 import { wrappedCell } from '../../fitted-table.ts';
 import { cellText, type Line, line, ruled } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -70,14 +71,7 @@ function scrolled(lines: readonly Line[], from: number, height: number): readonl
 
 /** How many lines the operator's terminal has by now. */
 function typedBy({ facts: { terminal } }: Recording, row: number): number {
-  let low = 0;
-  let high = terminal.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((terminal[middle]?.row ?? 0) <= row) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(0, terminal.length, (at) => terminal[at]!.row > row);
 }
 
 /** What the operator's terminal shows by now: its end, or what stands `scroll` lines above it. */

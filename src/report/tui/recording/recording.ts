@@ -1,3 +1,4 @@
+import { firstIndex } from '../../../plan/first-index.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import type { ClientOperation } from '../../clients/history.ts';
@@ -123,24 +124,10 @@ export class Recording {
 
   /** The last row at or before a time; the first row when all are later. */
   rowAtTime(atUs: number): number {
-    let low = this.firstRow;
-    let high = this.endRow - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if (this.timeAt(middle) <= atUs) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    return firstIndex(this.firstRow + 1, this.endRow, (row) => this.timeAt(row) > atUs) - 1;
   }
 
   private chunkOf(row: number): Chunk {
-    let low = 0;
-    let high = this.chunks.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if ((this.chunks[middle] as Chunk).firstRow <= row) low = middle;
-      else high = middle - 1;
-    }
-    return this.chunks[low] as Chunk;
+    return this.chunks[firstIndex(1, this.chunks.length, (at) => this.chunks[at]!.firstRow > row) - 1]!;
   }
 }
