@@ -12,3 +12,8 @@ export function listText(items: readonly string[]): string {
 export function fewText(items: readonly string[], most: number): string {
   return items.slice(0, most).join(', ') + (items.length > most ? ` and ${items.length - most} more` : '');
 }
+
+/** The first so many characters, and three dots if there were more. */
+export function beginningText(text: string, length: number): string {
+  return text.length > length ? `${text.slice(0, length)}...` : text;
+}

@@ -1,13 +1,9 @@
 /** The sentences for the class of a literal variant and for a safe one. Each claims only what the control runs showed. */
 import type { Advice, Classified, Control, Judgement, Procedure } from '../plan/classified.ts';
-
-/** `a`, `a and b`, `a, b and c`. */
-export function listed(names: readonly string[]): string {
-  return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-}
+import { listText } from '../plan/count-text.ts';
 
 const named = (noun: string, names: readonly string[]): string =>
-  `${names.length === 1 ? noun : `${noun}s`} ${listed(names)}`;
+  `${names.length === 1 ? noun : `${noun}s`} ${listText(names)}`;
 
 const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 
@@ -36,7 +32,8 @@ function failure({ property, at }: Classified): string {
 }
 
 function harmText({ property, at, steps, worse }: Classified): string {
-  if (worse !== undefined) return `${property} also fails without the steps, but they break ${listed(worse)} as well.`;
+  if (worse !== undefined)
+    return `${property} also fails without the steps, but they break ${listText(worse)} as well.`;
   const [verb, it] = steps.length === 1 ? ['breaks', 'it'] : ['break', 'them'];
   const what = property === STEP_PROPERTY ? `the check in step ${at}, which passes` : `${property}, which holds`;
   return `${named('Step', steps)} ${verb} ${what} without ${it}.`;
@@ -56,7 +53,7 @@ function guardText({ class: name, guards, controls }: Classified): string {
   const then =
     others.length === 0
       ? 'the corrected steps pass without that protection'
-      : `with all guards on the run fails by ${listed(others)} instead`;
+      : `with all guards on the run fails by ${listText(others)} instead`;
   return ` It needs the ${named('guard', guards)} to be off, but ${then}.`;
 }
 

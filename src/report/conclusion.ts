@@ -1,5 +1,6 @@
+import { listText } from '../plan/count-text.ts';
 import { ALL_CLASSES, foundRuns, proceduresOf, sumsOf } from './class-sums.ts';
-import { classText, listed, procedureText, standingText } from './class-words.ts';
+import { classText, procedureText, standingText } from './class-words.ts';
 import type { JudgedRun } from './run-report.ts';
 
 /**
@@ -49,8 +50,8 @@ function findingsText(runs: readonly JudgedRun[]): string {
   const others = (['what-if', 'operator-error'] as const).flatMap((name) =>
     standings[name] === 0 ? [] : [`${standings[name]} ${name}`],
   );
-  const shown = total === 0 ? 'no finding' : `${total} ${total === 1 ? 'finding' : 'findings'}: ${listed(parts)}`;
-  const rest = others.length === 0 ? '' : ` Not counted: ${listed(others)}.`;
+  const shown = total === 0 ? 'no finding' : `${total} ${total === 1 ? 'finding' : 'findings'}: ${listText(parts)}`;
+  const rest = others.length === 0 ? '' : ` Not counted: ${listText(others)}.`;
   return `${variants} literal variants failed, and show ${shown}.${rest}`;
 }
 

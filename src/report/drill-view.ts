@@ -1,6 +1,5 @@
-import { countText } from '../plan/count-text.ts';
+import { countText, listText } from '../plan/count-text.ts';
 import type { Danger, Drill, DrilledStep } from '../plan/drilled.ts';
-import { listed } from './class-words.ts';
 import type { DrillView } from './drill-model.ts';
 import { propertyMeaning } from './findings.ts';
 
@@ -39,7 +38,7 @@ function roleText({ role, property, against, runsWithout }: DrilledStep): string
     case 'necessary':
       return `necessary (${property === 'INV-STEP-AS-EXPECTED' ? 'a later step fails' : property})`;
     case 'protective':
-      return `protective against ${listed(against)} (${property})`;
+      return `protective against ${listText(against)} (${property})`;
     case 'no effect seen':
       return `no effect seen in ${countText(runsWithout, 'run')}`;
     case 'not tried':

@@ -124,13 +124,16 @@ export interface ReportOrigin {
   readonly source: string;
 }
 
-export interface ReportTotals {
+export interface VerdictTotals {
   readonly runs: number;
   readonly passed: number;
   readonly failed: number;
   readonly inconclusive: number;
-  /** Runs that ended not as expected. */
+  /** Runs of any verdict that did not end as expected. */
   readonly unexpected: number;
+}
+
+export interface ReportTotals extends VerdictTotals {
   /** Runs by reason, for those that have one, by name. */
   readonly byReason: readonly (readonly [reason: string, runs: number])[];
   readonly events: number;
@@ -138,18 +141,13 @@ export interface ReportTotals {
 }
 
 /** All runs of one scenario in one variant and profile. */
-export interface ReportGroup {
+export interface ReportGroup extends VerdictTotals {
   readonly scenario: string;
   readonly title: string;
   readonly variant: string;
   readonly profile: string;
-  readonly runs: number;
   readonly seedFrom: number;
   readonly seedTo: number;
-  readonly passed: number;
-  readonly failed: number;
-  readonly inconclusive: number;
-  readonly unexpected: number;
   /** Sum over its runs. */
   readonly wallMs: number;
   /** The property by which the variant is expected to fail; '' for one that must pass. */
@@ -158,33 +156,37 @@ export interface ReportGroup {
   readonly replay: string;
 }
 
-export interface ReportRun {
-  /** Unique in the report; usable in an address: `scenario-variant-profile-seed`, with the index in a campaign. */
-  readonly id: string;
-  /** Missing in reports of former releases. */
+/** What every document says of a run. */
+export interface RunOutline {
+  /** Missing in documents of former releases. */
   readonly system?: string;
   readonly scenario: string;
   readonly variant: string;
   readonly profile: string;
   readonly seed: number;
-  /** The name of a run that the search has derived from others. Its seed does not give it again. */
-  readonly derived?: string;
-  /** It is the run without faults, with which a search begins. */
-  readonly isBaseline?: boolean;
   readonly verdict: string;
   readonly expected: boolean;
   readonly reason: string;
   readonly property: string;
-  /** Of a failed or lost run, else ''. */
-  readonly signature: string;
-  /** Why it ended so, in one line; '' for one that passed. */
-  readonly explanation: string;
   readonly traceHash: string;
   readonly events: number;
   readonly virtualUs: number;
   readonly wallMs: number;
   readonly alertToRecoveryUs: number;
   readonly bundle: string | null;
+}
+
+export interface ReportRun extends RunOutline {
+  /** Unique in the report; usable in an address: `scenario-variant-profile-seed`, with the index in a campaign. */
+  readonly id: string;
+  /** The name of a run that the search has derived from others. Its seed does not give it again. */
+  readonly derived?: string;
+  /** It is the run without faults, with which a search begins. */
+  readonly isBaseline?: boolean;
+  /** Of a failed or lost run, else ''. */
+  readonly signature: string;
+  /** Why it ended so, in one line; '' for one that passed. */
+  readonly explanation: string;
   readonly replay: string;
   /** Of a short run that a gate shows in the place of the one that it has found: the hash and the command of that one. */
   readonly cutFrom?: { readonly traceHash: string; readonly replay: string };

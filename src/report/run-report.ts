@@ -6,6 +6,7 @@ import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, Servi
 import { incidentOf } from './incident.ts';
 import type { Incident } from './incident-model.ts';
 import { incidentNotes } from './incident-notes.ts';
+import type { RunOutline, VerdictTotals } from './model.ts';
 
 /** Version of the document of `firedrill run --json`. A field that is added leaves it as it is. */
 export const RUNS_VERSION = 1;
@@ -30,21 +31,7 @@ export interface JudgedRun {
 }
 
 /** One run in the JSON of `firedrill run`. Times are virtual microseconds, `wallMs` excepted. */
-export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
-  /** Missing in documents of former releases. */
-  readonly system?: string;
-  readonly scenario: string;
-  readonly variant: string;
-  readonly profile: string;
-  readonly seed: number;
-  readonly verdict: string;
-  readonly expected: boolean;
-  readonly reason: string;
-  readonly property: string;
-  readonly traceHash: string;
-  readonly events: number;
-  readonly virtualUs: number;
-  readonly wallMs: number;
+export interface RunReport extends RunOutline, Pick<JudgedRun, 'finding' | 'procedure'> {
   /** The names of the marks that were reached and of the run's facts, sorted. */
   readonly reached: readonly string[];
   readonly alerts: readonly AlertRecord[];
@@ -61,19 +48,11 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly readBack?: ReadBack;
   readonly findings: readonly Finding[];
   readonly certificates: readonly Certificate[];
-  readonly alertToRecoveryUs: number;
   readonly pending: string;
-  readonly bundle: string | null;
   readonly again: string;
 }
 
-export interface Totals {
-  readonly passed: number;
-  readonly failed: number;
-  readonly inconclusive: number;
-  /** Runs of any verdict that did not end as declared. */
-  readonly unexpected: number;
-}
+export type Totals = Omit<VerdictTotals, 'runs'>;
 
 export function runReport({ result, expected, wallMs, bundle, again, finding, procedure }: JudgedRun): RunReport {
   const notes = incidentNotes(result);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { keepEntry } from '../../src/campaign/known-failures/corpus.ts';
 import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
-import { STRATEGIES } from '../../src/campaign/strategy.ts';
+import { STRATEGIES } from '../../src/campaign/strategy-names.ts';
 import { LocalEngine } from '../../src/campaign/workers/engine-local.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
 import { fuzz } from '../../src/cli/fuzz/fuzz.ts';

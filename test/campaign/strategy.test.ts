@@ -1,7 +1,8 @@
 // @module-tag rare
 
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES, strategyOf } from '../../src/campaign/strategy.ts';
+import { strategyOf } from '../../src/campaign/strategy.ts';
+import { STRATEGIES } from '../../src/campaign/strategy-names.ts';
 import { GENERATORS } from '../../src/cluster/kimberlite/random/generators.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';

@@ -14,8 +14,8 @@ import type { Project } from '../project.ts';
 /** Version of the bundle's own form; the plan in it has its own. */
 export const BUNDLE_VERSION = 1;
 
-/** What a replay of the plan must give. */
-interface BundleExpected {
+/** What a replay of a plan must give. All of it follows from the plan. */
+export interface Fingerprint {
   readonly hash: string;
   readonly verdict: string;
   readonly property: string;
@@ -36,7 +36,7 @@ export interface BundleContent {
   /** What Linux programs have seen of the real files, in this run and in those before it. */
   readonly files?: readonly SeenTree[];
   readonly plan: RunPlan;
-  readonly expected: BundleExpected;
+  readonly expected: Fingerprint;
   /** The failure for which `explore` wrote it, as `firedrill accept` records it. */
   readonly failure?: FailureKey;
   /** Only of a user's system. */

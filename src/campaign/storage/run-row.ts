@@ -7,7 +7,8 @@ import { planHash } from '../plan-hash.ts';
 import { differingCallLines } from '../settle/differing-call.ts';
 import { confirmedEnd } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
-import { GENERATION, LITERAL, OF_SCENARIOS, STRATEGIES } from '../strategy.ts';
+import { GENERATION, LITERAL, OF_SCENARIOS } from '../strategy.ts';
+import { STRATEGIES } from '../strategy-names.ts';
 import type { PoolRun } from '../workers/pool.ts';
 import { type RunRow, UNREPEATED_END } from './database/rows.ts';
 

@@ -6,6 +6,7 @@ import { runTitle } from '../../plan/run-name.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { slowdown } from '../../plan/slowdown.ts';
 import { BEFORE_REMEDY, UserError } from '../../plan/user-error.ts';
+import { asBuilt } from '../as-built.ts';
 import { announceWait } from './run-progress.ts';
 import { Worker, type WorkerOptions } from './worker-process.ts';
 import type { PoolRun, RunRequest } from './worker-protocol.ts';
@@ -38,12 +39,7 @@ interface Task {
   readonly fail: (error: Error) => void;
 }
 
-/** The entry of the worker beside this file: compiled in `dist`, as written under a test. */
-export function workerEntry(): URL {
-  const entry = new URL('./worker.ts', import.meta.url);
-  if (import.meta.url.endsWith('.js')) entry.pathname = entry.pathname.replace(/\.ts$/, '.js');
-  return entry;
-}
+export const workerEntry = (): URL => asBuilt(new URL('./worker.ts', import.meta.url));
 
 /**
  * Runs plans in child processes that stay up between calls. A worker that dies or takes longer than the watchdog costs its

@@ -10,7 +10,7 @@ import { type FuzzReport, listedFailures, type ReportedOdd } from '../../command
 import { presetOfCampaign, resumeWords } from '../../commands/verdict/campaign.ts';
 import { percent } from '../../commands/verdict/outcomes.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import { countText } from '../../plan/count-text.ts';
+import { beginningText, countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { NONDETERMINISM } from '../../plan/run-record.ts';
@@ -22,6 +22,7 @@ import { rowLines } from '../../report/rows.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { paceText, roundedText } from './progress-text.ts';
 
+const DETAIL_CHARACTERS = 200;
 const LISTED_APART = ['unexpected-failure', 'lost-run', 'nondeterminism'];
 
 /** All counts of a campaign, for `--verbose`. */
@@ -190,7 +191,7 @@ function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): s
   return [
     paint.bad(`${what}:`),
     ...runs.map(({ scenario, variant, seed, derived, reason, detail, again }) => {
-      const line = `  ${runTitle({ scenario, variant, seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(firstCharacters(detail))}`;
+      const line = `  ${runTitle({ scenario, variant, seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(beginningText(detail, DETAIL_CHARACTERS))}`;
       return again === null ? line : `${line}\n    again: ${again}`;
     }),
   ];
@@ -204,12 +205,6 @@ function differenceText(detail: string): string {
   return [`- the first run ended as ${outcome(first)}, and the second as ${outcome(second)}`, ...calls]
     .map(plainText)
     .join('\n    ');
-}
-
-const DETAIL_CHARACTERS = 200;
-
-function firstCharacters(detail: string): string {
-  return detail.length <= DETAIL_CHARACTERS ? detail : `${detail.slice(0, DETAIL_CHARACTERS)}...`;
 }
 
 function rareCount({ rareMarks }: FuzzReport): string[] {

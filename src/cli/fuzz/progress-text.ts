@@ -12,8 +12,8 @@ export function progressLine(state: FuzzProgressState): string {
   const failures = state.signatures.reduce((sum, each) => sum + each.count, 0);
   const fresh = state.signatures.filter(({ known, isAccepted }) => !known && !isAccepted).length;
   const accepted = state.signatures.filter(({ isAccepted }) => isAccepted).length;
-  const failuresText = `${failures} ${failures === 1 ? 'failure' : 'failures'}`;
-  const signaturesText = `${state.signatures.length} ${state.signatures.length === 1 ? 'signature' : 'signatures'}`;
+  const failuresText = countText(failures, 'failure');
+  const signaturesText = countText(state.signatures.length, 'signature');
   const parts = [
     state.total < 0 ? countText(state.runs, 'run') : `${state.runs}/${countText(state.total, 'run')}`,
     ...(state.runs === 0 ? [] : speedParts(state)),

@@ -1,4 +1,5 @@
 import { WINDOW_MAX } from '../../campaign/search/window.ts';
+import { STRATEGIES } from '../../campaign/strategy-names.ts';
 import type { FuzzOptions } from '../../commands/fuzz/options.ts';
 import type { Variant } from '../../plan/plan.ts';
 import { readShard } from '../../plan/shard.ts';
@@ -7,32 +8,8 @@ import { readFor, readInteger, readJobs, readSeeds } from '../argument-values.ts
 import { ENGINE_OPTIONS, readRedis, readShardFolders } from '../machine-options.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
 
-/** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
-export const STRATEGY_NAMES = [
-  'portfolio',
-  'swarm',
-  'storm',
-  'ordeal',
-  'siege',
-  'disaster',
-  'pct',
-  'mix',
-  'maintenance',
-  'activities',
-  'walk',
-  'takeover',
-  'rounds',
-  'copies',
-  'members',
-  'timeouts',
-  'sleep',
-  'messages',
-  'requests',
-  'rare-steps',
-  'replacement',
-  'crash-points',
-  'uniform',
-] as const;
+/** The default comes first. */
+export const STRATEGY_NAMES = [...new Set(['portfolio', ...STRATEGIES])];
 
 /** The help lists those that a page tells users to type. */
 export const SHOWN_STRATEGIES = [

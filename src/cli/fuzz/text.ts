@@ -6,6 +6,7 @@ import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { shrinkOptions } from '../../commands/fuzz/failures.ts';
 import { type FuzzReport, listedFailures, type ReportedSignature } from '../../commands/fuzz/report.ts';
+import type { FurtherWork } from '../../commands/investigate/investigation.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -69,41 +70,35 @@ function testOf({ bundle, putOff }: ReportedSignature): string | undefined {
 const costText = (failure: ReportedSignature): string =>
   testOf(failure) === undefined ? '' : `, which \`shrink\` does in at most ${failure.putOff!.minutes} min`;
 
-function shrinkingRemarks(failure: ReportedSignature): string[] {
-  const { shrunk, putOff } = failure;
+function noTimeRemarks(failure: ReportedSignature, left: readonly FurtherWork[]): string[] {
   const words = {
-    shrinking: shrunk ? 'shrink it further' : 'shrink it',
+    shrinking: failure.shrunk ? 'shrink it further' : 'shrink it',
     recording: 'explain it',
     checks: 'test its causes',
   };
+  return [`no time was left to ${listText(left.map((work) => words[work]))}${costText(failure)}`];
+}
+
+function shrinkingRemarks(failure: ReportedSignature): string[] {
+  const { shrunk, putOff } = failure;
   const measure = shrunk?.before.faults === shrunk?.after.faults ? 'event' : 'fault';
   return [
     ...(shrunk
       ? [`shrunk from ${countText(shrunk.before[`${measure}s`], measure)} to ${shrunk.after[`${measure}s`]}`]
       : []),
-    ...(putOff ? [`no time was left to ${listText(putOff.work.map((work) => words[work]))}${costText(failure)}`] : []),
+    ...(putOff ? noTimeRemarks(failure, putOff.work) : []),
   ];
 }
 
 function plainShrinkingRemarks(failure: ReportedSignature): string[] {
   const { shrunk, putOff } = failure;
-  const words = {
-    shrinking: shrunk ? 'shrink it further' : 'shrink it',
-    recording: 'explain it',
-    checks: 'test its causes',
-  };
   const [before = 0, after] = [shrunk?.before.faults, shrunk?.after.faults];
   const left = (putOff?.work ?? []).filter((work) => work !== 'shrinking' || after !== 0);
   const smaller =
     before === after
       ? 'shrunk, with as many faults'
       : `shrunk from ${countText(before, 'planned fault')} to ${after}, and it still fails`;
-  return [
-    ...(shrunk ? [smaller] : []),
-    ...(left.length > 0
-      ? [`no time was left to ${listText(left.map((work) => words[work]))}${costText(failure)}`]
-      : []),
-  ];
+  return [...(shrunk ? [smaller] : []), ...(left.length > 0 ? noTimeRemarks(failure, left) : [])];
 }
 
 function documentOf({ bundle, headline, signature }: ReportedSignature): FailureDocument {

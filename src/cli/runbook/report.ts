@@ -18,7 +18,7 @@ export interface Reading {
   readonly findings: readonly string[];
 }
 
-interface ReportOptions {
+export interface ReportOptions {
   readonly file: string;
   readonly scenario: string | null;
   readonly write: string | null;

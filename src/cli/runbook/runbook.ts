@@ -17,11 +17,10 @@ import { type Problem, Reader } from '../../scenarios/runbook/reader.ts';
 import { visit } from '../../scenarios/running/visit.ts';
 import { hostOf, type Place, planOf } from '../shell-place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { printReport, type Reading } from './report.ts';
+import { printReport, type Reading, type ReportOptions } from './report.ts';
 import { type SkeletonStep, skeleton } from './skeleton.ts';
 
-export interface RunbookOptions extends Place {
-  readonly file: string;
+export interface RunbookOptions extends Place, ReportOptions {
   readonly section: string | null;
   readonly on: string | null;
   readonly values: Values;
@@ -30,9 +29,6 @@ export interface RunbookOptions extends Place {
   readonly platform: DeploymentPlan['platform'] | null;
   readonly standIns: 'auto' | 'always' | 'never';
   readonly timeoutUs: number;
-  readonly write: string | null;
-  readonly github: boolean;
-  readonly json: boolean;
 }
 
 interface Result extends Reading {

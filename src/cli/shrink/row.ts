@@ -1,7 +1,7 @@
 import { DEPTHS, type Depth } from '../../plan/shrinking.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { readInteger, readJobs, readTimeUs } from '../argument-values.ts';
-import { isSet, JSON_FLAG, type Row, text, VERBOSE_FLAG, value } from '../row.ts';
+import { readBundleSearch } from '../bundle-search.ts';
+import { JSON_FLAG, type Row, text, VERBOSE_FLAG, value } from '../row.ts';
 import type { ShrinkCommandOptions } from './shrink.ts';
 
 const RUNS_MAX = 5_000;
@@ -37,25 +37,14 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
   read: (values) => ({
     name: 'shrink',
     options: {
-      bundle: text(values, 'bundle') ?? '',
+      ...readBundleSearch(values, RUNS_MAX),
       depth: readDepth(text(values, 'depth') ?? 'whole'),
-      runsMax: readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000),
-      jobs: readJobs(text(values, 'jobs')) ?? 1,
-      seconds: readFor(text(values, 'for') ?? '60s'),
-      forMs: text(values, 'for') === undefined ? undefined : readFor(text(values, 'for')!) * 1_000,
       out: text(values, 'out') ?? null,
       reports: text(values, 'reports') ?? 'reports',
       saveScenario: text(values, 'save-scenario') ?? null,
-      json: isSet(values, 'json'),
     },
   }),
 };
-
-function readFor(given: string): number {
-  const us = readTimeUs('--for', given)!;
-  if (us > 0) return us / 1_000_000;
-  throw new UserError(`--for ${given} leaves no time to search`, 'give more, such as --for 60s');
-}
 
 function readDepth(given: string): Depth {
   const offered = DEPTHS.filter((each) => each !== 'none');

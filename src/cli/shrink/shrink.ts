@@ -46,25 +46,19 @@ import type { Story, StoryEvent } from '../../report/story.ts';
 import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
 import type { RunOutcome } from '../../scenarios/run.ts';
 import { faultMoments, markMoments, processMoments } from '../../scenarios/running/moments.ts';
+import type { BundleSearch } from '../bundle-search.ts';
 import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { shrunkText } from './text.ts';
 
-export interface ShrinkCommandOptions {
-  readonly bundle: string;
+export interface ShrinkCommandOptions extends BundleSearch {
   readonly depth: Depth;
-  readonly runsMax: number;
-  readonly jobs: number;
-  readonly seconds: number;
-  /** Only if the user has given `--for`. It then covers the preparation and every run. */
-  readonly forMs?: number | undefined;
   /** Where the bundle of the small plan goes; null: beside those of `run`. */
   readonly out: string | null;
   readonly reports: string;
   readonly saveScenario: string | null;
-  readonly json: boolean;
 }
 
 /** Marks that help to read a story; the others are left to `replay`. */

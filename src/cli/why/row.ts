@@ -1,6 +1,5 @@
-import { UserError } from '../../plan/user-error.ts';
-import { readInteger, readJobs, readTimeUs } from '../argument-values.ts';
-import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { readBundleSearch } from '../bundle-search.ts';
+import { JSON_FLAG, type Row, value } from '../row.ts';
 import type { WhyOptions } from './why.ts';
 
 const RUNS_MAX = 2_000;
@@ -27,21 +26,8 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
     'show it. The exit code is 2 if the result is unclear.',
   ].join(' '),
   read(values) {
-    const given = text(values, 'for') ?? '60s';
-    const us = readTimeUs('--for', given) ?? 0;
-    if (us === 0) throw new UserError(`--for ${given} leaves no time to search`, 'give more, such as --for 60s');
-    const runsMax = readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000);
+    const search = readBundleSearch(values, RUNS_MAX);
     // A run with real servers takes most of a second, and a result takes over a hundred runs.
-    const secondsMax = text(values, 'for') === undefined ? 600 : us / 1e6;
-    const options = {
-      bundle: text(values, 'bundle') ?? '',
-      runsMax,
-      jobs: readJobs(text(values, 'jobs')) ?? 1,
-      seconds: us / 1e6,
-      secondsMax,
-      forMs: text(values, 'for') === undefined ? undefined : us / 1_000,
-      json: isSet(values, 'json'),
-    };
-    return { name: 'why', options };
+    return { name: 'why', options: { ...search, secondsMax: search.forMs === undefined ? 600 : search.seconds } };
   },
 };

@@ -31,21 +31,15 @@ import { painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { runForRecording } from '../../report/recording/save.ts';
 import { oddsPath, saveOdds } from '../../report/recording/saved-odds.ts';
+import type { BundleSearch } from '../bundle-search.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import type { ProgressState } from '../terminal/progress-text.ts';
 
-export interface WhyOptions {
-  readonly bundle: string;
-  readonly runsMax: number;
-  readonly jobs: number;
-  readonly seconds: number;
+export interface WhyOptions extends BundleSearch {
   /** The limit while there is no result yet. */
   readonly secondsMax: number;
-  /** Only if the user has given `--for`. It then covers the preparation and every run. */
-  readonly forMs?: number | undefined;
-  readonly json: boolean;
 }
 
 const BAR_WIDTH = 20;

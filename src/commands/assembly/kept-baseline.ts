@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { whenRepeated } from '../../campaign/settle/first-run.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
+import { isDebugged } from '../../plan/debugged.ts';
 import { withFormerNames } from '../../plan/former-names/wanted.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
@@ -17,7 +18,6 @@ import { Build, type Inputs, settingsOf } from '../../system/prepare/inputs.ts';
 import { hasDisks, keepDisks, keyOfCommand, lastingKey } from '../../system/prepare/kept-disks.ts';
 import { type LearnedOfPrograms, learnedOfPrograms, type Parts, runnableOf } from '../../system/prepare/prepare.ts';
 import { canSaveDisks, type SavedDisks } from '../../system/prepare/saved-disks.ts';
-import { isDebugged } from '../../system/run/evidence.ts';
 import { canSkipFirstRun } from './known.ts';
 
 /** A run either teaches something, or shows that the adapter uses something that only the real Node has. */

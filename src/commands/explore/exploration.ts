@@ -16,6 +16,7 @@ import { GRACE_MS } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
+import { isDebugged } from '../../plan/debugged.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -37,7 +38,6 @@ import {
   type RaceSearch,
   RunFailure,
 } from '../../system/results.ts';
-import { isDebugged } from '../../system/run/evidence.ts';
 import { gapsOfEnd } from '../verdict/tested.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { type Corpus, corpusOf, type Kept, keptResult } from './corpus.ts';

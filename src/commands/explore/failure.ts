@@ -25,7 +25,6 @@ import { type FoundFailure, NotRepeatable } from '../../system/results.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { investigate } from '../investigate/investigate.ts';
 import { type Origin, SavedFailure } from './again.ts';
-import { watchableRuns } from './recording.ts';
 import { headline } from './seeds.ts';
 
 const PROGRESS_MS = 5_000;
@@ -130,7 +129,7 @@ async function explained(
   const { origin, watcher, lastMs, shrinkRuns, shrinkMs } = options;
   const { seed, trial } = result.plan;
   const isShrunk = source.shrink !== false && hasRoom;
-  const run = watchableRuns(system);
+  const run: RunPlanFunction = (plan, how) => runOn(system, plan, how).then(({ subject: _, ...outcome }) => outcome);
   const runs = new Runner(run);
   const beganMs = performance.now();
   const untilMs = Math.min(lastMs, beganMs + (shrinkMs || Infinity));

@@ -10,6 +10,7 @@ import { type Boot, boot, Systems, serviceHostOf } from '../../web/init/boot.ts'
 import { type Entry, entriesOf, journeyText, verified } from '../../web/init/journey-text.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from '../../web/init/obstacles.ts';
 import { neededChanges } from '../../web/init/repairs/rules.ts';
+import type { Settled } from '../../web/init/settle.ts';
 import { settle } from '../../web/init/settle.ts';
 import { companionsOf, configText, definitionFor, firstSetup, SERVICE, type Setup } from '../../web/init/setup.ts';
 import { nameOfMigration } from '../../web/init/stores.ts';
@@ -19,14 +20,9 @@ import { definitionIn, firstRun } from './first-run.ts';
 import type { InitReport, Tell } from './report.ts';
 
 /** What trying the service out has given. */
-interface BootOutcome {
-  readonly setup: Setup;
+interface BootOutcome extends Omit<Settled, 'boot'> {
   readonly seen?: Boot;
   readonly entries: readonly Entry[];
-  readonly changes: readonly string[];
-  /** The system cannot pass with any of these. */
-  readonly obstacles: readonly string[];
-  readonly undone?: readonly string[];
 }
 
 export async function initialiseNode(config: string, given: InitOptions, ask: Ask, tell: Tell): Promise<InitReport> {

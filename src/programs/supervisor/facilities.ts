@@ -1,16 +1,11 @@
-import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
-import type { World } from '../../sim/world.ts';
-import type { Agenda } from '../kernel/agenda.ts';
 import type { CallWatcher } from '../kernel/call-watcher.ts';
-import type { TurnClock } from '../kernel/clock.ts';
 import type { FileChanges } from '../kernel/file-changes.ts';
-import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Names } from '../kernel/names.ts';
 import type { SendWatcher } from '../kernel/send-watcher.ts';
-import type { Sockets } from '../kernel/sockets.ts';
 import { STATE_PATH, STATE_VARIABLE, type StateListener } from '../kernel/state-file.ts';
 import { ASSERTION_VARIABLES } from '../linux/debugging/assertion-file.ts';
+import type { Surroundings } from '../linux/surroundings.ts';
 import type { Children } from './children.ts';
 import type { RunContext, Unit } from './unit.ts';
 
@@ -40,19 +35,12 @@ export interface Naming {
 }
 
 /** What the programs of a host share. */
-export interface Facilities {
-  readonly world: World;
-  readonly machine: Machine;
+export interface Facilities extends Omit<Surroundings, 'around' | 'conditions'> {
   readonly units: readonly Unit[];
   readonly around: RunContext & Naming & { answer?(host: number, question: string): string };
   readonly conditions: Conditions;
-  readonly clock: TurnClock;
-  readonly agenda: Agenda;
   readonly changes: FileChanges;
   readonly ready: (() => void)[];
-  readonly afterIo: (() => void)[];
-  readonly sockets: Sockets;
-  readonly files: FileRequests;
   readonly children: Children;
   unixMs(): number;
   kill(pid: number, signal: string): boolean;

@@ -1,4 +1,4 @@
-import { countText } from '../../plan/count-text.ts';
+import { beginningText, countText } from '../../plan/count-text.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
 import { groupedByCause } from '../causes.ts';
 import { durationText } from '../duration.ts';
@@ -365,6 +365,5 @@ function code(value: string): string {
 }
 
 function clipped(value: string): string {
-  const line = plainText(value.replace(/\s+/g, ' ').trim());
-  return line.length <= CELL_CHARACTERS_MAX ? line : `${line.slice(0, CELL_CHARACTERS_MAX)}...`;
+  return beginningText(plainText(value.replace(/\s+/g, ' ').trim()), CELL_CHARACTERS_MAX);
 }

@@ -1,4 +1,6 @@
 /** What went wrong in a step that ended as expected, because only the last exit code of a block counts. */
+
+import { beginningText } from '../../plan/count-text.ts';
 import type { OperatorStep } from '../../plan/plan.ts';
 import { toText } from '../../platform/shell/text/bytes.ts';
 import { lineOf } from './judge-step.ts';
@@ -10,10 +12,7 @@ const SHOWN_MAX = 120;
 const SQL_ERROR = /^(?:psql:\S+ )?ERROR: .*/m;
 const REDIS_ERROR = /^(?:\(error\) )?(?:ERR|WRONGTYPE|NOAUTH|NOPERM|OOM|READONLY|MISCONF|LOADING) .*/m;
 
-function shortened(text: string): string {
-  const line = text.replace(/\\?\n\s*/g, ' ');
-  return line.length > SHOWN_MAX ? `${line.slice(0, SHOWN_MAX)}...` : line;
-}
+const shortened = (text: string): string => beginningText(text.replace(/\\?\n\s*/g, ' '), SHOWN_MAX);
 
 /** A line of a script, with the lines that continue it. */
 function sourceOf(script: string, line: number): string {

@@ -37,12 +37,15 @@ const LIMITS = { ...LIMITS_DEFAULT, virtualUsMax: 2_000 * HOUR };
 /** A key of definitions that firedrill makes itself. It gives their run without faults another seed than 0. */
 export const FIRST_SEED = Symbol('first seed');
 
+type Watched = { readonly watcher?: { built(engine: Engine): void } };
+
 /** Runs a plan of this system, although other tests of the process may have one of the same name. */
-export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
+export async function runOn(system: System, plan: RunPlan, options: RunOptions & Watched) {
   lend(system);
   const { outcome, subject } = await runToEnd(system, options, (how, onBuilt) =>
     runSystem(system, plan, how, (engine) => {
-      onBuilt?.(engine);
+      if (onBuilt) onBuilt(engine);
+      else options.watcher?.built(engine);
       return runRandom(engine);
     }),
   );

@@ -2,6 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
+import { isDebugged } from '../../plan/debugged.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { AT_END } from '../../plan/facts/facts.ts';
@@ -268,8 +269,4 @@ async function inTime(promise: unknown): Promise<void> {
     if (!isDebugged()) timer = setTimeout(giveUp, AT_END_MS);
   });
   await Promise.race([promise, late]).finally(() => clearTimeout(timer));
-}
-
-export function isDebugged(): boolean {
-  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
 }

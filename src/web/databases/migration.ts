@@ -1,6 +1,7 @@
 /** A project's own migration program, run as a client of a database in a simulation without faults. */
 
 import { z } from 'zod';
+import { isDebugged } from '../../plan/debugged.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import type { Repeatable, Server } from '../../programs/servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
@@ -11,7 +12,6 @@ import { learnedOfPrograms, partsFor, runnableOf, systemOf } from '../../system/
 import { FIRST_SEED, runBaseline } from '../../system/prepare/system.ts';
 import { definitionWithout, orFallingBack } from '../../system/programs/fallbacks.ts';
 import { areUnchanged, keyOfRun, type Reading, sourcesOf, withReadings } from '../../system/programs/readings.ts';
-import { isDebugged } from '../../system/run/evidence.ts';
 import { SQLITE } from '../sqlite/prepare.ts';
 
 export const SOURCE = z.union([z.string(), z.instanceof(URL)]);

@@ -2,15 +2,13 @@
 import { isError, type Value } from '../../programs/node/sqlite/codes.ts';
 import type { Execution } from '../../programs/node/sqlite/connection.ts';
 import { sqlString, withoutLineComments } from '../../programs/servers/sql/text.ts';
+import { cut } from '../../report/explain/words.ts';
 
 const [TEXT_MAX, VALUE_MAX, COLUMNS_MAX] = [1_000, 40, 4];
 /** Literals and quoted names are matched too, so that nothing inside them is taken for a parameter. */
 const TOKEN = /'[^']*'|"[^"]*"|`[^`]*`|\?\d*|[:@$]\w+/g;
 
-export function shortened(text: string, length: number): string {
-  const line = text.replace(/\s+/g, ' ').trim();
-  return line.length > length ? `${line.slice(0, length - 3)}...` : line;
-}
+export const shortened = (text: string, length: number): string => cut(text.replace(/\s+/g, ' ').trim(), length);
 
 function valueText(value: Value | undefined): string {
   if (value === null || value === undefined) return 'NULL';

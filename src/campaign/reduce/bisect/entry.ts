@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { asBuilt } from '../../as-built.ts';
 import type { BisectStep } from './replay.ts';
 import type { UsersStep } from './users-step.ts';
 
@@ -8,12 +9,5 @@ import type { UsersStep } from './users-step.ts';
 export function stepCommand(folder: string, step: BisectStep | UsersStep): string[] {
   const path = join(folder, 'step.json');
   writeFileSync(path, JSON.stringify(step));
-  return [process.execPath, fileURLToPath(stepEntry()), path];
-}
-
-/** The entry beside this file: compiled in `dist`, as written under a test. */
-function stepEntry(): URL {
-  const entry = new URL('./step.ts', import.meta.url);
-  if (import.meta.url.endsWith('.js')) entry.pathname = entry.pathname.replace(/\.ts$/, '.js');
-  return entry;
+  return [process.execPath, fileURLToPath(asBuilt(new URL('./step.ts', import.meta.url))), path];
 }

@@ -1,18 +1,11 @@
 import type { RunPlan } from '../../../plan/plan.ts';
+import type { RunResult } from '../../../plan/result.ts';
 import type { TraceRecord } from '../../../sim/trace.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
+import type { Fingerprint } from '../bundle-form.ts';
 
 /** Events between two entries of `traceCheckpoints` (src/sim/trace.ts; a test keeps the two equal). */
 export const CHECKPOINT_EVENTS = 1024;
-
-/** What of a run is compared: all of it follows from the plan. */
-export interface Fingerprint {
-  readonly hash: string;
-  readonly verdict: string;
-  readonly property: string;
-  readonly events: number;
-  readonly checkpoints: readonly number[];
-}
 
 /** The events among which two traces first differ, both included; `lastEvent` is -1 where the traces end there. */
 export interface DivergenceWindow {
@@ -20,14 +13,7 @@ export interface DivergenceWindow {
   readonly lastEvent: number;
 }
 
-export function fingerprint(result: {
-  readonly traceHash: string;
-  readonly verdict: string;
-  readonly property: string;
-  readonly events: number;
-  readonly traceCheckpoints: readonly number[];
-}): Fingerprint {
-  const { traceHash, verdict, property, events, traceCheckpoints } = result;
+export function fingerprint({ traceHash, verdict, property, events, traceCheckpoints }: RunResult): Fingerprint {
   return { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
 }
 

@@ -5,6 +5,7 @@ import { BEFORE_REMEDY, isUserError } from '../../../plan/user-error.ts';
 import type { CampaignEngine } from '../engine.ts';
 import { buildWith, ownBuild } from './build.ts';
 import { ConnectionNews, checkRedis, readRedisUrl, withoutPassword } from './connection.ts';
+import type { BullmqOptions } from './engine-bullmq.ts';
 import {
   type Answer,
   answerOf,
@@ -18,25 +19,17 @@ import {
   workerName,
 } from './job.ts';
 
-export interface QueueWorkerOptions {
-  /** `redis://host:6379`. */
-  readonly redis: string;
-  /** Version of firedrill, as `package.json` says it. */
-  readonly version: string;
+export interface QueueWorkerOptions extends Omit<BullmqOptions, 'expand' | 'pollMs'> {
   /** What runs the ranges: the local engine of this machine. Closed when the worker ends. */
   readonly inner: CampaignEngine;
   /** Ranges that are taken at once. */
   readonly ranges: number;
-  readonly report: (text: string) => void;
   /** Ends the worker; its ranges go back into the queue. */
   readonly stop: AbortSignal;
-  readonly queue?: string;
   /** After so long without a sign of life a worker's ranges are given to others. */
   readonly lockMs?: number;
   /** Digests of the user's systems that this worker has. It takes the campaigns of these, too. */
   readonly codes?: readonly (string | undefined)[];
-  /** In place of this installation's own. */
-  readonly build?: Build;
 }
 
 /** Well above any pause of a worker that lives: it computes in child processes and has nothing else to do. */

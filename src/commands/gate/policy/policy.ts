@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { ACCEPTED_FAILURE, DAY, WORDS, withSignatureRead } from '../../../campaign/known-failures/failure-key.ts';
 import { WINDOW_DEFAULT, WINDOW_MAX } from '../../../campaign/search/window.ts';
-import { STRATEGIES } from '../../../campaign/strategy.ts';
+import { STRATEGIES } from '../../../campaign/strategy-names.ts';
 import { BUILT_IN_CANARIES, type BuiltInCanary } from '../../../plan/planted.ts';
 import { EXCUSES, type Excuse } from '../../../plan/read-back.ts';
 import { duration } from '../../../scenarios/format/schema-values.ts';

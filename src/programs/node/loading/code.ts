@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { isDebugged } from '../../../plan/debugged.ts';
 import { memo } from '../../../sim/memo.ts';
 import type { Failure, How } from '../sources.ts';
 import { withPoints } from './points.ts';
@@ -18,10 +19,6 @@ const REQUESTS = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
 
 /** A linked firedrill is outside node_modules, but its thousand files are not the program's own either. */
 const FIREDRILL = /^firedrill(\/|$)/;
-
-function isDebugged(): boolean {
-  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
-}
 
 /** Whether a file belongs to an installed package. A name that ends in `*` stands for all that start with it. */
 export function isInPackage(path: string, name: string): boolean {

@@ -1,5 +1,7 @@
 /** What all SQL stores do with the text of a statement. */
 
+import { beginningText } from '../../../plan/count-text.ts';
+
 /** A statement, or a command of a client such as psql, by its place in the text. */
 export interface Piece {
   readonly from: number;
@@ -8,10 +10,8 @@ export interface Piece {
   readonly copyData: string;
 }
 
-export const shortened = (text: string, lengthMax = 300): string => {
-  const line = text.replace(/\s+/g, ' ').trim();
-  return line.length > lengthMax ? `${line.slice(0, lengthMax)}...` : line;
-};
+export const shortened = (text: string, lengthMax = 300): string =>
+  beginningText(text.replace(/\s+/g, ' ').trim(), lengthMax);
 
 /** A comment that runs to the end of its line would swallow the rest of a statement that is shown on one line. */
 export const withoutLineComments = (sql: string): string =>

@@ -1,0 +1,31 @@
+/** The command line checks these names before it loads any system, so they have a file of their own. */
+
+export const OF_CLUSTERS = [
+  'maintenance',
+  'activities',
+  'walk',
+  'takeover',
+  'rounds',
+  'copies',
+  'members',
+  'timeouts',
+  'sleep',
+  'messages',
+  'requests',
+  'rare-steps',
+  'replacement',
+  'crash-points',
+] as const;
+
+export const STRATEGIES = [
+  'uniform',
+  'swarm',
+  'storm',
+  'ordeal',
+  'siege',
+  'disaster',
+  'pct',
+  'mix',
+  ...OF_CLUSTERS,
+  'portfolio',
+] as const;
