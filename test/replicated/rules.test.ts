@@ -320,3 +320,16 @@ describe('what boot says', () => {
     ]);
   });
 });
+
+it.each([
+  [[1], 'in a restart'],
+  [[2, 1], 'after a restart that had kept it'],
+])('the loss of a term says whether the restart has caused it: %j', (terms, when) => {
+  const rules = new LogRules('raft', () => {});
+  const before = [['a', 0, candidate(2, 'a')] as const, ['b', 0, voter(2, null)] as const];
+  const after = terms.map((term) => ['a', 1, voter(term, term === 2 ? 'a' : null)] as const);
+  const breaches = [...before, ...after].flatMap(([node, life, state], atUs) =>
+    rules.take({ node, life, atUs, askedUs: undefined, state, log: logOf(state) }, () => true),
+  );
+  expect(breaches.find(({ rule }) => rule === READY.keepsTerm)!.sentence).toContain(`back to term 1 ${when}`);
+});

@@ -8,11 +8,12 @@ import { READY } from '../../system/definition/cluster.ts';
 import { Ballots } from '../memory/ballots.ts';
 import type { Breach, Context, Report } from './report.ts';
 
-function sentenceOf(node: string, rule: string, { term, was, is }: FindingFacts): string {
+function sentenceOf(node: string, rule: string, { term, was, is }: FindingFacts, wasRecovered: boolean): string {
   if (rule === READY.oneVote) return `${node} has voted for ${was} and for ${is} in term ${term}`;
   const loss =
     rule === READY.keepsTerm ? `went from term ${was} back to term ${is}` : `lost its vote for ${was} in term ${term}`;
-  return `${node} ${loss} in a restart, although the state of another node rests on it`;
+  const when = wasRecovered ? 'after a restart that had kept it' : 'in a restart';
+  return `${node} ${loss} ${when}, although the state of another node rests on it`;
 }
 
 export class Votes {
@@ -52,7 +53,10 @@ export class Votes {
   private fail(node: string, rule: string, args: FindingFacts): void {
     const isLost = ({ state: { term, vote } }: Report): boolean =>
       rule === READY.keepsTerm ? term === args.was : term === args.term && vote === args.was;
-    const earlier = this.reports.get(node)!.find(isLost);
-    this.found.push({ rule, node, sentence: sentenceOf(node, rule, args), earlier, forgetful: [node] });
+    const own = this.reports.get(node)!;
+    const earlier = own.find(isLost);
+    const [last, next] = own.slice(own.findLastIndex(isLost));
+    const wasRecovered = next?.life === last!.life && next.state.term! <= last!.state.term!;
+    this.found.push({ rule, node, sentence: sentenceOf(node, rule, args, wasRecovered), earlier, forgetful: [node] });
   }
 }
