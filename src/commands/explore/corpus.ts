@@ -49,9 +49,9 @@ function filesOf(given: string | undefined, config: string | undefined): { path:
   const folder = given ?? usual;
   if (folder === undefined) return [];
   try {
-    return readdirSync(folder, { withFileTypes: true })
+    return readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && entry.name.endsWith('.json'))
-      .map(({ name }) => join(folder, name))
+      .map(({ parentPath, name }) => join(parentPath, name))
       .sort()
       .map((path) => ({ path, text: readFileSync(path, 'utf8') }));
   } catch (error) {
