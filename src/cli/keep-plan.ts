@@ -2,7 +2,7 @@ import { savePlan } from '../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../campaign/target-words.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import { planOfError } from '../plan/run-error.ts';
-import { isUserError } from '../plan/user-error.ts';
+import { onUserError } from '../plan/user-error.ts';
 import type { Command } from './command-table.ts';
 
 /** If a run of the user's system has ended with this error, its plan is saved, and the error says how to repeat it. */
@@ -10,11 +10,6 @@ export function keepPlanOf(error: Error, { name, options }: Command): void {
   const plan = planOfError(error);
   if (plan === undefined || isBuiltIn(plan.system) || !(name === 'gate' || 'reports' in options)) return;
   const reports: string = name === 'gate' ? options.out : (Object(options).reports ?? 'reports');
-  try {
-    const path = savePlan(reports, plan);
-    error.message += `\n  again: ${commandFor('run --plan', path)}`;
-  } catch (unwritten) {
-    if (!isUserError(unwritten)) throw unwritten;
-    error.message += `\n${unwritten.message}`;
-  }
+  const again = (): string => `  again: ${commandFor('run --plan', savePlan(reports, plan))}`;
+  error.message += `\n${onUserError(again, ({ message }) => message)}`;
 }

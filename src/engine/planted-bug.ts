@@ -12,3 +12,23 @@ export interface PlantedBug {
   /** The scenario that exercises it, where random plans never do: its safe variant is what is hunted in. */
   readonly scenario?: string;
 }
+
+/** Makes the rows of a model's table of bugs, each of which lacks one of the model's rules. */
+export const bugsOf =
+  <Rule extends string>(model: string) =>
+  <Lacking extends Rule>(
+    id: string,
+    rule: Lacking,
+    property: string,
+    source: string,
+    what: string,
+    scenario?: string,
+  ) =>
+    ({
+      id: `${model}-${id}`,
+      without: [rule],
+      property,
+      source,
+      what,
+      ...(scenario !== undefined && { scenario }),
+    }) as const;

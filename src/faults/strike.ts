@@ -1,7 +1,7 @@
 import type { FaultPlan } from '../plan/plan.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import type { FaultClass } from '../sim/ledger.ts';
+import type { LedgerEntry } from '../sim/ledger.ts';
 import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
@@ -12,13 +12,7 @@ import type { FaultSurface, Zone } from './surface.ts';
 export type Verdict = { readonly ok: true } | { readonly ok: false; readonly reason: string };
 
 /** A class B or C hit on a sector (or, with -1, on a whole file or request) of one replica. */
-export interface Hit {
-  readonly label: string;
-  readonly faultClass: FaultClass;
-  readonly host: number;
-  readonly file: string;
-  readonly sector: number;
-}
+export type Hit = Pick<LedgerEntry, 'label' | 'faultClass' | 'host' | 'file' | 'sector'>;
 
 /** The budget as a strike needs it. */
 interface Budget {

@@ -86,7 +86,7 @@ export function ignoreUserError(error: unknown): undefined {
 }
 
 /** Hands an error of the user to `handle`, whose result then takes the place of the work's. Our own errors still pass. */
-export function onUserError<Value, Other>(work: () => Value, handle: (error: UserError) => Other): Value | Other {
+export function onUserError<Value, Other>(work: () => Value, handle: (error: Error) => Other): Value | Other {
   try {
     return work();
   } catch (error) {

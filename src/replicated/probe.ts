@@ -19,7 +19,7 @@ const SETTLE_US = SECOND;
 /** In this time nodes that are connected again elect a leader and catch up. */
 const CATCH_UP_US = 3 * SECOND;
 
-interface Probed {
+export interface Probed {
   readonly members: Membership;
   readonly clients: WorkloadClients | undefined;
   readonly states: NodeStates | undefined;

@@ -7,7 +7,7 @@ import type { Explanation } from './explanation.ts';
 import type { Incident } from './incident-model.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ReportRow } from './report-row.ts';
-import type { ScenarioPage } from './scenario-page.ts';
+import type { PageLiteral, ScenarioPage } from './scenario-page.ts';
 import type { OutputLine, TraceModel } from './trace-model.ts';
 import type { TrendRow } from './trend.ts';
 
@@ -350,21 +350,13 @@ export interface ReportMark {
 }
 
 /** A procedure that fails when it is followed to the letter. */
-export interface RunbookFinding {
+export interface RunbookFinding
+  extends Pick<PageLiteral, 'title' | 'property' | 'meaning' | 'class' | 'shown' | 'standing' | 'judged'> {
   readonly scenario: string;
-  readonly title: string;
   /** Where it stands: document, section and lines. */
   readonly source: string;
-  readonly property: string;
-  readonly meaning: string;
   /** Rows of one system with the same instruction are one finding. Missing in reports of former releases. */
   readonly instruction?: string;
-  /** The class, and what the control runs showed, in words. Missing where no controls have run. */
-  readonly class?: string;
-  readonly shown?: string;
-  /** Only a row with the standing `finding` says something about the document. Missing where no controls have run. */
-  readonly standing?: string;
-  readonly judged?: string;
   /** Literal runs of this report, and how many of them failed by that property; 0 of 0 where none ran. */
   readonly runs: number;
   readonly failed: number;

@@ -1,27 +1,16 @@
+import type { KillFigures } from '../plan/kill-figures.ts';
 import { durationText } from './duration.ts';
 import { fittedTable } from './fitted-table.ts';
 import type { Painter } from './paint.ts';
 
 /** What became of one planted bug (R27). */
-export interface MutantFate {
+export interface MutantFate extends KillFigures {
   readonly id: string;
   /** `protocol`, or the part of firedrill in which the bug is planted. */
   readonly part: string;
   /** The end-to-end property that must fail. */
   readonly property: string;
-  readonly killed: boolean;
   readonly status: string;
-  /** Runs up to the first kill over the starting seeds; -1: not killed from each of them. */
-  readonly medianSeeds: number;
-  readonly p95Seeds: number;
-  readonly maxSeeds: number;
-  /** Virtual time up to the first kill; -1: not killed from each starting seed, or not a bug of the protocol. */
-  readonly medianVirtualUs: number;
-  readonly p95VirtualUs: number;
-  readonly maxVirtualUs: number;
-  readonly runs: number;
-  /** Runs in which the planted decision differed from the honest one. */
-  readonly fired: number;
   /** Of a gate's canary: the unchanged programs fail in the same way, so it could not be judged. */
   readonly isUndecided?: boolean;
 }

@@ -53,14 +53,7 @@ export function runVerdicts(
 }
 
 function groups(runs: readonly JudgedRun[]): JudgedRun[][] {
-  const found = new Map<string, JudgedRun[]>();
-  for (const run of runs) {
-    const key = `${run.result.plan.scenario} ${run.result.plan.variant} ${run.result.plan.profile}`;
-    const group = found.get(key);
-    if (group === undefined) found.set(key, [run]);
-    else group.push(run);
-  }
-  return [...found.values()];
+  return [...Map.groupBy(runs, ({ result: { plan } }) => `${plan.scenario} ${plan.variant} ${plan.profile}`).values()];
 }
 
 function row(group: readonly JudgedRun[], paint: Painter): string[] {

@@ -1,13 +1,8 @@
 import { instantText } from './duration.ts';
+import type { TraceEntry } from './trace-model.ts';
 
 /** One line of a trace as it is shown: `event` is the position in the trace, `kind` a word, `host` a number. */
-export interface TraceLine {
-  readonly event: number;
-  readonly atUs: number;
-  readonly host: number;
-  readonly kind: string;
-  readonly detail: string;
-}
+export type TraceLine = Pick<TraceEntry, 'atUs' | 'host' | 'kind' | 'detail'> & { readonly event: number };
 
 /** Columns of a printed trace: the legend in docs/reference/views.md is tested against this list. */
 export const TRACE_COLUMNS = [

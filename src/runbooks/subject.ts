@@ -3,7 +3,7 @@ import type { Engine } from '../engine/engine.ts';
 import { heal } from '../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../engine/operations.ts';
 import type { BuildOptions } from '../engine/system.ts';
-import { isUserError } from '../plan/user-error.ts';
+import { isUserError, unlessUserError } from '../plan/user-error.ts';
 import { ACCIDENT } from '../programs/linux/last-words.ts';
 import type { ServerKernel } from '../programs/servers/host.ts';
 import type { Postgres } from '../programs/servers/postgres/server.ts';
@@ -300,14 +300,10 @@ export class ScenarioSubject extends DeployedSubject {
 
   private terminateServer(machine: Machine, kernel: ServerKernel): void {
     kernel.actOnServer((server) => {
-      try {
-        const { kind } = this.serviceOn(machine.id)!;
-        if (kind === 'postgres') server.inject?.('postgres.terminate', {});
-        else if (kind === 'redis') server.query('SAVE');
-      } catch (error) {
-        // A Redis that is loading, or whose disk is full, ends without a snapshot.
-        if (!isUserError(error)) throw error;
-      }
+      const { kind } = this.serviceOn(machine.id)!;
+      if (kind === 'postgres') unlessUserError(() => server.inject?.('postgres.terminate', {}), undefined);
+      // A Redis that is loading, or whose disk is full, ends without a snapshot.
+      else if (kind === 'redis') unlessUserError(() => server.query('SAVE'), undefined);
     });
     this.stopSoon(machine, SHUTDOWN_US, 'exit');
   }

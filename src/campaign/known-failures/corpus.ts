@@ -22,28 +22,6 @@ import { failureSignature } from './signature.ts';
 const LITERAL = 'literal variant';
 const ENTRY_FIELD = /"expect":\s*"(passes|fails)"/;
 
-/**
- * A plan that is kept and replayed for ever. `passes`: it once failed by a bug of ours and must not again. `fails`: it
- * shows that a property finds what `needs` plants.
- */
-export interface CorpusEntry {
-  /** Of the entry's own form. The plan in it has its own. */
-  readonly version: 1 | 2;
-  readonly expect: 'passes' | 'fails';
-  /** One line: what went wrong, and why. */
-  readonly note: string;
-  /** How it failed, or fails. The site is '' where it was not written down. */
-  readonly property: string;
-  readonly site: string;
-  /** The mutant, the guards that are off, or the literal variant, without which a `fails` entry would pass. */
-  readonly needs: readonly string[];
-  readonly plan: RunPlan;
-  /** How often variations failed on the build that had the bug. */
-  readonly measured?: Measurement;
-  /** The variations of its quick form. A retest that has passed has chosen them. */
-  readonly quick?: readonly number[] | undefined;
-}
-
 /** An entry with the file that it stands in. */
 export interface KeptEntry {
   readonly name: string;
@@ -56,16 +34,31 @@ const line = z
   .min(1)
   .regex(/^[^\n\r]*$/, 'must be one line');
 const form = z.strictObject({
+  /** Of the entry's own form. The plan in it has its own. */
   version: z.literal([1, 2]),
   expect: z.enum(['passes', 'fails']),
+  /** What went wrong, and why. */
   note: line,
+  /** How it failed, or fails. The site is '' where it was not written down. */
   property: line,
   site: z.string(),
+  /** The mutant, the guards that are off, or the literal variant, without which a `fails` entry would pass. */
   needs: z.array(line),
   plan: z.unknown(),
+  /** How often variations failed on the build that had the bug. */
   measured: MEASUREMENT.optional(),
+  /** The variations of its quick form. A retest that has passed has chosen them. */
   quick: z.array(z.int().min(1)).min(1).max(2).optional(),
 });
+
+/**
+ * A plan that is kept and replayed for ever. `passes`: it once failed by a bug of ours and must not again. `fails`: it
+ * shows that a property finds what `needs` plants.
+ */
+export interface CorpusEntry extends Readonly<Omit<z.output<typeof form>, 'measured'>> {
+  readonly plan: RunPlan;
+  readonly measured?: Measurement;
+}
 
 /** Everything that makes an honest run of this plan impossible. */
 export function needsOf(plan: RunPlan): string[] {

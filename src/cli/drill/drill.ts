@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { bundlePath, saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
@@ -18,7 +18,7 @@ import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { onUserError, UserError } from '../../plan/user-error.ts';
 import { drillText } from '../../report/drill-table.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { incidentSteps } from '../../scenarios/controls/edits.ts';
@@ -221,13 +221,7 @@ class Session {
     // Two mistakes can lead to the same trace, so the plan names the file.
     const traceHash = hash('sha256', JSON.stringify(result.plan));
     const path = bundlePath(this.options.reports, { plan: result.plan, traceHash });
-    try {
-      writeBundle(path, bundleOf(result, this.engine.versions));
-      return path;
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      this.problem = error.message;
-      return null;
-    }
+    const save = (): string => saveBundle(this.options.reports, result, this.engine.versions, path);
+    return onUserError(save, ({ message }) => void (this.problem = message)) ?? null;
   }
 }

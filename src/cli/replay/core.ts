@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
+import { closeSync, openSync, rmSync } from 'node:fs';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
@@ -15,6 +15,7 @@ import type { Thread } from '../../programs/linux/tasks/tasks.ts';
 import { instantText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import { requireNewPlace } from './export-files.ts';
 import { programsOf, runWith, visitAt } from './moment.ts';
 
 export interface WrittenCore {
@@ -49,11 +50,7 @@ const SHELL = /\/((ba|da)?sh|busybox|tini|dumb-init)$/;
 
 export function checkCoreFile(file: string, node: number | null): void {
   if (node === null) throw new UserError('--core needs a host', 'add --node NAME');
-  if (file === '' || existsSync(file))
-    throw new UserError(
-      `--core ${file}: ${file === '' ? 'no file is named' : 'this exists already'}`,
-      'name a new file',
-    );
+  requireNewPlace('--core', file, 'file');
 }
 
 function write(thread: Thread, signal: number, file: string, atUs: Us): WrittenCore {

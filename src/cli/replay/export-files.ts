@@ -2,9 +2,10 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { orCannotWrite } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { hasSecrets, masked } from '../../plan/secrets/masking.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 
@@ -18,12 +19,10 @@ export interface Exported {
   readonly withSecrets: readonly string[];
 }
 
-export function checkExportFolder(folder: string): void {
-  if (folder === '' || existsSync(folder))
-    throw new UserError(
-      `--export ${folder}: ${folder === '' ? 'no folder is named' : 'this exists already'}`,
-      'name a new folder',
-    );
+/** Looking into a run must not overwrite anything. */
+export function requireNewPlace(option: string, path: string, what: 'file' | 'folder'): void {
+  const problem = path === '' ? `no ${what} is named` : 'this exists already';
+  if (path === '' || existsSync(path)) throw new UserError(`${option} ${path}: ${problem}`, `name a new ${what}`);
 }
 
 function writeDisks(machines: readonly Machine[], folder: string, atUs: Us): Exported {
@@ -51,15 +50,8 @@ function writeDisks(machines: readonly Machine[], folder: string, atUs: Us): Exp
 }
 
 function write({ world }: Engine, folder: string, node: number | null, atUs: Us): Exported {
-  try {
-    return writeDisks(
-      world.machines.filter(({ id }) => node === null || id === node),
-      folder,
-      atUs,
-    );
-  } catch (error) {
-    throw new UserError(`cannot write to ${folder}: ${systemReason(error)}`, 'name another folder for --export');
-  }
+  const machines = world.machines.filter(({ id }) => node === null || id === node);
+  return orCannotWrite(`to ${folder}`, 'name another folder for --export', () => writeDisks(machines, folder, atUs));
 }
 
 /** Writes the files of one host or of all as programs would read them now. The run cannot go on afterwards. */

@@ -13,7 +13,7 @@ import type { OutputLine } from '../../report/trace-model.ts';
 import { outputOf } from '../../system/explain/output.ts';
 import { checkCoreFile, coreLines, dumpCore, dumpRunning, type WrittenCore } from './core.ts';
 import { type Executed, execLines, execute, executeNow } from './exec.ts';
-import { checkExportFolder, type Exported, exportFiles, exportNow } from './export-files.ts';
+import { type Exported, exportFiles, exportNow, requireNewPlace } from './export-files.ts';
 import { logLines, logsWithin } from './logs.ts';
 
 export interface InspectOptions {
@@ -44,7 +44,7 @@ export function isInspecting({ logs, exportTo, core, exec }: InspectOptions): bo
 }
 
 export function checkInspection({ exportTo, core, exec, execForUs }: InspectOptions, node: number | null): void {
-  if (exportTo !== undefined) checkExportFolder(exportTo);
+  if (exportTo !== undefined) requireNewPlace('--export', exportTo, 'folder');
   if (core !== undefined) checkCoreFile(core, node);
   if (exec?.trim() === '' || (exec === undefined && execForUs !== undefined))
     throw new UserError('there is no command to run', "give one in quotes, as in --exec 'ls -l'");

@@ -13,7 +13,7 @@ import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput, removeFile } from '../../plan/input/write-file.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { onUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
@@ -265,16 +265,10 @@ function keepBundles(
     const { expectation, file } = jobs[index]!;
     const expected = isExpected(result, expectation);
     const observed = expectation.kind === 'observed' ? { observed: true } : {};
-    let bundle: string | null = null;
     const isTelling = result.verdict === 'failed' || result.reason === 'excused';
-    if (isTelling && (options.bundle || !expected) && problem === null) {
-      try {
-        bundle = saveBundle(options.reports, result, engine.versions);
-      } catch (error) {
-        if (!isUserError(error)) throw error;
-        problem = error.message;
-      }
-    }
+    const isSaved = isTelling && (options.bundle || !expected) && problem === null;
+    const save = (): string => saveBundle(options.reports, result, engine.versions);
+    const bundle = isSaved ? (onUserError(save, ({ message }) => void (problem = message)) ?? null) : null;
     return { result, expected, ...observed, wallMs, bundle, again: againText(result.plan, file, bundle, options) };
   });
   return { judged, problem };

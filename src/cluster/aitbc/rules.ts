@@ -1,5 +1,5 @@
 import { Guards } from '../../engine/guards.ts';
-import type { PlantedBug } from '../../engine/planted-bug.ts';
+import { bugsOf } from '../../engine/planted-bug.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
 /** What the checked-in product and its charts lack: all are off in the profile `as_built`. scenarios/aitbc/README.md explains each. */
@@ -48,16 +48,7 @@ export type Rule =
   | 'pods-hardened'
   | 'audit-log-spared';
 
-function bug(name: string, rule: Rule, property: string, source: string, what: string, scenario?: string): PlantedBug {
-  return {
-    id: `aitbc-${name}`,
-    without: [rule],
-    property,
-    source,
-    what,
-    ...(scenario === undefined ? {} : { scenario }),
-  };
-}
+const bug = bugsOf<Rule>('aitbc');
 
 // biome-ignore format: a table
 export const MUTANTS = [

@@ -1,24 +1,9 @@
-import type { PlantedBug } from '../../engine/planted-bug.ts';
+import { bugsOf, type PlantedBug } from '../../engine/planted-bug.ts';
 
 /** Corrections that the deployed pipeline lacks, all of them (R18). scenarios/offload/README.md says what each does. */
 export const GUARDS = ['cold-cursor', 'table-lock', 'one-scheduler', 'checked-update', 'bounded-window'] as const;
 
-const bug = <Rule extends string>(
-  id: string,
-  rule: Rule,
-  property: string,
-  source: string,
-  what: string,
-  scenario?: string,
-) =>
-  ({
-    id: `offload-${id}`,
-    without: [rule],
-    property,
-    source,
-    what,
-    ...(scenario === undefined ? {} : { scenario }),
-  }) as const;
+const bug = bugsOf('offload');
 
 // biome-ignore format: a table
 export const MUTANTS = [

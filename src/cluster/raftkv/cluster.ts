@@ -105,13 +105,11 @@ export interface Counters {
   cacheEvictions: number;
   /** Of the store. */
   snapshots: number;
-  snapshotFailures: number;
   /** Size of the newest snapshot, and the time that all took. */
   snapshotBytes: number;
   snapshotsUs: Us;
   compactions: number;
   recordsCompacted: number;
-  recordsReplayed: number;
 }
 
 export interface Status {
@@ -122,7 +120,6 @@ export interface Status {
   readonly sequence: number;
   /** Of the last entry of Raft that has changed it. */
   readonly index: number;
-  readonly cacheSize: number;
   readonly counters: Readonly<Counters>;
   /** null on a single node. */
   readonly raft: RaftStatus | null;

@@ -44,12 +44,7 @@ export interface Prepare {
 }
 
 /** What is known of an entry without its body. */
-export interface Header {
-  readonly op: number;
-  readonly view: number;
-  readonly sum: Sum;
-  readonly parent: Sum;
-}
+export type Header = Pick<Prepare, 'op' | 'view' | 'sum' | 'parent'>;
 
 /** Operations of the protocol itself; a state machine's begin at 16. */
 export const OPERATION = { root: 0, register: 1, noop: 2, config: 3, reconfigure: 4, release: 8 } as const;

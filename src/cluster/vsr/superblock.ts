@@ -51,15 +51,11 @@ const HEADER_ENTRY_BYTES = 40;
 
 /** The result of reading the copies: a state, or why there is none. */
 export type OpenedSuperblock =
-  | {
+  | (Copy & {
       readonly kind: 'open';
-      readonly state: SuperblockState;
-      readonly sequence: number;
-      readonly sum: Sum;
-      readonly parent: Sum;
       /** Copies that do not hold this state: to be rewritten before the next update. */
       readonly damagedCopies: readonly number[];
-    }
+    })
   | { readonly kind: 'lost'; readonly reason: string };
 
 /** Place of the copy's index, which is all that differs between the copies of one superblock. */

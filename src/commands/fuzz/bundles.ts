@@ -10,7 +10,7 @@ import { excusedKeyOf } from '../../plan/excused-line.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { onUserError } from '../../plan/user-error.ts';
 import type { HandedOver } from '../runner/handed-over.ts';
 
 /** Lines with random words would otherwise give a bundle for every run. */
@@ -92,12 +92,6 @@ export class FuzzBundles {
 
   private write(write: () => string): string | null {
     if (this.problem !== null) return null;
-    try {
-      return write();
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      this.problem = error.message;
-      return null;
-    }
+    return onUserError(write, ({ message }) => void (this.problem = message)) ?? null;
   }
 }

@@ -10,8 +10,7 @@ import { type Boot, boot, Systems, serviceHostOf } from '../../web/init/boot.ts'
 import { type Entry, entriesOf, journeyText, verified } from '../../web/init/journey-text.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from '../../web/init/obstacles.ts';
 import { neededChanges } from '../../web/init/repairs/rules.ts';
-import type { Settled } from '../../web/init/settle.ts';
-import { settle } from '../../web/init/settle.ts';
+import { type Settled, settle } from '../../web/init/settle.ts';
 import { companionsOf, configText, definitionFor, firstSetup, SERVICE, type Setup } from '../../web/init/setup.ts';
 import { nameOfMigration } from '../../web/init/stores.ts';
 import { CLIENT, clientText, testFile } from '../../web/init/templates.ts';

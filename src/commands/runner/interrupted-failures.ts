@@ -8,7 +8,7 @@ import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { onUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { foundText } from './found-failure.ts';
@@ -64,11 +64,7 @@ export class InterruptedFailures {
   }
 
   private saved(result: RunResult): string {
-    try {
-      return `${firedrill()} replay ${targetWords(this.save(result))}`;
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      return error.message;
-    }
+    const replay = (): string => `${firedrill()} replay ${targetWords(this.save(result))}`;
+    return onUserError(replay, ({ message }) => message);
   }
 }

@@ -1,33 +1,22 @@
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { PlantedBug } from '../../engine/planted-bug.ts';
+import type { KillFigures } from '../../plan/kill-figures.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { HarnessPart } from './harness/row.ts';
 import { type Execute, Ground, Hunt } from './hunt.ts';
 
 /** One row of the kill table (R27). */
-export interface MutantRow {
+export interface MutantRow extends KillFigures {
   readonly id: string;
   readonly what: string;
   readonly source: string;
   /** Where the bug is planted: in the system under test, or in firedrill itself. */
   readonly part: 'protocol' | HarnessPart;
   readonly property: string;
-  readonly killed: boolean;
   /** The property that failed in the first kill; empty while the mutant survives. */
   readonly killedBy: string;
   /** Seed of the first kill, -1 without one. */
   readonly killingSeed: number;
-  /** Runs up to the first kill, over the starting seeds; -1 where none was killed. */
-  readonly medianSeeds: number;
-  readonly p95Seeds: number;
-  readonly maxSeeds: number;
-  /** Virtual time of the runs up to the first kill, likewise; -1 also for bugs of firedrill itself. */
-  readonly medianVirtualUs: number;
-  readonly p95VirtualUs: number;
-  readonly maxVirtualUs: number;
-  readonly runs: number;
-  /** Runs in which the planted decision differed from the honest one. */
-  readonly fired: number;
   readonly status: 'killed' | 'survived' | 'not exercised';
 }
 

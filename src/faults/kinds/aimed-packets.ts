@@ -36,23 +36,13 @@ function echo(strike: Strike, host: number, key: number): boolean {
   const { network } = strike.world;
   const kinds = network.tape?.sentTo(host) ?? [];
   for (const packets of kinds) {
-    for (const [from, ofSender] of bySender(packets)) {
+    for (const [from, ofSender] of Map.groupBy(packets, ({ from }) => from)) {
       const draw = strike.draw(key, (from << 8) | (ofSender[0] as TapedPacket).message.tag);
       const delayUs = scale(strike.draw(draw, 1), 1, strike.number('withinUs'));
       network.again(from, host, earlierOf(ofSender, draw).message, delayUs);
     }
   }
   return kinds.length > 0;
-}
-
-function bySender(packets: readonly TapedPacket[]): Map<number, TapedPacket[]> {
-  const senders = new Map<number, TapedPacket[]>();
-  for (const packet of packets) {
-    const known = senders.get(packet.from);
-    if (known === undefined) senders.set(packet.from, [packet]);
-    else known.push(packet);
-  }
-  return senders;
 }
 
 /** Half of the time any packet, else one of the last few: those differ least from what the receiver expects. */

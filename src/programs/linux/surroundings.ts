@@ -14,6 +14,23 @@ import type { Sockets } from '../kernel/sockets.ts';
 import type { StateListener } from '../kernel/state-file.ts';
 import type { Tree } from './files/tree.ts';
 
+export interface LinuxConditions extends StateListener {
+  readonly calls: CallWatcher;
+  /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
+  lookupFailsUs(host: number, named: number): Us;
+  /** Hears of each name that is asked of the name server. */
+  onLookup?: ((host: number, name: string, isKnown: boolean) => void) | undefined;
+  /** Hears of each call that sends data to a host, or receives data from one. */
+  onMessage?: ((host: number, peer: number, isSent: boolean) => void) | undefined;
+  onTransfer?: ((transfer: Transfer) => void) | undefined;
+  /** For how long a fault holds up a thread at the system call that it is making. */
+  threadDelayUs(host: number, isOnDisk: boolean): Us;
+  /** Ends the run as inconclusive. */
+  giveUp(reason: string): void;
+  /** Has the run that is about to be given up made again, because it will then get further. */
+  askForRepetition(): void;
+}
+
 export interface Surroundings {
   readonly world: World;
   readonly machine: Machine;
@@ -23,20 +40,7 @@ export interface Surroundings {
   readonly files: FileRequests;
   /** What is put here runs at the end of the current event. */
   readonly afterIo: (() => void)[];
-  readonly conditions: StateListener & {
-    readonly calls: CallWatcher;
-    lookupFailsUs(host: number, named: number): Us;
-    onLookup?: ((host: number, name: string, isKnown: boolean) => void) | undefined;
-    /** Hears of each call that sends data to a host, or receives data from one. */
-    onMessage?: ((host: number, peer: number, isSent: boolean) => void) | undefined;
-    onTransfer?: ((transfer: Transfer) => void) | undefined;
-    /** For how long a fault holds up a thread at the system call that it is making. */
-    threadDelayUs(host: number, isOnDisk: boolean): Us;
-    /** Ends the run as inconclusive. */
-    giveUp(reason: string): void;
-    /** Has the run that is about to be given up made again, because it will then get further. */
-    askForRepetition(): void;
-  };
+  readonly conditions: LinuxConditions;
   readonly around: {
     readonly startUnixMs: number;
     readonly names?: Names;

@@ -1,30 +1,17 @@
-import type { Us } from '../../sim/time.ts';
-import type { CallWatcher } from '../kernel/call-watcher.ts';
 import type { FileChanges } from '../kernel/file-changes.ts';
 import type { Names } from '../kernel/names.ts';
 import type { SendWatcher } from '../kernel/send-watcher.ts';
-import { STATE_PATH, STATE_VARIABLE, type StateListener } from '../kernel/state-file.ts';
+import { STATE_PATH, STATE_VARIABLE } from '../kernel/state-file.ts';
 import { ASSERTION_VARIABLES } from '../linux/debugging/assertion-file.ts';
-import type { Surroundings } from '../linux/surroundings.ts';
+import type { LinuxConditions, Surroundings } from '../linux/surroundings.ts';
 import type { Children } from './children.ts';
 import type { RunContext, Unit } from './unit.ts';
 
 /** What the run decides about a host's disk, name server and threads. */
-export interface Conditions extends StateListener {
+export interface Conditions extends LinuxConditions {
   /** Whether unsynced changes reach the disk by themselves after about 30 s. */
   readonly writesBack: boolean;
-  readonly calls: CallWatcher;
   readonly sends?: SendWatcher | undefined;
-  /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
-  lookupFailsUs(host: number, named: number): Us;
-  /** Hears of each name that is asked of the name server. */
-  onLookup?: ((host: number, name: string, isKnown: boolean) => void) | undefined;
-  /** For how long a fault holds up a thread of a Linux program at its system call. */
-  threadDelayUs(host: number, isOnDisk: boolean): Us;
-  /** Ends the run as inconclusive. */
-  giveUp(reason: string): void;
-  /** Has the run that is about to be given up made again, because it will then get further. */
-  askForRepetition(): void;
 }
 
 /** What a run may know about names, beside those of its hosts. */

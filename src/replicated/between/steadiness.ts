@@ -9,9 +9,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import type { WorkloadClients } from '../clients.ts';
-import type { Membership } from '../membership.ts';
-import type { NodeStates } from '../states.ts';
+import type { Probed } from '../probe.ts';
 import { countPromise, notice, switchHint } from '../switches.ts';
 import { FIREWALL } from './firewall.ts';
 import { READER } from './stale-reader.ts';
@@ -20,12 +18,6 @@ export const LOOK_US: Us = 100 * MS;
 export const LISTED_OUTAGE_MS = 4_000;
 /** A healthy cluster acknowledges each of these writes. */
 const WRITES = ['append', 'add', 'put', 'enqueue', 'write'];
-
-interface Watched {
-  readonly members: Membership;
-  readonly clients: WorkloadClients | undefined;
-  readonly states: NodeStates | undefined;
-}
 
 /** The time since the cluster was last known to be healthy. */
 interface Period {
@@ -51,10 +43,10 @@ export function writesSince(history: readonly Attempt[], fromUs: Us, nodes: read
 
 export class Steadiness {
   private readonly run: ClusterRun;
-  private readonly cluster: Watched;
+  private readonly cluster: Probed;
   private period: Period | undefined;
 
-  constructor(run: ClusterRun, cluster: Watched) {
+  constructor(run: ClusterRun, cluster: Probed) {
     const { nemesis, world } = run.engine;
     this.run = run;
     this.cluster = cluster;

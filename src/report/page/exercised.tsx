@@ -4,11 +4,11 @@ import type { PageModel } from '../overview.ts';
 import { Folded, Section, Table } from './parts.tsx';
 import { countOf, grouped } from './words.ts';
 
-export function Lines({ lines }: { lines: readonly string[] }) {
+export function Lines({ lines, kind }: { lines: readonly string[]; kind?: 'problems' }) {
   return (
-    <ul>
+    <ul class={kind}>
       {lines.map((line) => (
-        <li key={line} class={line.startsWith(' ') ? 'detail' : undefined}>
+        <li key={line} class={kind === undefined && line.startsWith(' ') ? 'detail' : undefined}>
           {line}
         </li>
       ))}
@@ -34,11 +34,7 @@ export function Tested({ model: { tested, firstRunErrors = [] } }: { model: Page
       {firstRunErrors.length === 0 ? null : (
         <>
           <p>The run without faults had errors:</p>
-          <ul class="problems">
-            {firstRunErrors.map((error) => (
-              <li key={error}>{error}</li>
-            ))}
-          </ul>
+          <Lines lines={firstRunErrors} kind="problems" />
         </>
       )}
     </Section>

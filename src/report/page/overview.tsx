@@ -81,11 +81,7 @@ function Problems({ problems }: Pick<PageModel, 'problems'>) {
   if (problems.length === 0) return null;
   return (
     <Section title="What this report lacks">
-      <ul class="problems">
-        {problems.map((problem) => (
-          <li key={problem}>{problem}</li>
-        ))}
-      </ul>
+      <Lines lines={problems} kind="problems" />
     </Section>
   );
 }

@@ -91,14 +91,13 @@ function Arrow({ message, onChain, chosen, line, onHover, onChoose }: ArrowProps
 const TOLD = ['fault', 'crash', 'start', 'mark'];
 
 /** Faults, crashes, restarts and marks as signs on the line of their host. */
-function Moments(props: {
-  detail: ReportDetail;
-  range: Range;
-  place: (us: number) => number;
-  laneOf: (host: number) => number;
-  onChoose: (index: number) => void;
-}) {
-  const { detail, range, place, laneOf, onChoose } = props;
+function Moments({
+  detail,
+  range,
+  place,
+  laneOf,
+  onChoose,
+}: Pick<SignsProps, 'detail' | 'range' | 'place' | 'laneOf' | 'onChoose'>) {
   const told = detail.trace.records.filter(
     ({ kind, host, atUs }) => TOLD.includes(kind) && host >= 0 && atUs >= range.fromUs && atUs <= range.toUs,
   );

@@ -8,6 +8,7 @@ import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { ContainerSettings } from '../../system/definition/containers.ts';
 import type { Pod } from '../../system/definition/pods.ts';
+import type { MetricsEndpoint } from '../../system/definition/programs.ts';
 import type { Kubelet } from '../../system/pods/kubelet.ts';
 
 /** One service of a user's system, with every default filled in. */
@@ -43,12 +44,7 @@ export interface Service {
   readonly pod?: Pod & { readonly images: ReadonlyMap<string, string> };
 }
 
-export interface Endpoint {
-  readonly port: number;
-  readonly path: string;
-  readonly job: string;
-  readonly labels: Readonly<Record<string, string>>;
-}
+export type Endpoint = Required<MetricsEndpoint>;
 
 /** What the config says about the place where operators work. It is the same in all runs. */
 export interface Setup {

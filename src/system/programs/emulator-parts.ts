@@ -2,7 +2,7 @@
 import { globSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { onUserError, UserError } from '../../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { releaseOf } from '../../programs/linux/emulator/kernel.ts';
 import { findBinary, type Wanted } from '../../programs/toolchain/binaries.ts';
 
@@ -56,9 +56,14 @@ function findKernel(): string {
 /** One error names all that is missing. */
 export function findEmulator(): { qemu: string; kernel: string } {
   const errors: UserError[] = [];
-  const [qemu = '', kernel = ''] = [() => findBinary(QEMU), findKernel].map((find) =>
-    onUserError(find, (error) => void errors.push(error)),
-  );
+  const [qemu = '', kernel = ''] = [() => findBinary(QEMU), findKernel].map((find) => {
+    try {
+      return find();
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      return void errors.push(error);
+    }
+  });
   if (errors.length === 0) return { qemu, kernel };
   throw new UserError(
     errors.map(({ problem }) => problem).join(', and '),

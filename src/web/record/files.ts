@@ -3,6 +3,7 @@
 import { dotenvOf } from '../../system/definition/dotenv.ts';
 import type { Block } from './blocks.ts';
 import { collectionsText } from './collections.ts';
+import type { Hosts } from './config-changes.ts';
 import { type Data, redisText, rowsText } from './data.ts';
 import type { Answer, JourneyMaterial } from './material.ts';
 import { isMysqlSchema, mysqlInsertsOf } from './mysql.ts';
@@ -20,13 +21,7 @@ export type Files = Map<string, string | Buffer>;
 export interface Setting {
   /** Where the service listens, with the prefix that its entry file adds to all paths. */
   readonly base: string;
-  readonly hosts: {
-    readonly api: string;
-    readonly postgres: string;
-    readonly redis: string;
-    readonly mongodb: string;
-    readonly mysql: string;
-  };
+  readonly hosts: Omit<Hosts, 'smtp'>;
 }
 
 const rowsOf = (schema: string, data: Parameters<typeof rowsText>[0]): string =>

@@ -1,21 +1,8 @@
+import type { QuerySpec } from '../../../faults/surface.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Thread } from '../../../sim/host/threads.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
-
-/** What one of the clients that read asks for, again and again. */
-export interface QuerySpec {
-  /** Application that asks, and the table that it reads. */
-  readonly user: string;
-  /** CPU time of one execution as a full scan. */
-  readonly scanUs: Us;
-  /** Bytes that a full scan reads from the disk, past any cache. */
-  readonly readBytes: number;
-  /** Pause between an answer and the next execution. */
-  readonly thinkUs: Us;
-  /** Whether it holds the projection's lock (shared) while it runs. */
-  readonly locks: boolean;
-}
 
 /** A client's statement: its id stays the same however often it is executed. */
 export interface Session {

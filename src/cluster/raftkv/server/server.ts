@@ -75,7 +75,7 @@ export class Server implements Process {
 
   status(): Status {
     const { config, counters } = this.context;
-    const { items, sequence, index, cache } = this.store;
+    const { items, sequence, index } = this.store;
     const raft = this.replica?.status() ?? null;
     return {
       config,
@@ -84,7 +84,6 @@ export class Server implements Process {
       sequence,
       index,
       raft,
-      cacheSize: cache?.size ?? 0,
       isListening: this.listener !== null,
     };
   }

@@ -33,10 +33,8 @@ export const NOTHING_COUNTED: Readonly<Counters> = {
   cacheMisses: 0,
   cacheEvictions: 0,
   snapshots: 0,
-  snapshotFailures: 0,
   snapshotBytes: 0,
   snapshotsUs: 0,
   compactions: 0,
   recordsCompacted: 0,
-  recordsReplayed: 0,
 };

@@ -22,7 +22,6 @@ export function* writeSnapshot(context: Context, image: Image): Task<string> {
   );
   const error = yield* files.replace(file, bytes);
   if (error !== '') {
-    counters.snapshotFailures++;
     host.reached('store-snapshot-failed');
     host.log('error', () => `failed to create snapshot: ${errorText(error)}`);
     return '';

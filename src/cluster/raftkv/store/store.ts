@@ -57,7 +57,7 @@ export class Store implements Image {
 
   /** `hasRaftLog`: what is lost here can be had again. Otherwise it is better not to start than to serve less. */
   *open(hasRaftLog: boolean): Task {
-    const { host, files, guards, config, counters, walVersion } = this.context;
+    const { host, files, guards, config, walVersion } = this.context;
     const contents = new Map<string, Uint8Array | null>();
     const snapshots = snapshotFiles(this.context);
     for (const file of [...snapshots, ...host.disk.files().filter(isSegment)])
@@ -79,7 +79,6 @@ export class Store implements Image {
     yield* this.wal.open(segments, contents);
     Object.assign(this, image);
     this.sinceSnapshot = replayed;
-    counters.recordsReplayed = replayed;
     if (replayed > 0) host.reached('wal-replayed');
     host.log(
       'info',

@@ -14,8 +14,10 @@ import { Sources } from './sources.ts';
 
 /** How far the best branch of a fruitless search came. Indices point into the whole history. */
 export interface StuckSearch<State> {
+  /** The order that placed the most completed operations, and the state after it. */
   readonly prefix: readonly number[];
   readonly state: State;
+  /** The operation that had to be placed next (it was the first to return) and could not be. */
   readonly blocked: number;
   /**
    * The latest return that some branch came up to, having placed everything that returned before it. So the part of the

@@ -29,19 +29,11 @@ interface PartitionOrder {
 
 export type LinearizabilityResult<State> =
   | { readonly verdict: 'linearizable'; readonly stepsUsed: number; readonly orders: readonly PartitionOrder[] }
-  | {
+  | (StuckSearch<State> & {
       readonly verdict: 'illegal';
       readonly stepsUsed: number;
       readonly partition: ModelKey | undefined;
-      /** The order that placed the most completed operations, as indices into the history. */
-      readonly prefix: readonly number[];
-      /** The state after `prefix`. */
-      readonly state: State;
-      /** Index of the operation that had to be placed next (it was the first to return) and could not be. */
-      readonly blocked: number;
-      /** The history before this return is linearizable in this partition (see `StuckSearch`). */
-      readonly furthestReturnSeq: number;
-    }
+    })
   | {
       readonly verdict: 'unknown';
       readonly stepsUsed: number;

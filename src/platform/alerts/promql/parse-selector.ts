@@ -44,13 +44,17 @@ export class SelectorReader extends TokenReader {
 
   /** `(a, "b c")` after `by`, `on`, `group_left` and their kin. */
   labelNames(): string[] {
-    const names: string[] = [];
+    return this.listOf(() => this.labelName());
+  }
+
+  protected listOf<Item>(read: () => Item): Item[] {
+    const items: Item[] = [];
     this.expectSign('(');
     while (!this.takeSign(')')) {
-      names.push(this.labelName());
+      items.push(read());
       if (this.next.text !== ')') this.expectSign(',');
     }
-    return names;
+    return items;
   }
 
   private labelName(): string {

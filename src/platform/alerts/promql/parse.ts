@@ -111,13 +111,7 @@ class Reader extends SelectorReader {
   }
 
   private args(): Expr[] {
-    const args: Expr[] = [];
-    this.expectSign('(');
-    while (!this.takeSign(')')) {
-      args.push(this.expr(1));
-      if (this.next.text !== ')') this.expectSign(',');
-    }
-    return args;
+    return this.listOf(() => this.expr(1));
   }
 
   private aggregate(op: AggregateOp, at: number): Expr {

@@ -20,6 +20,17 @@ interface Transfer {
   readonly intoFolder: boolean;
 }
 
+const LONG_NAMES = {
+  backup: 'b',
+  'no-clobber': 'n',
+  force: 'f',
+  verbose: 'v',
+  suffix: 'S',
+  'target-directory': 't',
+  'no-target-directory': 'T',
+  update: 'u',
+};
+
 export const cp = tool(
   {
     name: 'cp',
@@ -28,15 +39,8 @@ export const cp = tool(
     names: {
       recursive: 'r',
       archive: 'a',
-      backup: 'b',
       preserve: 'p?',
-      'no-clobber': 'n',
-      force: 'f',
-      verbose: 'v',
-      suffix: 'S',
-      'target-directory': 't',
-      'no-target-directory': 'T',
-      update: 'u',
+      ...LONG_NAMES,
       'no-dereference': 'P',
       reflink: 'reflink?',
       sparse: 'sparse:',
@@ -50,16 +54,7 @@ export const mv = tool(
     name: 'mv',
     usage: '[OPTION]... SOURCE... DEST',
     letters: 'fvnuTt:S:b',
-    names: {
-      backup: 'b',
-      'no-clobber': 'n',
-      force: 'f',
-      verbose: 'v',
-      suffix: 'S',
-      'target-directory': 't',
-      'no-target-directory': 'T',
-      update: 'u',
-    },
+    names: LONG_NAMES,
   },
   (shell, options, operands) => transfer(shell, 'mv', options, operands),
 );

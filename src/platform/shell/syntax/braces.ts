@@ -1,3 +1,4 @@
+import { closingBracket } from '../text/brackets.ts';
 import type { Source } from './source.ts';
 import { type Word, type WordPart, word } from './tree.ts';
 
@@ -39,25 +40,13 @@ function isList(text: string, from: number): boolean {
     else if (here === "'" || here === '"') {
       at = text.indexOf(here, at + 1);
       if (at < 0) return false;
-    } else if (here === '$' && (text[at + 1] === '(' || text[at + 1] === '{')) at = behindSubstitution(text, at + 1);
+    } else if (here === '$' && (text[at + 1] === '(' || text[at + 1] === '{')) at = closingBracket(text, at + 1);
     else if (/[ \t\n;&|<>()]/.test(here)) return false;
     else if (here === '{') depth++;
     else if (here === ',' && depth === 0) comma = true;
     else if (here === '}' && depth-- === 0) return comma;
   }
   return false;
-}
-
-/** Index of the character that closes `$(` or `${`. */
-function behindSubstitution(text: string, from: number): number {
-  const open = text[from] as string;
-  const close = open === '(' ? ')' : '}';
-  let depth = 0;
-  for (let at = from; at < text.length; at++) {
-    if (text[at] === open) depth++;
-    else if (text[at] === close && --depth === 0) return at;
-  }
-  return text.length;
 }
 
 function rangeItems(from: string, to: string, step: number): string[] | null {

@@ -1,3 +1,4 @@
+import { closingBracket } from './brackets.ts';
 import { calculate, ExpressionProblem, type Integer, isZero, readInteger } from './integers.ts';
 
 /** The variables of an expression. */
@@ -248,13 +249,4 @@ function readTokens(text: string): Token[] {
     throw new ExpressionProblem(`${text.trim()}: syntax error: invalid arithmetic operator (error token is "${rest}")`);
   }
   return tokens;
-}
-
-function closingBracket(text: string, from: number): number {
-  let depth = 0;
-  for (let at = from; at < text.length; at++) {
-    if (text[at] === '[') depth++;
-    if (text[at] === ']' && --depth === 0) return at;
-  }
-  return text.length;
 }

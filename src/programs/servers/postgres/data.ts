@@ -1,5 +1,6 @@
 import type { Access, Contents, SavedData, ServerData, Table } from '../data.ts';
 import { accessOf, type Relation } from '../sql/access.ts';
+import { sqlString } from '../sql/text.ts';
 import { Admin, quoted, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
@@ -64,8 +65,6 @@ interface Stored extends Relation {
   version: string;
   table: Table;
 }
-
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 /** A number that a double cannot hold stays text. */
 const exactly = (_: string, value: unknown, context?: { source?: string }): unknown =>
@@ -220,7 +219,7 @@ class Database {
   private readTables(tables: readonly Stored[]): void {
     const selects = tables.flatMap(({ described, from, version }, at) => {
       const key = described.indexes.find(([isPrimary]) => isPrimary)?.[1];
-      const id = key?.map((column) => `${literal(`${column}=`)} || _row.${quoted(column)}::text`).join(` || ' ' || `);
+      const id = key?.map((column) => `${sqlString(`${column}=`)} || _row.${quoted(column)}::text`).join(` || ' ' || `);
       const columns = `${at} AS at, ${id ?? 'NULL::text'} AS id, _row::text AS text, to_json(_row)::text AS json`;
       return version.startsWith('0 ') ? [] : [`SELECT ${columns} FROM ${from} AS _row`];
     });
@@ -254,7 +253,7 @@ function rewriting({ from, described, table }: Stored, rows: Table['rows']): str
   ];
   const isWhole = rows.length <= SMALL_ROWS || wanted.size < rows.length || present.size < table.rows.length;
   const added = rows.filter(({ text }) => isWhole || !present.has(text));
-  const list = (some: Table['rows']): string => `ARRAY[${some.map(({ text }) => literal(text))}]::text[]`;
+  const list = (some: Table['rows']): string => `ARRAY[${some.map(({ text }) => sqlString(text))}]::text[]`;
   const surplus = isWhole
     ? ''
     : ` WHERE _row::text = ANY (${list(table.rows.filter(({ text }) => !wanted.has(text)))})`;
@@ -263,7 +262,7 @@ function rewriting({ from, described, table }: Stored, rows: Table['rows']): str
   const source = (): string =>
     Object.keys(added[0]!.cells()).join() === described.columns.map(([name]) => name).join()
       ? `unnest(${list(added)}::${described.path}[])`
-      : `json_populate_recordset(NULL::${described.path}, ${literal(JSON.stringify(added.map((row) => row.cells())))})`;
+      : `json_populate_recordset(NULL::${described.path}, ${sqlString(JSON.stringify(added.map((row) => row.cells())))})`;
   return [
     `DELETE FROM ${from} AS _row${surplus}`,
     ...(added.length === 0

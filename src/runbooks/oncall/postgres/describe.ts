@@ -1,16 +1,15 @@
 /** psql's commands that list things, such as \dt. They ask the real catalog, and have the columns of psql 15. */
 import type { Steps } from '../../../platform/host/tool.ts';
+import { sqlString } from '../../../programs/servers/sql/text.ts';
 import type { Table } from './table.ts';
 
 /** Runs a statement; null where it has failed. */
 export type Ask = (sql: string) => Steps<Table | null>;
 
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-
 /** A pattern of psql as a condition on a column. */
 function matching(column: string, pattern = '*'): string {
   const plain = pattern.startsWith('"') ? pattern.replaceAll('"', '') : pattern.toLowerCase();
-  return `${column} ~ ${literal(`^(${plain.replaceAll('*', '.*').replaceAll('?', '.')})$`)}`;
+  return `${column} ~ ${sqlString(`^(${plain.replaceAll('*', '.*').replaceAll('?', '.')})$`)}`;
 }
 
 export function relationsLike(pattern: string | undefined): string {

@@ -1,4 +1,5 @@
 import { SECOND } from '../../../../sim/time.ts';
+import { sqlString } from '../../sql/text.ts';
 import { type Backend, type Identity, type Order, type Report, SIGNAL } from '../backend.ts';
 import type { Engine } from '../engine.ts';
 import {
@@ -143,12 +144,11 @@ export class PGliteEngine implements Engine {
   }
 
   private start(client: Client, startup: Buffer): Buffer[] {
-    const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
     const options = startupOptions(startup);
     const switches = [...(options.get('options') ?? '').matchAll(/(?:-c\s*|--)([\w.]+)=(\S*)/g)];
     for (const [name, value] of [...options, ...switches.map(([, name, value]) => [name!, value!] as const)]) {
       if (!['', 'user', 'database', 'options', 'replication'].includes(name))
-        client.settings.push(`SELECT set_config(${literal(name)}, ${literal(value)}, false)`);
+        client.settings.push(`SELECT set_config(${sqlString(name)}, ${sqlString(value)}, false)`);
     }
     client.hasStarted = true;
     return [...this.greeting, message('K', int32(client.pid), int32(client.pid)), READY];
