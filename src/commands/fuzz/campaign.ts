@@ -80,8 +80,9 @@ async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpe
   const { seeds, firstSeed, runs, window, shard } = options;
   const chosen = await casesOf(options, engine);
   const { firstRun } = systemOfRandomId(chosen.scenarios[0]!) ?? {};
-  const drawn = engine.entropy() % (SEED_MAX >>> 1);
-  const seedFrom = seeds.kind === 'range' ? seeds.from : (firstSeed ?? (firstRun ? firstBootNear(drawn) : drawn));
+  const randomSeed = engine.entropy() % (SEED_MAX >>> 1);
+  const seedFrom =
+    seeds.kind === 'range' ? seeds.from : (firstSeed ?? (firstRun ? firstBootNear(randomSeed) : randomSeed));
   const lastDefault = options.forMs === null && runs === undefined ? seedFrom + SEEDS_DEFAULT - 1 : -1;
   const usualWindow =
     runs === undefined ? WINDOW_DEFAULT : windowFor(shareOfShard(runs, { ...(shard ?? WHOLE), index: 0 }));
@@ -107,14 +108,14 @@ async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
   const { scenarios, system, variant, strategy, unrestricted, profile } = options;
   const named = scenarios.length === 0 ? [randomId(system ?? usualSystemId())] : scenarios;
   const entries = selectEntries({ scenarios: named, system }, (await engine.source()).list());
-  const drawn = entries.find(({ variants }) => variants.includes('swarm'));
-  if (drawn !== undefined && entries.length > 1) {
+  const random = entries.find(({ variants }) => variants.includes('swarm'));
+  if (random !== undefined && entries.length > 1) {
     throw new UserError(
-      `runs with random faults (${drawn.id}) and scenarios do not share a campaign`,
-      `run one campaign with --scenario ${drawn.id} and another with the rest`,
+      `runs with random faults (${random.id}) and scenarios do not share a campaign`,
+      `run one campaign with --scenario ${random.id} and another with the rest`,
     );
   }
-  if (drawn !== undefined) return randomCase(drawn.id, drawn.system, options);
+  if (random !== undefined) return randomCase(random.id, random.system, options);
   if (strategy !== null || unrestricted || profile !== undefined) {
     const option = strategy !== null ? '--strategy' : unrestricted ? '--unrestricted' : '--profile';
     throw new UserError(
