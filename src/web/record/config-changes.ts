@@ -1,6 +1,6 @@
 /** Puts what was observed into a config. */
 import { ConfigText, keyCode, NotEditable, quoted } from './config-text.ts';
-import { SCHEMA_FILE, SECRETS_FILE, standInFile } from './files.ts';
+import { type Hosts, SCHEMA_FILE, SECRETS_FILE, standInFile } from './files.ts';
 import { VARIABLE } from './formats.ts';
 import type { Material } from './material.ts';
 import { isMysqlSchema } from './mysql.ts';
@@ -24,16 +24,6 @@ export default defineSystem({
   checks: true,
 });
 `;
-
-/** The names of the hosts. Those that the config has already are used. */
-export interface Hosts {
-  readonly api: string;
-  readonly postgres: string;
-  readonly redis: string;
-  readonly mongodb: string;
-  readonly mysql: string;
-  readonly smtp: string;
-}
 
 export interface Changes {
   readonly service: ObservedService;

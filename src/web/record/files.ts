@@ -3,7 +3,6 @@
 import { dotenvOf } from '../../system/definition/dotenv.ts';
 import type { Block } from './blocks.ts';
 import { collectionsText } from './collections.ts';
-import type { Hosts } from './config-changes.ts';
 import { type Data, redisText, rowsText } from './data.ts';
 import type { Answer, JourneyMaterial } from './material.ts';
 import { isMysqlSchema, mysqlInsertsOf } from './mysql.ts';
@@ -17,6 +16,16 @@ export const OLD_CONFIG_FILE = 'config-before.txt';
 export const standInFile = (host: string): string => `${host.replace(/[^\w.-]/g, '-')}.mjs`;
 
 export type Files = Map<string, string | Buffer>;
+
+/** The names of the hosts. Those that the config has already are used. */
+export interface Hosts {
+  readonly api: string;
+  readonly postgres: string;
+  readonly redis: string;
+  readonly mongodb: string;
+  readonly mysql: string;
+  readonly smtp: string;
+}
 
 export interface Setting {
   /** Where the service listens, with the prefix that its entry file adds to all paths. */
