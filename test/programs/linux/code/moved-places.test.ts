@@ -3,6 +3,7 @@ import type { StoredFailure } from '../../../../src/campaign/reduce/retest/exper
 import { MEASUREMENT, measure } from '../../../../src/campaign/reduce/retest/measure.ts';
 import { retest, retestText } from '../../../../src/campaign/reduce/retest/retest.ts';
 import type { Setting } from '../../../../src/campaign/reduce/retest/setting.ts';
+import { storedSought } from '../../../../src/campaign/reduce/retest/sought.ts';
 import { systemOf } from '../../../../src/commands/explore/seeds.ts';
 import { register } from '../../../../src/engine/systems/known.ts';
 import { defineSystem } from '../../../../src/library/node.ts';
@@ -53,7 +54,8 @@ const sleeper = (name: string, place: string, more: Partial<FaultPlan> = {}): Fa
 async function stored(runner: Setting, plan: RunPlan): Promise<StoredFailure> {
   const [failed] = await runner.execute([plan]);
   const { measurement } = await measure(failed!, sought, runner);
-  expect(MEASUREMENT.safeParse(JSON.parse(JSON.stringify(measurement))).error).toBeUndefined();
+  const text = JSON.stringify({ ...measurement, sought: storedSought(measurement.sought) });
+  expect(MEASUREMENT.parse(JSON.parse(text)).sought).toEqual(measurement.sought);
   return { plan, sought, measured: measurement };
 }
 
