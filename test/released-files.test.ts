@@ -10,6 +10,7 @@ import { CampaignStore } from '../src/campaign/storage/database/campaign-store.t
 import { SCHEMA_VERSION } from '../src/campaign/storage/database/schema.ts';
 import { withoutFileText } from '../src/plan/secrets/older-files.ts';
 import { POSTGRES } from '../src/programs/servers/postgres/install.ts';
+import { SavedRun } from '../src/report/recording/load.ts';
 import { compiled } from './programs/linux/kit.ts';
 import { inProcess } from './support/in-process.ts';
 import { skipWithout } from './support/servers.ts';
@@ -61,6 +62,7 @@ it.each([
   [9, 'df9205b', 'INV-NO-EXCEPTION'],
   [10, 'e9df38d', 'not linearizable'],
   [10, 'ee4f22b', 'not linearizable'],
+  [11, '3271402', 'not linearizable'],
 ])('a database of version %i is reported, and its migration keeps every row', async (version, commit, failure) => {
   const cwd = projectOf(commit);
   const path = join(cwd, 'campaigns.db');
@@ -107,8 +109,9 @@ describe('with Linux programs', () => {
   const unsynced = compiled({ kv: ['-DSKIPS=8', 'kv.c'], adapter: ['kv-adapter.c'] });
   const sound = compiled({ kv: ['-DSKIPS=0', 'kv.c'], adapter: ['kv-adapter.c'] });
 
-  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d', 'ee4f22b'])('a bundle of %s has its failure', (commit) =>
-    expectSameFailure(projectOf(commit, unsynced), commit),
+  it.each(['fad6499', '5c53849', '0a392b5', 'e9df38d', 'ee4f22b', '3271402'])(
+    'a bundle of %s has its failure',
+    (commit) => expectSameFailure(projectOf(commit, unsynced), commit),
   );
 
   it.each(['fad6499', 'ee4f22b'])('the attestation of %s opens, and asks for a new gate', async (commit) => {
@@ -133,9 +136,25 @@ describe('with Linux programs', () => {
     expect(texts.join()).not.toContain('lemon tiger');
   });
 
-  it('a quick form of 0.5.0 tells the bug from its fix', async () => {
-    await printed(projectOf('ee4f22b', unsynced), 'corpus run --quick --jobs 1', 1);
-    await printed(projectOf('ee4f22b', sound), 'corpus run --quick --jobs 1', 0);
+  it.each(['ee4f22b', '3271402'])('a quick form of %s tells the bug from its fix', async (commit) => {
+    const cwd = projectOf(commit, unsynced);
+    rmSync(join(cwd, 'firedrill.accepted.yaml'), { force: true });
+    await printed(cwd, 'corpus run --quick --jobs 1', 1);
+    await printed(projectOf(commit, sound), 'corpus run --quick --jobs 1', 0);
+  });
+
+  it('the attestation of 0.6.0 holds for its build, and for no other', async () => {
+    const [cwd, line] = [projectOf('3271402'), 'gate --verify attestation.json --config idle.config.js'];
+    await printed(cwd, line, 0);
+    writeFileSync(join(cwd, 'idle.cjs'), 'setInterval(() => {}, 500);');
+    await printed(cwd, line, 1);
+  });
+
+  it('the recording of 0.6.0 has its calls, its trace and its view', () => {
+    const saved = new SavedRun(join(RELEASED, '3271402/bundle.json'));
+    expect(saved.calls().items.some(({ line }) => line.includes('fsync'))).toBe(true);
+    expect(saved.records().items.length).toBeGreaterThan(0);
+    expect(saved.view().facts.result.property).toBe('INV-WORKLOAD');
   });
 
   it('a pack provides the missing program', () => expectSameFailure(projectOf('0cfae57'), '0cfae57'));
@@ -152,8 +171,8 @@ describe('with Linux programs', () => {
     await printed(projectOf('e9df38d', sound), 'corpus run --jobs 1', 0);
   });
 
-  it('an accepted failure with needs still matches its bug', async () => {
-    const { out } = await inProcess(projectOf('0a392b5', unsynced), 'fuzz', '--seeds', '1', '--jobs', '1', '--json');
+  it.each(['0a392b5', '3271402'])('an accepted failure of %s still matches its bug', async (commit) => {
+    const { out } = await inProcess(projectOf(commit, unsynced), 'fuzz', '--seeds', '1', '--jobs', '1', '--json');
     const { summary } = JSON.parse(out);
     expect(summary.accepted).toBeGreaterThan(0);
     expect(summary.unexpected).toBe(0);
