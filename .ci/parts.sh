@@ -72,7 +72,7 @@ part_unused() { npm run --silent unused; }
 part_c-warnings() {
   local folder
   for folder in src/programs/servers/*/preload src/programs/linux/native; do
-    cc -O2 -Wall -Wextra -Werror -U_FORTIFY_SOURCE -shared -fPIC -o "$work/preload.so" "$folder"/*.c -ldl || return 1
+    cc -std=gnu23 -O2 -Wall -Wextra -Werror -U_FORTIFY_SOURCE -shared -fPIC -o "$work/preload.so" "$folder"/*.c -ldl || return 1
   done
 }
 

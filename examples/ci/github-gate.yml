@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - name: gate
         run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --reports reports/gate ${BASELINE:+--baseline "$BASELINE"}

@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       # Signatures that triage has marked as known stay known from night to night.
       - uses: actions/cache/restore@v6

@@ -1,7 +1,7 @@
 # Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, and the gate on tags.
 
 .firedrill:
-  image: node:24
+  image: node:26
   before_script:
     - npm ci
 

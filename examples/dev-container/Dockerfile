@@ -2,8 +2,8 @@
 # docs/guides/emulation.md explains it. This file has not been built: only the names of its Debian packages were checked.
 
 # Use the version of Node that your CI uses, because the hash of a run can depend on it.
-ARG NODE_VERSION=24.21.0
-FROM node:${NODE_VERSION}-bookworm
+ARG NODE_VERSION=26.15.1
+FROM node:${NODE_VERSION}-trixie
 
 # The libraries of x86-64 are for your programs, which the cross compilers link dynamically.
 RUN dpkg --add-architecture amd64 \
@@ -21,12 +21,12 @@ RUN cd /tmp \
  && rm linux-image-*.deb
 
 # For a system in Go. `go build` makes binaries for x86-64.
-COPY --from=golang:1.26-bookworm /usr/local/go /usr/local/go
+COPY --from=golang:1.27-trixie /usr/local/go /usr/local/go
 ENV PATH=/usr/local/go/bin:$PATH GOARCH=amd64
 
 # For a system in Rust. Build it with `cargo build --target x86_64-unknown-linux-gnu`.
-COPY --from=rust:1-bookworm --chown=node /usr/local/cargo /usr/local/cargo
-COPY --from=rust:1-bookworm --chown=node /usr/local/rustup /usr/local/rustup
+COPY --from=rust:1-trixie --chown=node /usr/local/cargo /usr/local/cargo
+COPY --from=rust:1-trixie --chown=node /usr/local/rustup /usr/local/rustup
 ENV PATH=/usr/local/cargo/bin:$PATH CARGO_HOME=/usr/local/cargo RUSTUP_HOME=/usr/local/rustup \
     CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_LINKER=x86_64-linux-gnu-gcc
 

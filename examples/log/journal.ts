@@ -39,7 +39,7 @@ export function openJournal<Item>(path: string, syncs: boolean): { saved: Item[]
   const [file, folder] = [openSync(path, 'r+'), openSync('.', 'r')];
   const write = (text: string, at: number): void => {
     const data = Buffer.from(text);
-    for (let done = 0; done < data.length; ) done += writeSync(file, data, done, data.length - done, at + done);
+    for (let done = 0; done < data.length;) done += writeSync(file, data, done, data.length - done, at + done);
   };
   const sync = (): void => {
     fsyncSync(file);

@@ -60,7 +60,7 @@ const page = await build({
 });
 const built = (name) => page.outputFiles.find(({ path }) => path.endsWith(name)).text.trim();
 // The chart library puts this style sheet into each chart; a strict policy must know it (src/commands/report/html.ts).
-const library = readFileSync(`${root}node_modules/@observablehq/plot/src/plot.js`, 'utf8');
+const library = readFileSync(`${root}node_modules/@observablehq/plot/dist/plot.js`, 'utf8');
 const chart = /`(:where\(\.\$\{className\}\)[^`]*)`/.exec(library)?.[1];
 if (chart === undefined)
   throw new Error('@observablehq/plot has no style sheet where it had one: see scripts/build/build.mjs');

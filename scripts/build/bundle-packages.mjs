@@ -49,7 +49,7 @@ export async function bundlePackages(root) {
 /** With DEV=true, which users may set for their own programs, ink would look for files that the bundle lacks. */
 function withoutDevtools(bundler) {
   bundler.onLoad({ filter: /[\\/]ink[\\/]build[\\/].*\.js$/ }, ({ path }) => ({
-    contents: readFileSync(path, 'utf8').replaceAll('isDev()', 'false'),
+    contents: readFileSync(path, 'utf8').replaceAll("process.env['DEV'] === 'true'", 'false'),
   }));
 }
 

@@ -1,10 +1,10 @@
-// Compares the hashes of the 50 golden plans (R23): pinned in test/golden, under the pinned Node and under Node 22 from
-// npm, in ascending, descending and shuffled order, and each in a fresh process. Prints one line per comparison.
-//   npm run determinism                    installs Node 22 into a temporary folder
-//   npm run determinism -- PATH-TO-NODE    takes this one instead
+// Compares the hashes of the 50 golden plans (R23): pinned in test/golden, in ascending, descending and shuffled order,
+// and each in a fresh process. Prints one line per comparison.
+//   npm run determinism                    uses the pinned Node
+//   npm run determinism -- PATH-TO-NODE    also compares with that Node
 // Exit code: 0 all equal, 3 a difference, 1 it could not be found out.
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,22 +16,6 @@ const quiet = { cwd: work, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' }
 /** Builds dist/ as every installation does, because that build rewrites what the compiler gives. */
 function build() {
   execFileSync(process.execPath, [join(root, 'scripts/build/build.mjs')], { ...quiet, cwd: root });
-}
-
-/** The executable of Node 22 from npm. Its package fetches the binary in an install script, which must be approved. */
-function installNode22() {
-  const folder = join(work, 'node22');
-  mkdirSync(folder);
-  writeFileSync(join(folder, 'package.json'), '{ "name": "node22", "private": true }\n');
-  const npm = (...args) => execFileSync('npm', args, { ...quiet, cwd: folder });
-  npm('install', '--no-audit', '--no-fund', 'node@22');
-  const node = join(folder, 'node_modules/node/bin/node');
-  if (!existsSync(node)) {
-    npm('install-scripts', 'approve', 'node');
-    npm('rebuild', 'node');
-  }
-  if (!existsSync(node)) throw new Error(`npm installed node@22 without its binary: ${node} is missing`);
-  return node;
 }
 
 /** Hashes by seed, from one process of this Node. */
@@ -51,20 +35,19 @@ function compare(what, expected, got) {
   return equal;
 }
 
-function compareAll(node22) {
-  const pinnedNode = join(root, 'node_modules/node/bin/node');
-  const node24 = existsSync(pinnedNode) ? pinnedNode : process.execPath;
+function compareAll(others) {
+  const pinned = process.execPath;
   const version = (node) => `Node ${execFileSync(node, ['--version'], quiet).trim().slice(1)}`;
-  const base = hashes(node24, 'ascending');
-  const equal = [compare(`${version(node24)} ascending and test/golden/hashes.json`, readPinned(), base)];
-  for (const node of [node24, node22]) {
+  const base = hashes(pinned, 'ascending');
+  const equal = [compare(`${version(pinned)} ascending and test/golden/hashes.json`, readPinned(), base)];
+  for (const node of [pinned, ...others]) {
     for (const order of ['ascending', 'descending', 'shuffled']) {
-      if (node === node24 && order === 'ascending') continue;
+      if (node === pinned && order === 'ascending') continue;
       equal.push(compare(`${version(node)} ${order}`, base, hashes(node, order)));
     }
   }
-  const fresh = Object.assign({}, ...Object.keys(base).map((seed) => hashes(node24, seed)));
-  equal.push(compare(`${version(node24)} each seed in a fresh process`, base, fresh));
+  const fresh = Object.assign({}, ...Object.keys(base).map((seed) => hashes(pinned, seed)));
+  equal.push(compare(`${version(pinned)} each seed in a fresh process`, base, fresh));
   return equal.every(Boolean);
 }
 
@@ -74,7 +57,7 @@ function readPinned() {
 
 try {
   build();
-  process.exitCode = compareAll(process.argv[2] ?? installNode22()) ? 0 : 3;
+  process.exitCode = compareAll(process.argv.slice(2)) ? 0 : 3;
 } catch (error) {
   // A child's own words say more than the error around them.
   console.error(`determinism: ${error.message}\n${error.stdout ?? ''}`);

@@ -80,7 +80,7 @@ function caseOf(rule, rules, name, { major, folder, seed }) {
 /** The recording rules, in order, whose metrics a rule reads, and those that they read. */
 function feedersOf(rule, rules) {
   const wanted = new Set([rule]);
-  for (let size = 0; size !== wanted.size; ) {
+  for (let size = 0; size !== wanted.size;) {
     size = wanted.size;
     for (const each of rules) {
       if (each.record !== undefined && [...wanted].some(({ expr }) => String(expr).includes(each.record)))

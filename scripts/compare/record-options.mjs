@@ -1,4 +1,4 @@
-// Writes src/platform/shell/programs/real-options.ts from the --help of this machine's tools. Run it on Debian 12, with Node 24.
+// Writes src/platform/shell/programs/real-options.ts from the --help of this machine's tools. Run it on Debian 12, with Node 26.
 // A tool that is not installed keeps its row.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

@@ -20,7 +20,7 @@ const env = {
 const named = process.argv.slice(2);
 const files = named.length > 0 ? named : readdirSync(folder);
 if (files.includes('drawn.txt')) {
-  const scripts = drawScripts(DRAWN.seed, DRAWN.count);
+  const scripts = await drawScripts(DRAWN.seed, DRAWN.count);
   const digests = (await digestsOfBash(scripts, env.LANG)).map((digest, at) => digest + (at % 10 === 9 ? '\n' : ' '));
   writeFileSync(DRAWN.file, digests.join(''));
   console.log(`drawn.txt: ${scripts.length} scripts`);

@@ -1,4 +1,4 @@
-// Writes test/golden/hashes.json and test/golden/crash-and-recover.txt from what the engine does now. Needs Node 24:
+// Writes test/golden/hashes.json and test/golden/crash-and-recover.txt from what the engine does now. Needs Node 26:
 // it runs src/ as it stands.
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

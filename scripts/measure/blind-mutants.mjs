@@ -1,5 +1,5 @@
 // The blind measure of the search: mutates the sources of a protocol mechanically, and lets the default
-// campaign hunt a sample of the mutants. Needs Node 24: it runs src/ as it stands, and changes no file there.
+// campaign hunt a sample of the mutants. Needs Node 26: it runs src/ as it stands, and changes no file there.
 //
 //   node scripts/measure/blind-mutants.mjs --system raftkv|kimberlite --state FILE [options]
 //

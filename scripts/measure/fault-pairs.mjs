@@ -1,6 +1,6 @@
 // Measures which faults, operator actions and coverage points meet in the default campaign's plans (docs/internals/strategies.md). A
 // fault meets an action that takes place within a second of it or while it lasts, and a point that is reached just before
-// it or while it lasts. Needs Node 24.
+// it or while it lasts. Needs Node 26.
 //
 //   node scripts/measure/fault-pairs.mjs SYSTEM [PLANS] [CHECKOUT]
 import { resolve } from 'node:path';

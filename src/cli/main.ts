@@ -3,16 +3,15 @@
 // not be able to read it, so this file imports nothing.
 
 /** The oldest Node of `engines` in package.json. A test keeps the two equal. */
-const NODE_MIN = [22, 18] as const;
+const NODE_MIN = 26;
 
 /** Becomes the masking of secrets when that is loaded. */
 let masked = (text: string): string => text;
 
 const version = process.versions.node;
-const [major = 0, minor = 0] = version.split('.').map(Number);
-if (major < NODE_MIN[0] || (major === NODE_MIN[0] && minor < NODE_MIN[1])) {
+if (Number.parseInt(version, 10) < NODE_MIN) {
   process.stderr.write(
-    `firedrill: Node ${version} is too old, at least ${NODE_MIN.join('.')} is needed\n` +
+    `firedrill: Node ${version} is too old, at least ${NODE_MIN} is needed\n` +
       '  remedy: npm ci installs the pinned one in a clone of firedrill, and `npm install --save-dev node` a current one in your project; npx and npm scripts then use it\n',
   );
   process.exitCode = 64;

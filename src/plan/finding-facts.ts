@@ -185,12 +185,7 @@ export type FindingFacts = ReadFacts & { readonly [Name in UnreadName]?: Stored 
 export type OpenFacts = ReadFacts & Readonly<Record<string, Stored | readonly string[] | undefined>>;
 
 type StrictProperty =
-  | 'INV-ALWAYS'
-  | 'INV-NO-EXCEPTION'
-  | 'INV-RECOVERS'
-  | 'INV-WORKLOAD'
-  | 'INV-STEP-AS-EXPECTED'
-  | 'INV-ALERT-FIRES';
+  'INV-ALWAYS' | 'INV-NO-EXCEPTION' | 'INV-RECOVERS' | 'INV-WORKLOAD' | 'INV-STEP-AS-EXPECTED' | 'INV-ALERT-FIRES';
 /** The properties whose findings are explained and accepted by their facts take only declared names. */
 export type FactsFor<Property> = Property extends StrictProperty ? FindingFacts : OpenFacts;
 

@@ -124,6 +124,6 @@ export class Operator {
 
   private *until(holds: () => boolean): Steps {
     const { world } = this.run.engine;
-    for (const untilUs = world.nowUs + PATIENCE_US; world.nowUs < untilUs && !holds(); ) yield LOOK_MS;
+    for (const untilUs = world.nowUs + PATIENCE_US; world.nowUs < untilUs && !holds();) yield LOOK_MS;
   }
 }

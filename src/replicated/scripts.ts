@@ -163,7 +163,7 @@ function transactions(shape: Stream, fresh: () => string): Script {
       steps: (input as InputOf<'transact'>).steps.map(({ key }) => ({ op: 'read', key })),
     }),
     continueAfter(inputs) {
-      for (const highest = highestIn(inputs, 'k'); keys.length < highest; ) newList();
+      for (const highest = highestIn(inputs, 'k'); keys.length < highest;) newList();
       lists.splice(0, Infinity, newList());
       return false;
     },

@@ -16,7 +16,7 @@ serveRuns(async () => async (plan, options) => {
       overflow(0);
       break;
     case 'runaway-heap':
-      for (const kept: string[][] = []; ; ) kept.push(new Array<string>(1_000).fill(`${kept.length}`));
+      for (const kept: string[][] = []; ;) kept.push(new Array<string>(1_000).fill(`${kept.length}`));
     case 'runaway-buffers':
       // Touched, because memory that is only reserved costs the machine nothing.
       while (leaked.length < 64) leaked.push(new Uint8Array(16 << 20).fill(1));

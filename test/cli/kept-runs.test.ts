@@ -13,7 +13,10 @@ const cwd = compiled({});
 const cache = join(cwd, 'cache');
 const TEXT = 'the words of a private file';
 // It reads `late` only after a restart, so the run without faults does not show that file.
-const NODE = `int main(void) {
+const NODE = `#include <fcntl.h>
+  #include <stdlib.h>
+  #include <unistd.h>
+  int main(void) {
     char text[99];
     if (access("started", 0) == 0) { write(2, text, read(open("late", 0), text, 99)); if (BUG) abort(); }
     creat("started", 0644);

@@ -85,21 +85,21 @@ describe('the version gate', () => {
     return spawnSync(process.execPath, [file, '--version'], { encoding: 'utf8' });
   };
 
-  it.each(['8.17.0', '20.20.2', '22.17.9'])('refuses Node %s with 64 and says how to get the right one', (version) => {
+  it.each(['8.17.0', '24.21.0', '25.9.0'])('refuses Node %s with 64 and says how to get the right one', (version) => {
     const { status, stdout, stderr } = started(version);
     expect([status, stdout]).toEqual([64, '']);
-    expect(stderr).toMatch(new RegExp(`Node ${version} is too old, at least 22\\.18 is needed\n {2}remedy: npm ci`));
+    expect(stderr).toMatch(new RegExp(`Node ${version} is too old, at least 26 is needed\n {2}remedy: npm ci`));
   });
 
-  it.each(['22.18.0', '24.0.0'])('lets Node %s pass', (version) => {
+  it.each(['26.0.0', '27.1.0'])('lets Node %s pass', (version) => {
     // It then looks for the rest of the program, which does not stand beside this copy: an error of ours.
     expect(started(version)).toMatchObject({ status: 70, stderr: expect.stringContaining('ERR_MODULE_NOT_FOUND') });
   });
 
   it('asks for what package.json asks for, and loads nothing before', () => {
     const { engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-    const [, major, minor] = /NODE_MIN = \[(\d+), (\d+)\]/.exec(source) ?? [];
-    expect(engines.node).toBe(`>=${major}.${minor}`);
+    const [, major] = /NODE_MIN = (\d+)/.exec(source) ?? [];
+    expect(engines.node).toBe(`>=${major}`);
     expect(source).not.toMatch(/^\s*import\s+[^(]/m);
   });
 });

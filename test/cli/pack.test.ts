@@ -21,6 +21,9 @@ const SECRET = 'Zq81xKp02LmWv77';
 const KEY = `-----BEGIN PRIVATE KEY-----\n${'MIIEvQIBADANBgkqhkiG9w0BAQEFAASC'.repeat(2)}\n`;
 // It reads `late` only after a restart, so the run without faults does not show that file.
 const NODE = `#include <dirent.h>
+  #include <fcntl.h>
+  #include <stdlib.h>
+  #include <unistd.h>
   int answer(void);
   int main(void) {
     char text[99];

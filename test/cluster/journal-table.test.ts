@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Header, Prepare } from '../../src/cluster/storage/prepare.ts';
 import { ZERO_SUM } from '../../src/cluster/storage/prepare.ts';
@@ -192,8 +192,8 @@ function tear(before: Uint8Array, after: Uint8Array, units: number): Uint8Array 
 describe('the write protocol', () => {
   const zones = { covered: old, superseded } as const;
 
-  it('after any crash and one damaged witness: what was acknowledged is never denied, what was not is never lost', () => {
-    fc.assert(
+  it('after any crash and one damaged witness: what was acknowledged is never denied, what was not is never lost', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom('fresh', 'covered', 'superseded'),
         fc.constantFrom('before', 'record', 'synced', 'header', 'acknowledged'),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c, hash128 } from '../../src/cluster/storage/checksum.ts';
 import { sameSum, sumText, ZERO_SUM } from '../../src/cluster/storage/prepare.ts';
@@ -55,7 +55,7 @@ describe('CRC-32C', () => {
     expect(crc32c(bytes, 0, bytes.length)).toBe(expected);
   });
 
-  it('agrees with the bitwise definition at every length and offset', () => {
+  it('agrees with the bitwise definition at every length and offset', async () => {
     const bitwise = (bytes: Uint8Array): number => {
       let crc = -1;
       for (const byte of bytes) {
@@ -64,7 +64,7 @@ describe('CRC-32C', () => {
       }
       return ~crc >>> 0;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 70 }), fc.nat(20), (bytes, start) => {
         const from = Math.min(start, bytes.length);
         expect(crc32c(bytes, from, bytes.length)).toBe(bitwise(bytes.subarray(from)));
@@ -122,8 +122,8 @@ function ones(value: number): number {
 }
 
 describe('records', () => {
-  it('come back as they were, from any offset', () => {
-    fc.assert(
+  it('come back as they were, from any offset', async () => {
+    await fc.assert(
       fc.property(fieldsArbitrary, fc.nat(50), (fields, offset) => {
         const prepare = makePrepare(fields);
         const disk = new Uint8Array(offset + prepare.record.length + 13).fill(0xa5);

@@ -1,6 +1,6 @@
 /** Which values firedrill shows, and which files it takes for secrets as a whole. */
 import { generateKeyPairSync } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { parseYaml } from '../../src/plan/input/yaml.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
@@ -73,10 +73,10 @@ it.each([
   expect(launch!.files).toEqual([{ path: 'start.sh', text }]);
 });
 
-it('takes no random value for harmless, whatever surrounds it', () => {
+it('takes no random value for harmless, whatever surrounds it', async () => {
   const value = fc.noBias(fc.stringMatching(/^[a-z][A-Za-z\d]{9,20}$/));
   const around = fc.constantFrom('', 'n1:', '@n1:7000', 'http://', '/data/', '=', ',', '.', '-', ' ', '://n1', ':80');
-  fc.assert(
+  await fc.assert(
     fc.property(around, value, around, (...parts) => !isHarmless(parts.join(''))),
     { seed: 1, numRuns: 2_000 },
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import {
   declareSecret,
@@ -27,7 +27,7 @@ const ENCODERS = [
   ),
 ];
 
-it('masks any secret in each encoding, and only once', () => {
+it('masks any secret in each encoding, and only once', async () => {
   const unit = fc.constantFrom(...'aZ7 "\'\\%+/&=<ä😀');
   const property = fc.property(fc.string({ unit, minLength: 6 }), (middle) => {
     forgetSecrets();
@@ -36,7 +36,7 @@ it('masks any secret in each encoding, and only once', () => {
     for (const user of ['a', 'an', 'ann'])
       expect(masked(Buffer.from(`${user}:k${middle}9!`).toString('base64'))).toMatch(/^.{1,6}<secret:KEY>.{0,6}$/);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it.each([

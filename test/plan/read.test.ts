@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER_DEFAULT, LIMITS_DEFAULT, LINK_DEFAULT, WORKLOAD_DEFAULT } from '../../src/engine/blank-plan.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../src/plan/plan.ts';
@@ -99,8 +99,8 @@ const plan: fc.Arbitrary<RunPlan> = fc.record({
 });
 
 describe('a plan file', () => {
-  it('prints and parses losslessly, and prints equal plans alike', () => {
-    fc.assert(
+  it('prints and parses losslessly, and prints equal plans alike', async () => {
+    await fc.assert(
       fc.property(plan, (each) => {
         const text = planText(each);
         const read = readPlan(JSON.parse(text));

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { XMLBuilder } from 'fast-xml-parser';
 import { stringify as ini } from 'ini';
 import { stringify as toml } from 'smol-toml';
@@ -73,10 +73,10 @@ it.each<[string, (data: object) => string]>([
   ['a.toml', (data) => toml(data)],
   ['a.ini', (data) => ini(data)],
   ['a.xml', (data) => new XMLBuilder({ format: true }).build({ settings: data })],
-])('masks generated secrets in %s', (file, write) => {
+])('masks generated secrets in %s', async (file, write) => {
   const check = (place: (typeof PLACES)[number], name: string, value: string) =>
     expectMasked(file, write(place(name, value)), value);
-  fc.assert(fc.property(fc.constantFrom(...PLACES), NAMES, ANY_VALUE, check), RUNS);
+  await fc.assert(fc.property(fc.constantFrom(...PLACES), NAMES, ANY_VALUE, check), RUNS);
 });
 
 it.each([
@@ -87,7 +87,7 @@ it.each([
   'users = [{SETTING, role: follower}, {role: follower}]',
   'server { role follower; SETTING; }',
   'peers:\n  - SETTING\n    role: follower',
-])('masks generated secrets in the unknown format %j', (layout) => {
+])('masks generated secrets in the unknown format %j', async (layout) => {
   const spellings = fc.oneof(
     BARE_VALUE.map((value) => ({ value, text: value })),
     BARE_VALUE.map((value) => ({ value, text: `'${value}'` })),
@@ -104,7 +104,7 @@ it.each([
         value,
       ),
   );
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 it.each([
@@ -167,7 +167,7 @@ it.each([
   expect(masked(output)).toBe(output);
 });
 
-it('a failure that was accepted before its secret was known is still the same', () => {
+it('a failure that was accepted before its secret was known is still the same', async () => {
   const property = fc.property(BARE_VALUE, (value) => {
     forgetSecrets();
     declare('a.conf', `password = ${value}`);
@@ -179,7 +179,7 @@ it('a failure that was accepted before its secret was known is still the same', 
       expect(isSameCircumstance(circumstanceOf(line), circumstanceOf(masked(now)))).toBe(now === line);
     }
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 it('a gate still knows a scenario whose name has the word of a password', () => {

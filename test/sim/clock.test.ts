@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Clock, type ClockOptions, DRIFT_PPM_MAX, PERFECT_CLOCK, SLEW_PPM_MAX } from '../../src/sim/clock.ts';
 import { HOUR, SECOND } from '../../src/sim/time.ts';
@@ -83,8 +83,8 @@ const anyAct: fc.Arbitrary<Act> = fc.oneof(waitAct, waitAct, driftAct, pauseAct,
 const CI = { seed: 6, numRuns: 300 };
 
 describe('the monotonic clock (R6)', () => {
-  test('never goes back, whatever happens', () => {
-    fc.assert(
+  test('never goes back, whatever happens', async () => {
+    await fc.assert(
       fc.property(drifts, fc.array(anyAct, { maxLength: 60 }), (driftPpm, acts) => {
         const { core, clock } = make({ driftPpm });
         let lastUs = clock.monotonicUs();
@@ -101,8 +101,8 @@ describe('the monotonic clock (R6)', () => {
     );
   });
 
-  test('advances by exactly the elapsed time and its drift, through any changes of drift', () => {
-    fc.assert(
+  test('advances by exactly the elapsed time and its drift, through any changes of drift', async () => {
+    await fc.assert(
       fc.property(drifts, fc.array(fc.oneof(waitAct, driftAct), { maxLength: 60 }), (driftPpm, acts) => {
         const { core, clock } = make({ driftPpm });
         let ppm = BigInt(driftPpm);
@@ -118,8 +118,8 @@ describe('the monotonic clock (R6)', () => {
     );
   });
 
-  test('is the same with and without wall faults', () => {
-    fc.assert(
+  test('is the same with and without wall faults', async () => {
+    await fc.assert(
       fc.property(drifts, fc.array(anyAct, { maxLength: 60 }), (driftPpm, acts) => {
         const faulty = make({ driftPpm });
         const calm = make({ driftPpm });
@@ -154,9 +154,9 @@ describe('the monotonic clock (R6)', () => {
 });
 
 describe('trueDelayUs', () => {
-  test('is the least true delay after which the clock has advanced by the local one', () => {
+  test('is the least true delay after which the clock has advanced by the local one', async () => {
     const delays = fc.oneof(fc.integer({ min: 0, max: 100 }), fc.integer({ min: 0, max: 1_000 * HOUR }));
-    fc.assert(
+    await fc.assert(
       fc.property(drifts, waits, drifts, waits, delays, (first, before, second, between, localUs) => {
         const { core, clock } = make({ driftPpm: first });
         core.nowUs += before;
@@ -203,8 +203,8 @@ describe('the wall clock', () => {
     expect(clock.offsetUs()).toBe(-4_300);
   });
 
-  test('a slew moves it gradually, never back, and ends at exactly the total; a new one replaces the rest', () => {
-    fc.assert(
+  test('a slew moves it gradually, never back, and ends at exactly the total; a new one replaces the rest', async () => {
+    await fc.assert(
       fc.property(deltas, fc.integer({ min: 1, max: SLEW_PPM_MAX }), fc.array(waits), (totalUs, ppm, pauses) => {
         const { core, clock } = make();
         clock.slewWall(totalUs, ppm);

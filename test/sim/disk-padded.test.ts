@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { DiskContext } from '../../src/sim/disk/context.ts';
 import type { FileImage } from '../../src/sim/disk/damage.ts';
@@ -56,25 +56,28 @@ const faultsAt = (index: number): Step[] => [
 ];
 const fault = sector.chain((index) => fc.constantFrom(...faultsAt(index)));
 
-test.each([512, 1_536, 4_096])('zeros that are not stored show nowhere, under any fault (sectors of %i)', (bytes) => {
-  const steps = fc.array(fc.oneof(plain, padded, work, work, fault), { maxLength: 50, size: 'max' });
-  const property = fc.property(fc.integer(), steps, (seed, list) => {
-    const [own, reference] = [bench(seed, { sectorBytes: bytes }), spacious(seed, bytes)].map((b) => {
-      const { core, disk, fired } = b;
-      const images: FileImage[] = [];
-      disk.createFile(FILE, SIZE);
-      disk.syncAll();
-      return (step: Step) => [
-        step(b, images),
-        disk.peekCached(FILE, 0, SIZE),
-        disk.peekDurable(FILE, 0, SIZE, filled(SIZE, 0xdd)),
-        [core.nowUs, core.ledger.entries, fired],
-      ];
+test.each([512, 1_536, 4_096])(
+  'zeros that are not stored show nowhere, under any fault (sectors of %i)',
+  async (bytes) => {
+    const steps = fc.array(fc.oneof(plain, padded, work, work, fault), { maxLength: 50, size: 'max' });
+    const property = fc.property(fc.integer(), steps, (seed, list) => {
+      const [own, reference] = [bench(seed, { sectorBytes: bytes }), spacious(seed, bytes)].map((b) => {
+        const { core, disk, fired } = b;
+        const images: FileImage[] = [];
+        disk.createFile(FILE, SIZE);
+        disk.syncAll();
+        return (step: Step) => [
+          step(b, images),
+          disk.peekCached(FILE, 0, SIZE),
+          disk.peekDurable(FILE, 0, SIZE, filled(SIZE, 0xdd)),
+          [core.nowUs, core.ledger.entries, fired],
+        ];
+      });
+      for (const step of list) deepStrictEqual(own!(step), reference!(step));
     });
-    for (const step of list) deepStrictEqual(own!(step), reference!(step));
-  });
-  fc.assert(property, { seed: 12, numRuns: 300 });
-});
+    await fc.assert(property, { seed: 12, numRuns: 300 });
+  },
+);
 
 test('every piece of a padded write, its place and the padding enter the trace', () => {
   const hashOf = (values: number[], unitBytes: number): string => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DiskOp } from '../../src/sim/api.ts';
 import { drain } from '../support/core.ts';
@@ -83,9 +83,9 @@ function unsyncedSectors(shadow: Shadow): Set<number> {
 }
 
 describe('what R3 protects', () => {
-  test('mix: every 512 B unit is one of its states since the last sync, and synced sectors are untouched', () => {
+  test('mix: every 512 B unit is one of its states since the last sync, and synced sectors are untouched', async () => {
     let torn = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.string({ maxLength: 4 }), steps, (seed, label, list) => {
         const b = bench(seed, { fsyncLatencyUsMin: 1, fsyncLatencyUsMean: 400 });
         const shadow = play(b, list);
@@ -116,9 +116,9 @@ describe('what R3 protects', () => {
     expect(torn).toBeGreaterThan(20);
   });
 
-  test('unreadable: only sectors with un-synced writes are lost, each with a class B entry', () => {
+  test('unreadable: only sectors with un-synced writes are lost, each with a class B entry', async () => {
     let lost = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.string({ maxLength: 4 }), steps, (seed, label, list) => {
         const b = bench(seed, { fsyncLatencyUsMin: 1, fsyncLatencyUsMean: 400 });
         const shadow = play(b, list);

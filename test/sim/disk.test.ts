@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DiskOp } from '../../src/sim/api.ts';
 import { digestBytes } from '../../src/sim/disk/digest.ts';
@@ -108,8 +108,8 @@ interface ModelFile {
 }
 
 describe('against a naive model', () => {
-  test.each([512, 1024, 4096])('cache and device agree after every step (sectors of %i bytes)', (sectorBytes) => {
-    fc.assert(
+  test.each([512, 1024, 4096])('cache and device agree after every step (sectors of %i bytes)', async (sectorBytes) => {
+    await fc.assert(
       fc.property(fc.integer(), steps, (seed, list) => {
         // Wide fsync latencies let fsyncs overtake one another.
         const b = bench(seed, { sectorBytes, fsyncLatencyUsMin: 1, fsyncLatencyUsMean: 400 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EventQueue } from '../../src/sim/event-queue.ts';
 import { TIME_US_MAX } from '../../src/sim/time.ts';
@@ -44,8 +44,8 @@ const popEntry = (queue: EventQueue): Omit<Entry, 'sequence'> | null =>
     : null;
 
 describe('event queue', () => {
-  test('any mix of pushes and pops equals a sorted reference', () => {
-    fc.assert(
+  test('any mix of pushes and pops equals a sorted reference', async () => {
+    await fc.assert(
       fc.property(operations, (steps) => {
         const queue = new EventQueue();
         const reference: Entry[] = [];

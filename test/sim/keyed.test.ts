@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DiskOp, Host, Message, Process } from '../../src/sim/api.ts';
 import { PERFECT_CLOCK } from '../../src/sim/clock.ts';
@@ -178,9 +178,9 @@ const seedOf = fc.integer({ min: 0, max: 0xffff_ffff });
 const FIXED = { seed: 20, numRuns: sweep(12, 40) } as const;
 
 describe('removing one fault from a world of chatting hosts (R20)', () => {
-  test('(a) leaves every event before its first effect identical', () => {
+  test('(a) leaves every event before its first effect identical', async () => {
     const blows = fc.array(blowOf(fc.integer({ min: 0, max: 5 })), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(seedOf, blows, fc.nat(), (seed, all, pick) => {
         const gone = pick % all.length;
         const full = run(seed, all);
@@ -196,11 +196,11 @@ describe('removing one fault from a world of chatting hosts (R20)', () => {
     );
   });
 
-  test('(b) leaves every decision with the same key equal', () => {
+  test('(b) leaves every decision with the same key equal', async () => {
     const blows = fc.array(blowOf(fc.integer({ min: 0, max: 2 })), { minLength: 1, maxLength: 5 });
     const shared = { packets: 0, timers: 0, disks: 0 };
     let parted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(seedOf, blows, fc.nat(), (seed, all, pick) => {
         const full = run(seed, all);
         const rest = run(seed, all, pick % all.length);
@@ -219,12 +219,12 @@ describe('removing one fault from a world of chatting hosts (R20)', () => {
     expect(parted).toBeGreaterThan(FIXED.numRuns * 0.625);
   });
 
-  test('(c) leaves all events of hosts that exchange no message with the struck ones identical', () => {
+  test('(c) leaves all events of hosts that exchange no message with the struck ones identical', async () => {
     const here = blowOf(fc.integer({ min: 0, max: 2 }));
     const there = blowOf(fc.integer({ min: 3, max: 5 }));
     const eventsOf = ({ world }: Run): string[] => world.trace.records.filter(({ host }) => host >= 3).map(line);
     let parted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         seedOf,
         fc.array(here, { minLength: 1, maxLength: 4 }),

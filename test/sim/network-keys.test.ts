@@ -1,5 +1,5 @@
 import { strictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../../src/sim/api.ts';
 import { EVENT } from '../../src/sim/core.ts';
@@ -74,8 +74,8 @@ const sendingsOf = fc
   });
 
 describe('packet decisions are keyed (R20)', () => {
-  test('the same sendings give the same hash; another seed another one', () => {
-    fc.assert(
+  test('the same sendings give the same hash; another seed another one', async () => {
+    await fc.assert(
       fc.property(sendingsOf, (sendings) => {
         const once = run(sendings, 11);
         expect(run(sendings, 11).hash).toBe(once.hash);
@@ -85,8 +85,8 @@ describe('packet decisions are keyed (R20)', () => {
     );
   });
 
-  test('leaving out all sendings of one identity changes the fate of no other', () => {
-    fc.assert(
+  test('leaving out all sendings of one identity changes the fate of no other', async () => {
+    await fc.assert(
       fc.property(sendingsOf, (sendings) => {
         const gone = sendings[0]?.message as Message;
         const isGone = (sending: Sending): boolean =>
@@ -105,8 +105,8 @@ describe('packet decisions are keyed (R20)', () => {
     );
   });
 
-  test('removing a partition changes no fate of a message that it did not cut', () => {
-    fc.assert(
+  test('removing a partition changes no fate of a message that it did not cut', async () => {
+    await fc.assert(
       fc.property(sendingsOf, fc.integer({ min: 0, max: 8_000 }), (sendings, cutUs) => {
         const calm = run(sendings, 11);
         const cut = run(sendings, 11, (core, network) => {
@@ -170,8 +170,8 @@ describe('attempts', () => {
     id1: fc.oneof(fc.integer({ min: 0, max: 3 }), fc.integer({ min: 0, max: 4_294_967_295 })),
   });
 
-  test('equal a plain count while the identities fit the window', () => {
-    fc.assert(
+  test('equal a plain count while the identities fit the window', async () => {
+    await fc.assert(
       fc.property(
         fc.array(identity, { maxLength: 400 }),
         fc.array(fc.nat({ max: 399 }), { maxLength: 800 }),
@@ -192,9 +192,9 @@ describe('attempts', () => {
     );
   });
 
-  test('equal a plain count where identities mostly ascend, with repeats, gaps and steps back', () => {
+  test('equal a plain count where identities mostly ascend, with repeats, gaps and steps back', async () => {
     const move = fc.tuple(fc.nat(2), fc.constantFrom(0, 0, 0, 0, 0, 1, -1), fc.constantFrom(1, 1, 1, 0, 2, -1, -3));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(move, { maxLength: 400, size: 'max' }), (moves) => {
         const attempts = new Attempts();
         const counts = new Map<string, number>();

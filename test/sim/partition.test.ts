@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DirectedLink } from '../../src/sim/network/link.ts';
 import {
@@ -61,9 +61,9 @@ describe.each(SIZES)('partitions of %i hosts isolate exactly what they say', (si
     }
   });
 
-  test('symmetric into any number of groups, some hosts in none', () => {
+  test('symmetric into any number of groups, some hosts in none', async () => {
     const groupOf = fc.array(fc.integer({ min: 0, max: 3 }), { minLength: size, maxLength: size });
-    fc.assert(
+    await fc.assert(
       fc.property(groupOf, (groups) => {
         // group 0 stands for "not mentioned"
         const sides = [1, 2, 3].map((group) => hosts.filter((host) => groups[host] === group));

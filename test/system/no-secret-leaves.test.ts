@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { globSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/real-postgres.ts';
 import { userProject } from '../support/user-project.ts';
@@ -111,5 +111,5 @@ async function check(planted: Planted): Promise<void> {
 it('lets no planted secret into any output, unless masking is turned off', { timeout: 900_000 }, async () => {
   // One planting takes nine commands, so further ones are tried only on request.
   const numRuns = Number(process.env['FIREDRILL_PLANTINGS'] ?? 1);
-  await fc.assert(fc.asyncProperty(PLANTED, check), { seed: 1, numRuns, endOnFailure: true });
+  await fc.assert(fc.property(PLANTED, check), { seed: 1, numRuns, endOnFailure: true });
 });

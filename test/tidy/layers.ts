@@ -50,7 +50,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
   { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/web\/races\/journeys\//] },
-  { name: /^tar(\/.*)?$/, from: [/^src\/programs\/containers\/images\/tar-file/] },
+  { name: /^tar$/, from: [/^src\/programs\/containers\/images\/tar-file/] },
   { name: /^(yaml|zod)$/, from: [/^src\/programs\/containers\//] },
   { name: /^iced-x86$/, from: [/^src\/programs\/linux\//] },
   { name: /^dotenv$/, from: [/^src\/system\/definition\/dotenv/] },

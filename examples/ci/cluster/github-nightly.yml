@@ -21,7 +21,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # The runners of one workflow can differ, and the merge refuses shards that had another Node or libc.
       - name: choose the versions for the other jobs
         id: pin

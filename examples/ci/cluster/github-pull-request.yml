@@ -12,7 +12,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: test ! -e firedrill.install.sh || sh firedrill.install.sh
       - run: sh firedrill.build.sh

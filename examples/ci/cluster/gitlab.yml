@@ -25,7 +25,7 @@
 
 firedrill-build:
   extends: .firedrill
-  image: node:24
+  image: node:26
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
     # GitLab judges a merge request by its own pipeline if it has one. So a pipeline of only these jobs would hide your failed tests.

@@ -5,7 +5,7 @@ export function workerFlags(): string[] {
   // What outlives one collection here still dies with its run. Made in the old generation, it would keep that run alive.
   flags.push('--no-allocation-site-pretenuring');
   // Node refuses to start with a flag that its V8 does not have, and the others were measured on this one only.
-  if (!process.versions.v8.startsWith('13.6.')) return flags;
+  if (!process.versions.v8.startsWith('14.6.')) return flags;
   // Virtual disks lie outside the heap, and every 64 MB there would start a full collection.
   flags.push('--external-memory-accounted-in-global-limit');
   // Nobody waits for a pause here, and little survives a run. So collections are few and each is done in one piece.

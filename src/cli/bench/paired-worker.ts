@@ -12,8 +12,7 @@ import { watch } from './watch.ts';
 
 export type Request = { readonly seeds: { readonly from: number; readonly to: number } } | { readonly plan: RunPlan };
 export type Reply<Value> =
-  | { readonly value: Value }
-  | { readonly problem: string; readonly remedy?: string | undefined };
+  { readonly value: Value } | { readonly problem: string; readonly remedy?: string | undefined };
 
 export interface Cost {
   readonly cpuSeconds: number;

@@ -23,7 +23,7 @@ export async function runFurtherSeeds(
   // Such a gate fails with too-many-waived, or its policy allows that no run is checked.
   if (!isShard && (cutShort > acceptedMax * seeds || cutShort === seeds)) return 0;
   let further = 0;
-  for (let missing = cutShort; missing > 0 && further < FURTHER_PER_SEED_MAX * seeds; ) {
+  for (let missing = cutShort; missing > 0 && further < FURTHER_PER_SEED_MAX * seeds;) {
     const length = Math.min(missing, FURTHER_PER_SEED_MAX * seeds - further);
     missing += (await run(Array.from({ length }, (_, at) => seeds + further + at))) - length;
     further += length;

@@ -91,7 +91,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
     files: ['adapter.cpp', 'lines.hpp'],
     build: [
       '# FILL IN: add the headers and the library of your client.',
-      `c++ -std=c++17 -pthread -o ${FOLDER}/adapter ${FOLDER}/adapter.cpp`,
+      `c++ -std=c++23 -pthread -o ${FOLDER}/adapter ${FOLDER}/adapter.cpp`,
     ],
     built: 'adapter',
     adapter: [`${FOLDER}/adapter`],

@@ -33,8 +33,8 @@ const COMMANDS: Readonly<Record<Toolchain, RegExp>> = {
 
 const TOOLCHAINS = Object.keys(SIGNS) as Toolchain[];
 /** These are for projects that name no version. */
-const USUAL_GO = '1.26.0';
-const USUAL_JAVA = '21';
+const USUAL_GO = '1.27.0';
+const USUAL_JAVA = '25';
 const USUAL_HELM = 'v4.2.0';
 
 export const textOf = (path: string): string => (isFile(path) ? readFileSync(path, 'utf8') : '');

@@ -72,7 +72,7 @@ function* chunks(path: string, what: string): Generator<Buffer> {
   let handle: number | undefined;
   try {
     handle = openSync(path, 'r');
-    for (let count = 1; count > 0; ) {
+    for (let count = 1; count > 0;) {
       count = readSync(handle, buffer);
       yield buffer.subarray(0, count);
     }

@@ -64,7 +64,7 @@ function addFeeders(wanted: Set<Rule>, all: readonly RuleGroup[]): void {
     .flatMap(({ sequence }) => sequence)
     .filter((rule) => !wanted.has(rule) && (asksAlerts || rule.kind === 'record'));
   if (others.length === 0) return;
-  for (let size = -1; size !== wanted.size; ) {
+  for (let size = -1; size !== wanted.size;) {
     size = wanted.size;
     for (const rule of others) {
       if (!wanted.has(rule) && [...wanted].some((reader) => feeds(rule, reader))) wanted.add(rule);

@@ -41,7 +41,7 @@ export function readOptions<Option extends { readonly takes: Takes }>(
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (word === '--') operands.push(...rest.splice(0));
     else if (word.startsWith('-') && word !== '-') {
-      for (let left = word; left !== ''; ) left = take(grammar, left, rest, given);
+      for (let left = word; left !== '';) left = take(grammar, left, rest, given);
     } else {
       early ??= given.length;
       operands.push(word, ...(grammar.stops === true ? rest.splice(0) : []));

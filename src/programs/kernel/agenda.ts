@@ -35,7 +35,7 @@ export class Agenda {
     const { entries } = this;
     const entry: Entry = { dueUs: this.clock.monotonicUs() + delayUs, number: this.count++, action, close };
     let low = 0;
-    for (let high = entries.length; low < high; ) {
+    for (let high = entries.length; low < high;) {
       const middle = (low + high) >> 1;
       if (entries[middle]!.dueUs > entry.dueUs) low = middle + 1;
       else high = middle;

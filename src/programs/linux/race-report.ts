@@ -23,13 +23,15 @@ const END_OF_REPORT = /^(=+$|SUMMARY: )/;
 const SANITIZER_FRAME = /^\s+#\d+ (?:0x[\da-f]+ +(?:in )?)?(.+?)(?:\(| \S+:\d| <null>| \(|$)/;
 const GO_FRAME = /^\s+(\S+)\(\)$/;
 const RUNTIME_FRAME = /^(__|_start$|start_thread$|clone3?$|runtime\.race|<null>)|\.gowrap\d+$/;
+/** A sanitizer's own functions may have the names of those that they replace, such as `free`. */
+const IN_SANITIZER = /\/(libsanitizer|compiler-rt)\/|\/lib[at]san\.so/;
 const FRAMES_MAX = 10;
 
 function stackIn(lines: readonly string[]): string[] {
   const frames = lines.flatMap((line, at) => {
     const inGo = GO_FRAME.exec(line)?.[1];
     const name = inGo === undefined ? SANITIZER_FRAME.exec(line)?.[1] : shortName(inGo);
-    if (name === undefined || RUNTIME_FRAME.test(name)) return [];
+    if (name === undefined || RUNTIME_FRAME.test(name) || IN_SANITIZER.test(line)) return [];
     const [place] = framesIn([inGo === undefined ? line : (lines[at + 1] ?? '')]);
     return [place === undefined ? name : `${name} (${place})`];
   });

@@ -136,7 +136,7 @@ export class Link {
   write(bytes: Uint8Array): void {
     watch(this.keeperPid);
     try {
-      for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at);
+      for (let at = 0; at < bytes.length;) at += writeSync(this.fd, bytes, at);
     } catch {
       this.close();
     }

@@ -81,7 +81,7 @@ export class ProcessFiles {
     if (!files.inodes.hasSymlinks) return path;
     const rest = path.split('/');
     let reached = '/';
-    for (let links = 0; rest.length > 0; ) {
+    for (let links = 0; rest.length > 0;) {
       const next = posix.join(reached, rest.shift()!);
       const target = rest.length > 0 || followsLast ? files.targetOf(next) : '';
       if (target === '') reached = next;

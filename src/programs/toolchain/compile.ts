@@ -53,7 +53,8 @@ function compileOnce(wanted: Wanted, sources: readonly URL[], folder: string, op
 
 function compile(wanted: Wanted, paths: readonly string[], library: string, options: readonly string[]): void {
   const compiler = findBinary(wanted);
-  const flags = ['-O2', '-U_FORTIFY_SOURCE', '-o', library];
+  // This is C23, under the name that the compilers of common CI images know too.
+  const flags = ['-std=gnu2x', '-O2', '-U_FORTIFY_SOURCE', '-o', library];
   const scripts = paths.flatMap((path) => (path.endsWith('.lds') ? ['-T', path] : []));
   // GCC looks for its assembler and linker in PATH, which need not have the folder in which it was found.
   const PATH = [...searchedFolders(wanted), dirname(compiler)].join(delimiter);

@@ -31,7 +31,7 @@ async function observe(node: string): Promise<never> {
 }
 
 async function follow(lane: number): Promise<never> {
-  for (let order = ask<Order>({ lane }); ; )
+  for (let order = ask<Order>({ lane }); ;)
     order = ask({ lane, result: 'pauseMs' in order ? await sleep(order.pauseMs, undefined) : await perform(order) });
 }
 

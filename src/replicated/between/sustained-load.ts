@@ -30,7 +30,7 @@ export function sustainLoad(
   let isOver = false;
   function* keepWriting(client: Client, place: number): Steps {
     const { draw } = client;
-    for (let at = place; !isOver; ) {
+    for (let at = place; !isOver;) {
       client.node = nodes[at % nodes.length]!;
       const isServed = isOk(yield* clients.script.write(draw));
       if (isServed && !isOver && own.includes(client) && draw.chance(1, USUAL_ONE_IN)) yield* clients.script.turn(draw);

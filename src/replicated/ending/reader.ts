@@ -117,7 +117,7 @@ export class Reader {
     first.node = node;
     const steps = script.write(first.draw);
     let asked: Asked | undefined;
-    for (let next = steps.next(); !next.done; ) {
+    for (let next = steps.next(); !next.done;) {
       const answer = yield next.value;
       asked ??= judged([answer]);
       next = steps.next(answer);

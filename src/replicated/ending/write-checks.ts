@@ -124,7 +124,7 @@ class WriteCheck implements Check {
     const steps = this.trial();
     const attempts: Attempt[] = [];
     let failed: Attempt | undefined;
-    for (let next = steps.next(); !next.done; ) {
+    for (let next = steps.next(); !next.done;) {
       if (failed === undefined) first.node = node;
       const answer = yield next.value;
       // A node that takes writes need not serve reads.

@@ -193,7 +193,7 @@ function* trim(partition: Partition, before: number): Steps {
 }
 
 function* readToEnd(where: Where, first: number): Steps<Attempt> {
-  for (let from = first; ; ) {
+  for (let from = first; ;) {
     const read = yield { op: 'read', from, ...where };
     if (positionAfter(read, from) === from) return read;
     from = positionAfter(read, from);

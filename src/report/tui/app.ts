@@ -60,7 +60,7 @@ export function Screen({ lines, colour }: { readonly lines: readonly Line[]; rea
 /** The terminal view: keys and time change the view, the view is drawn. */
 export function App({ session, colour }: { readonly session: Session; readonly colour: boolean }): ReactElement {
   const { exit } = useApp();
-  const { stdout } = useStdout();
+  const stdout = useStdout().stdout as NodeJS.WriteStream;
   const [size, setSize] = useState(() => sizeOf(stdout));
   const [view, setView] = useState<View>(() => firstView(session));
   useInput((input, key) => {

@@ -12,8 +12,7 @@ export interface RowMatch {
 }
 
 export type Reading =
-  | { readonly ok: true; readonly match: RowMatch }
-  | { readonly ok: false; readonly problem: string };
+  { readonly ok: true; readonly match: RowMatch } | { readonly ok: false; readonly problem: string };
 
 /**
  * Reads a filter of the log: words of which all must hold. `kind:fault,crash`, `host:replica-2` (also `r2`, or the

@@ -39,7 +39,7 @@ function answerIn(text: string, method: string, isOver: boolean): HttpAnswer | n
 export function* exchange(link: Link, asking: Asking, endUs: Us): Steps<HttpAnswer | null> {
   try {
     link.write(Buffer.from((asking.isSecure ? TLS_HELLO : '') + requestText(asking)));
-    for (let text = ''; ; ) {
+    for (let text = ''; ;) {
       const bytes = yield* link.read(endUs);
       text += bytes?.toString('latin1') ?? '';
       const answer = answerIn(text, asking.method, bytes === null && link.isOver);

@@ -9,8 +9,7 @@ import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './s
 
 /** The script of a step with the place in a runbook of each of its lines, or why it has none. */
 export type StepText =
-  | { readonly run: string; readonly places: readonly string[] }
-  | Pick<Mistake, 'problem' | 'remedy'>;
+  { readonly run: string; readonly places: readonly string[] } | Pick<Mistake, 'problem' | 'remedy'>;
 
 /** Names that stand elsewhere. What is left out is not checked. */
 export interface Known {

@@ -11,7 +11,7 @@ export function readDurableInto(
 ): boolean {
   const target = directory.durable.get(file);
   if (target === undefined || offsetBytes + into.length > target.durableSizeBytes) return false;
-  for (let at = 0; at < into.length; ) {
+  for (let at = 0; at < into.length;) {
     const index = Math.floor((offsetBytes + at) / sectorBytes);
     const low = offsetBytes + at - index * sectorBytes;
     const high = Math.min(sectorBytes, low + into.length - at);

@@ -63,7 +63,7 @@ export class Attempts {
     if (id0 === this.id0 && id1 >= this.first) return 1;
     const { ended } = this;
     let low = 0;
-    for (let high = ended.length / RUN; low < high; ) {
+    for (let high = ended.length / RUN; low < high;) {
       const middle = (low + high) >> 1;
       const runId0 = ended[middle * RUN]!;
       if (runId0 < id0 || (runId0 === id0 && ended[middle * RUN + 2]! < id1)) low = middle + 1;

@@ -17,7 +17,7 @@ export function awaitsContainers({ services, journeys, episodes, shareBoots, wor
 
 function inCycle(containers: ReadonlyMap<string, ImageOptions>): string[] {
   const waiting = new Map(containers);
-  for (let before = -1; before !== waiting.size; ) {
+  for (let before = -1; before !== waiting.size;) {
     before = waiting.size;
     for (const [name, { dependsOn }] of waiting)
       if (!Object.keys(dependsOn ?? {}).some((other) => waiting.has(other))) waiting.delete(name);

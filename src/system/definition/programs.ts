@@ -262,8 +262,7 @@ export interface MetricsEndpoint {
 
 /** Another version of a service: its entry file, executable or image, or what differs from the program under `services`. */
 export type Release =
-  | Entry
-  | Partial<Pick<Program, 'entry' | 'env' | 'args'> & Pick<ImageOptions, 'command' | 'image' | 'entrypoint'>>;
+  Entry | Partial<Pick<Program, 'entry' | 'env' | 'args'> & Pick<ImageOptions, 'command' | 'image' | 'entrypoint'>>;
 
 /** One service as its operators know it. */
 export interface OperatedService {

@@ -3,10 +3,7 @@ import type { World } from './definition.ts';
 
 /** A port on which every node listens, a line that every node has printed, or a condition on the whole world. */
 export type Readiness =
-  | 'first-write'
-  | { readonly port: number }
-  | { readonly line: RegExp }
-  | ((world: World) => boolean);
+  'first-write' | { readonly port: number } | { readonly line: RegExp } | ((world: World) => boolean);
 
 /** How a system comes up. Each `Step` is a program on the host `setup`, and is repeated until it exits with 0. */
 export interface Startup<Step> {

@@ -56,7 +56,7 @@ export function responseIn(text: string, method: string, isOver: boolean): HttpR
 
 function unchunked(text: string): string | undefined {
   let body = '';
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const lineEnd = text.indexOf('\r\n', at);
     const size = lineEnd < 0 ? Number.NaN : Number.parseInt(text.slice(at, lineEnd), 16);
     if (size === 0) return body;

@@ -69,7 +69,7 @@ export class BuiltInChecks implements ServiceChecks {
     if (left() === 0 || !(this.isOn('requestsAnswered') || this.isOn('requestsRecover'))) return;
     for (const request of this.requestsToRepeat()) {
       // The fault may let the first occasion pass.
-      for (let misses = 0; misses < 2 && left() > 0 && engine.running; ) {
+      for (let misses = 0; misses < 2 && left() > 0 && engine.running;) {
         const before = left();
         if (this.repeat(request, QUICK_US).outcome === null) return;
         if (left() === before) misses++;
@@ -232,7 +232,7 @@ export class BuiltInChecks implements ServiceChecks {
   private mustEndTransactions(): void {
     const { engine } = this.run;
     let open = this.idleHolders();
-    for (const untilUs = this.nowUs + this.waitUs; open.size > 0 && this.nowUs < untilUs; ) {
+    for (const untilUs = this.nowUs + this.waitUs; open.size > 0 && this.nowUs < untilUs;) {
       if (!engine.advance(this.nowUs + SECOND)) return;
       const still = this.idleHolders();
       open = new Map([...open].filter(([key]) => still.has(key)));

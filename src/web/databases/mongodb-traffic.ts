@@ -144,7 +144,7 @@ export class Reader {
   private async all(command: { readonly $db: string; readonly [field: string]: unknown }): Promise<Doc[]> {
     const { $db } = command;
     let documents: Doc[] = [];
-    for (let reply = await this.send(command); ; ) {
+    for (let reply = await this.send(command); ;) {
       if (!isTrue(reply.get('ok'))) throw new Error(String(reply.get('errmsg')));
       const cursor = docOf(reply.get('cursor'));
       documents = documents.concat(listOf(cursor.get('firstBatch') ?? cursor.get('nextBatch')).map(docOf));

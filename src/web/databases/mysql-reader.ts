@@ -113,7 +113,7 @@ export class Reader {
     this.write(packet(0, [COMMAND.query], sql));
     const packets: Buffer[] = [];
     // The columns and the rows of a result each end with an EOF packet.
-    for (let eofs = 0, isInResult = false; ; ) {
+    for (let eofs = 0, isInResult = false; ;) {
       const payload = this.next();
       packets.push(packet(0, payload));
       if (payload[0] === 0xff) throw new Error(failureIn(payload)!.message);
@@ -126,7 +126,7 @@ export class Reader {
   }
 
   private write(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at);
+    for (let at = 0; at < bytes.length;) at += writeSync(this.fd, bytes, at);
   }
 
   private next(): Buffer {

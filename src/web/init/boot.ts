@@ -220,7 +220,7 @@ class Watched {
   awaitService(from = 0): Failure | undefined {
     const { engine } = this.run;
     const untilUs = engine.world.nowUs + BOOT_US_MAX;
-    for (let sinceUs = Infinity; engine.world.nowUs < untilUs && engine.advance(engine.world.nowUs + PAUSE_US); ) {
+    for (let sinceUs = Infinity; engine.world.nowUs < untilUs && engine.advance(engine.world.nowUs + PAUSE_US);) {
       const { observed } = readLog(this.logs().slice(from));
       const ending = endingIn(observed);
       if (ending !== undefined) return ending;

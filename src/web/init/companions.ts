@@ -10,7 +10,7 @@ export const EMPTY_ANSWERS = 'firedrill.outside.mjs';
 export const REMOVED_FROM_NODE =
   /(\.is(Boolean|Buffer|Date|Error|Function|Null|NullOrUndefined|Number|Object|Primitive|RegExp|String|Symbol|Undefined)|\butil\w*\.log)\)? is not a function/;
 
-export const OLDER_NODE_TEXT = `// The simulation is Node 24. This file brings back the functions of node:util that Node 23 has removed.
+export const OLDER_NODE_TEXT = `// The simulation is Node 26. This file brings back the functions of node:util that Node 23 has removed.
 const util = require('node:util');
 
 for (const type of ['Boolean', 'Function', 'Number', 'String', 'Symbol', 'Undefined'])

@@ -106,7 +106,7 @@ class Interleaving {
   private runAlone(who: number, hasAnswered: () => boolean): void {
     const { driver } = this.runner;
     const untilMs = driver.nowMs + this.hold.holdMs;
-    for (let stops = -1; stops !== this.stops && driver.nowMs < untilMs; ) {
+    for (let stops = -1; stops !== this.stops && driver.nowMs < untilMs;) {
       driver.wait(untilMs - driver.nowMs, () => hasAnswered() || this.waits(who));
       stops = this.stops;
       driver.wait(PAUSE_MS);

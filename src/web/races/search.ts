@@ -209,7 +209,7 @@ class JourneySearch {
       const runner = driver.run.watched(() => this.begin(driver));
       if (typeof runner === 'string') return runner;
       const patience = suspects.all.some(({ site }) => site !== undefined) ? TRIALS_BEFORE_CONFIRMING : 0;
-      for (let trialsMax = TRIALS_PER_RUN; this.goesOn && (this.current !== undefined || runner.trials < trialsMax); ) {
+      for (let trialsMax = TRIALS_PER_RUN; this.goesOn && (this.current !== undefined || runner.trials < trialsMax);) {
         await this.tryNext(runner);
         if (this.current === undefined && suspects.all.some(({ waiting }) => waiting.length > 0))
           trialsMax = Math.min(trialsMax, runner.trials + patience);

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { quorumValue } from '../../../src/cluster/vsr/electorate.ts';
 
-it('what a quorum has reached stands at its place among the sorted values', () => {
+it('what a quorum has reached stands at its place among the sorted values', async () => {
   const values = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.integer({ min: 1, max: 8 }), (reached, quorum) => {
       const electorate = { voters: [...reached.keys()], mask: (1 << reached.length) - 1 };
       const found = quorumValue(

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { InPipeline } from '../../../src/cluster/vsr/in-pipeline.ts';
 
 describe('requests in the pipeline', () => {
-  it('answer as a Map would, whatever is set, removed and cleared', () => {
+  it('answer as a Map would, whatever is set, removed and cleared', async () => {
     const client = fc.integer({ min: 1, max: 5 });
     const request = fc.integer({ min: 0, max: 3 });
     const op = fc.integer({ min: 1, max: 3 });
@@ -12,7 +12,7 @@ describe('requests in the pipeline', () => {
       { weight: 5, arbitrary: fc.record({ kind: fc.constant('remove' as const), client, op }) },
       { weight: 1, arbitrary: fc.record({ kind: fc.constant('clear' as const), client, request }) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const pipeline = new InPipeline();
         const model = new Map<number, { request: number; op: number }>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Rules } from '../../../src/cluster/vsr/rules.ts';
 import { MS, SECOND } from '../../../src/sim/time.ts';
@@ -88,7 +88,7 @@ describe('reconfiguration', () => {
   });
 
   // Whoever crashes whenever: nothing acknowledged is lost, and the change ends, or never began.
-  it('keeps what was acknowledged through crashes during a change', () => {
+  it('keeps what was acknowledged through crashes during a change', async () => {
     const crash = fc.record({
       afterMs: fc.integer({ min: 0, max: 400 }),
       host: fc.integer({ min: 0, max: 4 }),
@@ -96,7 +96,7 @@ describe('reconfiguration', () => {
       power: fc.boolean(),
     });
     const wanted = fc.constantFrom([0, 1, 3], [1, 2, 4], [0, 1, 2, 3, 4], [0, 3, 4], [2]);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 1 << 20 }),
         wanted,

@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Sessions } from '../../../src/cluster/vsr/sessions.ts';
 
-test('a table that was encoded along the way has the bytes of one that is encoded once', () => {
+test('a table that was encoded along the way has the bytes of one that is encoded once', async () => {
   const step = fc.record({ client: fc.nat(4), replyBytes: fc.constantFrom(12, 12, 12, 3), encodes: fc.boolean() });
   const property = fc.property(fc.array(step, { size: 'medium' }), (steps) => {
     const [often, once] = [new Sessions(4), new Sessions(4)];
@@ -19,5 +19,5 @@ test('a table that was encoded along the way has the bytes of one that is encode
     once.decode(often.encode());
     expect([...once.table.keys()]).toEqual([...often.table.keys()].sort());
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { serveQueue } from '../../../src/campaign/workers/bullmq/worker-bullmq.ts';
 import { LocalEngine } from '../../../src/campaign/workers/engine-local.ts';
@@ -97,8 +97,8 @@ async function onQueue(policy: string) {
   return run(policy, { redis: redis.url });
 }
 
-const GENERATED = fc
-  .sample(
+const GENERATED = (
+  await fc.sample(
     fc.record({
       size: fc.integer({ min: 14, max: 60 }),
       window: fc.constantFrom(undefined, 4, 9, 32),
@@ -109,7 +109,7 @@ const GENERATED = fc
     }),
     { seed: 1, numRuns: sweep(2, 12) },
   )
-  .map((each, at) => ({ ...each, key: at % 2 === 0 ? 'runs' : 'seeds', fails: at % 3 === 1 }));
+).map((each, at) => ({ ...each, key: at % 2 === 0 ? 'runs' : 'seeds', fails: at % 3 === 1 }));
 
 it.each(GENERATED)(
   'workers, the queue and the order of shards change nothing: %j',

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type KvInput, type KvOutput, type KvValue, kvModel } from '../../../src/engine/histories/models/kv.ts';
 import { shortestIllegalPrefix } from '../../../src/engine/histories/search/illegal-prefix.ts';
@@ -119,10 +119,10 @@ describe('agreement with all permutations', () => {
   it.each<[string, KvValue]>([
     ['a store that knows absence', null],
     ['a store that does not', ''],
-  ])('for 3,000 histories of %s', (_, absent) => {
+  ])('for 3,000 histories of %s', async (_, absent) => {
     const model = kvModel(absent);
     const seen = { legal: 0, illegal: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 1, maxLength: 5 }), (operations) => {
         const legal = bruteForce(model, operations);
         seen[legal ? 'legal' : 'illegal'] += 1;
@@ -136,10 +136,10 @@ describe('agreement with all permutations', () => {
     expect(Math.min(seen.legal, seen.illegal)).toBeGreaterThan(300);
   });
 
-  it('on the shortest beginning that no order explains', () => {
+  it('on the shortest beginning that no order explains', async () => {
     const model = kvModel('');
     let illegal = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 2, maxLength: 5 }), (operations) => {
         const found = checkLinearizability(model, operations, PLENTY);
         if (found.verdict !== 'illegal') return;

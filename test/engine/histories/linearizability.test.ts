@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { appendLogModel, type LogHead } from '../../../src/engine/histories/models/append-log.ts';
 import {
@@ -165,14 +165,14 @@ describe('agreement with all permutations', () => {
       return kind === 2 ? write(start, end, a) : cas(start, end, a, b, flag);
     });
 
-  function compare<Input, Output, State>(
+  async function compare<Input, Output, State>(
     model: SequentialModel<State, Input, Output>,
     arbitrary: fc.Arbitrary<Operation<Input, Output>>,
     sizeMax: number,
     numRuns: number,
   ) {
     const seen = { legal: 0, illegal: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(arbitrary, { minLength: 1, maxLength: sizeMax }), (operations) => {
         const legal = bruteForce(model, operations);
         seen[legal ? 'legal' : 'illegal'] += 1;
@@ -201,12 +201,12 @@ describe('agreement with all permutations', () => {
 
   it('for 4,000 register histories', () => compare(registerModel(), registerOperation, 5, 4_000));
 
-  it('for 2,000 register histories without the optional hints of the model', () => {
+  it('for 2,000 register histories without the optional hints of the model', async () => {
     const { init, step, stateKey } = registerModel();
-    compare({ init, step, stateKey }, registerOperation, 5, 2_000);
+    await compare({ init, step, stateKey }, registerOperation, 5, 2_000);
   });
 
-  it('for 3,000 stream histories', () => {
+  it('for 3,000 stream histories', async () => {
     const seen = fc.constantFrom([1], [2], [1, 2], [2, 1], [1, 2, 3], [3, 1]);
     const logOperation = fc.tuple(interval, fc.nat(3), seen).map(([{ start, end }, kind, ids]): LogOperation => {
       if (kind === 0) return readLog(start, end === NEVER_RETURNED ? 12 : end, ids);
@@ -214,7 +214,7 @@ describe('agreement with all permutations', () => {
       const eventId = ids[ids.length - 1]!;
       return end === NEVER_RETURNED ? append(start, end, eventId) : append(start, end, eventId, ids);
     });
-    compare(appendLogModel(chainStep), logOperation, 5, 3_000);
+    await compare(appendLogModel(chainStep), logOperation, 5, 3_000);
   });
 });
 

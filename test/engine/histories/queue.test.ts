@@ -67,7 +67,7 @@ function randomHistory(seed: number) {
   };
   const answer = (attempt, outcome, output) =>
     Object.assign(attempt, { outcome, output, returnSeq: ++nowMs, returnUs: nowMs * 1e3 });
-  for (let left = draw.int(3, 8); left > 0 || open.length > 0; ) {
+  for (let left = draw.int(3, 8); left > 0 || open.length > 0;) {
     if (left > 0 && (open.length === 0 || (open.length < 3 && draw.chance(1, 3)))) {
       left--;
       if (values.length === 0 || (values.length < 3 && draw.chance(1, 2)))

@@ -14,7 +14,7 @@ const isLive = isDebian12();
 it(`${COUNT} drawn scripts print and exit as in ${isLive ? "this machine's" : 'the recording of'} bash`, {
   timeout: SLOW_MS,
 }, async () => {
-  const scripts = drawScripts(DRAWN.seed, COUNT);
+  const scripts = await drawScripts(DRAWN.seed, COUNT);
   // bash works while ours does.
   const running = isLive ? digestsOfBash(scripts) : null;
   const ours = scripts.map((script) => {

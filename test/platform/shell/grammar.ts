@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * What runbooks are made of, one alternative on a line: «name» stands for one of that rule, ⏎ for the end of a line and §
@@ -145,7 +145,7 @@ echo "$? §{a-} §{b-} $n §{list[*]}"
 `;
 
 /** `count` scripts, the same for the same seed. */
-export function drawScripts(seed: number, count: number): string[] {
+export async function drawScripts(seed: number, count: number): Promise<string[]> {
   const rules = new Map<string, fc.Arbitrary<string>>();
   const filled = (template: string): fc.Arbitrary<string> => {
     const parts = template.split(/[«»]/).map((part, at) => (at % 2 === 0 ? fc.constant(part) : rule(part)));
@@ -156,6 +156,6 @@ export function drawScripts(seed: number, count: number): string[] {
     rules.set(name, made);
     return made;
   };
-  const scripts = fc.sample(filled(SCRIPT), { seed, numRuns: count, unbiased: true });
+  const scripts = await fc.sample(filled(SCRIPT), { seed, numRuns: count, unbiased: true });
   return scripts.map((script) => script.replaceAll('§', '$').replaceAll('⏎', '\n'));
 }

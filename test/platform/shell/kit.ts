@@ -57,7 +57,7 @@ export function run(script: string, options: RunOptions = {}): Ran {
   shell.complain = (complaint) => complaints.push(complaint);
   const process = startScript(shell, script);
   kernel.workLeft = options.work ?? kernel.workLeft;
-  for (let us: number | null = 0; us !== null && us <= limitUs; ) us = kernel.settle(us);
+  for (let us: number | null = 0; us !== null && us <= limitUs;) us = kernel.settle(us);
   return {
     stdout: printed[1],
     stderr: printed[2],

@@ -4,7 +4,7 @@
  */
 import { statfsSync } from 'node:fs';
 import { release, tmpdir } from 'node:os';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CALL_NUMBERS } from '../../../src/programs/linux/tracing/call-names.ts';
 
 type Word = string | number;
@@ -137,7 +137,7 @@ export const BEGINNING: readonly Call[] = [
   [5, 'openat', HERE, '"link', O.PATH | O.NOFOLLOW],
 ];
 
-export function sequencesOf(count: number, seed: number): Call[][] {
+export function sequencesOf(count: number, seed: number): Promise<Call[][]> {
   const one = fc.oneof(
     OPENING,
     { arbitrary: fc.oneof(...ON_NAMES), weight: 2 },

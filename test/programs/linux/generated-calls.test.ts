@@ -48,7 +48,7 @@ function differencesOf(sequences: readonly Call[][], real: string[], simulated: 
 }
 
 it.each(SEEDS)('generated file calls have the results of this Linux (seed %i)', async (seed) => {
-  const sequences = sequencesOf(SEQUENCES, seed).map((calls) => [...BEGINNING, ...calls]);
+  const sequences = (await sequencesOf(SEQUENCES, seed)).map((calls) => [...BEGINNING, ...calls]);
   const root = projectOf(sequences);
   const clients = { test: { command: ['./interpreter'] } };
   const run = await replay(

@@ -8,8 +8,8 @@ import { program, runAlone } from './programs.ts';
 const FOUND = join(import.meta.dirname, '../../fixtures/node/samples');
 const SAMPLES = readdirSync(FOUND).filter((name) => /js$/.test(name));
 
-describe.skipIf(!process.version.startsWith('v24.'))(
-  'programs with their output in Node 24 (skipped on another Node)',
+describe.skipIf(!process.version.startsWith('v26.'))(
+  'programs with their output in Node 26 (skipped on another Node)',
   () => {
     it.each([...SAMPLES.map((name) => [name, 'node'] as const), ['fetch-keep-alive-hint.mjs', 'portable'] as const])(
       '%s prints what Node prints, with http: %s',

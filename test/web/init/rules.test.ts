@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Boot } from '../../../src/web/init/boot.ts';
 import { neededChanges, possibleChanges } from '../../../src/web/init/repairs/rules.ts';
@@ -56,8 +56,8 @@ it.each<[string, Partial<Boot>, object]>([
     { printed: ['POOL_MODE must be one of [one, two]'] },
     { service: { env: { POOL_MODE: 'one' } } },
   ],
-])("repairs %s, whatever the words of firedrill's message", (_, seen, expected) => {
-  fc.assert(
+])("repairs %s, whatever the words of firedrill's message", async (_, seen, expected) => {
+  await fc.assert(
     fc.property(fc.lorem(), (failure) => void expect(repaired({ ...seen, failure })).toMatchObject(expected)),
     { seed: 1, numRuns: 10 },
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { differencesOf, learnColumns, outcomeOf } from '../../../src/web/races/compare.ts';
 import { callsAsChanges, changesBetween } from '../../../src/web/races/effects.ts';
@@ -110,8 +110,8 @@ function ordersOf(all: number[][], names: unknown[]): Data {
 const check = (property) => fc.assert(property, { seed: 1, numRuns: 60 });
 
 describe('the comparison of outcomes', () => {
-  it('does not change when ids are renamed and rows are reordered', () => {
-    check(
+  it('does not change when ids are renamed and rows are reordered', async () => {
+    await check(
       fc.property(
         carts,
         ids,
@@ -121,8 +121,8 @@ describe('the comparison of outcomes', () => {
     );
   });
 
-  it('tells rows that are linked to the wrong ones', () => {
-    const [names] = fc.sample(ids, { seed: 1, numRuns: 1 });
+  it('tells rows that are linked to the wrong ones', async () => {
+    const [names] = await fc.sample(ids, { seed: 1, numRuns: 1 });
     const [one, other] = [outcome(ordersOf([[1], [2, 3]], names)), outcome(ordersOf([[2], [1, 3]], names))];
     expect(differencesOf(one, other)).toEqual([]);
     expect(one.digest).not.toBe(other.digest);
@@ -153,8 +153,8 @@ describe('the comparison of outcomes', () => {
 describe('the grade of two requests at once', () => {
   const statuses = fc.array(fc.constantFrom(200, 201, 401, 409, 500), { minLength: 2, maxLength: 2 });
 
-  it('is none for a serial order, whatever its ids are', () => {
-    check(
+  it('is none for a serial order, whatever its ids are', async () => {
+    await check(
       fc.property(carts, ids, ids, statuses, (all, one, other, answers) => {
         const { atOnce } = given({ twice: { data: ordersOf(all, one), statuses: answers } });
         return [answers, answers.toReversed()].every(
@@ -164,8 +164,8 @@ describe('the grade of two requests at once', () => {
     );
   });
 
-  it('is serious when a row is missing, whatever the ids are', () => {
-    check(
+  it('is serious when a row is missing, whatever the ids are', async () => {
+    await check(
       fc.property(
         carts,
         ids,
@@ -282,8 +282,8 @@ describe('the headline', () => {
     );
   });
 
-  it('has no random id', () => {
-    check(
+  it('has no random id', async () => {
+    await check(
       fc.property(fc.uuid(), (id) => {
         const verdict = given({ before: stock(5, { id }), twice: { data: stock(3, { id }) } }).atOnce({
           data: stock(4, { id }),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { faultKind } from '../../../faults/kinds.ts';
 import { withFault } from '../../../plan/changes.ts';
@@ -38,7 +38,7 @@ export async function shrinkScalars(search: Search, thorough: boolean, isQuick =
   // Single numbers of a long run are dear and help little: first it has to become short.
   const long = search.best.counts.operations > OPERATIONS_MAX && !thorough;
   for (const { path } of long ? phaseScalars(search.best.plan) : scalarsOf(search.best.plan)) {
-    for (let again = true; again && search.over === ''; ) {
+    for (let again = true; again && search.over === '';) {
       const scalar = scalarsOf(search.best.plan).find((each) => each.path === path);
       if (scalar === undefined) break;
       again = await shrinkOne(search, scalar, isQuick);

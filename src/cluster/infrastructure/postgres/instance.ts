@@ -26,9 +26,7 @@ export interface WalRecord extends Stamp {
 
 /** Role and settings lie in the same file as the WAL, but are not replicated. */
 export type Entry =
-  | WalRecord
-  | { readonly isPrimary: boolean }
-  | { readonly setting: Setting; readonly value: string | null };
+  WalRecord | { readonly isPrimary: boolean } | { readonly setting: Setting; readonly value: string | null };
 
 /** What a primary knows of a standby. Positions count records. */
 export interface Follower {

@@ -54,7 +54,7 @@ export class Replication {
   /** Until it is made a master. */
   *follow(keep: (effects: readonly Effect[]) => Task): Task {
     const { service, keyspace } = this;
-    for (let offset = { life: 0, count: 0 }; this.master >= 0; ) {
+    for (let offset = { life: 0, count: 0 }; this.master >= 0;) {
       const answer = yield* attempt(service.call(this.master, SYNC, offset, SILENCE_US));
       this.isLinkUp = !(answer instanceof Failure);
       if (answer instanceof Failure) yield* sleep(SECOND);

@@ -102,7 +102,7 @@ function arithmetic(name: string, first: Expression, second: Expression): Expres
 /** Without a regular expression, whose backtracking no count would bound (R21). */
 export function isLike(text: string, pattern: string, any = '%', one = '_'): boolean {
   let [next, afterAny, resumeAt] = [0, -1, 0];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const escaped = Number(pattern[next] === '\\');
     if (pattern[next] === any) [afterAny, resumeAt] = [++next, at];
     else if (pattern[next] === one || pattern[next + escaped] === text[at]) [next, at] = [next + escaped + 1, at + 1];

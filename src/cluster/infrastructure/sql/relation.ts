@@ -4,16 +4,7 @@ export type Row = readonly Value[];
 
 /** `unknown` is the type of NULL, of a quoted literal and of a parameter, until their place gives them one. */
 export type Type =
-  | 'integer'
-  | 'numeric'
-  | 'text'
-  | 'boolean'
-  | 'timestamp'
-  | 'timestamptz'
-  | 'date'
-  | 'interval'
-  | 'pg_lsn'
-  | 'unknown';
+  'integer' | 'numeric' | 'text' | 'boolean' | 'timestamp' | 'timestamptz' | 'date' | 'interval' | 'pg_lsn' | 'unknown';
 
 export interface Column {
   readonly name: string;

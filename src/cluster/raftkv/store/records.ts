@@ -60,7 +60,7 @@ export function encodeRecords(records: readonly LogRecord[], slab: ByteSlab): Ui
  */
 export function readRecords(bytes: Uint8Array, searches: boolean): FoundRecord[] {
   const records: FoundRecord[] = [];
-  for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const hasMagic = (read32(bytes, at) & 0xffff) === MAGIC;
     const dataBytes = read32(bytes, at + AT.length);
     const endBytes = at + (hasMagic ? sizeOf(dataBytes) : HEADER_BYTES);

@@ -12,8 +12,7 @@ export interface LogHead {
 }
 
 export type AppendLogInput<EventId> =
-  | { readonly kind: 'append'; readonly eventId: EventId }
-  | { readonly kind: 'read' };
+  { readonly kind: 'append'; readonly eventId: EventId } | { readonly kind: 'read' };
 
 /** Both operations answer the head that they saw: `append` the one that its own event made. */
 export type AppendLogOutput = LogHead;

@@ -137,7 +137,7 @@ class Turn<State, Input, Output> {
     const { tally, budget } = this;
     part.search ??= this.open(part);
     const { search } = part;
-    for (let turnSteps = 0; turnSteps < turnStepsMax; ) {
+    for (let turnSteps = 0; turnSteps < turnStepsMax;) {
       const steps = search.stepsUsed;
       const bytes = search.sizeBytes();
       const status = search.advance(Math.min(STOP_CHECK_STEPS, budget.stepsMax - tally.stepsUsed));

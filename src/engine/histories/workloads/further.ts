@@ -41,7 +41,7 @@ export function furtherAnomalies(
   const isOfData = !(first.attempts as Attempt[]).some(({ input }) => isOfWatch(input));
   const check = isOfData && restartUs === undefined ? checkData : checkWorkload;
   const found: Anomaly[] = [];
-  for (let untilUs = restartUs ?? shownUs(first); found.length < CUTS_MAX; ) {
+  for (let untilUs = restartUs ?? shownUs(first); found.length < CUTS_MAX;) {
     const earlier = check(workload, historyBefore(history, untilUs));
     if (!isAnomaly(earlier)) break;
     found.push(earlier);

@@ -1,7 +1,6 @@
 /** A part of a template: text as it stands, or the tokens of one `{{ action }}`. */
 export type Piece =
-  | { readonly kind: 'text'; readonly text: string }
-  | { readonly kind: 'action'; readonly tokens: readonly Token[] };
+  { readonly kind: 'text'; readonly text: string } | { readonly kind: 'action'; readonly tokens: readonly Token[] };
 
 export interface Token {
   readonly kind: 'string' | 'number' | 'variable' | 'field' | 'word' | 'sign' | 'end';

@@ -10,14 +10,7 @@ export interface Told {
 
 /** What a template of alerts can hold. A sample of `query` is a map with `Labels` and `Value`; a missing entry is undefined. */
 export type GoValue =
-  | string
-  | number
-  | boolean
-  | undefined
-  | Whole
-  | Told
-  | readonly GoValue[]
-  | ReadonlyMap<string, GoValue>;
+  string | number | boolean | undefined | Whole | Told | readonly GoValue[] | ReadonlyMap<string, GoValue>;
 
 /** A mistake that shows only while a template is filled; its text stands in the annotation, as in Prometheus. */
 export class TemplateError extends Error {

@@ -83,13 +83,7 @@ export interface Workload extends WorkloadSpec {
 }
 
 type Phase =
-  | 'Pending'
-  | 'ContainerCreating'
-  | 'ImagePullBackOff'
-  | 'Running'
-  | 'CrashLoopBackOff'
-  | 'Terminating'
-  | 'Evicted';
+  'Pending' | 'ContainerCreating' | 'ImagePullBackOff' | 'Running' | 'CrashLoopBackOff' | 'Terminating' | 'Evicted';
 
 export interface Pod {
   readonly name: string;

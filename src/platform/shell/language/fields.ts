@@ -66,7 +66,7 @@ export class FieldBuilder {
       return;
     }
     let begin = 0;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       if (!separators.includes(text[at] as string)) {
         at++;
         continue;

@@ -291,7 +291,7 @@ export const comm = tool(
     )
       throw notModelled('input that is not sorted');
     let out = '';
-    for (let left = 0, right = 0; left < one.length || right < other.length; ) {
+    for (let left = 0, right = 0; left < one.length || right < other.length;) {
       const order =
         left >= one.length ? 1 : right >= other.length ? -1 : compareText(one[left] as string, other[right] as string);
       const where = order < 0 ? '1' : order > 0 ? '2' : '3';

@@ -58,7 +58,7 @@ function readBracket(text: string, from: number, dialect: Dialect): Bracket | nu
   const first = from + (isNegated ? 2 : 1);
   const isStrict = dialect === 'grep' || dialect === 'sed';
   let source = isNegated ? '[^' : '[';
-  for (let at = first; at < text.length; ) {
+  for (let at = first; at < text.length;) {
     if (text[at] === ']' && at > first) return { source: `${source}]`, end: at + 1 };
     if (dialect === 'glob' && /^\[:\w+\\:\]/.test(text.slice(at)))
       throw notModelled('a quoted colon in a character class');
@@ -134,7 +134,7 @@ export function extendedSource(expression: string, dialect: Dialect = 'grep', le
   let groups = 0;
   /** Where in `source` that begins which a repetition would repeat; -1 when there is nothing. */
   let last = -1;
-  for (let at = 0; at < expression.length; ) {
+  for (let at = 0; at < expression.length;) {
     const here = expression[at] as string;
     const times = (dialect === 'awk' ? /^[*+?]/ : /^(?:[*+?]|\{(?:\d+|\d*,\d*)\})/).exec(expression.slice(at))?.[0];
     if (!lenient && (times === undefined ? here === '{' && dialect !== 'awk' : last < 0))

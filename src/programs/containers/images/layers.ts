@@ -14,7 +14,7 @@ export const PLAIN_FOLDER: ImageFile = { kind: 'folder', mode: 0o755, uid: 0, gi
 export function resolveLinks(asked: string, targetAt: (path: string) => string | undefined): string {
   const rest = asked.split('/');
   let path = '/';
-  for (let links = 0; rest.length > 0; ) {
+  for (let links = 0; rest.length > 0;) {
     const next = posix.join(path, rest.shift()!);
     const target = targetAt(next);
     if (target === undefined) {

@@ -4,8 +4,7 @@ import { closeSync, createReadStream, futimesSync, openSync, readSync, writeFile
 import { join, posix } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { Parser } from 'tar/parse';
-import type { ReadEntry } from 'tar/read-entry';
+import { type EntryData, Parser } from 'tar';
 import { damaged, type ImageFile, LIMITS, pastLimit, STORED_SECONDS } from './image.ts';
 import { isZstd, zstdChunks } from './zstd-frames.ts';
 
@@ -32,7 +31,7 @@ interface TarFile {
   readonly members: readonly Member[];
   /** Of the bytes after decompression. */
   readonly digest: string;
-  /** Whether it has the two empty blocks that end an archive. Some tools write layers without them. */
+  /** Whether it has the empty block that ends an archive. Some tools write layers without it. */
   readonly hasEnd: boolean;
 }
 
@@ -78,29 +77,41 @@ export class TarReader {
   private async parse(chunks: AsyncIterable<Buffer>, title: string): Promise<TarFile> {
     const members: Member[] = [];
     const hash = createHash('sha256');
-    const parser = new Parser({ brotli: false, zstd: false });
+    const parser = new Parser({
+      onwarn(_code, message, { header, entry }) {
+        // The only warning without either is that of an archive with no entries, which is a valid layer.
+        if (header || entry) throw new Error(message);
+      },
+    });
     let hasEnd = false;
     let length = 0;
-    parser.on('entry', (entry: ReadEntry) => members.push(this.take(entry)));
-    parser.on('eof', () => {
-      hasEnd = true;
-    });
-    parser.on('warn', (_code: string, message: string) => {
-      throw damaged(`${title} is ${members.length === 0 ? 'not a' : 'a damaged'} tar file (${message})`);
-    });
-    parser.on('ignoredEntry', ({ type }: ReadEntry) => {
-      throw damaged(`${title} has an entry of the type ${type} that cannot be read`);
-    });
+    const nextEvent = () => {
+      try {
+        return parser.next();
+      } catch (error) {
+        const what = members.length === 0 ? 'not a' : 'a damaged';
+        throw damaged(`${title} is ${what} tar file (${(error as Error).message})`);
+      }
+    };
+    const push = (bytes: Buffer): void => {
+      parser.push(bytes);
+      for (let event = nextEvent(); event; event = nextEvent()) {
+        if (event.type === 'entry') members.push(this.take(event.entry, title));
+        else if (event.type === 'entryEnd') this.close();
+        else if (event.type === 'end') hasEnd = true;
+        else if (this.fd !== undefined) writeFileSync(this.fd, event.data);
+      }
+    };
     for await (const chunk of chunks) {
       if (length === 0 && (isGzip(chunk) || isZstd(chunk))) throw damaged(`${title} is compressed twice`);
       length += chunk.length;
       this.bytes += chunk.length;
       this.requireRoom(0);
       hash.update(chunk);
-      if (!hasEnd) parser.write(chunk);
+      if (!hasEnd) push(chunk);
     }
     // umoci does not pad the last file, and the parser waits for a whole block. A digest shows if more was missing.
-    if (this.fd !== undefined) parser.write(Buffer.alloc(BLOCK_BYTES));
+    if (this.fd !== undefined) push(Buffer.alloc(BLOCK_BYTES));
     if (this.fd !== undefined) throw damaged(`${title} is cut off`);
     return { members, digest: `sha256:${hash.digest('hex')}`, hasEnd };
   }
@@ -109,7 +120,7 @@ export class TarReader {
     if (this.bytes + bytes > LIMITS.bytes) throw pastLimit(`${LIMITS.bytes / 2 ** 30} GiB after unpacking`);
   }
 
-  private count({ path, linkpath = '', size }: ReadEntry): void {
+  private count({ path, linkpath = '', size }: EntryData): void {
     const lengths = [path, linkpath].map((text) => Buffer.byteLength(text));
     for (const length of lengths) this.pathBytes += length;
     if (++this.entries > LIMITS.entries) throw pastLimit(`${LIMITS.entries} files`);
@@ -118,10 +129,11 @@ export class TarReader {
     this.requireRoom(size);
   }
 
-  private take(entry: ReadEntry): Member {
+  private take(entry: EntryData, title: string): Member {
     this.count(entry);
     const path = posix.resolve('/', entry.path);
-    if (/\/GNUSparseFile\.\d+\//.test(path)) throw damaged(`the sparse file ${JSON.stringify(path)} cannot be read`);
+    if (entry.type === 'SparseFile') throw damaged(`the sparse file ${JSON.stringify(path)} cannot be read`);
+    if (entry.ignore) throw damaged(`${title} has an entry of the type ${entry.type} that cannot be read`);
     const member: Member = {
       path,
       kind: KINDS[entry.type] ?? 'device',
@@ -132,17 +144,12 @@ export class TarReader {
       timeMs: entry.mtime?.getTime() || 0,
       ...(entry.linkpath && { target: entry.linkpath }),
     };
-    if (member.kind === 'file') return { ...member, stored: this.store(entry) };
-    entry.resume();
-    return member;
+    return member.kind === 'file' ? { ...member, stored: this.store(entry) } : member;
   }
 
-  private store(entry: ReadEntry): string {
+  private store(entry: EntryData): string {
     const name = `${this.entries}${KEPT_ENDINGS.find((ending) => entry.path.endsWith(ending)) ?? ''}`;
-    const fd = openSync(join(this.folder, name), 'wx', 0o500);
-    this.fd = fd;
-    entry.on('end', () => this.close());
-    entry.on('data', (bytes) => writeFileSync(fd, bytes));
+    this.fd = openSync(join(this.folder, name), 'wx', 0o500);
     return name;
   }
 

@@ -26,7 +26,7 @@ function endOfFrame(read: Read, start: number): number {
   const sizeBytes = [isSingleSegment ? 1 : 0, 2, 4, 8][flags >> 6]!;
   const checksumBytes = flags & 4 ? 4 : 0;
   let at = start + 5 + windowBytes + dictionaryBytes + sizeBytes;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const header = read(at, 3);
     isLast = (header & 1) === 1;
     at += 3 + (((header >> 1) & 3) === RLE_BLOCK ? 1 : header >> 3);

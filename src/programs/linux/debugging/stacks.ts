@@ -63,7 +63,7 @@ function wordReader(thread: Thread): (address: number) => number {
 function unwind(thread: Thread, pc: number, registers: { rsp: number; rbp: number }): StackFrame[] {
   const frames: StackFrame[] = [];
   const read = wordReader(thread);
-  for (let frame = frameAt(thread, pc); frame !== undefined && frames.push(frame) < DEPTH_MAX; ) {
+  for (let frame = frameAt(thread, pc); frame !== undefined && frames.push(frame) < DEPTH_MAX;) {
     const rule = frame.binary.ruleAt(frame.address);
     if (rule === undefined) break;
     registers.rsp = registers[rule.register] + rule.offset;

@@ -22,7 +22,7 @@ export class KnownMemory {
   /** Takes what the server has sent with a stop. It keeps `ahead` until the next request. */
   take(pid: number, ahead: Buffer): void {
     this.begin(pid);
-    for (let at = 0; at < ahead.length; ) {
+    for (let at = 0; at < ahead.length;) {
       const [address, length] = [ahead.readDoubleLE(at), ahead.readDoubleLE(at + 8)];
       at += RANGE_BYTES;
       this.parts.push({ address, bytes: ahead.subarray(at, at + length) });

@@ -110,7 +110,7 @@ export class Link {
     this.used = WORD;
     frame.writeDoubleLE(used, 0);
     this.port.write(frame, used);
-    for (let length = 0; length < WORD || length < answer.readDoubleLE(0); ) length += this.port.read(answer, length);
+    for (let length = 0; length < WORD || length < answer.readDoubleLE(0);) length += this.port.read(answer, length);
     for (const [index, check] of checks.entries()) check?.(answer.readDoubleLE(WORD + WORD * index));
     return WORD + WORD * checks.length;
   }

@@ -89,7 +89,7 @@ export class Machine implements Port {
 
   write(bytes: Buffer, length: number): void {
     try {
-      for (let done = 0; done < length; ) done += writeSync(this.toServer, bytes, done, length - done);
+      for (let done = 0; done < length;) done += writeSync(this.toServer, bytes, done, length - done);
     } catch (error) {
       throw Object(error).code === 'EPIPE' ? this.failure('has ended') : error;
     }

@@ -69,7 +69,7 @@ export function find(viewer: Viewer, asked: string, followsLast = true, fromFd =
   const rest = namesOf(asked);
   const { job } = viewer.process;
   let path = asked.startsWith('/') ? '/' : job.seen(folderOf(viewer.process, fromFd));
-  for (let links = 0; rest.length > 0; ) {
+  for (let links = 0; rest.length > 0;) {
     const name = rest.shift()!;
     const isLast = rest.length === 0;
     if (name === '..') path = posix.dirname(path);

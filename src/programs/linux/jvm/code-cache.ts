@@ -100,7 +100,7 @@ export class CodeCache {
   scopesAt(compiled: Compiled, pc: number): Scope[] {
     const { vm, classes } = this;
     const scopes: Scope[] = [];
-    for (let at = compiled.calls.get(pc) ?? 0; at !== 0; ) {
+    for (let at = compiled.calls.get(pc) ?? 0; at !== 0;) {
       const stream = vm.packed(compiled.scopes, at);
       at = stream.number();
       const method = classes.methodAt(vm.long(compiled.metadataAt + 8 * (stream.number() - 1)));

@@ -24,7 +24,7 @@ function controlMessage(kind: Kind, data: Buffer): Buffer {
 /** The descriptors that a sender passes. A source address is accepted, but a host has only one for each destination. */
 export function passedDescriptors(control: Buffer): number[] {
   const fds: number[] = [];
-  for (let at = 0; at + CMSGHDR.size <= control.length; ) {
+  for (let at = 0; at + CMSGHDR.size <= control.length;) {
     const { cmsg_len, cmsg_level, cmsg_type } = CMSGHDR.read(control, at);
     const is = (kind: Kind): boolean => kind.cmsg_level === cmsg_level && kind.cmsg_type === cmsg_type;
     if (cmsg_len < CMSGHDR.size || at + cmsg_len > control.length) fail('EINVAL');

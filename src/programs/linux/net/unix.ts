@@ -173,7 +173,7 @@ function takeBytes(queue: Message[], length: number): Message {
   const parts: Uint8Array[] = [];
   const { peer } = queue[0]!;
   let files: Message['files'];
-  for (let left = length; left > 0 && queue.length > 0 && !files?.length; ) {
+  for (let left = length; left > 0 && queue.length > 0 && !files?.length;) {
     const next = queue.shift()!;
     if (next.bytes.length > left) queue.unshift({ bytes: next.bytes.subarray(left), peer });
     parts.push(next.bytes.subarray(0, left));

@@ -89,7 +89,7 @@ function entriesIn(section: Section): Entry[] {
   const { bytes } = section;
   const commons = new Map<number, Common>();
   const entries: Entry[] = [];
-  for (const cursor = new Cursor(bytes, 0); cursor.at + 4 <= bytes.length; ) {
+  for (const cursor = new Cursor(bytes, 0); cursor.at + 4 <= bytes.length;) {
     const { end, commonAt } = headAt(cursor, section);
     if (commonAt !== undefined) {
       const common = commons.get(commonAt) ?? commonEntryAt(section, commonAt);

@@ -94,7 +94,7 @@ export class Dwarf {
     this.stringOffsets = debugSection(elf, 'str_offsets');
     this.addresses = debugSection(elf, 'addr');
     const abbreviations = debugSection(elf, 'abbrev');
-    for (let start = 0; start < this.info.length; ) start = this.readUnit(start, abbreviations);
+    for (let start = 0; start < this.info.length;) start = this.readUnit(start, abbreviations);
   }
 
   entryAt(offset: number): Entry {
@@ -103,7 +103,7 @@ export class Dwarf {
 
   childrenOf(parent: Entry): Entry[] {
     const children: Entry[] = [];
-    for (let at = parent.end, depth = Number(parent.hasChildren); depth > 0; ) {
+    for (let at = parent.end, depth = Number(parent.hasChildren); depth > 0;) {
       const entry = this.entryAt(at);
       if (entry.tag === 0) depth--;
       else if (depth === 1) children.push(entry);
@@ -145,7 +145,7 @@ export class Dwarf {
     this.units.push(unit);
     this.starts.push(start);
     const scopes: string[] = [];
-    for (let at = unit.root.end; at < end; ) {
+    for (let at = unit.root.end; at < end;) {
       const entry = this.decode(unit, at);
       const scope = scopes.at(-1) ?? '';
       if (entry.tag === 0) scopes.pop();

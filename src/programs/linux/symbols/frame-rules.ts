@@ -57,7 +57,7 @@ class Interpreter {
   runUntil(instructions: Buffer, address: number): boolean {
     const cursor = new Cursor(instructions, 0);
     this.first = copyOf(this.row);
-    for (let location = this.program.from; location <= address && cursor.at < instructions.length; ) {
+    for (let location = this.program.from; location <= address && cursor.at < instructions.length;) {
       const code = cursor.fixed(1);
       if (code >= RESTORE) this.restore(code - RESTORE);
       else if (code >= OFFSET) this.row.saved.set(code - OFFSET, cursor.varying() * this.program.dataFactor);

@@ -55,7 +55,7 @@ export class PathWalk {
     for (const [step] of steps.matchAll(/\[\d+\]|[^.[]+/g))
       if (/^\[/.test(step)) this.enterElement(Number(step.slice(1, -1)));
       else this.enterField(step);
-    for (let count = 0; count < WRAPPERS_MAX && this.unwrap(); ) count++;
+    for (let count = 0; count < WRAPPERS_MAX && this.unwrap();) count++;
     const { tag, bytes = 0, encoding = tag === TAG.enumeration ? 5 : 0, name = 'a struct or an array' } = this.type;
     if (!INTEGERS.includes(encoding) || ![1, 2, 4, 8].includes(bytes))
       this.reject(`its type is ${name}`, 'name an integer, an enumeration or a boolean');

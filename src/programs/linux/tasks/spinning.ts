@@ -60,7 +60,7 @@ export class Spinning {
   private watch(thread: Thread): number {
     const { addon } = this.host;
     const { tracee } = thread;
-    for (let usedMs = FIRST_LOOK_MS; ; ) {
+    for (let usedMs = FIRST_LOOK_MS; ;) {
       const stepper = new Stepper(tracee);
       const steps = usedMs * STEPS_PER_MS + (cycleLengths.get(thread.process.executable) ?? 0);
       const mayCycle = stepper.step() && stepper.repeatsRegisters(steps);

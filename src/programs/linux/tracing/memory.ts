@@ -94,7 +94,7 @@ export class Memory {
   /** The bytes before the next NUL. */
   terminated(address: number, lengthMax: number): Buffer {
     const parts: Buffer[] = [];
-    for (let at = address; at - address <= lengthMax; ) {
+    for (let at = address; at - address <= lengthMax;) {
       const part = this.read(at, Math.min(TEXT_STEP_BYTES, PAGE_BYTES - (at % PAGE_BYTES)));
       const end = part.indexOf(0);
       if (end >= 0) return Buffer.concat([...parts, part.subarray(0, end)]);

@@ -20,11 +20,10 @@ function once<Result>(input: unknown, compute: () => Result): Result {
 
 function argon2({ password, salt, secret, data, hashLength, m, t, p, type, version }: Argon2Input): Uint8Array {
   const kind = KINDS[type]!;
-  // Node has had Argon2 since 24.7, and computes it many times faster than JavaScript does.
-  const native = Reflect.get(crypto, 'argon2Sync') as ((kind: string, parameters: object) => Uint8Array) | undefined;
-  if (native !== undefined && version === ARGON2_VERSION) {
+  // Node computes the present version of Argon2 many times faster than JavaScript does.
+  if (version === ARGON2_VERSION) {
     const cost = { parallelism: p, memory: m, passes: t };
-    return native(kind, {
+    return crypto.argon2Sync(kind, {
       ...cost,
       message: password,
       nonce: salt,

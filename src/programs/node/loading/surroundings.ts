@@ -22,7 +22,7 @@ export function surroundingsIn(
   const lineAt = made.text.split('\n', line - 1).reduce((sum, { length }) => sum + length + 1, 0);
   const at = (line === 1 ? made.codeAt : lineAt) + column - 1;
   const path: AnyNode[] = [];
-  for (let node: AnyNode | undefined = root; node !== undefined; ) {
+  for (let node: AnyNode | undefined = root; node !== undefined;) {
     path.push(node);
     node = [...childrenOf(node)].find(({ start, end }) => start <= at && at < end);
   }

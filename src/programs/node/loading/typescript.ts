@@ -62,7 +62,7 @@ export function lowerSyntax(path: string, text: string, options: TsconfigCompile
   try {
     const { code, map } = library('esbuild').transformSync(text, {
       loader: path.endsWith('x') ? 'tsx' : path.endsWith('ts') ? 'ts' : 'js',
-      target: 'node22',
+      target: 'node26',
       sourcemap: true,
       tsconfigRaw: { compilerOptions: options as object },
       logLevel: 'silent',

@@ -158,7 +158,7 @@ export class Connection {
 
   /** Runs all statements of a text. `before` sees each one first. */
   exec(text: string, before?: (statement: Statement) => void): number {
-    for (let rest = text; rest !== ''; ) {
+    for (let rest = text; rest !== '';) {
       const { code, statement, tail } = this.prepare(rest);
       if (statement === null) return code;
       before?.(statement);

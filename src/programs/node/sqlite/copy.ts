@@ -77,7 +77,7 @@ export class Copy {
   /** The rows of the last statement. `values` fill `?` in order, and `$1` or `?1` by number. */
   query(text: string, values: readonly Value[] = []): Record<string, Value>[] {
     let rows: Record<string, Value>[] = [];
-    for (let rest = text; rest !== ''; ) {
+    for (let rest = text; rest !== '';) {
       const { code, statement, tail } = this.connection.prepare(rest);
       const [, triggers] = TRIGGERS.exec(statement?.sql ?? '') ?? [];
       if (triggers !== undefined) this.connection.configure('triggers', /on/i.test(triggers));

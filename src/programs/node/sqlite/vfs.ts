@@ -205,7 +205,7 @@ export class Vfs {
   }
 
   private write({ fd }: OpenFile, from: number, length: number, at: number): number {
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const bytes = new Uint8Array(this.instance.heap.buffer, from + done, length - done);
       const count = this.platform.file(['write', fd, bytes, at + done]) as number | string;
       if (failed(count)) return count === 'ENOSPC' ? CODE.FULL : CODE.IOERR_WRITE;

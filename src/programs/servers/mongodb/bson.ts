@@ -68,7 +68,7 @@ function sizeAt(bytes: Buffer, type: number, at: number): number {
 export function decode(bytes: Buffer, depth = DEPTH_MAX): Doc {
   const doc: Doc = new Map();
   if (bytes.length < 5 || bytes.readInt32LE(0) !== bytes.length) throw new BsonError('a document has a wrong length');
-  for (let at = 4; at < bytes.length - 1; ) {
+  for (let at = 4; at < bytes.length - 1;) {
     const type = bytes[at]!;
     const start = bytes.indexOf(0, at + 1) + 1;
     const end = start + sizeAt(bytes, type, start);

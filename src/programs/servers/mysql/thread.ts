@@ -88,7 +88,7 @@ export class Thread {
 
   private report(doing: () => string): Buffer {
     const pieces: Buffer[] = [];
-    for (let size = 0, needed = Infinity; size < needed; ) {
+    for (let size = 0, needed = Infinity; size < needed;) {
       pieces.push(Buffer.from(this.link!.read(doing)));
       size += pieces.at(-1)!.length;
       if (needed === Infinity && size >= 4) needed = REPORT_BYTES + Buffer.concat(pieces, 4).readUInt32LE(0);

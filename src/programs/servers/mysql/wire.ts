@@ -59,7 +59,7 @@ export const errorPacket = (sequence: number, code: number, state: string, text:
 /** The message that begins at `from`, and where it ends. Undefined while a part of it is missing. */
 export function messageAt(bytes: Buffer, from = 0): { payload: Buffer; end: number } | undefined {
   const pieces: Buffer[] = [];
-  for (let at = from; at + 4 <= bytes.length; ) {
+  for (let at = from; at + 4 <= bytes.length;) {
     const size = bytes.readUIntLE(at, 3);
     pieces.push(bytes.subarray(at + 4, (at += 4 + size)));
     if (at <= bytes.length && size < PAYLOAD_MAX)

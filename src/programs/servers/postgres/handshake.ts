@@ -22,7 +22,7 @@ export class Handshake {
 
   /** Null while more bytes are needed. */
   add(bytes: Buffer): Opening | null {
-    for (this.unread = Buffer.concat([this.unread, bytes]); this.unread.length >= 8; ) {
+    for (this.unread = Buffer.concat([this.unread, bytes]); this.unread.length >= 8;) {
       const { unread } = this;
       const isTls = TLS_HELLO.startsWith(unread.toString('latin1', 0, 8));
       const length = isTls ? unread.indexOf('\n') + 1 || unread.length + 1 : unread.readInt32BE(0);

@@ -70,7 +70,7 @@ export function decode(text: string): Reply {
 /** A complete reply with each of its bulk strings changed. */
 export function withStrings(text: string, change: (value: string) => string): string {
   let changed = '';
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const start = text.indexOf('\r\n', at) + 2;
     const length = '$='.includes(text[at]!) ? Number(text.slice(at + 1, start - 2)) : -1;
     const value = length < 0 ? '' : change(text.slice(start, start + length));

@@ -44,7 +44,7 @@ function readme({ config, expected }: Schedule, { variables }: Origin): string {
 
 It needs the project with its built programs, its adapter and ${config}. It has none of those files, and no value from them.
 Name the project's folder with --project if either folder has been moved.${hidden.length === 0 ? '' : `\nSet these variables, whose values are left out: ${hidden.join(', ')}.`}
-It also needs Linux on x86-64, Node 22.18 or later, a C compiler and iproute2.
+It also needs Linux on x86-64, Node 26 or later, a C compiler and iproute2.
 With root and e2fsprogs, the nodes get a real ext4. Otherwise a power loss is a model.
 
 Each node runs in namespaces of its own, which have no route out. It can write only to a disk that is made for the run.

@@ -51,7 +51,7 @@ function unfolded([part]: Line, height: number, width: number): Line[] {
 function near(run: Recording, row: number, direction: 1 | -1, filter: RowMatch | null, count: number): number[] {
   const found: number[] = [];
   const accepts = filter?.accepts ?? (() => true);
-  for (let at = row; found.length < count; ) {
+  for (let at = row; found.length < count;) {
     at = run.find(at, direction, accepts);
     if (at < 0) break;
     found.push(at);

@@ -110,7 +110,7 @@ export class Recording {
 
   /** The row nearest to `from` in a direction (`from` itself left out) that `wanted` accepts; -1: none. */
   find(from: number, direction: 1 | -1, wanted: (chunk: Chunk, row: number) => boolean): number {
-    for (let row = from + direction; row >= this.firstRow && row < this.endRow; ) {
+    for (let row = from + direction; row >= this.firstRow && row < this.endRow;) {
       const chunk = this.chunkOf(row);
       const end = direction === 1 ? chunk.firstRow + chunk.rowCount : chunk.firstRow - 1;
       for (; row !== end; row += direction) if (wanted(chunk, row)) return row;

@@ -35,7 +35,7 @@ export class Script {
 
   /** Reads no further than one piece, because that may set the variables of the next. */
   next(): Piece | null {
-    for (let depth = 0; this.at < this.text.length; ) {
+    for (let depth = 0; this.at < this.text.length;) {
       TOKEN.lastIndex = this.at;
       const [token] = TOKEN.exec(this.text)!;
       this.at += token.length;

@@ -22,7 +22,7 @@ export function* classesOfImage(real: string): Generator<[module: string, name: 
   const index = readReal(real, 0, stringsAt + header.readUInt32LE(24));
   for (let entry = 0; entry < count; entry++) {
     const values = new Array<number>(8).fill(0);
-    for (let at = locationsAt + index.readUInt32LE(offsetsAt + 4 * entry); index[at]! >> 3 !== 0; ) {
+    for (let at = locationsAt + index.readUInt32LE(offsetsAt + 4 * entry); index[at]! >> 3 !== 0;) {
       const length = (index[at]! & 7) + 1;
       values[index[at]! >> 3] = index.readUIntBE(at + 1, length);
       at += 1 + length;

@@ -249,7 +249,7 @@ export class JourneyRun {
 
   /** Runs a script to its end, from code that drives the run. */
   private finish<Result>(script: Script<Result>): Result {
-    for (let next = script.next(); ; ) {
+    for (let next = script.next(); ;) {
       if (next.done) return next.value;
       const { value } = next;
       if (typeof value === 'number') this.engine.advance(this.nowUs + value);
@@ -276,7 +276,7 @@ export class JourneyRun {
 
 /** The script with a pause after each request. */
 function* paced<Result>(script: Script<Result>): Script<Result> {
-  for (let next = script.next(); ; ) {
+  for (let next = script.next(); ;) {
     if (next.done) return next.value;
     const response = yield next.value;
     if (typeof next.value !== 'number') yield BETWEEN_STEPS_US;

@@ -153,7 +153,7 @@ function watchSqlite3(addon: Internal): void {
 function watchLibsql(addon: Internal): void {
   const all = (db: object, sql: string): Record<string, unknown>[] => {
     const cursor = addon.statementRowsSync.call(addon.databasePrepareSync.call(db, sql), []);
-    for (const rows = []; ; ) {
+    for (const rows = []; ;) {
       // Older versions return one row, and newer ones fill an array.
       const batch: Internal[] = Array(100);
       const found = [addon.rowsNext.call(cursor, batch), ...batch].filter(Boolean);

@@ -101,7 +101,7 @@ export const ping = tool(
     print(`PING ${name} (${address}) 56(84) bytes of data.\n`);
     const samples: Us[] = [];
     let sent = 0;
-    for (let last = false; !last; ) {
+    for (let last = false; !last;) {
       const leftUs = deadlineUs - sent++ * intervalUs;
       const us = echoUs(fleet, machine, to);
       const answered = us >= 0 && us <= Math.min(lingerUs, leftUs);

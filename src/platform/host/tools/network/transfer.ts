@@ -40,7 +40,7 @@ function handshake({ args, fleet, readFile, nowMs }: Call, to: Machine, name: st
 /** What a server answers after its waits; undefined when `endUs` comes first. */
 function* answerBy({ fleet }: Call, steps: Steps<HttpAnswer | null>, endUs: Us): Steps<HttpAnswer | null | undefined> {
   try {
-    for (let step = steps.next(); ; ) {
+    for (let step = steps.next(); ;) {
       if (step.done === true) return step.value;
       const [wait, leftUs] = [step.value, endUs - fleet.world.nowUs];
       const came = yield wait.kind === 'sleep'

@@ -27,7 +27,7 @@ const littleEndian = (value: number, bytes: number): string =>
 /** By a fixed release of pako: what Node's zlib makes of bytes differs between releases and processors. */
 export function compress(bytes: string, { name = '', modifiedMs = 0, level = 6 } = {}): string {
   const blocks = Buffer.from(
-    library('pako').deflateRaw(Buffer.from(bytes, 'latin1'), { level: level as 6, memLevel: 9 }),
+    library('pako').deflateRaw(Buffer.from(bytes, 'latin1'), { level: level as 6, memLevel: 9, legacyHash: true }),
   ).toString('latin1');
   const [flags, time, tail] = name === '' ? ['\0', 0, ''] : [HAS_NAME, modifiedMs / 1_000, `${name}\0`];
   const header = `\x1f\x8b\x08${flags}${littleEndian(time, 4)}${level === 9 ? '\x02' : level === 1 ? '\x04' : '\0'}\x03${tail}`;

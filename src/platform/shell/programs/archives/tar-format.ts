@@ -60,7 +60,7 @@ export function packed(members: readonly Member[]): string {
 
 export function* unpacked({ tree }: Shell, archive: string): Generator<Member> {
   let longName: string | undefined;
-  for (let at = 0; at + RECORD_BYTES <= archive.length && archive[at] !== '\0'; ) {
+  for (let at = 0; at + RECORD_BYTES <= archive.length && archive[at] !== '\0';) {
     const header = archive.slice(at, at + RECORD_BYTES);
     const text = (from: number, length: number): string => header.slice(from, from + length).replace(/\0.*$/s, '');
     const number = (from: number, length: number): number => Number.parseInt(text(from, length), 8);

@@ -214,7 +214,7 @@ function readWrittenOut(args: readonly string[], shell: Shell): void {
 /** Works on what has come so far whenever that is complete: the input may be that of `tail -f`. */
 function* follow(shell: Shell, call: Call, program: ReturnType<typeof parseJq>): Steps<number> {
   let status = 0;
-  for (let bytes = ''; ; ) {
+  for (let bytes = ''; ;) {
     const some = yield* shell.readSome();
     bytes += some;
     if (some !== '' && !(some.endsWith('\n') && (call.flags.has('R') || isComplete(bytes)))) continue;

@@ -41,7 +41,7 @@ export class Search {
     const tally = new Tally();
     this.tally = tally;
     const kept: Line[] = [];
-    for (let number = 1, owed = 0, at = 0; tally.lines < most || owed > 0; ) {
+    for (let number = 1, owed = 0, at = 0; tally.lines < most || owed > 0;) {
       const read = yield* this.read(matches, at);
       if (read === null) break;
       const line = { ...read, number, offset: tally.bytesSearched };

@@ -69,7 +69,7 @@ export class Editor {
   *run(input: SedInput, write: (text: string) => Steps<void>): Steps<void> {
     this.input = input;
     this.quits = false;
-    for (let restarts = false; !this.quits; ) {
+    for (let restarts = false; !this.quits;) {
       if (!restarts && !(yield* this.readLine())) break;
       const next = yield* this.cycle();
       restarts = next === 'restart';

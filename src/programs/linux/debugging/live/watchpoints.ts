@@ -25,7 +25,7 @@ function slotsOf(watchpoints: readonly Watchpoint[]): Slot[] {
   const slots: Slot[] = [];
   for (const owner of watchpoints) {
     const end = owner.address + owner.length;
-    for (let address = owner.address; address < end && slots.length <= SLOTS; ) {
+    for (let address = owner.address; address < end && slots.length <= SLOTS;) {
       const length = [8, 4, 2].find((size) => address % size === 0 && address + size <= end) ?? 1;
       slots.push({ owner, address, length });
       address += length;

@@ -29,11 +29,9 @@ export const REPLACED: Parts['replaced'] = {
     getSourceMapsSupport: () => ({ enabled: false }),
   }),
   // Node 26 builds this class on one that only the real process can have.
-  ...('createX509CertificateClass' in outside.binding('crypto') && {
-    'internal/crypto/x509': () => ({
-      ...unsupportedAll('crypto', 'X509Certificate InternalX509Certificate'),
-      isX509Certificate: () => false,
-    }),
+  'internal/crypto/x509': () => ({
+    ...unsupportedAll('crypto', 'X509Certificate InternalX509Certificate'),
+    isX509Certificate: () => false,
   }),
 };
 

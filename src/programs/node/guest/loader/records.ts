@@ -281,7 +281,7 @@ function namesIn(file: SourceFile): ReadonlySet<string> {
   if (commonNames.has(compiled)) return commonNames.get(compiled)!;
   const { exports, reexports } = sources.commonNames(file.path, text);
   const names = new Set(['default', ...exports]);
-  if (Number.parseInt(globalThis.process.versions.node, 10) >= 23 && !compiled.isTyped) names.add('module.exports');
+  if (!compiled.isTyped) names.add('module.exports');
   commonNames.set(compiled, names);
   for (const request of reexports) {
     const found = resolve(request, file, 'require');

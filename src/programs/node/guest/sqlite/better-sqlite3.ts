@@ -208,7 +208,7 @@ class Statement {
   all(...args: unknown[]): unknown[] {
     return this.#execute(args, true, (prepared) => {
       const rows: unknown[] = [];
-      for (let shape: (() => unknown) | undefined; this.#db.check(prepared.step()) === CODE.ROW; )
+      for (let shape: (() => unknown) | undefined; this.#db.check(prepared.step()) === CODE.ROW;)
         rows.push((shape ??= this.#shaper())());
       return rows;
     });

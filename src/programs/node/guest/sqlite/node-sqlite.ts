@@ -328,7 +328,7 @@ class StatementSync {
     const prepared = this.#begin(args);
     const rows: unknown[] = [];
     try {
-      for (let names: string[] | undefined; rows.length < limit && this.#check(prepared.step()) === CODE.ROW; )
+      for (let names: string[] | undefined; rows.length < limit && this.#check(prepared.step()) === CODE.ROW;)
         rows.push(this.#row((names ??= prepared.names())));
     } finally {
       survived(prepared.reset());

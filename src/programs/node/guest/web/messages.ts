@@ -81,7 +81,7 @@ export class Body {
   }
 
   async blob(): Promise<Blob> {
-    return new Blob([await this.#read()], { type: this.#headers.get('content-type') ?? '' });
+    return new Blob([new Uint8Array(await this.#read())], { type: this.#headers.get('content-type') ?? '' });
   }
 
   formData(): never {

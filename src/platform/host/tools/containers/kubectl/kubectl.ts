@@ -51,7 +51,7 @@ function* get(call: ApiCall): Steps {
     gap(args, '--watch with another form of output');
   call.print(listing(call).stdout);
   const state = ({ document }: Resource): string => JSON.stringify(document);
-  for (let { found: before } = lookUp(call, args.operands); ; ) {
+  for (let { found: before } = lookUp(call, args.operands); ;) {
     yield sleep(SECOND);
     const { kind, found } = lookUp({ ...call, api: apiOf(call) }, args.operands);
     const known = new Set(before.map(state));

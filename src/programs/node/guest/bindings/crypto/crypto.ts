@@ -61,20 +61,20 @@ function realWork(name: string, args: unknown[]): () => CryptoResult {
   };
 }
 
-/** Node 22 names a key by four arguments, and later versions by five. */
-const keyLength = (): number => ('kKeyFormatRawPublic' in real() ? 5 : 4);
+/** Node names a key by five arguments. */
+const KEY_ARGUMENTS = 5;
 const viewOf = (data: Internal): Uint8Array =>
   ArrayBuffer.isView(data) ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength) : new Uint8Array(data);
 
 function signWork(args: Internal[]): () => CryptoResult {
   const work = realWork('SignJob', args);
   const [mode, ...rest] = args;
-  const [data, hash, saltBytes, padding, encoding] = rest.slice(keyLength());
+  const [data, hash, saltBytes, padding, encoding] = rest.slice(KEY_ARGUMENTS);
   return () => {
     const [error, result] = work();
     if (error || mode !== real().kSignJobModeSign) return [error, result];
     const signing = {
-      key: rest.slice(0, keyLength()),
+      key: rest.slice(0, KEY_ARGUMENTS),
       data: viewOf(data),
       hash: hash ?? undefined,
       saltBytes,
@@ -107,8 +107,8 @@ function signClass(Real: Internal): object {
 
     sign(...args: Internal[]): unknown {
       const signature = this.#real.sign(...args);
-      const [padding, saltBytes, encoding] = args.slice(keyLength());
-      const [key, data] = [args.slice(0, keyLength()), buffers().concat(this.#parts)];
+      const [padding, saltBytes, encoding] = args.slice(KEY_ARGUMENTS);
+      const [key, data] = [args.slice(0, KEY_ARGUMENTS), buffers().concat(this.#parts)];
       return seededSignature({ key, data, hash: this.#hash, padding, saltBytes, encoding }) ?? signature;
     }
   };
@@ -191,7 +191,7 @@ export function cryptoBinding(): object {
       args[0] === real().kWebCryptoCipherEncrypt ? randomPadding() : realWork('RSACipherJob', args),
     ),
     publicEncrypt: (...args: unknown[]) =>
-      args[keyLength() + 1] === NO_PADDING ? publicEncrypt(...args) : randomPadding(),
+      args[KEY_ARGUMENTS + 1] === NO_PADDING ? publicEncrypt(...args) : randomPadding(),
     randomFillSync: fillRandom,
     secureBuffer: (size: number) => new Uint8Array(size),
   };

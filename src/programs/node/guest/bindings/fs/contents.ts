@@ -59,7 +59,7 @@ function* writeBytes(fd: number, bytes: Uint8Array, position: Position): Steps<n
 }
 
 export function* writeAll(fd: number, bytes: Uint8Array): Steps {
-  for (let at = 0; at < bytes.length; ) at += yield* writeBytes(fd, bytes.subarray(at), -1);
+  for (let at = 0; at < bytes.length;) at += yield* writeBytes(fd, bytes.subarray(at), -1);
 }
 
 export function* readAll(fd: number): Steps<Buffer> {

@@ -145,7 +145,7 @@ class JSStream extends Stream {
   }
 
   readBuffer(bytes: Uint8Array): void {
-    for (let rest: Uint8Array | null = bytes; rest !== null; ) rest = this.emitRead(rest);
+    for (let rest: Uint8Array | null = bytes; rest !== null;) rest = this.emitRead(rest);
   }
 
   emitEOF(): void {

@@ -79,7 +79,7 @@ class TLSWrap extends Stream {
       else if (end >= 0) this.#onGreeting(JSON.parse(line.slice(line.indexOf('{'))), read.subarray(end + 1));
       return;
     }
-    for (let rest = this.emitRead(read); rest !== null; ) rest = this.emitRead(rest);
+    for (let rest = this.emitRead(read); rest !== null;) rest = this.emitRead(rest);
   }
 
   send(bytes: Uint8Array, done: (status: number) => void): number {
