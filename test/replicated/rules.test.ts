@@ -23,13 +23,10 @@ const leader = (term: number, log: string, commit = 0, more: NodeState = {}): No
 
 const counting = (b: number, c = 0, more: NodeState = {}): NodeState => ({ matches: { b, c }, ...more });
 
-function broken(
-  steps: readonly Step[],
-  { isPolled = false, isRaft = true, compared = new Set<string>() } = {},
-): string[] {
+function breaches(steps: readonly Step[], { isPolled = false, isRaft = true, compared = new Set<string>() } = {}) {
   const rules = new LogRules(isRaft ? 'raft' : 'other', (_, rule) => compared.add(rule));
   const [lives, dead] = [new Map<string, number>(), new Set<string>()];
-  const names = steps.flatMap(([node, state, poll], at) => {
+  return steps.flatMap(([node, state, poll], at) => {
     if (state === 'dies') {
       lives.set(node, at);
       dead.add(node);
@@ -38,10 +35,11 @@ function broken(
     dead.delete(node);
     const askedUs = isPolled ? 10 * at - (poll ? 15 : 5) : undefined;
     const report = { node, life: lives.get(node) ?? -1, atUs: 10 * at, askedUs, state, log: logOf(state) };
-    return rules.take(report, (name) => !dead.has(name)).map(({ rule }) => rule);
+    return rules.take(report, (name) => !dead.has(name));
   });
-  return [...new Set(names)];
 }
+
+const broken = (...given: Parameters<typeof breaches>) => [...new Set(breaches(...given).map(({ rule }) => rule))];
 
 interface Case {
   readonly breaks: readonly Step[];
@@ -191,6 +189,18 @@ it.each([
     ['a', leader(2, '112', 2, more)],
   ];
   expect(broken(steps)).toEqual([READY.ownTerm]);
+});
+
+it('says whether a voter of a leader has never voted for it, or has forgotten its vote', () => {
+  const steps: Step[] = [
+    ['b', voter(2, 'a')],
+    ['a', leader(2, '', 0, voting('a'))],
+    ['c', voter(2, null)],
+    ['b', voter(2, null)],
+  ];
+  expect(breaches(steps).find(({ rule }) => rule === READY.elected).sentence).toBe(
+    'a has led term 2 among 3 voters, but c showed no vote for it, and b voted for it and later forgot that vote',
+  );
 });
 
 it('each rule on logs and votes has its case', () => {

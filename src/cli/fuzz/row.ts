@@ -40,7 +40,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
   brief: {
     summary: 'search for failures with random faults',
     typical: '--for 10m',
-    options: ['for', 'runs', 'seed', 'jobs', 'shard', 'merge', 'resume', 'reports', 'verbose'],
+    options: ['for', 'runs', 'seed', 'fail-fast', 'jobs', 'shard', 'merge', 'resume', 'reports', 'verbose'],
     notes: 'Results are stored as they arrive, so Ctrl-C loses no finished run.',
   },
   positionals: [['files', 'with --merge, the folders of all shards']],

@@ -209,7 +209,7 @@ export class CostMeter {
     if (count === 0) return;
     const share = count / callers.length;
     const counted = `They made ${percent(share)} of the system calls of the work, and ${percent(ofCall / count)} of theirs were ${call}.`;
-    const text = `Give the threads "${masked(name)}" less to do, with slower timers or a higher workload.everyMs. ${counted}`;
+    const text = `Give the threads "${masked(name)}" less to do, with slower timers, or with rarer requests (a higher workload.everyMs). ${counted}`;
     yield { kind: 'threads', text, seconds: (seconds * share) / 2 };
   }
 

@@ -9,6 +9,8 @@ interface Election {
   readonly winner: Report;
   /** The nodes that have shown, after the election, that they have no vote for the winner. */
   readonly against: Set<string>;
+  /** By voter: the first report that has its vote in this term. */
+  readonly votes: ReadonlyMap<string, Report>;
 }
 
 export class RaftElections {
@@ -25,7 +27,7 @@ export class RaftElections {
     const isNewVote = vote !== null && !votes.has(report.node);
     if (isNewVote) votes.set(report.node, report);
     if (ledTerm(report) !== undefined && !this.elections.has(term)) {
-      const election = { winner: report, against: new Set<string>() };
+      const election = { winner: report, against: new Set<string>(), votes };
       this.elections.set(term, election);
       this.inOrder.add(term, election);
       for (const peer of peers) yield* checkMajority(election, peer, peer, compared);
@@ -41,7 +43,7 @@ export class RaftElections {
 
 /** A node in a later term no longer shows its vote, so it may have been for the winner. */
 function* checkMajority(
-  { winner, against }: Election,
+  { winner, against, votes }: Election,
   voter: Report,
   earlier: Report,
   compared: Context['compared'],
@@ -56,7 +58,13 @@ function* checkMajority(
   const { voters = [], learners = [] } = state;
   const forgetful = voters.filter((each) => against.has(each));
   if (forgetful.length === 0 || isMajority(voters.length - forgetful.length, voters.length)) return;
-  const sentence = `${node} has led term ${state.term} among ${voters.length} voters, but ${listText(forgetful)} showed no vote for it`;
+  const forgot = forgetful.filter((each) => votes.get(each)?.state.vote === node);
+  const others = forgetful.filter((each) => !forgot.includes(each));
+  const lacks = [
+    ...(others.length > 0 ? [`${listText(others)} showed no vote for it`] : []),
+    ...(forgot.length > 0 ? [`${listText(forgot)} voted for it and later forgot that vote`] : []),
+  ];
+  const sentence = `${node} has led term ${state.term} among ${voters.length} voters, but ${lacks.join(', and ')}`;
   // Former voters may have elected it, which its own lists no longer have.
   const known = new Set([node, ...voters, ...learners, ...Object.keys(state.matches ?? {})]);
   const support = [...known].filter((each) => !against.has(each)).length;

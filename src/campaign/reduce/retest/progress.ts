@@ -71,6 +71,6 @@ export function costText({ runs, needed }: Progress, kept: number, { runMs, widt
     ...(kept > 0 ? [`${kept} more ${kept === 1 ? 'is' : 'are'} kept from an earlier command`] : []),
     ...(left > 0 ? [`the ${left} still to make will take about ${timeText(ms)}`] : []),
     ...(ms > leftMs ? ['that is more than its time limit, which --for raises'] : []),
-    ...(left > 0 ? ['it says so if these show further places to try'] : []),
+    ...(left > 0 ? ['that number may still grow'] : []),
   ].join('; ');
 }

@@ -109,7 +109,7 @@ function teller({ say, width, ownMs }: RetestRunner, kept: KeptRuns | undefined,
   let [told, runMs] = [0, ownMs];
   return (progress: Progress): void => {
     if (Math.abs(progress.needed - told) <= told * ESTIMATE_SLACK) return;
-    const first = 'the plan itself does not have the failure, so variations of it run';
+    const first = 'the stored run no longer has the failure, so variations of it run';
     const why = told === 0 ? first : `${countText(progress.runs, 'run')} have shown the places to try`;
     say?.(`${why}: ${costOf(progress, kept, width, (runMs ??= Date.now() - beganMs), endsAtMs)}`);
     told = progress.needed;
@@ -254,7 +254,9 @@ export function retestText(tested: Retest): string {
     return `inconclusive: none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
   if (answer === 'passes') return countsText(tested);
   const reason = unchecked === undefined ? doubt : `too few runs passed at the ${unchecked}`;
-  const left = reason === undefined || open !== undefined ? '' : `; ${reason}`;
+  if (open !== undefined)
+    return `inconclusive: another failure may hide this one, so fix or accept that first; ${countsText(tested)}`;
+  const left = reason === undefined ? '' : `; ${reason}`;
   return `inconclusive: ${countsText(tested)}${left}; that does not rule the bug out`;
 }
 
