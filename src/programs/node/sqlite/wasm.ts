@@ -7,7 +7,7 @@ import type { Internal } from '../outside.ts';
 
 const PACKAGE = '@sqlite.org/sqlite-wasm';
 /** The build that the tests compare with the real drivers. */
-export const INSTALL = `npm install --save-dev ${PACKAGE}@3.53.4-build2`;
+export const INSTALL = `npm install --save-dev ${PACKAGE}@3.55.0-build1`;
 /** Older builds shorten the names of their exports, or lack some of those that are used here. */
 const NEWEST_EXPORT = 'sqlite3_column_origin_name';
 const PAGE_BYTES = 65_536;
