@@ -45,6 +45,7 @@ describe('a run that only several jobs make', () => {
   it.each<[End, string, string]>([
     ['failed as stored', 'fails', 'it still fails'],
     ['failed', 'unsure', 'which is not accepted'],
+    ['failed', 'unsure', 'another failure may hide this one, so fix or accept that first'],
     ['undecided', 'unsure', WHY],
     ['out-of-budget', 'unsure', WHY],
     ['accepted with a doubt', 'unsure', WHY],

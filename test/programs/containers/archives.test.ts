@@ -144,6 +144,10 @@ const BAD: [cause: string, make: () => string][] = [
     'layer 1 cannot be decompressed',
     () => layoutOf({ ...plain(), pack: (layer) => gzipSync(layer).fill(255, 10, 40) }),
   ],
+  [
+    'layer 1 is a damaged tar file',
+    () => layoutOf({ layers: [changed(layerOf({ first: '1', second: '2' }), 'second', 'Second')] }),
+  ],
   ['the archive is not a tar file', () => fileOf('text\n'.repeat(300))],
   ['the archive is not a tar file', () => fileOf('')],
   ['not of docker export', () => fileOf(plain().layers[0]!)],

@@ -109,7 +109,7 @@ function teller({ say, width, ownMs }: RetestRunner, kept: KeptRuns | undefined,
   let [told, runMs] = [0, ownMs];
   return (progress: Progress): void => {
     if (Math.abs(progress.needed - told) <= told * ESTIMATE_SLACK) return;
-    const first = 'the stored run no longer has the failure, so variations of it run';
+    const first = 'the stored run does not have the failure, so variations of it run';
     const why = told === 0 ? first : `${countText(progress.runs, 'run')} have shown the places to try`;
     say?.(`${why}: ${costOf(progress, kept, width, (runMs ??= Date.now() - beganMs), endsAtMs)}`);
     told = progress.needed;
