@@ -19,7 +19,8 @@ export const O = {
   NOATIME: 0o1000000, CLOEXEC: 0o2000000, SYNC: 0o4010000, PATH: 0o10000000, TMPFILE: 0o20200000,
 };
 const [HERE, NOFOLLOW, REMOVEDIR, FOLLOW, EMPTY_PATH] = [-100, 0x100, 0x200, 0x400, 0x1000];
-const F = { DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, OFD_GETLK: 36, OFD_SETLK: 37, GETPIPE_SZ: 1032 };
+// biome-ignore format: a table
+export const F = { DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, OFD_GETLK: 36, OFD_SETLK: 37, GETPIPE_SZ: 1032 };
 const [FIONREAD, FIOCLEX] = [0x541b, 0x5451];
 const IS_EXT4 = statfsSync(tmpdir()).type === 0xef53;
 const REJECTS_CREATING_FOLDERS = release().localeCompare('6.4', 'en', { numeric: true }) >= 0;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
 import { scratch } from '../../support/scratch.ts';
-import { BEGINNING, type Call, lineOf, O, sequencesOf } from './file-calls.ts';
+import { BEGINNING, type Call, F, lineOf, O, sequencesOf } from './file-calls.ts';
 import { compiled, IDLE } from './kit.ts';
 
 const programs = compiled({ interpreter: ['interpreter.c'] });
@@ -47,8 +47,8 @@ function differencesOf(sequences: readonly Call[][], real: string[], simulated: 
   });
 }
 
-it.each(SEEDS)('generated file calls have the results of this Linux (seed %i)', async (seed) => {
-  const sequences = (await sequencesOf(SEQUENCES, seed)).map((calls) => [...BEGINNING, ...calls]);
+async function expectResultsOfLinux(middles: readonly Call[][]) {
+  const sequences = middles.map((calls) => [...BEGINNING, ...calls]);
   const root = projectOf(sequences);
   const clients = { test: { command: ['./interpreter'] } };
   const run = await replay(
@@ -57,7 +57,26 @@ it.each(SEEDS)('generated file calls have the results of this Linux (seed %i)', 
   );
   // The simulation has left the project as it was, and the real run now changes it.
   const real = execFileSync(join(root, 'interpreter'), { cwd: root, encoding: 'utf8' }).trimEnd().split('\n');
-  expect(real).toHaveLength(sequences.flat().length + SEQUENCES);
+  expect(real).toHaveLength(sequences.flat().length + sequences.length);
   expect(differencesOf(sequences, real, run.logs('test'))).toEqual([]);
   expect(run.unsupported).toEqual([]);
+}
+
+it.each(SEEDS)('generated file calls have the results of this Linux (seed %i)', async (seed) => {
+  await expectResultsOfLinux(await sequencesOf(SEQUENCES, seed));
+});
+
+it('a copy within one descriptor and a change of O_NOATIME have the results of this Linux', async () => {
+  await expectResultsOfLinux([
+    [
+      ['r', 'sendfile', '$0', '$0', 0, 8],
+      ['r', 'lseek', '$0', 0, 1],
+    ],
+    [
+      ['r', 'fcntl', '$0', F.SETFL, O.NOATIME],
+      ['r', 'fcntl', '$0', F.GETFL, 0],
+      ['r', 'fcntl', '$0', F.SETFL, 0],
+      ['r', 'fcntl', '$0', F.GETFL, 0],
+    ],
+  ]);
 });

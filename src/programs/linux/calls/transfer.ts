@@ -199,7 +199,8 @@ function copy(
   return then(write(caller, to, bytes, target), (count) => {
     if (count <= 0) return count;
     if (triesRest) tryRestOfCopy(caller, sink, undefined, count, bytes.length);
-    if (fromAt === 0) source.position += count;
+    // If both ends share one position, the write has moved it already.
+    if (fromAt === 0) source.position = offset + count;
     memory.writeIfAsked(fromAt, longBytes(offset + count));
     memory.writeIfAsked(toAt, longBytes(target + count));
     return count;
