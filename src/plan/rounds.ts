@@ -93,7 +93,7 @@ export const hitsMessages = ({ kind, params }: FaultPlan): boolean =>
 /** What threads of a node can sleep through. */
 export const SLEPT_EVENTS = {
   election: 'a change of leader',
-  snapshot: 'many writes and a snapshot',
+  snapshot: 'enough writes for a snapshot',
   members: 'a change of members',
   'next-term': 'the start of its next term',
 } as const;

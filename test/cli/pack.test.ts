@@ -109,7 +109,9 @@ describe.skipIf(!needs())('a pack', () => {
     buildLibrary(folder, 0);
     const both = await replayIn(folder, '--runs', '2');
     expect(both.out).toMatch(/^[^\n]*: passed\n.*THIS BUILD GIVES ANOTHER RUN.*on the programs of the bundle's pack/s);
-    expect(both.err).toMatch(/With --pack it runs.*the first run here .* has passed.*the retest needs about 2 runs/s);
+    expect(both.err).toMatch(
+      /With --pack it runs.*the first run here .* has passed.*only after `corpus add`.*the retest needs about 2 runs/s,
+    );
     expect(both.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
     const packed = JSON.parse((await replayIn(folder, '--pack', '--json')).out);
     expect(packed).toMatchObject({ reproduced: true, fromPack: ['/app/libanswer.so'] });

@@ -79,6 +79,7 @@ export async function retestBundle(
       entry.measured && (planText(entry.plan) === planText(plan) || isVariationOf(plan, entry.measured.plan)),
   )?.entry.measured;
   const setting = { width: 1, runs, forMs, resume, say: (text: string) => out.stderr(`replay: ${text}\n`) };
+  if (!measured) setting.say('further runs may find the failure again, but a fix is proved only after `corpus add`');
   let progress: Progress | undefined;
   const watched = { ownMs, onProgress: (now: Progress) => (progress = now) };
   const soFar = (): FoundSoFar => ({ lines: progressLines(progress), isUnexpected: false });

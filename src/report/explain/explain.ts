@@ -328,7 +328,7 @@ function headlineOf(
   const phases = best('check').map(({ cause }) => cause ?? '');
   const phrases = [...new Set([...causes, repair, ...phases])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
-  return `${phrases.length > 0 ? `After ${listText(phrases)}` : lead}, ${what}.`;
+  return `${phrases.length > 0 ? `After ${listText(phrases)}` : lead}, ${what.replace(/(?<!\.)\.$/, '')}.`;
 }
 
 /** So much more than the next one a fault has to score, to be named alone. */

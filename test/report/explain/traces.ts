@@ -45,7 +45,7 @@ export function explanationOf(
         a: event['from'] ?? 0,
         b: 0,
         c: 0,
-        text: `store: ${event['text'] ?? ''}`,
+        text: `${event['site'] ?? 'store'}: ${event['text'] ?? ''}`,
         event,
       };
     });

@@ -16,6 +16,7 @@ import {
   N3,
   N4,
   outcome,
+  prints,
   type Row,
   restarts,
   sends,
@@ -245,6 +246,19 @@ it.each([
   const args = { on: 'n1', error: 'the log is closed', crashStack: stack.join('\n') };
   const text = explained('INV-NO-EXCEPTION', 'crash', args, [[100, N1, { type: 'exit' }]]);
   expect(text).toContain(`It failed in ${callers}.`);
+});
+
+it('a crash has its line, and no step that quotes its stack', () => {
+  const args = { on: 'n1', error: 'panic: no log.', crashStack: 'raft.(*Server).restore' };
+  const rows = (site: string): Row[] => [
+    prints(98, N1, 'error: raft.(*Server).restore() has found no log'),
+    prints(99, N1, 'example.com/raft.(*Server).restore(0x17ae021e8200)'),
+    [100, N1, { type: 'crash', site }],
+  ];
+  const text = explained('INV-NO-EXCEPTION', 'crash', args, rows('raft.go:408'));
+  expect(text).toMatch(/has found no log"\n100 n1: fails: "panic: no log." {2}raft.go:408\n/);
+  expect(explained('INV-NO-EXCEPTION', 'crash', args, rows('store'))).toContain('fails: "panic: no log."\n');
+  expect(explanationOf('INV-NO-EXCEPTION', 'crash', args, rows('store')).headline).toContain('no log. It failed');
 });
 
 it('two lost writes to one file give one sentence', () => {

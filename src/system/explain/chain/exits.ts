@@ -13,6 +13,7 @@ import { SECOND } from '../../../sim/time.ts';
 import { isErrorLine } from '../excerpt.ts';
 import { exitsMeant } from '../exits-meant.ts';
 import { electionBeforeUs } from '../notes.ts';
+import { programLines } from '../story.ts';
 import { callLink, fileName, kindOfName } from './calls.ts';
 import { electionsUntil } from './elections.ts';
 import { diskErrors, lossLinks, markedCalls, withFormerPaths } from './files.ts';
@@ -30,6 +31,7 @@ interface Exit {
   readonly isLocal: boolean;
 }
 
+const SOURCE_LINE = /:\d+$/;
 const CALLERS_SHOWN = 4;
 /** The innermost callers of a removal are usually wrappers of the file system. */
 const REMOVERS_SHOWN = 6;
@@ -147,12 +149,18 @@ function failureLink(scene: Scene, { host, toUs, words }: Exit): Link {
   return event ? scene.linkAfter(event, text, RANK.symptom) : scene.checkLink(`${scene.names(host)} ${text}`);
 }
 
+/** The line at which a program has crashed. Without debug information, its record has only the name of the binary. */
+function crashSource(scene: Scene, { host, toUs }: Exit): string | undefined {
+  const records = scene.on(host, toUs, toUs, 'crash').map(({ place }) => scene.run.records[place]!);
+  return programLines(records).find(({ site }) => SOURCE_LINE.test(site))?.site;
+}
+
 export function ofExit(scene: Scene): Chain | undefined {
   const [first, ...later] = exitsMeant(scene.run);
   const exit = exitOf(scene, first);
   if (exit === undefined) return undefined;
   const { host, startedUs, toUs, words, isLocal } = exit;
-  const { crashStack, reporterStack, at } = readFacts(scene.run.finding.args);
+  const { crashStack, reporterStack, at = crashSource(scene, exit) } = readFacts(scene.run.finding.args);
   const opened = scene.on(host, startedUs, toUs, 'lookup').map(({ event }) => event.path);
   const named = filesNamed(opened, [words]);
   const paths = named.length > 0 ? named : opened.slice(-FILES_SHOWN);
@@ -161,8 +169,11 @@ export function ofExit(scene: Scene): Chain | undefined {
     ? { facts: [], links: ofFiles(scene, exit, paths) }
     : electionsUntil(scene, electedUs, toUs, true);
   const tail = staleTail(scene, isLocal ? [] : [host], electionBeforeUs(scene.run, electedUs - 1), toUs);
+  // Go prints the frames of a panic without an indent, as calls with their arguments.
+  const isOfStack = (text: string): boolean =>
+    text.endsWith(')"') && (crashStack ?? []).some((name) => text.includes(`${name}(`));
   const said = unusualLines(scene, [host], Math.max(startedUs, toUs - SECOND), toUs, 3).filter(
-    ({ text }) => !words.includes(text.slice(1, -1)) && !text.includes(words),
+    ({ text }) => !words.includes(text.slice(1, -1)) && !text.includes(words) && !isOfStack(text),
   );
   const where = [
     // A traceback has no functions of the runtime that only report the error.
