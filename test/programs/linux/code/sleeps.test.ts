@@ -174,7 +174,11 @@ describe.each([
   it('a thread sleeps at a lock and at a wait', REPETITION, async () => {
     execFileSync(compiler, ['-g', level, '-o', join(root, compiler + level), join(FIXTURES, source)]);
     const system = await systemOf(defined(compiler + level));
-    expect((await run(system, [sleeper(BEFORE_WRITE)])).logs).toEqual(STALE);
+    // An optimiser may inline the lock inside a channel, which then comes first.
+    const { places } = system.binaries!()[0]!.sleepPlaces!();
+    const locks = places.filter((each) => each.function.endsWith('lead') && each.operation === 'lock');
+    const place = `lock ${new Set(locks.map((each) => each.place)).size}`;
+    expect((await run(system, [sleeper({ function: 'lead', place })])).logs).toEqual(STALE);
     expect((await run(system, [sleeper({ function: 'lead', place: 'wait' })])).steps).toHaveLength(2);
   });
 });
