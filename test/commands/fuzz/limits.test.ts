@@ -49,7 +49,14 @@ it.each(sweep(['empties'], ['empties', 'aborts']))(
     const { folder, fuzz } = storeProject(root, binary, STOPS);
     const first = await fuzz('--seed 1 --runs 3 --reports @/reports');
     expect(first.signatures.map(({ signature }) => signature)).toEqual([expect.stringContaining('crash')]);
-    const waivers = [{ scenario: 'kv-swarm', signature: first.signatures[0]!.signature, reason: 'harmless' }];
+    const waivers = [
+      {
+        scenario: 'kv-swarm',
+        signature: first.signatures[0]!.signature,
+        function: 'close_statistics',
+        reason: 'harmless',
+      },
+    ];
     writeFileSync(join(folder, 'firedrill.accepted.yaml'), JSON.stringify({ version: 1, waivers }));
     const resumed = await fuzz('--resume --for 1h --reports @/reports');
     expect(resumed.session.runs).toBe(first.summary.failed);
