@@ -6,7 +6,8 @@ import { sweep } from '../../support/sweep.ts';
 import { CASES, historyOf } from './exhaustive/cases.ts';
 import { isPossible } from './exhaustive/search.ts';
 
-const HISTORIES = sweep(1_500, 30_000);
+const HISTORIES_MAX = 30_000;
+const HISTORIES = sweep(1_500, HISTORIES_MAX);
 
 function lineOf(attempt: Attempt): string {
   return `${attempt.callSeq}..${attempt.returnSeq} ${attemptText(attempt)}${attempt.isFinal ? ' (final)' : ''}`;
@@ -36,7 +37,8 @@ const ALLOWING = Object.entries(CASES).filter(([, { strictStore }]) => strictSto
 
 it.each(ALLOWING)('without its allowances, the checker finds more and gives no false alarm: %s', (_, each) => {
   let further = 0;
-  for (let seed = 1; seed <= HISTORIES; seed++) {
+  // Some of these anomalies are too rare for the sample.
+  for (let seed = 1; seed <= (further === 0 ? HISTORIES_MAX : HISTORIES); seed++) {
     const history = historyOf(each, seed);
     const found = checkWorkload({ ...each.workload, allow: [] }, history);
     if (found === null || found === 'too-large' || checkWorkload(each.workload, history) !== null) continue;

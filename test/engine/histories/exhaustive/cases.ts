@@ -6,7 +6,7 @@ import { type Stream, stream } from '../../../../src/sim/random.ts';
 import { type Inputs, smallHistory } from './histories.ts';
 import { isEachAnswerPossible, keysWithRevisions, plainKeys } from './keys.ts';
 import { LEASE_MS, leasedKey, lock, strictLeasedKey, strictLock, withEarlyReleasesOpen } from './leases.ts';
-import { commits, log, partitioned, set, strictSet } from './logs.ts';
+import { commits, log, partitioned, set, strictLog, strictSet } from './logs.ts';
 import { isPossible, range, type Specification } from './search.ts';
 import { transactions, valuesReadBy } from './transactions.ts';
 
@@ -113,7 +113,8 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   log: { workload: { kind: 'log' }, inputs: onLog, store: log, sizeMax: 6 },
   'partitions, trims and watches': {
-    workload: { kind: 'log', partitions: 2, trim: true, watch: true },
+    workload: { kind: 'log', partitions: 2, trim: true, watch: true, allow: ['trimmed entry is back'] },
+    strictStore: (history) => partitioned(strictLog(history)),
     inputs: onRichLog,
     store: (history) => partitioned(log(history)),
   },

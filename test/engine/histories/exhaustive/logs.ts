@@ -44,6 +44,24 @@ export function log(history: readonly Attempt[]): Specification<Log> {
   };
 }
 
+/** A log that never again has an entry at an offset which a read has skipped. */
+export function strictLog(history: readonly Attempt[]): Specification<Log> {
+  const store = log(history);
+  const afterRead = ({ state, output }: Outcome<Log>, from: number): Outcome<Log> => {
+    const start = Array.isArray(output) ? (output[0]?.offset ?? from) : (output as { compacted: number }).compacted;
+    const entries = state.entries.filter(({ offset }) => offset < from || offset >= start);
+    return { state: { ...state, entries, unused: [...state.unused, ...range(from, start - 1)] }, output };
+  };
+  return {
+    ...store,
+    outcomes(state, attempt, nowUs) {
+      const { input } = attempt;
+      const outcomes = store.outcomes(state, attempt, nowUs);
+      return input.op === 'read' ? outcomes.map((each) => afterRead(each, input.from)) : outcomes;
+    },
+  };
+}
+
 /** Gives each of two partitions a state of its own. */
 export function partitioned<State>(one: Specification<State>): Specification<State[]> {
   return {
