@@ -14,10 +14,14 @@ const SEEDS = ['1', '9'];
 const SQLITE3_DIGEST = '88825c18d0455d7d120fa782b33ac0539c1bac30';
 
 function real(driver: string): string[] {
-  const { stdout, stderr, status } = spawnSync(process.execPath, ['--no-warnings', entry, driver, ...SEEDS], {
-    cwd: folder(),
-    encoding: 'utf8',
-  });
+  const { stdout, stderr, status } = spawnSync(
+    process.execPath,
+    ['--no-warnings', '--expose-gc', entry, driver, ...SEEDS],
+    {
+      cwd: folder(),
+      encoding: 'utf8',
+    },
+  );
   expect([status, stderr]).toEqual([0, '']);
   return stdout.trimEnd().split('\n');
 }

@@ -29,7 +29,7 @@ function check(connection: Connection, code: number): number {
   throw Object.assign(new Error(failure.message), facts);
 }
 
-/** A statement that has met a lock stays in progress until it is collected. Here that happens after the present turn. */
+/** A statement that has met a lock may stay in progress until it is collected. Here that happens after the present turn. */
 function step(prepared: Prepared): number {
   const code = prepared.step();
   if (primary(code) === CODE.BUSY) life.host.after(0, () => prepared.isFinalized || prepared.reset());

@@ -376,13 +376,13 @@ class StatementSync {
   }
 
   #bind(position: number, given: unknown): void {
-    let value = given;
+    let value = given ?? null;
     if (typeof given === 'boolean') value = BigInt(given);
     else if (given instanceof ArrayBuffer) value = new Uint8Array(given);
     else if (ArrayBuffer.isView(given)) value = bytesOf(given);
     else if (typeof given === 'bigint' && !fitsInteger(given))
       throw coded('ERR_INVALID_ARG_VALUE', 'BigInt value is too large to bind.', TypeError);
-    else if (given !== null && !['number', 'string', 'bigint'].includes(typeof given))
+    else if (value !== null && !['number', 'string', 'bigint'].includes(typeof given))
       throw coded('ERR_INVALID_ARG_TYPE', `Provided value cannot be bound to SQLite parameter ${position}.`, TypeError);
     this.#check(this.#statement.bind(position, value as Value));
   }
