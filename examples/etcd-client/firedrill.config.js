@@ -30,9 +30,13 @@ export default defineSystem({
   },
   spares: ['n4'],
   learners: ['n4'],
-  // A joining node exits if the peer that it asks has another list of members. Its next start gets a new list.
-  // A removed node that starts again may learn of its removal before it listens, and then ends with an error.
-  logLines: { harmless: [/error validating peerURLs/, /listener failed.*server is stopping/] },
+  logLines: {
+    // A joining node exits if the peer that it asks has another list of members. Its next start gets a new list.
+    // A removed node that starts again may learn of its removal before it listens, and then ends with an error.
+    harmless: [/error validating peerURLs/, /listener failed.*server is stopping/],
+    // On a full disk, etcd logs the error and then panics without it.
+    givesUp: [/failed to save snapshot/],
+  },
   // With etcd's defaults, a short run never takes or sends a snapshot.
   settings: { entries: [20, 5, 200], batch: [10, 2, 1_000] },
   workload: {
