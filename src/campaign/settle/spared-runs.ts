@@ -6,7 +6,7 @@
  */
 
 import type { RunFeedback } from '../../engine/deriver.ts';
-import { findSystem, systemOf } from '../../engine/systems/known.ts';
+import { findAnySystem, systemOf } from '../../engine/systems/known.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import {
   hasNeeds,
@@ -27,7 +27,7 @@ export const SPARED = 'spared';
 const CRASH = 'INV-NO-EXCEPTION';
 
 /** The built-in models cannot go on behind a failure. */
-const hasSetting = (plan: RunPlan, name: string): boolean => findSystem(plan.system)?.settings?.[name] !== undefined;
+const hasSetting = (plan: RunPlan, name: string): boolean => findAnySystem(plan.system)?.settings?.[name] !== undefined;
 
 /** Without a workload, the user's checks rest on the work of the clients. They would only find that a crashed one has left it undone. */
 function endsTheWork(plan: RunPlan, findings: readonly Finding[]): boolean {

@@ -47,8 +47,13 @@ export function findSystem(id: string): System | undefined {
   return loaded.get(id);
 }
 
+/** Also finds the system that a test has defined without a config. */
+export function findAnySystem(id: string): System | undefined {
+  return findSystem(id) ?? lent.get(id);
+}
+
 export function systemOf(id: string): System {
-  const found = findSystem(id) ?? lent.get(id);
+  const found = findAnySystem(id);
   if (found === undefined) throw new Error(`no system ${id}; src/cluster/registry/registry.ts lists all`);
   return found;
 }

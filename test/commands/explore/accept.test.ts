@@ -86,16 +86,17 @@ it(
 it('a test without a config can accept its failure, until the entry expires', REPETITION, () => {
   const cwd = userProject({
     'client.js': CLIENT,
-    'server.js': SERVER,
+    // Every seed has this crash, so only the runs behind it reach the last checks.
+    'server.js': `process.on('SIGTERM', () => {\nthrow new Error('known');\n});\n${SERVER}`,
     'a.test.js': `import { defineSystem, explore } from 'firedrill/node';
-const { accepted } = await explore(${system(`atEnd({ fail }) { fail('known'); }`)}, { seeds: 2, shrinkRuns: 0 });
+const { accepted } = await explore(${system(`faults: ['process.terminate']`)}, { seeds: 2, shrinkRuns: 0 });
 console.log(accepted);`,
   });
   const env = { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] };
   const test = () => spawnSync(process.execPath, ['a.test.js'], { cwd, env, encoding: 'utf8' });
   const bundle = /Accept it: npx firedrill accept (\S+)/.exec(test().stderr)[1];
   expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x', '--expires', '9999-01-01').code).toBe(0);
-  expect(test()).toMatchObject({ status: 0, stdout: '2\n' });
+  expect(test()).toMatchObject({ status: 0, stdout: '4\n' });
   const file = join(cwd, 'firedrill.accepted.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace('9999', '2020'));
   expect(test()).toMatchObject({ status: 1, stderr: expect.stringContaining('expired on 2020-01-01') });
