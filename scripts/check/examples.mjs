@@ -42,7 +42,15 @@ const CHECKS = {
   shop: { script: OWN_TESTS },
   storage: { script: OWN_TESTS },
   tigerbeetle: { script: `${INCIDENTS} --jobs 1`, needs: 'test "$TIGERBEETLE"' },
-  zookeeper: { script: `sh -e build.sh; ${INCIDENTS}`, needs: 'test "$ZOOKEEPER_JARS"' },
+  // With seed 1, clock-skew meets the rejected snapshot of docs/findings/zookeeper.md.
+  zookeeper: {
+    script: `sh -e build.sh
+      firedrill run quorum-loss torn-writes disk-full --seed 1
+      firedrill run clock-skew --seed 2
+      ${failsAsDocumented('clock-skew')}
+      firedrill replay --logs | grep 'problem reading snap file'`,
+    needs: 'test "$ZOOKEEPER_JARS"',
+  },
 };
 
 function bash(cwd, script) {

@@ -162,6 +162,28 @@ async function tornRecord(cluster, isControl) {
   await cluster.start(3);
 }
 
+/**
+ * One bit of the newest snapshot of node 3 gives a persistent znode an owner, so that the checksum fails. Then that node
+ * leads. The control flips a bit of the next field.
+ */
+async function rejectedSnapshot(cluster, isControl) {
+  const OWNER_END = 64;
+  await cluster.boot();
+  await cluster.add(10, 3);
+  // A new leader takes a snapshot.
+  await cluster.stop(2);
+  await cluster.prints(3, /leading - broadcast/);
+  await cluster.stop(1, 3);
+  const file = globSync(cluster.fileOf(3, 'snapshot.*')).find((each) => readFileSync(each).includes('/v2'));
+  const snapshot = readFileSync(file);
+  const znode = snapshot.indexOf('/v2') + '/v2'.length;
+  snapshot[znode + OWNER_END - 1 + (isControl ? 8 : 0)] ^= 1;
+  writeFileSync(file, snapshot);
+  await cluster.start(1, 3);
+  await cluster.prints(3, /problem reading snap file.*leading - broadcast/s);
+  await cluster.start(2);
+}
+
 const caseOf = (steps, isControl) => async (folder) => {
   const cluster = new Cluster(folder, classPath);
   await steps(cluster, isControl);
@@ -185,6 +207,7 @@ await runCases(
     'one-voter-by-removal': (folder) => fewerVoters(folder, { removes: true }),
     'two-voters': (folder) => fewerVoters(folder, { leaving: [3] }),
     ...withControl('torn-record', tornRecord),
+    ...withControl('rejected-snapshot', rejectedSnapshot),
     'failed-write': caseOf(failedWrite),
     'slow-sync': caseOf(slowSync),
     'empty-log': caseOf(emptyLog),
