@@ -85,6 +85,12 @@ describe('a log in Node', { timeout }, () => {
   it('passes without a bug', () => expectToPass(logOf('', 'process.crash', 'host.power-loss'), sweep(5, 20)));
 });
 
+/** These engines stop without naming the error: SQLite at a new file, and RocksDB after a failed write to its info log. */
+const ON_A_FULL_DISK: Record<string, RegExp[]> = {
+  sqlite: [/unable to open database file/],
+  rocksdb: [/AssertFalseAndGetStatusForPrevError/],
+};
+
 describe.each([
   { name: 'SQLite with a WAL', source: 'sqlite', library: 'sqlite3', needed: '/usr/include/sqlite3.h', JOURNAL: 'wal' },
   { name: 'LMDB', source: 'lmdb', library: 'lmdb', needed: '/usr/include/lmdb.h' },
@@ -111,7 +117,8 @@ describe.each([
     const output = ['-o', join(root, 'store')];
     if (needed === 'go') execFileSync('go', ['build', '-buildvcs=false', ...output], { cwd: join(FIXTURES, source) });
     else execFileSync('cc', ['-w', ...output, `${source}.c`, `-l${library}`], { cwd: FIXTURES });
-    const withSync = (SYNC: string) => storeOf({ command: ['./store'], env: { SYNC, JOURNAL } }, { root });
+    const logLines = { givesUp: ON_A_FULL_DISK[source] ?? [] };
+    const withSync = (SYNC: string) => storeOf({ command: ['./store'], env: { SYNC, JOURNAL } }, { root, logLines });
     await expectToPass(withSync('on'), sweep(5, 300));
     if (sweep(false, true)) await expectToPassCrashPoints(withSync('on'));
     await expect(search(withSync('off'), 20)).rejects.toThrow(/fails: (BAD|an acknowledged|crash|service-stays-down)/);
