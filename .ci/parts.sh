@@ -7,6 +7,8 @@ PAIR_SEEDS=(1..40 41..80 81..120 121..160 161..200)
 STORAGE_TEST=test/programs/linux/servers/storage.test.ts
 STORAGE_GROUPS=(WAL journal LMDB RocksDB bbolt)
 BUGS_TEST=test/programs/linux/buggy-store.test.ts
+VERDICTS_TEST=test/commands/no-wrong-pass.test.ts
+VERDICT_COMMANDS=(fuzz explore gate retest)
 
 numbered() { seq -f "$1:%g" "$2"; }
 
@@ -21,6 +23,7 @@ narrow_parts() {
   if is_whole; then
     printf 'pairs:%s\n' "${PAIR_SEEDS[@]}"
     printf 'storage:%s\n' logs "${STORAGE_GROUPS[@]}"
+    printf 'verdicts:%s\n' run "${VERDICT_COMMANDS[@]}"
     printf '%s\n' edits emulated
     node scripts/check/examples.mjs --list | sed 's/^/example:/'
     basename -s .md docs/guides/*.md | sed 's/^/guides:/'
@@ -37,7 +40,7 @@ part_bare() { FIREDRILL_SWEEPS= PATH=$system_path scripts/check/bare.sh npm cit;
 part_tests() {
   test_inputs || return 1
   if is_whole; then
-    vitest run "--shard=$1/$TEST_SHARDS" "--exclude=$STORAGE_TEST" "--exclude=$BUGS_TEST"
+    vitest run "--shard=$1/$TEST_SHARDS" "--exclude=$STORAGE_TEST" "--exclude=$BUGS_TEST" "--exclude=$VERDICTS_TEST"
   else
     local files
     files=$(node scripts/check/remaining-tests.mjs "$logs/bare.jsonl") && vitest run $files
@@ -54,6 +57,13 @@ part_storage() {
   local IFS='|' pattern=$1
   [ "$1" != logs ] || pattern="^(?!.*(${STORAGE_GROUPS[*]}))"
   vitest run "$STORAGE_TEST" -t "$pattern"
+}
+
+# `run` also has the tests that are no cell of one command.
+part_verdicts() {
+  local IFS='|' pattern="cells\\W+$1\\W"
+  [ "$1" != run ] || pattern="^(?!.*cells\\W+(${VERDICT_COMMANDS[*]})\\W)"
+  vitest run "$VERDICTS_TEST" -t "$pattern"
 }
 
 # Tests of traced programs, again in QEMU. Those that are left out need the real processor.

@@ -83,7 +83,7 @@ it(
   },
 );
 
-it('a test without a config can accept its failure, until the entry expires', REPETITION, () => {
+it('a test without a config can accept its failure, until the entry expires', { tags: ['end-to-end'] }, () => {
   const cwd = userProject({
     'client.js': CLIENT,
     // Every seed has this crash, so only the runs behind it reach the last checks.
