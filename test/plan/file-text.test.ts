@@ -78,6 +78,16 @@ it('a stack trace keeps the classes that the JDK has in its list', () => {
   expect(maskedOutput(trace)).toBe(trace);
 });
 
+it.each([
+  ['/usr/lib/jvm/temurin-25/release', 'vendor=Eclipse Adoptium'],
+  ['/opt/java/openjdk/release', 'vendor=Eclipse Adoptium'],
+  ['/opt/jdk/lib/jfr/default.jfc', 'vendor=Eclipse Adoptium'],
+  ['/app/release', expect.stringMatching(/^vendor=<secret:release/)],
+])('with its words in %s, a log has %s', (path, shown) => {
+  declareFile(path, Buffer.from('IMPLEMENTOR="Eclipse Adoptium"\nLIBC="gnu"\n'));
+  expect(maskedOutput('vendor=Eclipse Adoptium')).toEqual(shown);
+});
+
 const VALUE = 'zq7hk29madeup83';
 
 it.each<[string | Buffer, string?]>([
