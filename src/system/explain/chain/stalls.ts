@@ -182,7 +182,10 @@ export function ofOutage(scene: Scene): Chain | undefined {
   const states = [...Map.groupBy(voters, (host) => stateText(scene, host))].map(
     ([state, hosts]) => `${scene.names(...hosts)} ${state}`,
   );
-  const facts = [...elections.facts, ...(scene.all('state').length > 0 ? [`At the end: ${states.join('; ')}.`] : [])];
+  const facts = [
+    ...elections.facts,
+    ...(scene.all('state').length > 0 ? [`As last reported: ${states.join('; ')}.`] : []),
+  ];
   if (leader !== undefined && nodes.length > 1) {
     const ledUs = toUs - wonUs(scene, scene.on(leader, 0, toUs, 'election').at(-1)!);
     const heard = scene.names(...scene.heardBy(leader, toUs - 2 * SECOND, toUs));
