@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
 import { withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { AddedHits } from '../../src/campaign/reduce/retest/added-hits.ts';
+import { Experiments } from '../../src/campaign/reduce/retest/experiments.ts';
 import { measure } from '../../src/campaign/reduce/retest/measure.ts';
 import { movedSites } from '../../src/campaign/reduce/retest/moved-sites.ts';
 import { repeated } from '../../src/campaign/reduce/retest/repetition.ts';
@@ -160,6 +161,32 @@ it('the trial of a plan begins with the variations that the best one has passed,
     'trying the plan as it is: 3 of 8 variations fail',
     'trying the plan aimed at the leader: 0 of 4 variations fail',
   ]);
+});
+
+describe('the fates that shrinking has listed', () => {
+  const fate = { kind: 'sector', cause: 'power-loss', host: 1, file: 'log', sector: 0, version: 7, fate: 'written' };
+  const listedRun = async ({ planWith, execute }) =>
+    (await execute([{ ...planWith(restart(2_100_000)), decisions: [{ ...fate, label: 'restart-2100000' }] }]))[0];
+
+  it('are not in the measured plan, although all its variations fail', async () => {
+    const cluster = await clusterWith(() => true);
+    const { measurement } = await measure(await listedRun(cluster), sought, cluster);
+    expect([measurement.failing.length, measurement.plan.decisions]).toEqual([7, undefined]);
+  });
+
+  it('are in no run of the neighbourhood, if a corpus file has them', async () => {
+    const cluster = await clusterWith(() => false);
+    const { plan } = await listedRun(cluster);
+    const hit = { ...restart(0), kind: 'host.power-loss-in-call', params: { site: 'a', state: 'one-lost' } };
+    const listed = { ...plan, faults: [...plan.faults, hit] };
+    const measured = { sought, plan: listed, trigger: [], runs: 7, failing: [1, 2, 3, 4, 5, 6, 7], sites: {} };
+    const experiments = new Experiments({ plan, sought, measured }, cluster);
+    const sites = [{ id: 'a', words: 'fsync of log in put', count: 3 }];
+    experiments.add(experiments.next(1)[0], { ...(await listedRun(cluster)), facts: { sites } }, false);
+    const nearby = experiments.next(100).filter((each) => each.nearby !== undefined);
+    expect(nearby.filter((each) => each.plan.decisions !== undefined)).toEqual([]);
+    expect(new Set(nearby.map((each) => each.nearby.neighbour === undefined))).toEqual(new Set([true, false]));
+  });
 });
 
 it('the sites of the run without faults are not new, although no failing run has come to them', async () => {

@@ -15,7 +15,7 @@ import { RareSites } from './rare-sites.ts';
 import type { Setting } from './setting.ts';
 import { plannedAtSites } from './site-candidates.ts';
 import type { Sought } from './sought.ts';
-import { rewritesOf, variationOf } from './variations.ts';
+import { rewritesOf, variationOf, withRandomFates } from './variations.ts';
 
 /** The failure may be rarer in this build than where its rate was measured. The passes of the neighbourhood count too. */
 const PASSES_MIN = 10;
@@ -87,7 +87,9 @@ function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
 }
 
 function rewritten(plan: RunPlan, sought: Sought): RunPlan[] {
-  return rewritesOf(plan, hasWorkload(plan)).flatMap(({ apply }) => apply(plan, sought) ?? []);
+  const stem = withRandomFates(plan);
+  const rewrites = rewritesOf(stem, hasWorkload(stem)).flatMap(({ apply }) => apply(stem, sought) ?? []);
+  return stem === plan ? rewrites : [stem, ...rewrites];
 }
 
 function runsAtCall(measured: Rate | undefined): number {
@@ -125,7 +127,7 @@ export class Experiments {
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
     this.rareSites = new RareSites(measured);
     this.neighbours = new Neighbours(
-      this.stems[0]!,
+      withRandomFates(this.stems[0]!),
       measured?.sought ?? sought,
       measured,
       new Outline(plan, release),

@@ -17,7 +17,7 @@ import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
 import { endOf, resultsOf, type Setting } from './setting.ts';
 import { SOUGHT, type Sought, soughtFinding, soughtOf, withChecks, withCircumstance } from './sought.ts';
-import { rewritesOf, variationOf } from './variations.ts';
+import { rewritesOf, variationOf, withRandomFates } from './variations.ts';
 
 const MEASURED_RUNS = 20;
 /** More would hardly shorten a retest. */
@@ -199,7 +199,8 @@ export async function measure(
   const short = await shortRun(failed, named, trials);
   // A cut that leaves out only what would have come after the failure needs no luck, so the whole plan is no rival.
   const isCut = short.plan.faults.length < failed.plan.faults.length && short.events !== failed.events;
-  const begun = await improve(withoutIdleFaults(short), isCut ? withoutIdleFaults(failed) : undefined, trials);
+  const stemOf = (result: RunResult): RunPlan => withRandomFates(withoutIdleFaults(result));
+  const begun = await improve(stemOf(short), isCut ? stemOf(failed) : undefined, trials);
   const runsMax = runner.runs ?? MEASURED_RUNS;
   const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
   runner.say?.(`measuring how often it fails, with up to ${runsMax} variations`);

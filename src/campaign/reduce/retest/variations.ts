@@ -51,9 +51,13 @@ export interface Rewrite {
   apply(plan: RunPlan, sought: Sought): RunPlan | undefined;
 }
 
-/** Shrinking lists the fates of single packets and sectors, which another run does not have. */
-function withoutDecisions({ decisions = [], ...plan }: RunPlan): RunPlan | undefined {
-  return decisions.length === 0 ? undefined : plan;
+/**
+ * Shrinking lists the fates of single packets and sectors, by numbers that any added write moves. A list that no longer
+ * matches leaves them all unharmed, so a plan that fails in every variation of one build would pass in the next.
+ */
+export function withRandomFates(plan: RunPlan): RunPlan {
+  const { decisions = [], ...unlisted } = plan;
+  return decisions.length === 0 ? plan : unlisted;
 }
 
 /** The count of a call differs between runs, and so does the node that makes it. */
@@ -102,10 +106,7 @@ export function closelyWatched(plan: RunPlan): RunPlan | undefined {
   return { ...plan, disk, settings: { ...plan.settings, retryMs: RETRY_MS, readsBack: 1 } };
 }
 
-const RANDOM_FATES: Rewrite = { words: 'with random fates of unsynced writes', apply: withoutDecisions };
-
 const REWRITES: readonly Rewrite[] = [
-  RANDOM_FATES,
   { words: 'with its last two crash points at their first calls', apply: (plan) => withLastHits(plan, 2) },
   { words: 'with its last crash point on any node', apply: (plan) => withLastHits(plan, 1) },
   { words: 'with a longer workload', apply: withLongerWorkload },
@@ -120,5 +121,5 @@ const REWRITES: readonly Rewrite[] = [
 
 /** A scenario's operator and a user's own clients expect certain faults. Only a workload goes on through any. */
 export function rewritesOf({ variant }: RunPlan, hasWorkload: boolean): readonly Rewrite[] {
-  return variant === 'swarm' && hasWorkload ? REWRITES : [RANDOM_FATES];
+  return variant === 'swarm' && hasWorkload ? REWRITES : [];
 }
