@@ -9,6 +9,8 @@ STORAGE_GROUPS=(WAL journal LMDB RocksDB bbolt)
 BUGS_TEST=test/programs/linux/buggy-store.test.ts
 VERDICTS_TEST=test/commands/no-wrong-pass.test.ts
 VERDICT_COMMANDS=(fuzz explore gate retest)
+STEPS_TEST=test/programs/linux/true-steps.test.ts
+STEP_INITIALS=(a-g h-q r-s t-z)
 
 numbered() { seq -f "$1:%g" "$2"; }
 
@@ -23,6 +25,7 @@ narrow_parts() {
   if is_whole; then
     printf 'pairs:%s\n' "${PAIR_SEEDS[@]}"
     printf 'storage:%s\n' logs "${STORAGE_GROUPS[@]}"
+    printf 'steps:%s\n' "${STEP_INITIALS[@]}"
     printf 'verdicts:%s\n' run "${VERDICT_COMMANDS[@]}"
     printf '%s\n' edits emulated
     node scripts/check/examples.mjs --list | sed 's/^/example:/'
@@ -40,7 +43,7 @@ part_bare() { FIREDRILL_SWEEPS= PATH=$system_path scripts/check/bare.sh npm cit;
 part_tests() {
   test_inputs || return 1
   if is_whole; then
-    vitest run "--shard=$1/$TEST_SHARDS" "--exclude=$STORAGE_TEST" "--exclude=$BUGS_TEST" "--exclude=$VERDICTS_TEST"
+    vitest run "--shard=$1/$TEST_SHARDS" --exclude={"$STORAGE_TEST","$BUGS_TEST","$VERDICTS_TEST","$STEPS_TEST"}
   else
     local files
     files=$(node scripts/check/remaining-tests.mjs "$logs/bare.jsonl") && vitest run $files
@@ -58,6 +61,9 @@ part_storage() {
   [ "$1" != logs ] || pattern="^(?!.*(${STORAGE_GROUPS[*]}))"
   vitest run "$STORAGE_TEST" -t "$pattern"
 }
+
+# The regressions of both benchmarks whose names begin with these letters.
+part_steps() { vitest run "$STEPS_TEST" -t "with [$1]"; }
 
 # `run` also has the tests that are no cell of one command.
 part_verdicts() {
