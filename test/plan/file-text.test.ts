@@ -82,6 +82,7 @@ it.each([
   ['/usr/lib/jvm/temurin-25/release', 'vendor=Eclipse Adoptium'],
   ['/opt/java/openjdk/release', 'vendor=Eclipse Adoptium'],
   ['/opt/jdk/lib/jfr/default.jfc', 'vendor=Eclipse Adoptium'],
+  ['/app/java/config/release', expect.stringMatching(/^vendor=<secret:release/)],
   ['/app/release', expect.stringMatching(/^vendor=<secret:release/)],
 ])('with its words in %s, a log has %s', (path, shown) => {
   declareFile(path, Buffer.from('IMPLEMENTOR="Eclipse Adoptium"\nLIBC="gnu"\n'));

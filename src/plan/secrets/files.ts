@@ -23,8 +23,8 @@ const DISTRIBUTED = [
   /\/(lib(64)?|share)\/([\w-]+\/)?(python|perl|ruby|postgresql|mysql|mariadb)[\w.-]*\//,
   // The classes that a JDK lists here are in every stack trace.
   /\/lib\/(classlist|jvm\.cfg|security\/(default\.policy|blocked\.certs))$/,
-  // These have the name of its vendor, and words such as "configuration".
-  /\/lib\/jfr\/(default|profile)\.jfc$|\/(lib\/jvm|java)\/[^/]+\/release$/,
+  // These files of a JDK have its vendor's name, and ordinary words such as "configuration".
+  /\/lib\/jfr\/(default|profile)\.jfc$|^\/(usr\/lib\/jvm\/[^/]+|opt\/java\/openjdk)\/release$/,
 ];
 
 export const mayHoldSecrets = (path: string, size: number): boolean =>
