@@ -6,7 +6,7 @@ import { readResults, testFiles } from '../../test/support/tiers.ts';
 
 const COSTS = 'test/costs.json';
 /** Cheaper files are left out, because their figures are mostly noise. */
-const LISTED_SECONDS_MIN = 1.5;
+const LISTED_SECONDS_MIN = 1;
 
 const named = process.argv.slice(2);
 const results = (named.length > 0 ? named : ['reports/ci/bare.jsonl', 'reports/ci/tests.jsonl']).flatMap(readResults);

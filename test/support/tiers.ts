@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** With this limit `npm test` takes under five minutes on two cores. */
-const QUICK_SECONDS_MAX = 4;
+/** With this limit `npm cit` stays under six CPU minutes, also when a shared machine is slow. */
+const QUICK_SECONDS_MAX = 1.5;
 
 export interface TestFile {
   readonly path: string;
