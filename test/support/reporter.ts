@@ -1,6 +1,10 @@
-/** Says in one line what was skipped for lack of a program. It also writes each file's results to FIREDRILL_TEST_RESULTS. */
+/**
+ * Says in one line what was skipped for lack of a program. With FIREDRILL_TEST_RESULTS it also writes each file's results
+ * there, and names the files that have outgrown `npm test`.
+ */
 import { writeFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
+import { type TestFile, testFiles } from './tiers.ts';
 
 /** Debian's package, where it does not have the program's name. */
 const PACKAGES = {
@@ -50,13 +54,27 @@ export function skippedLine(results: readonly { missing: string[]; skipped: numb
   return `Tests in ${files} were skipped without ${names.join(', ')}. To get them on Debian, ${remedies.join(' and ')}.`;
 }
 
+/** This is far above the limit of a quick file, because the first file of a process also loads the simulator. */
+const OUTGROWN_SECONDS = 10;
+
+export function outgrownLine(
+  results: readonly { file: string; cpuSeconds?: [number, number] }[],
+  files: readonly TestFile[],
+): string {
+  const quick = files.filter(({ tier, tags }) => tier === 'quick' && !tags.includes('always')).map(({ path }) => path);
+  const costly = results.filter(({ cpuSeconds: [own, children] = [0, 0] }) => own + children > OUTGROWN_SECONDS);
+  const outgrown = costly.map(({ file }) => file).filter((file) => quick.includes(file));
+  if (outgrown.length === 0) return '';
+  return `These files are too slow for \`npm test\`: ${outgrown.join(', ')}. After \`.ci/run\`, run \`npx node scripts/generate/test-costs.mjs\`.`;
+}
+
 export function reporter(): Reporter {
   const path = process.env['FIREDRILL_TEST_RESULTS'];
   return {
     onTestRunEnd(modules) {
       const results = modules.map(resultOf);
-      const line = skippedLine(results);
-      if (line !== '') console.log(line);
+      const lines = [skippedLine(results), path ? outgrownLine(results, testFiles()) : ''];
+      for (const line of lines.filter(Boolean)) console.log(line);
       if (path) writeFileSync(path, results.map((result) => `${JSON.stringify(result)}\n`).join(''));
     },
   };

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { parse } from '../tidy/source.ts';
 import { distancesFrom } from './affected.ts';
 import { MissingProgram, missing, program } from './programs.ts';
-import { skippedLine } from './reporter.ts';
+import { outgrownLine, skippedLine } from './reporter.ts';
 import { testFiles } from './tiers.ts';
 
 it('a missing program skips its test, and fails it where all should be installed', ({ onTestFinished }) => {
@@ -23,6 +23,18 @@ it('one line says what was skipped, and how to get it', () => {
   expect(skippedLine([lacking('cc', 'tmux'), lacking('cc', 'mongod')])).toBe(
     'Tests in 2 files were skipped without cc, mongod, tmux. To get them on Debian, run `sudo apt-get install gcc libc6-dev tmux` and see CONTRIBUTING.md.',
   );
+});
+
+it('one line names the files that have outgrown npm test', () => {
+  const files = [
+    { path: 'new', tier: 'quick', tags: [] },
+    { path: 'first-in-its-process', tier: 'quick', tags: [] },
+    { path: 'wanted', tier: 'quick', tags: ['always'] },
+    { path: 'known', tier: 'slow', tags: [] },
+  ];
+  const results = files.map(({ path }) => ({ file: path, cpuSeconds: path.includes('first') ? [4, 4] : [8, 8] }));
+  expect(outgrownLine(results, files)).toContain('too slow for `npm test`: new. After');
+  expect(outgrownLine(results.slice(1), files)).toBe('');
 });
 
 it('npm test has a file from every folder of tests, apart from the examples', () => {
