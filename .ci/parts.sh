@@ -1,7 +1,7 @@
 # The parts of .ci/run. The part NAME is the function part_NAME, and NAME:ARGUMENT gives it an argument.
 
-# The whole sweeps are cut so that a part should end within 15 minutes on two cores.
-TEST_SHARDS=16
+# The tests and the whole sweeps are cut so that a part should end within 15 minutes on two cores.
+if is_whole; then TEST_SHARDS=16; else TEST_SHARDS=3; fi
 SCENARIO_SHARDS=4
 PAIR_SEEDS=(1..40 41..80 81..120 121..160 161..200)
 STORAGE_TEST=test/programs/linux/servers/storage.test.ts
@@ -17,7 +17,8 @@ numbered() { seq -f "$1:%g" "$2"; }
 # These run one after the other, because each keeps all cores busy.
 wide_parts() {
   echo bare
-  if is_whole; then numbered tests "$TEST_SHARDS"; else printf '%s\n' tests end-to-end; fi
+  numbered tests "$TEST_SHARDS"
+  is_whole || echo end-to-end
 }
 
 # These run side by side. The longest come first.
@@ -46,7 +47,7 @@ part_tests() {
     vitest run "--shard=$1/$TEST_SHARDS" --exclude={"$STORAGE_TEST","$BUGS_TEST","$VERDICTS_TEST","$STEPS_TEST"}
   else
     local files
-    files=$(node scripts/check/remaining-tests.mjs "$logs/bare.jsonl") && vitest run $files
+    files=$(node scripts/check/remaining-tests.mjs "$logs/bare.jsonl") && vitest run "--shard=$1/$TEST_SHARDS" $files
   fi
 }
 

@@ -1,7 +1,7 @@
 // Writes test/costs.json, which decides what `npm test` runs. Each file has the CPU seconds of its own process, and
 // those of the programs that it starts. Without arguments it takes the results of the last `.ci/run`.
 //   node scripts/generate/test-costs.mjs [RESULTS.jsonl ...]
-import { readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { readResults, testFiles } from '../../test/support/tiers.ts';
 
 const COSTS = 'test/costs.json';
@@ -9,7 +9,8 @@ const COSTS = 'test/costs.json';
 const LISTED_SECONDS_MIN = 1;
 
 const named = process.argv.slice(2);
-const results = (named.length > 0 ? named : ['reports/ci/bare.jsonl', 'reports/ci/tests.jsonl']).flatMap(readResults);
+const lastRun = ['reports/ci/bare.jsonl', ...globSync('reports/ci/tests:*.jsonl')];
+const results = (named.length > 0 ? named : lastRun).flatMap(readResults);
 const costs = JSON.parse(readFileSync(COSTS, 'utf8'));
 // A later result replaces an earlier one, so a file counts with its optional programs.
 for (const { file, cpuSeconds, failed } of results) {
