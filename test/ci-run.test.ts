@@ -34,3 +34,16 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
     expect(stdout).not.toContain('-- first');
   });
 });
+
+it.each([
+  ['', 3],
+  ['whole', 16],
+])('the parts of the tests run each shard once, with the sweeps "%s"', (sweeps, count) => {
+  const script = `
+    is_whole() { [ "$0" = whole ]; }
+    . .ci/parts.sh
+    test_inputs() { :; }; node() { :; }; vitest() { echo "$2"; }
+    for part in $(wide_parts | grep ^tests); do part_tests "\${part#tests:}"; done`;
+  const { stdout } = spawnSync('bash', ['-c', script, sweeps], { encoding: 'utf8' });
+  expect(stdout.trim().split('\n')).toEqual(Array.from({ length: count }, (_, at) => `--shard=${at + 1}/${count}`));
+});
