@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** With this limit `npm cit` stays under six CPU minutes, also when a shared machine is slow. */
-const QUICK_SECONDS_MAX = 1.5;
+/** `npm cit` must stay under six CPU minutes, and a shared machine can need almost twice its usual CPU time. */
+const QUICK_SECONDS_MAX = 1;
 
 export interface TestFile {
   readonly path: string;
