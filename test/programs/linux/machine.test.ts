@@ -130,7 +130,10 @@ describe('a run says that it is tied to its machine', () => {
   it.runIf(hasFlag('avx512f'))('when one of its libraries does', async () => {
     const folder = built('int one(void) { return 1; }', '-shared', '-Wl,-z,x86-64-v4');
     copyFileSync(join(folder, 'program'), join(folder, 'libone.so'));
-    writeFileSync(join(folder, 'user.c'), 'int main(void) { printf("%d\\n", one()); }');
+    const source = `#include <stdio.h>
+      int one(void);
+      int main(void) { printf("%d\\n", one()); }`;
+    writeFileSync(join(folder, 'user.c'), source);
     execFileSync('cc', ['-w', '-o', 'user', 'user.c', '-L.', '-lone', '-Wl,-rpath,/app'], { cwd: folder });
     const run = await runIn(folder, ['./user']);
     expect(run.logs('test')).toEqual(['1']);
@@ -139,6 +142,7 @@ describe('a run says that it is tied to its machine', () => {
 
   it.runIf(hasFlag('avx512f'))('when a binary uses AVX-512 without asking, which a signal leaves intact', async () => {
     const source = `#include <signal.h>
+      #include <stdio.h>
       void handle(int number) { __asm__ volatile("vpxord %zmm20, %zmm20, %zmm20"); }
       int main(void) {
         int numbers[16];
