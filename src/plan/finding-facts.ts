@@ -65,6 +65,8 @@ const FORMS = {
   crashLine: TEXT,
   /** The functions on the stack of the crash, from the innermost. */
   crashStack: LINES,
+  /** The file and line from which each of them was called. */
+  callLines: LINES,
   /** The same for the process that has reported the crash of another. */
   reporterStack: LINES,
 

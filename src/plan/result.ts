@@ -30,6 +30,7 @@ const UNSHOWN_ARGS: readonly string[] = [
 /** The same for a crash, an exit or a stall. */
 const UNSHOWN_ORIGIN: readonly string[] = [
   'crashStack',
+  'callLines',
   'reporterStack',
   'access',
   'accessStack',

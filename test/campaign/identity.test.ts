@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
+import { acceptanceOf } from '../../src/campaign/known-failures/acceptance.ts';
 import {
   accepts,
   type FailureKey,
@@ -83,7 +84,9 @@ it.each<[string, Partial<FailureKey>, string]>([
   ['INV-NO-EXCEPTION @ crash at db', { message: 'SIGABRT' }, 'symptom'],
   ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line' }, 'symptom'],
   ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line', stack: 'log_line < compact' }, 'crash'],
-  ['INV-NO-EXCEPTION @ crash at bbolt/tx.go:101', {}, 'crash'],
+  ['INV-NO-EXCEPTION @ crash at bbolt/tx.go:101', {}, 'symptom'],
+  ['INV-NO-EXCEPTION @ crash at a.js', { code: 'throw error;' }, 'symptom'],
+  ['INV-NO-EXCEPTION @ crash at a.js', { code: 'throw error;', stack: 'onExit' }, 'crash'],
   ['INV-RECOVERS @ no-progress', { circumstance: 'printing ERROR no snapshot' }, 'symptom'],
   ['INV-WORKLOAD @ lost', { circumstance: 'across a restart' }, 'symptom'],
   ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to LOG'] }, 'symptom'],
@@ -92,6 +95,19 @@ it.each<[string, Partial<FailureKey>, string]>([
   ['INV-NO-RACE @ POST /audits races on audits', {}, 'rule'],
 ])('%s with %j is known as a %s', (signature, more, sort) => {
   expect(sortOf(withSignatureRead({ scenario: 'app-swarm', signature, ...more }))).toBe(sort);
+});
+
+it.each<[Partial<FailureKey>, string, boolean]>([
+  [{ function: 'invariant' }, 'invariant\ncompact\nmain', false],
+  [{ stack: 'invariant < compact' }, 'invariant\ncompact\nmain', true],
+  [{ function: 'invariant' }, 'invariant', true],
+])('an entry with %j identifies a crash in %j: %s', (more, crashStack, isIdentified) => {
+  const entry = withSignatureRead({ scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ crash at db', ...more });
+  const failure = failureOf('INV-NO-EXCEPTION', 'crash at db', { function: 'invariant', crashStack });
+  expect({ isIdentified: false, ...acceptanceOf([entry], [failure]) }).toMatchObject({
+    isAccepted: true,
+    isIdentified,
+  });
 });
 
 it('lint warns about the entry of a symptom, and fails nothing', async () => {

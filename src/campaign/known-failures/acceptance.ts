@@ -1,7 +1,7 @@
 /** The one rule for what accepted failures make of a failed run. */
 import type { Acceptance } from '../../plan/outcome.ts';
 import { accepts, type FailureKey, type Matched } from './failure-key.ts';
-import { ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
+import { lacksCallers, ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
 import type { Signature } from './signature.ts';
 
 type Entry = FailureKey & Signature;
@@ -16,6 +16,7 @@ function identifies(entry: Entry, failure: Matched): boolean {
   // The signature of a model's failure names the function that has found it, and no user can change a model's code.
   if (failure.isOfModel) return true;
   const sort = sortOf(entry);
+  if (sort === 'crash') return !lacksCallers(entry, failure.key);
   return sort === 'loss' ? !isSpared(entry, failure) : sort !== 'symptom';
 }
 

@@ -15,12 +15,13 @@ import { presentWording } from '../../plan/older-files/names.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
-import { isSameLine, unformatted } from '../../plan/secrets/source-lines.ts';
-import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
+import { isSameLine } from '../../plan/secrets/source-lines.ts';
+import { isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { withoutBuildFolders } from './identity/build-folders.ts';
+import { areSameCalls, callsOf, codeAt, nativeCodeAt, SOURCE_PLACE } from './identity/code.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
 import { needsOf } from './identity/needs.ts';
-import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
+import { keysOf, type Origin, originOf } from './identity/origin.ts';
 import { covers, failureSignature, readSignature, type Signature, signatureOf } from './signature.ts';
 
 /** A day that the calendar has. */
@@ -47,6 +48,7 @@ export const ACCEPTED_FAILURE = z.strictObject({
   function: WORDS.optional().describe('only a crash in this function'),
   detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
   stack: WORDS.optional().describe('only a crash or exit in these functions, of which the innermost comes first'),
+  calls: z.array(WORDS).optional().describe('only a crash whose functions are called from lines with these digests'),
   entered: z.array(WORDS).optional().describe('only a rule that a node breaks in a step with all of these functions'),
   sentIn: WORDS.optional().describe('only a rule that a node breaks by a message from these functions'),
   diskError: z.boolean().optional().describe('only such a step with a disk error just before it, or only one without'),
@@ -120,8 +122,6 @@ export interface FailedRun {
   readonly findings: readonly Finding[];
 }
 
-const SOURCE_PLACE = /([^\s:(]+\.(?:[cm]?[jt]sx?|http)):(\d+)/g;
-const NATIVE_PLACE = /([^\s:]+\.\w+):(\d+)$/;
 /** Node words these errors itself, and puts only data into their quotes and brackets. */
 const OF_RUNTIME = /^(Type|Range|Reference|Syntax|Assertion)Error\b|^\w+ \[ERR_/;
 const LINE_NUMBER = /:\d+$/;
@@ -157,15 +157,16 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
   const { property, site, args } = finding;
   const exit = readFacts(args).code;
   const exact = failureSignature(property, site);
-  const origin = originOf(
-    finding,
-    system.hosts(plan).map(({ name }) => name),
-  );
-  const ofScript = codeAt(system, plan, finding);
+  const hostNames = system.hosts(plan).map(({ name }) => name);
+  const origin = originOf(finding, hostNames);
+  const host = hostNames.indexOf(readFacts(args).on ?? '');
+  const scripts = (file: string): string | undefined => system.narrator?.source?.(host, file);
+  const ofScript = codeAt(site, scripts);
   const code = ofScript || nativeCodeAt(finding, origin);
   const inFunction = functionOf(finding);
   const detail = detailOf(finding);
   const { stack, ...said } = keysOf(origin, site);
+  const calls = callsOf(finding, stack ?? '', scripts);
   const isWhole = ofScript !== '' && (detail === said.message || isOfRuntime(detail, ofScript));
   const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
@@ -178,6 +179,7 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(code && { code }),
     ...(inFunction && { function: inFunction }),
     ...(stack && stack !== inFunction && { stack }),
+    ...(calls.length > 0 && { calls }),
     ...(step.entered.length > 0 && { entered: [...step.entered], diskError: step.diskError }),
     ...(step.sentIn && { sentIn: step.sentIn }),
     ...(site.startsWith('fatal-exit: ') && exit !== undefined && { exit }),
@@ -241,7 +243,8 @@ export function keyText(key: FailureKey): string {
 
 /** Two accepted failures of one scenario are equal if these texts are. */
 export function entryText(key: FailureKey): string {
-  return key.needs?.length ? `${keyText(key)}, with ${key.needs.join(' and ')}` : keyText(key);
+  const text = key.calls?.length ? `${keyText(key)}, called at ${key.calls.join(' and ')}` : keyText(key);
+  return key.needs?.length ? `${text}, with ${key.needs.join(' and ')}` : text;
 }
 
 /** An accepted failure stands for one signature in one scenario, never for a property alone. */
@@ -267,6 +270,7 @@ function matches(entry: FailureKey, failure: Matched & Identity): boolean {
     (entry.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&
     isStepOf(entry, failure.step) &&
     hasOrigin(entry, failure) &&
+    areSameCalls(entry.calls, key.calls) &&
     (entry.code === undefined || failure.lacksSource === true || isSameLine(masked(entry.code), key.code ?? '')) &&
     (entry.detail === undefined || isSameMessage(entry.detail, failure.detail))
   );
@@ -284,32 +288,6 @@ function hasOrigin({ stack, exit, message, lines = [] }: FailureKey, { key, orig
 /** `today` is `YYYY-MM-DD`. An accepted failure still holds on the day on which it expires. */
 export const hasExpired = ({ expires }: AcceptedFailure, today: string): boolean =>
   expires !== undefined && expires < today;
-
-/** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
-function codeAt(system: KeyedSystem, plan: FailedRun['plan'], { site, args }: Finding): string {
-  const host = system.hosts(plan).findIndex(({ name }) => name === readFacts(args).on);
-  const texts = [...site.matchAll(SOURCE_PLACE)].flatMap(([, file, line]) => {
-    const lines = system.narrator?.source?.(host, file!)?.split('\n', Number(line)) ?? [];
-    return lines.length === Number(line) ? lastLineText(lines) || [] : [];
-  });
-  return texts.join(' | ');
-}
-
-function lastLineText(lines: readonly string[]): string {
-  const text = lines.at(-1)?.trim() ?? '';
-  const nth = lines.filter((each) => unformatted(each.trim()) === unformatted(text)).length;
-  return text && `${text.slice(0, TEXT_MAX).trim()}${nth === 1 ? '' : ` [${nth}]`}`;
-}
-
-/** The same for the crash of a binary, where equal lines are counted only within the function. */
-function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): string {
-  const facts = readFacts(args);
-  const [, file, line] = NATIVE_PLACE.exec(facts.crashLine ?? site) ?? [];
-  if (file === undefined || name === undefined || !facts.function || LIKE_HELPER.test(name)) return '';
-  const lines = sourceOfBinary(file)?.split('\n', Number(line)) ?? [];
-  const begin = lines.findLastIndex((each) => each.includes(`${bareName(name)}(`));
-  return lines.length === Number(line) ? masked(lastLineText(lines.slice(Math.max(0, begin)))) : '';
-}
 
 /** Tells apart two bugs with one symptom. An accepted failure without it stands for them all. */
 function circumstanceOf({ property, site, args }: Finding): string {

@@ -14,6 +14,7 @@ export function coverageLines(key: FailureKey): string[] {
     key.diskError !== undefined && `has ${key.diskError ? 'a' : 'no'} disk error in that step`,
     key.sentIn && `comes of a message that is sent in ${key.sentIn}`,
     code && `is at the line \`${code}\``,
+    key.calls && `is called from the same ${key.calls.length === 1 ? 'line' : 'lines'} of code`,
     exit !== undefined && `has the exit code ${exit}`,
     message && `has the message "${message}"${message.includes('#') ? ', with any number or id for #' : ''}`,
     ...lines.map((line) => `comes with the line "${line}"`),

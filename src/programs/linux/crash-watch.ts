@@ -120,12 +120,17 @@ export class CrashWatch {
     const lines = code === ACCIDENT ? [] : linesAround(printed, start < 0 ? printed.length : start, crashedUs, true);
     const isUnwound = inFunction !== '' && inFunction === crashedFunction(this.recentStack);
     const crashLine = isUnwound && frames.length === 0 ? this.stack!.frames[0]!.source : '';
+    const sources = isUnwound && frames.length === 0 ? this.stack!.frames.map(({ source }) => source) : frames;
     const reporter = isUnwound ? ownFunctions((this.reporterStack ?? []).map(({ name }) => name)) : [];
     return {
       ...nonEmpty({ function: inFunction }),
       ...originArgs(functions, lines, error),
       ...(causedBy && nonEmpty({ causedBy, linesAround: [`first error: ${causedBy}`, ...lines] })),
-      ...nonEmpty({ crashLine, reporterStack: reporter.slice(0, FUNCTIONS_MAX) }),
+      ...nonEmpty({
+        crashLine,
+        callLines: sources.slice(1, FUNCTIONS_MAX),
+        reporterStack: reporter.slice(0, FUNCTIONS_MAX),
+      }),
     };
   }
 

@@ -1,4 +1,5 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { RuntimeEvent } from '../../sim/events.ts';
 import type { Us } from '../../sim/time.ts';
 import type {
@@ -81,7 +82,7 @@ export interface Syscalls {
   /** The program of an outside API asks the run what to do with a request. Both directions are JSON. */
   ask(question: string): string;
   exit(code: number): void;
-  crash(error: string, code: string, site: string): void;
+  crash(error: string, code: string, site: string, stack: FindingFacts): void;
   refuse(what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;
   /** Records a use of something that is not simulated. The program goes on, with an error that it may catch. */
   unsupported(what: string, site: string, diagnosis?: Diagnosis): void;

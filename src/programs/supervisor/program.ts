@@ -1,6 +1,7 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { addNotice } from '../../plan/facts/notices.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { DOMAIN, mix2, mix3, mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
@@ -322,14 +323,14 @@ export class Program implements Syscalls, Owner {
     this.isAlive = false;
   }
 
-  crash(error: string, code: string, site: string): void {
+  crash(error: string, code: string, site: string, stack: FindingFacts): void {
     const text = error.replace(/[\s\p{Cc}]+/gu, ' ').trim();
     this.blame(this.denials.behindCrash(text, site, this.host.world.nowUs), site || this.name);
     this.note(`crashes: ${text}`, site, { type: 'crash' });
     const cause = this.ending.causeOf(code, text, this.boot);
     // The workers of a cluster are the service. The death of any other child is for its parent to handle.
     const counts = this.unit.birth === undefined || CLUSTER_ID in this.env;
-    if (this.isAlive && counts) this.host.around.crashed(this.host.machine.id, this.unit, text, cause, site);
+    if (this.isAlive && counts) this.host.around.crashed(this.host.machine.id, this.unit, text, cause, site, stack);
     this.ending.isCrash = true;
     this.exit(1);
   }

@@ -2,7 +2,9 @@ import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { IO_MARK } from '../../faults/rare-points.ts';
 import { asPlanned } from '../../plan/avoided.ts';
+import { printedFrames, stackFacts } from '../../plan/thrown-stack.ts';
 import { type Process, SimulatorBug } from '../../sim/api.ts';
+import type { CodeStack } from '../../sim/events.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { clusterKeys, clusterRules } from '../../system/definition/cluster-form.ts';
@@ -18,6 +20,18 @@ import type { Context, ProtocolAdapter, ProtocolDefinition } from './definition.
 import { driverOf } from './driver.ts';
 
 type Protocol = ProtocolDefinition<Partial<Process>>;
+
+const OWN_ROOT = new URL('../../', import.meta.url).pathname;
+
+/** From the throw to the handler that firedrill has called. */
+function handlerFrames(error: unknown): CodeStack {
+  const frames = printedFrames(Object(error).stack).filter(({ file }) => !file.startsWith('node:'));
+  const end = frames.findIndex(({ file }) => file.includes(OWN_ROOT));
+  return frames.slice(0, end < 0 ? undefined : end).map(({ name, file, line }) => ({
+    name,
+    source: `${file.replace(/.*\//, '')}:${line}`,
+  }));
+}
 
 /** A run whose hosts run state machines. */
 class ProtocolSubject extends UserSubject {
@@ -44,8 +58,8 @@ class ProtocolSubject extends UserSubject {
       const at = /\n +at .*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1] ?? name;
       const { clients } = this.cluster;
       if (clients?.on(id)) return clients.reject(`throws ${error} at ${at}`);
-      const args = { on: name, error: String(error) };
-      const crash = { host: id, site: `crash at ${at}`, args, manner: mannerOfCrash('', args.error) };
+      const args = { on: name, error: String(error), ...stackFacts(handlerFrames(error)) };
+      const crash = { host: id, site: `crash at ${at}`, args, manner: mannerOfCrash('', String(error)) };
       if (this.evidence.exits.excuseByAbsence(crash, this.cluster.absenceOf(id)))
         this.machine(id).traceLine(name, `crashes: ${error}`, { type: 'crash' });
       else this.evidence.exits.addCrash(crash);

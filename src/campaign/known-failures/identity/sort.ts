@@ -9,18 +9,25 @@ import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 export type Sort = 'crash' | 'rule' | 'loss' | 'symptom';
 
 const CRASH = 'INV-NO-EXCEPTION';
-const AT_LINE = /^crash at .+:\d+$/;
 /** The signatures of these name the handlers of a web service, and each of their trials stands alone. */
 const OF_HANDLERS = ['INV-NO-RACE', 'INV-ALL-OR-NOTHING'];
 
-function namesFunction({ stack, function: name, message = '' }: FailureKey): boolean {
-  const functions = (stack ?? name)?.split(' < ') ?? [];
-  return functions.some((each) => BAD_ACCESS.test(message) || !LIKE_HELPER.test(each));
+const functionsOf = ({ stack, function: name }: FailureKey): string[] => (stack ?? name)?.split(' < ') ?? [];
+
+function namesFunction(key: FailureKey): boolean {
+  return functionsOf(key).some((each) => BAD_ACCESS.test(key.message ?? '') || !LIKE_HELPER.test(each));
+}
+
+/** Any function may stop a program for others. So an entry must name a caller of it, unless the crash has none. */
+export function lacksCallers(entry: FailureKey, crash: FailureKey): boolean {
+  const named = functionsOf(entry);
+  const hasCaller = named.slice(0, -1).some((each) => !LIKE_HELPER.test(each));
+  return !hasCaller && named.length < functionsOf(crash).length;
 }
 
 export function sortOf(key: FailureKey & Signature): Sort {
-  const { property, site } = key;
-  if (property === CRASH && (namesFunction(key) || key.code !== undefined || AT_LINE.test(site))) return 'crash';
+  const { property } = key;
+  if (property === CRASH && (namesFunction(key) || (key.code && key.stack))) return 'crash';
   if (hasNeeds(property) && key.files?.length) return 'loss';
   if (property === INVARIANT && (namesFunction(key) || key.entered?.length || key.needs?.some(isAssertionPlace)))
     return 'rule';
@@ -33,7 +40,8 @@ export const ONLY_A_SYMPTOM = 'names only a symptom, which another bug may share
 export function symptomRemedy({ property, site }: Signature): string {
   if (site.startsWith('fatal-exit'))
     return 'fix the bug, or name its message under `logLines` in the config if the exit is meant';
-  if (property === CRASH) return 'fix the bug, or accept it again from a build with -g, in which it has a stack';
+  if (property === CRASH)
+    return 'fix the bug, or accept it again so that the entry has its callers (a binary needs -g for that)';
   const crash = 'let the program crash where the bug is, and accept that crash';
   return `fix the bug, or ${hasNeeds(property) ? 'accept a bundle whose failure needs a lost write, or ' : ''}${crash}`;
 }

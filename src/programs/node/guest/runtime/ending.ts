@@ -1,7 +1,8 @@
+import { stackFacts } from '../../../../plan/thrown-stack.ts';
 import type { Internal } from '../../outside.ts';
 import { process, required } from '../library/library.ts';
 import { life, perLife } from './life.ts';
-import { recordedSite, siteIn } from './sites.ts';
+import { framesIn, recordedSite, siteIn } from './sites.ts';
 
 /** A program's output, and the ways in which it ends. */
 
@@ -68,10 +69,11 @@ function crash(error: Internal, exitCode: number): void {
     error instanceof Error
       ? `${error}${cause instanceof Error ? ` (${cause.message})` : ''}`
       : required('util').inspect(error);
-  const site = thrownAt.get(error) ?? siteIn(stack);
+  const frames = framesIn(stack);
+  const site = thrownAt.get(error) ?? siteIn(frames);
   ending().onCrash(error, site);
   // Node reports the failure of a connection to several addresses as one error with a list.
-  life.host.crash(text, String(cause?.code ?? code ?? error?.errors?.[0]?.code ?? ''), site);
+  life.host.crash(text, String(cause?.code ?? code ?? error?.errors?.[0]?.code ?? ''), site, stackFacts(frames));
   endWith(exitCode);
 }
 

@@ -1,4 +1,5 @@
-import type { RuntimeEvent } from '../../../../sim/events.ts';
+import { printedFrames } from '../../../../plan/thrown-stack.ts';
+import type { CodeStack, RuntimeEvent } from '../../../../sim/events.ts';
 import { outside } from '../outside.ts';
 import { life, type Origin } from './life.ts';
 
@@ -124,19 +125,19 @@ function siteAmong(places: readonly string[]): string {
   return own === undefined || own === places[0] ? (places[0] ?? '') : `${own} via ${places[0]}`;
 }
 
-export function siteIn(stack: unknown): string {
-  const lines = [...String(stack).matchAll(/^ {4}at (?:async )?(?:.*?\()?([^()]+):(\d+):(\d+)\)?$/gm)];
-  return siteAmong(
-    lines.flatMap(([, file = '', line, column]) => {
-      // A stack that another process has sent names files that this realm may never have seen.
-      const name =
-        shortNames.get(file) ?? life.host.locate(file, Number(line), Number(column))?.replace(/:\d+:\d+$/, '');
-      if (prepare === usual) return name === undefined ? [] : `${name}:${line}`;
-      // A program that formats stacks by itself has the places of the generated code.
-      return life.host.locate(file, Number(line), Number(column))?.replace(/:\d+$/, '') ?? [];
-    }),
-  );
+/** The frames of a printed stack that are in the program's files, from the innermost. */
+export function framesIn(stack: unknown): CodeStack {
+  return printedFrames(stack).flatMap(({ name, file, line, column }) => {
+    const located = life.host.locate(file, line, column);
+    // A stack that another process has sent names files that this realm may never have seen.
+    const short = shortNames.get(file) ?? located?.replace(/:\d+:\d+$/, '');
+    // A program that formats stacks by itself has the places of the generated code.
+    const source = prepare === usual ? short && `${short}:${line}` : located?.replace(/:\d+$/, '');
+    return source ? { name, source } : [];
+  });
 }
+
+export const siteIn = (frames: CodeStack): string => siteAmong(frames.map(({ source }) => source));
 
 export function siteOf(frames: readonly Frame[]): string {
   return siteAmong(frames.flatMap((frame) => placeOf(frame)?.replace(/:\d+$/, '') ?? []));
