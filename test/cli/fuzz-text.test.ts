@@ -4,6 +4,7 @@ import { markLines } from '../../src/cli/fuzz/details.ts';
 import { progressLine, progressLines, roundedText, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import type { FuzzProgressState } from '../../src/commands/fuzz/meter.ts';
+import { FuzzMeter } from '../../src/commands/fuzz/meter.ts';
 import { fuzzReport, type ReportParts } from '../../src/commands/fuzz/report.ts';
 import type { CampaignSummary } from '../../src/commands/totals/campaign-summary.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
@@ -39,6 +40,13 @@ describe('progress of a campaign', () => {
     const accepted = { ...state, signatures: [{ ...state.signatures[0]!, isAccepted: true }] };
     expect(progressLine(accepted)).toContain('0 new, 1 accepted');
     expect(progressLines(accepted).at(-1)).toMatch(/\(accepted\)$/);
+  });
+
+  it('has a total that covers the stored runs of a resumed search, which include derived ones', () => {
+    const store = { throughputOf: () => [], totals: () => ({ runs: 7, inconclusive: 0 }) };
+    const meter = new FuzzMeter(store, 1, { signatures: () => [] }, { seeds: 6, runsMax: Infinity, endsMs: 0 }, 0);
+    expect(progressLines(meter.state(1))[0]).toBe(`fuzzing [${'#'.repeat(30)}] 7/7`);
+    expect(progressLines({ ...state, runs: 7, total: 6 })[0]).toContain(`[${'#'.repeat(30)}]`);
   });
 
   it('is a line in a log', () => {

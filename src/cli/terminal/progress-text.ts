@@ -18,7 +18,7 @@ const BAR_CELLS = 30;
 
 /** A bar in brackets; an empty one where nothing is to be done. */
 export function barText(done: number, total: number): string {
-  const filled = total <= 0 ? 0 : Math.floor((BAR_CELLS * done) / total);
+  const filled = total <= 0 ? 0 : Math.floor((BAR_CELLS * Math.min(done, total)) / total);
   return `[${'#'.repeat(filled)}${'.'.repeat(BAR_CELLS - filled)}]`;
 }
 

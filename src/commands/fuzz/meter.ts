@@ -123,7 +123,8 @@ export class FuzzMeter {
     const seconds = Math.max(1, nowMs - this.startedMs) / 1_000;
     const runs = this.before.runs + this.counts.runs;
     const { seeds, runsMax, endsMs } = this.limits;
-    const total = seeds < 0 ? -1 : Math.min(runsMax, seeds + this.derived);
+    // After `--resume`, the stored runs include derived ones that `add` has not heard of yet.
+    const total = seeds < 0 ? -1 : Math.max(runs, Math.min(runsMax, seeds + this.derived));
     const left = this.counts.runs === 0 ? -1 : ((total - runs) * seconds) / this.counts.runs;
     return {
       runs,
