@@ -22,6 +22,7 @@ import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
 import { MemoryWatch } from './memory/watch.ts';
 import type { Result } from './messages.ts';
+import { confiner } from './own/confiner.ts';
 import { connect, modelOf } from './own/workload.ts';
 import { StateHook } from './rules/hook.ts';
 import { SleepingNodes } from './sleeping-nodes.ts';
@@ -41,7 +42,8 @@ function connectModel(
   if (model === undefined) return;
   const [adapter] = programsOf(workload.adapter);
   const root = image.project.mounts.real(HOME)!;
-  connect(model, { adapter: adapter!, root, entry: args[0], filled: (texts) => withSettings(texts, definition, plan) });
+  const filled = <Texts extends object>(texts: Texts): Texts => withSettings(texts, definition, plan);
+  connect(model, { adapter: adapter!, root, entry: args[0], filled }, confiner());
 }
 
 export class ClusterPrograms {

@@ -87,6 +87,7 @@ const BEGINS = [
   'src/replicated/adapters/driver.ts',
   'src/replicated/adapters/real-node.ts',
   'src/replicated/own/thread.ts',
+  'src/replicated/own/module.ts',
   'src/replicated/maelstrom/adapter.ts',
   'src/replicated/maelstrom/bridge.ts',
   'src/programs/servers/outside/unreachable.ts',

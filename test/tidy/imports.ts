@@ -84,7 +84,7 @@ export function importsOf(source: Source): Import[] {
           'src/cli/bench/paired-worker.ts',
           'src/programs/servers/outside/serve.ts',
           'src/replicated/adapters/functions.ts',
-          'src/replicated/own/thread.ts',
+          'src/replicated/own/module.ts',
           'src/web/init/observer.ts',
         ].includes(source.path)
       )

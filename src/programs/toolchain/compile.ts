@@ -32,6 +32,11 @@ export function compileLibrary(sources: readonly URL[], folder: string, options:
   return compileOnce(COMPILER, sources, folder, [...LIBRARY_FLAGS, ...options]);
 }
 
+/** The same for a program of this machine. */
+export function compileExecutable(sources: readonly URL[], folder: string, options: readonly string[]): string {
+  return compileOnce(COMPILER, sources, folder, options);
+}
+
 /** The same for code that runs beside Linux programs, which are for x86-64 on every machine. */
 export function compileForPrograms(sources: readonly URL[], folder: string, options: readonly string[]): string {
   return compileOnce(process.arch === 'x64' ? COMPILER : CROSS_COMPILER, sources, folder, options);

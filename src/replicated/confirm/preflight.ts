@@ -7,7 +7,7 @@ import { findBinary } from '../../programs/toolchain/binaries.ts';
 import type { DiskKind, Tools } from './outcome.ts';
 
 /** The first gives the executable its name. */
-export const NATIVE_SOURCES = ['sandbox.c', 'program.c', 'calls.c', 'sandbox.h'];
+export const NATIVE_SOURCES = ['sandbox.c', 'program.c', 'calls.c', 'read-only.c', 'sandbox.h'];
 
 const TRIAL_SECONDS = 120;
 const ALLOW_NAMESPACES =

@@ -26,7 +26,7 @@ export class Connection {
   private readonly launch: Launch;
   private readonly patienceMs: number;
   private readonly sent = new Int32Array(new SharedArrayBuffer(4));
-  private open: { readonly worker: Worker; readonly port: MessagePort } | undefined;
+  private open: MessagePort | undefined;
   private printed: string[] = [];
   private lastId = 0;
 
@@ -37,7 +37,7 @@ export class Connection {
 
   /** `fields` is the JSON of the request's further fields, each after a comma. States are kept as texts, and go in as they are. */
   ask(op: string, fields = ''): unknown {
-    const { port } = (this.open ??= this.start());
+    const port = (this.open ??= this.start());
     const id = ++this.lastId;
     port.postMessage(`{"id":${id},"op":"${op}"${fields}}`);
     const line = this.nextLine(port, op);
@@ -51,13 +51,12 @@ export class Connection {
   }
 
   close(): void {
-    // The thread of a command must live until it has ended its child.
-    if ('entry' in this.launch) void this.open?.worker.terminate();
-    this.open?.port.close();
+    // The thread then ends its child.
+    this.open?.close();
     this.open = undefined;
   }
 
-  private start(): NonNullable<Connection['open']> {
+  private start(): MessagePort {
     latest?.close();
     latest = this;
     this.printed = [];
@@ -67,7 +66,7 @@ export class Connection {
     const apart = { execArgv: [], env: launch.env, stdout: true, stderr: true };
     const worker = new Worker(THREAD, { workerData, transferList: [port2], ...apart });
     worker.unref();
-    return { worker, port: port1 };
+    return port1;
   }
 
   private nextLine(port: MessagePort, op: string): string {

@@ -2,14 +2,17 @@
 // It imports only types from the rest of firedrill.
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { pathToFileURL } from 'node:url';
+import type { Readable } from 'node:stream';
 import { type MessagePort, workerData } from 'node:worker_threads';
 
-/** How the adapter is started outside the simulation: as a command, or as a module of JavaScript. */
-export type Launch = { readonly root: string; readonly env: Readonly<Record<string, string>> } & (
-  | { readonly command: readonly string[] }
-  | { readonly entry: string }
-);
+/** How the adapter is started outside the simulation. The command confines it (workload.ts). */
+export interface Launch {
+  readonly command: readonly string[];
+  readonly root: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** The descriptor on which it answers, which is stdout by default. */
+  readonly answersOn?: 3;
+}
 
 /** A line that the model has answered, something else that it has printed, or why it can answer no more. */
 export type Message = { readonly line: string } | { readonly printed: string } | { readonly end: string };
@@ -29,33 +32,15 @@ function post(message: Message): void {
   Atomics.notify(sent, 0);
 }
 
-function serveCommand([executable, ...args]: readonly string[]): void {
-  const child = spawn(executable!, args, { cwd: launch.root, env: launch.env });
-  createInterface({ input: child.stdout }).on('line', (line) => line.trim() !== '' && post({ line }));
-  createInterface({ input: child.stderr }).on('line', (printed) => post({ printed }));
-  child.stdin.on('error', () => {});
-  child.on('error', (error) => post({ end: `cannot be started: ${error.message}` }));
-  child.on('close', (code, signal) => post({ end: `ends with ${signal ?? `exit code ${code}`}` }));
-  port.on('message', (line) => child.stdin.write(`${line}\n`));
-  port.on('close', () => child.kill('SIGKILL'));
-}
-
-async function serveModule(entry: string): Promise<void> {
-  const exported = await import(pathToFileURL(entry).href);
-  const adapter = exported.default?.default ?? exported.default ?? exported;
-  port.on('message', async (line) => {
-    const { id, op, ...request } = JSON.parse(line);
-    try {
-      const has = typeof adapter[op] === 'function';
-      const answer = has ? { result: (await adapter[op](request)) ?? null } : { unsupported: true };
-      post({ line: JSON.stringify({ id, ...answer }) });
-    } catch (error) {
-      post({ line: JSON.stringify({ id, error: String(Object(error).stack ?? error) }) });
-    }
+process.on('uncaughtException', (error) => post({ end: `cannot be started: ${error}` }));
+const { command, root, env, answersOn = 1 } = launch;
+const child = spawn(command[0]!, command.slice(1), { cwd: root, env, stdio: ['pipe', 'pipe', 'pipe', 'pipe'] });
+for (const fd of [1, 2, 3])
+  createInterface({ input: child.stdio[fd] as Readable }).on('line', (line) => {
+    if (line.trim() !== '') post(fd === answersOn ? { line } : { printed: line });
   });
-}
-
-process.on('uncaughtException', (error) => post({ end: `crashes with ${error}` }));
-process.on('exit', (code) => post({ end: `ends with exit code ${code}` }));
-if ('command' in launch) serveCommand(launch.command);
-else await serveModule(launch.entry);
+child.stdin.on('error', () => {});
+child.on('error', (error) => post({ end: `cannot be started: ${error.message}` }));
+child.on('close', (code, signal) => post({ end: `ends with ${signal ?? `exit code ${code}`}` }));
+port.on('message', (line) => child.stdin.write(`${line}\n`));
+port.on('close', () => child.kill('SIGKILL'));

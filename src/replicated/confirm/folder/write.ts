@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { makeFolder, writeUnmasked } from '../../../plan/input/write-file.ts';
 import { maskedData } from '../../../plan/secrets/masking.ts';
+import { READ_ONLY_SOURCE } from '../../own/confiner.ts';
 import { NATIVE_SOURCES } from '../preflight.ts';
 import type { Schedule } from '../schedule.ts';
 
@@ -16,7 +17,9 @@ import type { Schedule } from '../schedule.ts';
 const sourceOf = (path: string): string => fileURLToPath(new URL(path + extname(import.meta.url), import.meta.url));
 
 export const nativeSources = (): URL[] =>
-  NATIVE_SOURCES.map((name) => new URL(`../machine/native/${name}`, import.meta.url));
+  NATIVE_SOURCES.map((name) =>
+    name === 'read-only.c' ? READ_ONLY_SOURCE : new URL(`../machine/native/${name}`, import.meta.url),
+  );
 
 /** What run.mjs needs beside the schedule. */
 export interface Origin {
@@ -32,6 +35,7 @@ const PROGRAMS = {
   'parts/library': './library',
   'parts/node-hooks': './node-hooks',
   'parts/thread': '../../own/thread',
+  'parts/module': '../../own/module',
   'parts/adapter': '../../adapters/real-node',
 };
 const BUNDLED_PACKAGES = ['zod', 'dotenv', 'seedrandom'];

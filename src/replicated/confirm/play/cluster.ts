@@ -66,7 +66,7 @@ export class Cluster implements NodeListener {
     this.nodes = this.hosts
       .filter(({ host }) => isNode(host.name))
       .map(({ host, programs }, id) => new RealNode(id, host, programs, this));
-    this.clients = new Clients(workloadOf(this.definition, schedule), schedule, notes);
+    this.clients = new Clients(workloadOf(this.definition, schedule, tools.sandbox), schedule, notes);
     this.clients.processOf = (name) => this.nodes.find((node) => node.name === name && node.isRunning)?.life;
     this.requests = new Requests(this.clients.workload, schedule.steps);
     this.states = new States(definition, this.nodes, this.clients, notes);

@@ -56,13 +56,18 @@ function definedOn(definition: SystemDefinition, host: string): AnyProgram[] {
 }
 
 /** A team's own model runs outside the hosts, as it runs outside the simulation. */
-export function workloadOf(definition: Resolved<SystemDefinition>, schedule: Schedule): ResolvedWorkload {
+export function workloadOf(
+  definition: Resolved<SystemDefinition>,
+  schedule: Schedule,
+  sandbox: string,
+): ResolvedWorkload {
   const workload = withChecker<ResolvedWorkload>(definition.workload!);
   const model = modelOf(workload);
   if (model === undefined) return workload;
   const { root, entry } = schedule.hosts.find(({ name }) => name === clientNames(workload)[0])!.programs[0]!;
   const filled = <Texts extends object>(texts: Texts): Texts => withSettings(texts, definition, schedule);
-  connect(model, { adapter: programsOf(workload.adapter)[0]!, root: realpathSync(resolve(root)), entry, filled });
+  const placed = { adapter: programsOf(workload.adapter)[0]!, root: realpathSync(resolve(root)), entry, filled };
+  connect(model, placed, { words: [sandbox, 'read-only'] });
   return workload;
 }
 

@@ -3,6 +3,7 @@
  *   sandbox PARENT SECONDS FOLDER COMMAND...   runs a command as process 1 of new namespaces, with a tmpfs on FOLDER
  *   network FILE COMMAND...                    makes a network namespace, keeps it at FILE, and runs a command in it
  *   run FILE                                   runs the program of a host (program.c)
+ *   read-only COMMAND...                       runs the model of the workload `own` (src/replicated/own/read-only.c)
  *   dial FILE PORT                             connects its input and output to a port on the loopback of that namespace
  *   sync FOLDER                                syncs the file system of that folder, and no other
  *   shutdown FOLDER FLAG                       stops the ext4 of an image at once, as a power loss does
@@ -128,6 +129,7 @@ int main(int count, char **words) {
   }
   if (!strcmp(verb, "network") && count > 3) return network(words[2], words + 3);
   if (!strcmp(verb, "run") && count == 3) return run_program(words[2]);
+  if (!strcmp(verb, "read-only")) return run_read_only(count - 1, words + 1);
   if (!strcmp(verb, "dial") && count == 4) return dial(words[2], atoi(words[3]));
   if (!strcmp(verb, "sync") && count == 3) return must(syncfs(must(open(words[2], O_RDONLY), words[2])), "syncfs");
   if (!strcmp(verb, "shutdown") && count == 4) return shut_down(words[2], atoi(words[3]));

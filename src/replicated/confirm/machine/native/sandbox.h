@@ -38,6 +38,8 @@ int pass_on(int from, int to);
 void join_network(const char *file);
 
 int run_program(const char *file);
+/* It takes its arguments as `main` does. */
+int run_read_only(int count, char **words);
 void filter_calls(const struct tracing *tracing);
 void attach(pid_t pid);
 /* Returns the wait status of the first process. */
