@@ -38,7 +38,7 @@ const DEFINITION = {
   faults: [],
   finalRestart: false,
   requireWork: false,
-  services: { n1: { command: ['./node'] } },
+  services: { n1: { command: ['./start.sh'], tools: ['sh', './node'] } },
   strikes: [{ fault: 'process.crash', host: 'n1', atMs: 600 }],
   durationMs: 2_000,
 };
@@ -70,6 +70,7 @@ describe.skipIf(!needs())('a pack', () => {
     const config = `import { defineSystem } from ${library}; export default defineSystem(${JSON.stringify(DEFINITION)});`;
     const files = { 'firedrill.config.mjs': config, 'node.c': NODE, settings: 'a = 1', late: 'b' };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(original, name), text);
+    writeFileSync(join(original, 'start.sh'), '#!/bin/sh\nexec ./node\n', { mode: 0o755 });
     mkdirSync(join(original, 'plugins'));
     buildLibrary(original, 1);
     execFileSync('cc', ['-w', '-o', 'node', 'node.c', '-L.', '-lanswer', '-Wl,-rpath,/app'], { cwd: original });
@@ -83,8 +84,8 @@ describe.skipIf(!needs())('a pack', () => {
     const isPacked = (path) => existsSync(join(dirname(bundleIn(original)), 'pack', files[path].digest.slice(7)));
     const ofSystem = Object.keys(files).filter((path) => /\/(libc\.so\.6|ld-linux-x86-64\.so\.2)$/.test(path));
     expect(ofSystem.map(isPacked)).toEqual([true, true]);
-    const ofProject = ['node', 'libanswer.so', 'settings', 'late'].map((name) => `/app/${name}`);
-    expect(ofProject.map(isPacked)).toEqual([true, true, false, false]);
+    const ofProject = ['node', 'libanswer.so', 'start.sh', 'settings', 'late'].map((name) => `/app/${name}`);
+    expect(ofProject.map(isPacked)).toEqual([true, true, false, false, false]);
   });
 
   it('replays a failure where its programs were never built', async () => {
@@ -185,23 +186,32 @@ it.each([
   [false, '/app/server', `\x7fELF ${SECRET}`],
   [true, '/app/lib/a.jar', zipOf('A.class', 'code')],
   [false, '/app/lib/a.jar', zipOf('application.yaml', `login: ${SECRET}`)],
-  [false, '/app/lib/a.jar', zipOf('lib/b.jar', zipOf('server.p12', 'x'))],
+  [false, '/app/lib/a.jar', zipOf('lib/b.jar', zipOf('server.p12', Buffer.from('30820a4e02010330', 'hex')))],
   [false, '/app/lib/a.jar', withoutCount(zipOf('a.yaml', `login: ${SECRET}`))],
   [false, '/app/lib/a.jar', withOneName],
   [false, '/app/lib/a.jar', 'PK\x03\x04 cut off'],
-  [true, '/app/start.sh', '#!/bin/sh\nexec server --password "$PASSWORD"'],
-  [false, '/app/start.sh', '#!/bin/sh\nPASSWORD=hunter2000 exec server'],
+  [false, '/app/start.sh', '#!/bin/sh\nexec server'],
+  [false, '/usr/bin/start.sh', '#!/bin/sh\nexec server'],
+  [false, '/usr/local/bin/start.sh', '#!/bin/sh\nexec server'],
   [false, '/app/server.conf', 'port = 1'],
-  [true, '/usr/share/zoneinfo/UTC', 'TZif'],
-  [false, '/usr/local/kafka/server.properties', 'a=b'],
-  [false, '/usr/share/search/config/search.yml', 'a: b'],
-  [false, '/usr/share/server/tls.pem', KEY],
-  [false, '/usr/share/server/key.der', Buffer.from('308204be020100300d06', 'hex')],
+  [false, '/app/conf/logging.properties', 'a=b'],
+  [false, '/app/venv/lib/python3.15/site-packages/store/settings.py', 'a = 1'],
+  [false, '/usr/share/server/server.conf', 'port = 1'],
   [false, '/etc/server/server.conf', 'port = 1'],
-  [false, '/opt/server/conf/users.conf', 'admin hunter2000'],
 ])('a pack takes a file (%s): %s, case %#', (expected, path, bytes) => {
   declareSecret('API_KEY', SECRET);
-  expect(isPackable(path, Buffer.from(bytes))).toBe(expected);
+  expect(isPackable(path, path, Buffer.from(bytes))).toBe(expected);
+});
+
+it.skipIf(!existsSync('/var/lib/dpkg/status'))("a pack takes the distribution's script, unless it was edited", () => {
+  const script = readFileSync('/usr/bin/ldd');
+  const edited = Buffer.concat([script, Buffer.from('# more')]);
+  expect([script, edited].map((bytes) => isPackable('/usr/bin/ldd', '/usr/bin/ldd', bytes))).toEqual([true, false]);
+});
+
+it("a pack takes the text of a JDK's own folder", () => {
+  const file = join(scratch({ 'bin/java': '' }), 'conf/security/java.security');
+  expect(isPackable('/opt/jdk/conf/security/java.security', file, Buffer.from('a=b'))).toBe(true);
 });
 
 describe('two runs', () => {

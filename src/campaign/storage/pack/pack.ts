@@ -58,7 +58,7 @@ export function fillPack(folder: string, files: RealFiles): void {
     if (refused.has(digest) || isWhole(place, digest)) continue;
     const write = (): void => {
       const bytes = attempt(() => readFileSync(real), undefined);
-      if (bytes !== undefined && digestOf(bytes) === digest && isPackable(path, bytes)) {
+      if (bytes !== undefined && digestOf(bytes) === digest && isPackable(path, real, bytes)) {
         makeFolder(folder);
         writeUnmasked(place, bytes);
       } else refused.add(digest);
