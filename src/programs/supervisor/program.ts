@@ -1,7 +1,6 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { addNotice } from '../../plan/facts/notices.ts';
-import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { DOMAIN, mix2, mix3, mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
@@ -323,7 +322,7 @@ export class Program implements Syscalls, Owner {
     this.isAlive = false;
   }
 
-  crash(error: string, code: string, site: string, stack: FindingFacts): void {
+  crash(...[error, code, site, stack]: Parameters<Syscalls['crash']>): void {
     const text = error.replace(/[\s\p{Cc}]+/gu, ' ').trim();
     this.blame(this.denials.behindCrash(text, site, this.host.world.nowUs), site || this.name);
     this.note(`crashes: ${text}`, site, { type: 'crash' });
