@@ -1,3 +1,4 @@
+import type { OperatorPlan } from '../plan/plan.ts';
 import type { AlertRecord, CommandRecord, ServiceTimes } from '../plan/result.ts';
 import type { Sample } from '../platform/host/metrics-text.ts';
 import type { Us } from '../sim/time.ts';
@@ -30,6 +31,10 @@ export interface Operations {
    * through; `answered`: a client has had an answer since then.
    */
   lack(answered: boolean): Lack | null;
+  /** Of a user's system: whether nothing is left of the faults so far. Asking changes nothing in the run. */
+  hasRecovered?(): boolean;
+  /** Of a system with a workload: whether this is true now. */
+  holds?(condition: NonNullable<OperatorPlan['requires']>): boolean;
   /** For how long a system that has recovered is watched before it is asked again, where a relapse takes time to show. */
   readonly watchUs?: Us;
   /** Of a system with a workload. */

@@ -9,9 +9,16 @@ export function withoutFaults(plan: RunPlan): RunPlan {
   return { ...plan, faults: [] };
 }
 
+/** The same plan with a verdict in whatever state the operator finds the system. */
+export function withoutPreconditions(plan: RunPlan): RunPlan {
+  if (plan.operator === null) return plan;
+  const { requires: _, mustRepair: __, ...operator } = plan.operator;
+  return { ...plan, operator };
+}
+
 /** The same plan without the operator's repair; diagnosis stays. Only an incident that heals alone may then recover. */
 export function withoutResolve(plan: RunPlan): RunPlan {
-  return keepingSteps(plan, ({ phase }) => phase !== 'resolve');
+  return withoutPreconditions(keepingSteps(plan, ({ phase }) => phase !== 'resolve'));
 }
 
 /** The same plan without any rule: its operator comes at the earliest start. */

@@ -3,6 +3,7 @@ import type { Engine } from '../engine/engine.ts';
 import { heal } from '../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../engine/operations.ts';
 import type { BuildOptions } from '../engine/system.ts';
+import { faultKind } from '../faults/kinds.ts';
 import { isUserError, unlessUserError } from '../plan/user-error.ts';
 import { ACCIDENT } from '../programs/linux/last-words.ts';
 import type { ServerKernel } from '../programs/servers/host.ts';
@@ -125,13 +126,14 @@ export class ScenarioSubject extends DeployedSubject {
         this.realServers.queries.sql(`${name}/template1`, DATABASES).map((row) => row['datname']),
     });
     const names = this.tools === undefined ? [] : this.prepared.definition.operations!.tools!;
-    return this.onCall.operations({
+    const operations = this.onCall.operations({
       realPrograms: new Map(names.map((name) => [basename(name), (call) => this.tools!.start(call)])),
       watchUs: this.watchUs,
       lack: () => this.lack(),
       finish: () => this.finish(),
       programFiles: (host) => programFilesOf(this.installations[host]!, this.tools?.image),
     });
+    return Object.assign(operations, { hasRecovered: () => this.engine.nemesis.activeCount === 0 && this.looksWell() });
   }
 
   override start(): void {
@@ -313,6 +315,13 @@ export class ScenarioSubject extends DeployedSubject {
     this.engine.appoint(this.world.nowUs + delayUs, () => {
       if (machine.incarnation === incarnation && machine.isUp) machine.stop(cause, true);
     });
+  }
+
+  /** Without a workload, damage to the data does not show before the end. So only faults that do none can be over. */
+  protected looksWell(): boolean {
+    const { plan, nemesis } = this.engine;
+    const kinds = plan.faults.filter(({ label }) => nemesis.fired.includes(label)).map(({ kind }) => faultKind(kind));
+    return kinds.every((kind) => kind?.stops ?? kind?.disturbs) && this.lack() === '';
   }
 
   protected lack(): string {

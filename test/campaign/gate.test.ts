@@ -197,7 +197,8 @@ describe('policies that keep it shut, each rule once', () => {
 
   it('every rule has a case, and the weightiest reason is told first', () => {
     const ofAllCommands = ['incomplete', 'no-verdict', 'not-checked', 'never-held'];
-    expect(cases.map(([rule]) => rule)).toEqual(RULE_NAMES.filter((rule) => !ofAllCommands.includes(rule)));
+    const elsewhere = [...ofAllCommands, 'repair-not-needed', 'repair-not-shown'];
+    expect(cases.map(([rule]) => rule)).toEqual(RULE_NAMES.filter((rule) => !elsewhere.includes(rule)));
     const found = evidence([vague('vacuous'), vague('hung'), failure], { marks: new Map() });
     const rules = gateReasons(policy('coverage: {marks: [view-started]}\n'), found).map((each) => each.rule);
     expect(rules).toEqual(['lost-run', 'unexpected-failure', 'too-many-inconclusive', 'mark-not-reached']);

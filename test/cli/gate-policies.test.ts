@@ -157,6 +157,8 @@ describe('policies that keep it shut, each rule once', () => {
       'no-work',
       'not-read-back',
       'too-many-waived',
+      'repair-not-needed',
+      'repair-not-shown',
     ];
     expect(cases.map(([rule]) => rule)).toEqual(RULE_NAMES.filter((rule) => !ofUsers.includes(rule)));
   });

@@ -27,9 +27,9 @@ it.each([
   expect(await lint(text)).toMatchObject({ code: 64, out: expect.stringContaining(cause) });
 });
 
-it('warns of a key that the system ignores', async () => {
+it('rejects a key that the system ignores', async () => {
   expect(await lint(SCENARIO.replace('cluster: {', 'cluster: {journal_slots: 64, '))).toMatchObject({
-    code: 0,
-    out: expect.stringContaining('cluster.journal_slots: warning: raftkv ignores this key'),
+    code: 64,
+    out: expect.stringContaining('cluster.journal_slots: raftkv ignores this key'),
   });
 });

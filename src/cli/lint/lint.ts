@@ -14,7 +14,6 @@ import { readLines, readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { loadRuleSet } from '../../platform/alerts/rule-file.ts';
 import type { TextOutput } from '../../report/text-output.ts';
-import { ignoredKeys } from '../../scenarios/format/ignored-keys.ts';
 import { holdsPlan, readPlanFile, readPlanScenario } from '../../scenarios/selection/plan-files.ts';
 import { OwnReader } from '../../scenarios/selection/shelf.ts';
 import { readHistoryFile } from '../read-history.ts';
@@ -89,10 +88,8 @@ async function read(
       };
     });
   }
-  if (kind === 'scenario' && !holdsPlan(file))
-    return [...ignoredKeys(readText(file, kind), file, reader.read(file).scenario.system)];
   const readers = {
-    scenario: () => readPlanScenario(file),
+    scenario: () => (holdsPlan(file) ? readPlanScenario(file) : reader.read(file)),
     policy: async () => readPolicy(readText(file, kind), file, policyNames((await engine.source()).list())),
     configuration: () => readConfig(readText(file, kind), file),
     plan: () => readPlanFile(file),

@@ -8,6 +8,7 @@ import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isInShard, shareOfShard } from '../../plan/shard.ts';
+import { withoutResolve } from '../../plan/without.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
 import { runWords } from '../../report/failure.ts';
@@ -20,6 +21,7 @@ import { huntCanaries } from './canaries.ts';
 import { plannedRetests, retestCorpus } from './corpus.ts';
 import { Estimate } from './estimate.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
+import { controlledPlaces, type RepairControl } from './repair-controls.ts';
 import { type GateSearch, searchesOf, sizeOfShard, TIMED_SEEDS_MIN } from './searches.ts';
 import { RunStream } from './stream.ts';
 import type { GateWork } from './work.ts';
@@ -45,6 +47,7 @@ export class GateCampaign {
   private readonly setting: Setting;
   private readonly stream: RunStream;
   private readonly searches: readonly GateSearch[];
+  private readonly controlled: readonly number[];
   private readonly total: number;
   private readonly estimate: Estimate | undefined;
   private done = 0;
@@ -58,7 +61,8 @@ export class GateCampaign {
     const { random } = work.policy;
     const searched = random ? sizeOfShard(random, shard) * work.strategies.length * work.searched.length : 0;
     this.setting = setting;
-    this.total = shareOfShard(work.plans.length + work.twins.length, shard) + searched;
+    this.controlled = controlledPlaces(work.plans).filter((place) => isInShard(place, shard));
+    this.total = shareOfShard(work.plans.length + work.twins.length, shard) + this.controlled.length + searched;
     this.stream = new RunStream({
       ...setting,
       engine: workers,
@@ -119,7 +123,7 @@ export class GateCampaign {
       this.searchEndsMs = performance.now() + (work.policy.random?.time ?? Infinity) / 1_000;
     };
     const others = Promise.all([
-      Promise.all([...passes, this.runTwins()]).then(beginTime),
+      Promise.all([...passes, this.runTwins(), this.runControls()]).then(beginTime),
       ...searches.map((search) => search.run()),
       huntCanaries({ work, stream, records, passes, searches }),
     ]);
@@ -158,6 +162,16 @@ export class GateCampaign {
     const { work, records } = this.setting;
     const own = work.twins.filter((_, at) => isInShard(work.plans.length + at, records.shard));
     records.twins = await Promise.all(own.map(async (plan) => this.count((await this.stream.run(plan)).result)));
+  }
+
+  private async runControls(): Promise<void> {
+    const { work, records } = this.setting;
+    const control = async (place: number): Promise<RepairControl> => {
+      const { result } = await this.stream.run(withoutResolve(work.plans[place]!));
+      const { verdict, reason } = this.count(result);
+      return { place, verdict, reason };
+    };
+    records.controls = await Promise.all(this.controlled.map(control));
   }
 
   private announce(): void {

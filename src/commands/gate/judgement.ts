@@ -15,6 +15,7 @@ import { judgedCorpus } from './corpus.ts';
 import { GateLedger } from './ledger.ts';
 import { ownCode } from './own-code.ts';
 import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
+import { repairReasons } from './repair-controls.ts';
 import { gateModel } from './report.ts';
 import { gateRows } from './rows.ts';
 import { isAccepted } from './rules/accepted-runs.ts';
@@ -102,7 +103,8 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   );
   const corpus = judgedCorpus(work, shards);
   const isWhole = evidence.late!.length === 0;
-  const further = [...own.reasons, ...code.reasons, ...corpus.reasons];
+  const controls = shards.flatMap((each) => each.controls ?? []);
+  const further = [...repairReasons(work.plans, controls), ...own.reasons, ...code.reasons, ...corpus.reasons];
   const { reasons, exitCode } = gateVerdict(work.policy, { ...evidence, canaries }, further);
   const races = shards.flatMap((each) => each.races);
   const twins = shards.flatMap((each) => each.twins);

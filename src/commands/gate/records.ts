@@ -8,6 +8,7 @@ import type { MutantFate } from '../../report/mutant-table.ts';
 import type { SentExplanation } from '../runner/explaining-run.ts';
 import type { Reason } from '../verdict/rules.ts';
 import type { Attestation, Build } from './attestation.ts';
+import type { RepairControl } from './repair-controls.ts';
 import type { Canary } from './rules/evidence.ts';
 import type { GatedRun } from './runs.ts';
 
@@ -50,6 +51,8 @@ export interface GateRecords {
   readonly explained: Record<string, SentExplanation>;
   /** The scenarios on the last release, in the order of their plans. */
   twins: readonly RunResult[];
+  /** Absent in the shards of earlier releases. */
+  controls?: readonly RepairControl[];
   readonly retests: RetestRecord[];
   readonly hunts: HuntRecord[];
   readonly mutants: CanaryRow[];

@@ -9,11 +9,12 @@ import { type RowItems, rowsOf } from '../../report/rows.ts';
 import { RANDOM_RUNS_MIN } from '../../report/screen/tested.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import type { Attested } from './attestation.ts';
+import { controlledPlaces } from './repair-controls.ts';
 import type { GateRun } from './rules/evidence.ts';
 import type { GateWork } from './work.ts';
 
 export interface GateFacts {
-  readonly work: Pick<GateWork, 'policy' | 'leftOut' | 'systems'>;
+  readonly work: Pick<GateWork, 'policy' | 'leftOut' | 'systems'> & Partial<Pick<GateWork, 'plans'>>;
   readonly runs: readonly GateRun[];
   readonly checks?: ReadonlyMap<string, CheckSummary | undefined>;
 }
@@ -75,6 +76,7 @@ export function gateRows(attestation: Attested, facts: GateFacts): ReportRow[] {
   const judged = facts.runs.filter(({ verdict }) => verdict !== 'inconclusive');
   const random = judged.filter(({ variant }) => variant === 'swarm').length;
   const scenarios = new Set(judged.flatMap(({ scenario, variant }) => (variant === 'swarm' ? [] : scenario))).size;
+  const repairs = reasons.length > 0 ? 0 : controlledPlaces(facts.work.plans ?? []).length;
   const hasFailed = reasons.some(({ rule }) => rule === 'unexpected-failure');
   const source = {
     ...attestation,
@@ -89,6 +91,7 @@ export function gateRows(attestation: Attested, facts: GateFacts): ReportRow[] {
     ],
     Work: [
       upgrade && `the upgrade from ${upgrade.from} to ${upgrade.to}${upgrade.rollback ? ' and back' : ''}`,
+      repairs > 0 && `${countText(repairs, 'scenario')} that failed without the repairing steps`,
       ...races.map((search) => summaryLines(search)[0]),
     ],
     Canaries: canaryItems(attestation),

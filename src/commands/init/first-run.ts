@@ -27,6 +27,9 @@ export interface FirstRun {
   readonly writes: readonly string[];
   /** Of a system with a workload that has passed: the standard incidents that cannot apply to it. */
   readonly unfit?: readonly string[];
+  /** Of a system that could be prepared: its id, and the releases that all nodes have beside the candidate. */
+  readonly system?: string;
+  readonly otherReleases?: readonly string[];
 }
 
 /** If the run fails, the report shows what the host `service` has printed. */
@@ -45,7 +48,9 @@ export async function firstRun(config: string, service = ''): Promise<FirstRun> 
     const lines = uses.warning().slice(notes.flatMap((note) => note.split('\n')).length);
     const warnings = lines.length === 0 ? [] : [lines.join('\n')];
     const unfit = Object.keys(system.own?.replicated?.unfit ?? {});
-    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings, notes, unfit };
+    const { release, releases = [] } = system.own?.replicated ?? {};
+    const known = { warnings, notes, system: system.id, otherReleases: releases.filter((tag) => tag !== release) };
+    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), ...known, unfit };
     const [finding] = result.findings;
     const host = subject.world.machine(service);
     const printed = excerptOf(host === null ? [] : subject.evidence.logs(host.id)).map((line) => `  ${line}`);
@@ -53,7 +58,7 @@ export async function firstRun(config: string, service = ''): Promise<FirstRun> 
       `The run without faults fails${afterLastRestart(subject.lastRestart)}: ${finding === undefined ? explanation(result) : headline(finding)}`,
       ...(printed.length > 0 ? ['The service printed:', ...printed] : []),
     ];
-    return { verdict: 'failed', problems: [problem.join('\n')], warnings, notes, writes: [] };
+    return { verdict: 'failed', problems: [problem.join('\n')], ...known, writes: [] };
   } catch (error) {
     if (!isUserError(error)) throw error;
     return { verdict: 'failed', problems: [error.message], warnings: [], notes: [], writes: [] };

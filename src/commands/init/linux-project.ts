@@ -2,8 +2,6 @@
 
 import { existsSync } from 'node:fs';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
-import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
-import { STORE_INCIDENTS } from '../../engine/systems/incidents.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
@@ -12,41 +10,11 @@ import { CONFIG, commandOf, POLICY } from '../../system/project/names.ts';
 import { ciOf, type InitOptions } from '../../system/project/options.ts';
 import { toolingOf } from '../../system/project/package.ts';
 import { usualBuild } from './build-files.ts';
-import { example } from './ci-files.ts';
 import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
+import { policyOf } from './cluster-policy.ts';
 import { firstRun } from './first-run.ts';
 import { gateSize, measuredRunMs } from './gate-size.ts';
 import { ownTest } from './own-tests.ts';
-
-const MAIN_INCIDENTS = ['quorum-loss', 'clock-skew', 'torn-writes', 'disk-full'];
-
-const incidentsText = (names: readonly string[]): string => `scenarios:
-  names: [${names.join(', ')}]
-  seeds: 5
-# With the last release under operations.releases, this rolls the candidate out and back:
-# upgrade: {from: last, rollback: true}
-`;
-
-const demandsText = (
-  canaries: readonly string[],
-): string => `# The gate must find these bugs, which firedrill plants in your programs, and read the data back from each member.
-# If your store promises no durability, add "durability: none".
-canaries: {built_in: [${canaries.join(', ')}]}
-read_back: {members: all, except: [leader-only, learner, passive, damaged, damaged-quorum, maybe-removed, maybe-added, no-data]}
-`;
-
-/** Locks and the user's own clients have no data that firedrill could read back. Without any client, the gate should fail. */
-function policyOf({ workload, clients, journeys, outside }: SystemDefinition, unfit: readonly string[] = []): string {
-  const hasOwnClients = journeys !== undefined || Object.keys(clients ?? {}).length > 0;
-  const owesData = workload === undefined ? !hasOwnClients : kindOf(workload).hasData;
-  // Nodes that keep no copies for each other have no quorum to lose, and their own syncs protect no acknowledged write.
-  const isOnStore = unfit.includes('lagging-follower');
-  const names = [...MAIN_INCIDENTS, ...(outside ? STORE_INCIDENTS : [])].filter(
-    (name) => !unfit.includes(name) && !(isOnStore && name === 'quorum-loss'),
-  );
-  const canaries = isOnStore || unfit.includes('torn-writes') ? ['old-disks'] : ['no-sync', 'old-disks'];
-  return example(POLICY) + (workload ? incidentsText(names) : '') + (owesData ? demandsText(canaries) : '');
-}
 
 const sized = (policy: string, runs: number): string =>
   policy.replace('seeds: 300', `runs: ${runs}`).replace('seeds: 5', 'seeds: 1');
@@ -78,7 +46,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const files = new Files();
   const isCluster = workload !== undefined;
   const run = await firstRun(config);
-  const policy = policyOf(definition, run.unfit);
+  const policy = policyOf(definition, run);
   // A workload has had its writes acknowledged, although no route shows a change.
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
   const isTimed = isCluster && verdict === 'passed' && mayWrite(POLICY);

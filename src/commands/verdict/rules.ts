@@ -29,6 +29,8 @@ const RULES = {
   'required-run-missing': { exitCode: EXIT.unexpected },
   'no-fault': { exitCode: EXIT.inconclusive, needsAllRuns: true, check: withoutFaults },
   'not-read-back': { exitCode: EXIT.inconclusive },
+  'repair-not-needed': { exitCode: EXIT.unexpected },
+  'repair-not-shown': { exitCode: EXIT.inconclusive },
   'canary-survived': { exitCode: EXIT.unexpected },
   'waiver-expired': { exitCode: EXIT.unexpected },
   'waiver-unused': { exitCode: EXIT.unexpected },

@@ -26,7 +26,10 @@ export const PROCESS_CRASH = defineKind({
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
-  params: [choice('cause', ['crash', 'oom-kill', 'exit'], 'crash')],
+  params: [
+    choice('cause', ['crash', 'oom-kill', 'exit'], 'crash'),
+    choice('restart', ['by-supervisor', 'at-end'], 'by-supervisor'),
+  ],
   kernelLine: ({ cause }) => (cause === 'oom-kill' ? 'Out of memory: Killed process' : ''),
   random: [
     { weight: 4, params: { cause: ['crash', 'crash', 'oom-kill'] }, outOfAction: RESTART, durationUs: 0 },
@@ -37,16 +40,26 @@ export const PROCESS_CRASH = defineKind({
     const up = strike.hosts.filter((host) => strike.machine(host).isUp);
     if (up.length === 0) return later('no process runs there');
     const cause = strike.choice('cause') as 'crash' | 'oom-kill' | 'exit';
+    const isKeptDown = strike.choice('restart') === 'at-end';
     for (const host of up) {
       const machine = strike.machine(host);
       machine.resume(true);
       if (cause === 'crash') machine.log('error', () => `panic: ${PANIC}${activityOf(strike, host)}`);
-      endProcess(machine, cause);
+      if (isKeptDown) endUnsupervised(machine, cause);
+      else endProcess(machine, cause);
     }
     const { durationUs, endsOn } = strike.fault;
-    return fired(durationUs === 0 && endsOn === undefined ? null : () => startAgain(strike, up));
+    return fired(isKeptDown || durationUs > 0 || endsOn !== undefined ? () => startAgain(strike, up) : null);
   },
 });
+
+/** A supervisor starts only a service that is enabled. An operator may still start this one. */
+function endUnsupervised(machine: Machine, cause: 'crash' | 'oom-kill' | 'exit'): void {
+  const { enabled } = machine;
+  machine.enabled = false;
+  endProcess(machine, cause);
+  machine.enabled = enabled;
+}
 
 /** At the end of its duration a crash lets the process start, if no supervisor has done so. */
 function startAgain(strike: Strike, hosts: readonly number[]): void {

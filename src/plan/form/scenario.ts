@@ -21,6 +21,9 @@ const step = z.strictObject({
   unchecked: z.literal(true).exactOptional(),
 });
 
+/** What a scenario can demand of a cluster when its operator begins. */
+export const precondition = z.enum(['quorum-lost', 'node-down']);
+
 export const operator = z.strictObject({
   /** The operator starts at the first firing of one of these alerts (empty: at `startUs`). */
   onAlerts: z.array(z.string()),
@@ -28,6 +31,10 @@ export const operator = z.strictObject({
   startUs: us,
   reactionUs: us,
   steps: z.array(step),
+  /** The run is inconclusive unless this holds when the operator begins. */
+  requires: precondition.exactOptional(),
+  /** The run is inconclusive if the system has recovered before the first step that repairs it. */
+  mustRepair: z.literal(true).exactOptional(),
 });
 
 export const alerts = z.strictObject({

@@ -6,7 +6,7 @@ import { WRITES_NEED_QUORUM } from '../../plan/facts/facts.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import type { Us } from '../../sim/time.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
 import { switchHint } from '../switches.ts';
 import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
@@ -24,6 +24,9 @@ const READS = [
   'poll',
   'unwatch',
 ];
+
+/** The elections of the examples end within this time. */
+const WITHOUT_WRITE_US = 5 * SECOND;
 
 function hasMajority(nodes: readonly Machine[], of: readonly Machine[]): boolean {
   return 2 * of.filter((node) => nodes.includes(node)).length > of.length;
@@ -56,6 +59,12 @@ export class QuorumChecks {
     this.engine = engine;
     this.cluster = cluster;
     this.outageUsMax = outageUsMax;
+  }
+
+  /** Nodes that run and reach each other are no quorum if they have lost their data. That shows as a long outage. */
+  get isLost(): boolean {
+    const writtenUs = this.cluster.clients!.writes.at(-1)?.returnUs ?? 0;
+    return !this.mayHaveQuorum() || this.engine.world.nowUs - writtenUs > WITHOUT_WRITE_US;
   }
 
   /** To be called whenever a host or a link may have changed. */

@@ -57,6 +57,8 @@ export class ClusterSubject extends ScenarioSubject {
       // These report by themselves. They are listed so that a result names them as checked.
       properties: [...this.quorumProperties, 'INV-WORKLOAD'].map((id) => ({ id })),
       isUp: () => this.health.isHealthy,
+      holds: (condition) =>
+        condition === 'quorum-lost' ? this.quorum.isLost : this.cluster.members.asked.some(({ isUp }) => !isUp),
       marks: () => [...operations.marks!(), ...CLUSTER_MARKS],
       restsOn: () => [...operations.restsOn!(), ...this.unchecked()],
       finish: () => {
@@ -154,6 +156,15 @@ export class ClusterSubject extends ScenarioSubject {
     const upUs = this.world.nowUs - this.machine(host).startedUs;
     const isFlapping = this.installations[host]!.units.some((unit) => upUs < this.crashes.recoveryBoundUs(unit));
     return this.isFinishing && isFlapping ? 'fails again and again' : super.lacks(host);
+  }
+
+  /** A person's mistake may have done anything, such as deleting a backup. */
+  protected override looksWell(): boolean {
+    const { plan, nemesis } = this.engine;
+    const hasMistake = plan.faults.some(
+      ({ kind, label }) => kind === 'operator.mistake' && nemesis.fired.includes(label),
+    );
+    return this.health.isHealthy && !hasMistake;
   }
 
   protected override lack(): string {

@@ -8,6 +8,7 @@ import { cut } from './words.ts';
 const STEP_MARK = 'operator:';
 const SCRIPT_LINES_MAX = 5;
 const OUTPUT_LINES_MAX = 2;
+const FAILED_LINES_MAX = 5;
 const LINE_MAX = 180;
 
 /** Commands that only inform people. A step that has nothing else changes nothing in the system. */
@@ -38,6 +39,16 @@ function outputOf(ended: CommandRecord | undefined): string[] {
   return ended === undefined ? [] : [...linesOf(ended.stdout), ...linesOf(ended.stderr)];
 }
 
+/** The end of its output says why a step has failed. */
+function shownOutput(ended: CommandRecord | undefined): string[] {
+  const lines = outputOf(ended);
+  if (ended?.asExpected !== false) return shownLines(lines.join('\n'), OUTPUT_LINES_MAX);
+  const last = lines
+    .slice(-FAILED_LINES_MAX)
+    .map((line) => (line.length > LINE_MAX ? `...${line.slice(-LINE_MAX)}` : line));
+  return lines.length > last.length ? ['...', ...last] : last;
+}
+
 /** The operator's steps, each with its commands and their output. */
 export function commandMoments({ records, finding }: FailedRun, result: RunResult): Moment[] {
   return begunSteps(result, records).map(({ place, step, ended }) => {
@@ -55,7 +66,7 @@ export function commandMoments({ records, finding }: FailedRun, result: RunResul
       topic: `step ${step.id}`,
       details: [
         ...shownLines(script.join('\n'), SCRIPT_LINES_MAX).map((line) => `$ ${line}`),
-        ...shownLines(outputOf(ended).join('\n'), OUTPUT_LINES_MAX).map((line) => `> ${line}`),
+        ...shownOutput(ended).map((line) => `> ${line}`),
       ],
       ...((acts && step.phase === 'resolve') || isNamed ? { cause: `"${step.id}"` } : {}),
     };

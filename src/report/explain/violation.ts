@@ -25,6 +25,8 @@ const COMMON: Readonly<Record<string, string>> = {
 };
 
 const ABOUT_MAX = 140;
+/** A fact has two lines on the short screen. */
+const END_MAX = 115;
 
 /** Arguments that tell a reader nothing new. */
 const SILENT: readonly string[] = ['incarnation', 'epoch', 'atS', 'circumstance'];
@@ -66,6 +68,7 @@ export function violationOf(
       return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
     },
   );
+  if (property === 'INV-STEP-AS-EXPECTED') return [sentence, stepFacts(rest)];
   if (!used.includes('site')) return [sentence, facts];
   // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
   const unused = readFacts(rest);
@@ -82,6 +85,18 @@ export function violationOf(
     ...factsOf(writeFacts({ hint: unused.hint })),
   ];
   return [`${sentence}${where}${isShort && about !== '' ? ` (${about})` : ''}`, below];
+}
+
+/** The last lines of a step's output say why it has failed. */
+function stepFacts(args: Finding['args']): string[] {
+  const { output = '' } = readFacts(args);
+  const end = output
+    .trim()
+    .split(/\s*\n\s*/)
+    .slice(-2)
+    .join(' \u21b5 ');
+  const ending = end === '' ? [] : [`its output ends with: ${end.length > END_MAX ? '...' : ''}${end.slice(-END_MAX)}`];
+  return [cut(factsOf(writeFacts({ output: undefined }, args)).join(', '), 600), ...ending];
 }
 
 /** A finding quotes its node's last error. That misleads if the node has since restarted, and run until its symptom. */

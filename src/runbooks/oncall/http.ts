@@ -1,6 +1,7 @@
 /** HTTP/1.1 for curl and Prometheus. Node's own client needs promises and real sockets, so it cannot serve here. */
 import type { HttpAnswer, HttpRequest } from '../../platform/host/host-fleet.ts';
 import type { Steps } from '../../platform/host/tool.ts';
+import { toBytes, toText } from '../../platform/shell/text/bytes.ts';
 import type { Us } from '../../sim/time.ts';
 import { headerOf } from '../../system/http/messages.ts';
 import { TLS_HELLO, undecodedIn } from '../../system/http/wire.ts';
@@ -20,7 +21,7 @@ function requestText({ method, path, query, headers, body, authority, agent }: A
     ['User-Agent:', agent],
     ['Accept:', '*/*'],
     ...(body === '' ? [] : [['Content-Type:', 'application/x-www-form-urlencoded']]),
-    ...(body === '' ? [] : [['Content-Length:', String(Buffer.byteLength(body))]]),
+    ...(body === '' ? [] : [['Content-Length:', String(toBytes(body).length)]]),
   ].flatMap(([name = '', value]) => (has(name) ? [] : [`${name} ${value}`]));
   const target = query === '' ? path : `${path}?${query}`;
   return [`${method} ${target} HTTP/1.1`, ...usual, ...headers, '', body].join('\r\n');
@@ -32,13 +33,13 @@ function answerIn(text: string, method: string, isOver: boolean): HttpAnswer | n
   if (answer === undefined) return null;
   const headers = answer.fields.split('\r\n').filter((line) => !/^(content-(type|length):|$)/i.test(line));
   const contentType = headerOf(answer.headers, 'content-type') ?? '';
-  return { code: answer.status, contentType, headers, body: answer.bytes.toString() };
+  return { code: answer.status, contentType, headers, body: toText(answer.bytes.toString('latin1')) };
 }
 
 /** Sends one request and closes the connection. Null when no whole answer has come by `endUs`. */
 export function* exchange(link: Link, asking: Asking, endUs: Us): Steps<HttpAnswer | null> {
   try {
-    link.write(Buffer.from((asking.isSecure ? TLS_HELLO : '') + requestText(asking)));
+    link.write(Buffer.from(toBytes((asking.isSecure ? TLS_HELLO : '') + requestText(asking)), 'latin1'));
     for (let text = ''; ;) {
       const bytes = yield* link.read(endUs);
       text += bytes?.toString('latin1') ?? '';

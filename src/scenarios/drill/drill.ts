@@ -2,6 +2,7 @@ import type { Danger, Drill, DrilledStep } from '../../plan/drilled.ts';
 import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { withoutPreconditions } from '../../plan/without.ts';
 import { incidentSteps, type RunPlans } from '../controls/edits.ts';
 import { DrillBudget, type DrillLimits } from './budget.ts';
 import { Evidence, type FoundDanger } from './evidence.ts';
@@ -77,7 +78,7 @@ async function vary(
   maySearch: () => boolean,
 ): Promise<boolean> {
   // The unchanged run has shown that the incident happens. The marks of a skipped step must not make a variation vacuous.
-  const procedure = { ...passed.plan, mustReach: [] };
+  const procedure = { ...withoutPreconditions(passed.plan), mustReach: [] };
   const open = variationsOf(passed, round);
   while (open.length > 0) {
     if (!maySearch()) return false;

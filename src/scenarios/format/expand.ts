@@ -26,7 +26,9 @@ import {
   STANDBY_DEFAULT,
   STEP_TIMEOUT_US,
 } from './defaults.ts';
+import { fittingFaults } from './fitting-faults.ts';
 import { hardwareOf } from './hardware.ts';
+import { isUsers } from './own-defaults.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 import type { Range, Words } from './units.ts';
 
@@ -63,9 +65,9 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),
-    faults: (chosen.inject ?? scenario.inject)
-      .filter((fault) => isAllowed(fault, scenario))
-      .map((fault) => faultOf(fault, seed, scenario)),
+    faults: fittingFaults(chosen.inject ?? scenario.inject, scenario.system).map((fault) =>
+      faultOf(fault, seed, scenario),
+    ),
     operator: operatorOf(scenario, chosen),
     alerts: alertsOf(chosen.signals ?? scenario.signals),
     mustReach: chosen.must_reach ?? scenario.must_reach,
@@ -124,11 +126,6 @@ function targetOf({ target, label }: ScenarioFault, seed: number, scenario: Scen
   const hosts = groupsOf(scenario).flatMap((group, host) => (target.groups.includes(group) ? [host] : []));
   const isRandom = target.which === 'any' && hosts.length > 1;
   return { kind: 'hosts', hosts: isRandom ? [stream(seed, `${label}/target`).pick(hosts)] : hosts };
-}
-
-function isAllowed({ only_with = [] }: ScenarioFault, { system }: Scenario): boolean {
-  const allowed = addedSystems().find(({ id }) => id === system)?.own?.replicated?.faults ?? [];
-  return only_with.every((kind) => allowed.includes(kind));
 }
 
 export function faultOf(fault: ScenarioFault, seed: number, scenario: Scenario): FaultPlan {
@@ -259,6 +256,8 @@ function operatorOf(scenario: Scenario, chosen: ScenarioVariant): OperatorPlan |
       ...diagnose.map((step) => stepOf(step, 'diagnose')),
       ...resolve.map((step) => stepOf(step, 'resolve')),
     ],
+    ...(operator.requires && { requires: operator.requires }),
+    ...(isUsers(scenario.system) && resolve.length > 0 && scenario.heals_alone === undefined && { mustRepair: true }),
   };
 }
 

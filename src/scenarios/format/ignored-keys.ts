@@ -1,19 +1,26 @@
 import { findSystem } from '../../cluster/registry/registry.ts';
-import type { Diagnostic } from '../../plan/input/diagnostics.ts';
-import { parseYaml } from '../../plan/input/yaml.ts';
+import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
+import type { Scenario } from './schema.ts';
 
-/** A warning for each key of a valid scenario file that its system never reads. */
-export function ignoredKeys(text: string, file: string, system: string): readonly Diagnostic[] {
-  const { value, located } = parseYaml(text, file);
-  const ignored = (findSystem(system)?.ignores ?? []).map((key) => key.split('.'));
-  const set = [[], ['variants', 'safe'], ['variants', 'literal']]
-    .flatMap((base) => ignored.map((path) => [...base, ...path]))
-    .filter((path) => path.reduce((part, key) => Object(part)[key], value) !== undefined);
-  const warnings = set.map((path) => ({
-    path,
-    problem: `${system} ignores this key`,
-    remedy: 'leave it out',
-    atKey: true,
-  }));
-  return set.length === 0 ? [] : located.error(warnings).diagnostics;
+const PARTS: readonly Path[] = [[], ['variants', 'safe'], ['variants', 'literal']];
+
+/** The keys that would have no effect. `written` is the file's value before any default was filled in. */
+export function ignoredKeys(written: unknown, scenario: Scenario): Mistake[] {
+  const reject = (key: Path, problem: string): Mistake[] =>
+    PARTS.map((part) => [...part, ...key])
+      .filter((path) => path.reduce((value, name) => Object(value)[name], written) !== undefined)
+      .map((path) => ({ path, problem, remedy: 'leave it out', atKey: true }));
+  const { system, variants } = scenario;
+  const parts = [scenario, variants.safe ?? {}, variants.literal ?? {}];
+  const stepsMax = (phase: 'prepare' | 'diagnose' | 'resolve'): number =>
+    Math.max(...parts.map((part) => part[phase]?.length ?? 0));
+  const hasOperator = stepsMax('prepare') + stepsMax('diagnose') + stepsMax('resolve') > 0;
+  const ofSteps = (['prepare', 'diagnose'] as const).flatMap((phase) =>
+    Array.from({ length: stepsMax(phase) }, (_, at): Path => [phase, at, 'not_load_bearing']),
+  );
+  return [
+    ...(findSystem(system)?.ignores ?? []).flatMap((key) => reject(key.split('.'), `${system} ignores this key`)),
+    ...(hasOperator ? [] : reject(['operator'], 'has no effect, because the scenario has no steps')),
+    ...ofSteps.flatMap((path) => reject(path, 'has an effect only on a step under resolve')),
+  ];
 }

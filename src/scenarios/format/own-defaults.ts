@@ -77,6 +77,10 @@ function fillPart(part: Mapping, system: string): void {
   for (const fault of faults) {
     const { target, on } = fault;
     if (on === undefined) fill(fault, { at: '1m' });
+    if (fault['fault'] === 'process.crash' && (fault['for'] ?? fault['until']) !== undefined) {
+      fill(fault, { params: {} });
+      if (isRecord(fault['params'])) fill(fault['params'], { restart: 'at-end' });
+    }
     // Each host is a group of its name, which for a service also holds its further instances.
     if (typeof target === 'string' && /^[a-z][a-z0-9.-]*$/.test(target) && !isRole(target, system))
       fault['target'] = `all ${target}`;

@@ -1,6 +1,7 @@
 import { addedSystems } from '../../engine/systems/known.ts';
 import { collecting, type Diagnostic, type Mistake } from '../../plan/input/diagnostics.ts';
 import { readForm } from '../../plan/input/yaml.ts';
+import { ignoredKeys } from './ignored-keys.ts';
 import { fillOwnDefaults } from './own-defaults.ts';
 import { type Known, relationMistakes } from './relations.ts';
 import { type Scenario, scenarioSchema } from './schema.ts';
@@ -45,13 +46,19 @@ function readPublished(scenario: Scenario, file: string, { published }: Known): 
 /** Reads the text of a scenario file: YAML 1.2, the form, what must hold between its fields and against what is `known`. */
 export function readScenario(content: string, file: string, known: Known): ScenarioReading {
   const diagnostics: Diagnostic[] = [];
+  let written: unknown;
+  const fillDefaults = (value: unknown): void => {
+    written = structuredClone(value);
+    fillOwnDefaults(value);
+  };
   const relations = (scenario: Scenario): Mistake[] => [
     ...readPublished(scenario, file, known),
     ...relationMistakes(scenario, known),
+    ...ignoredKeys(written, scenario),
     ...(known.expanded?.(scenario) ?? []),
   ];
   const read = collecting(diagnostics, () =>
-    readForm(content, file, scenarioSchema, relations, STAND_INS, fillOwnDefaults),
+    readForm(content, file, scenarioSchema, relations, STAND_INS, fillDefaults),
   );
   return read === undefined ? { ok: false, diagnostics } : { ok: true, scenario: read.value };
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { precondition } from '../../plan/form/scenario.ts';
 import { groundsSchema } from './grounds.ts';
 import { disk, network, perHost } from './hardware.ts';
 import { duration, durationOrRange, params, pattern, share, size, target } from './schema-values.ts';
@@ -119,6 +120,7 @@ const fault = z.strictObject({
   for: durationOrRange.optional().describe('absent: an instant, or until the phase under faults ends'),
   until: onState.optional().describe('state that ends it, counted from its first effect on'),
   params: params.optional(),
+  nodes_min: positive.optional().describe('it is left out if your cluster has fewer nodes'),
   only_with: z.array(name).optional().describe("it is left out unless the config's faults list all of these kinds"),
 });
 
@@ -160,6 +162,7 @@ const operator = z.strictObject({
   after_alert: z.array(name).optional().describe('starts at the first firing of one of these'),
   start: duration.optional().describe('earliest start'),
   reaction: duration.optional().describe('between alert and first command'),
+  requires: precondition.optional().describe('what must be true of your cluster when the operator begins'),
 });
 
 const outcome = z.union(
@@ -239,7 +242,7 @@ export const scenarioSchema = z.strictObject({
   }),
   must_reach: z.array(name).min(1, 'is empty'),
   properties: z.array(property).optional(),
-  heals_alone: text.optional().describe('why the incident ends without its repair steps'),
+  heals_alone: text.optional().describe('why the system is well without the steps under resolve'),
   loses_data: z
     .union(
       [

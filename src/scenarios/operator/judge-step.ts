@@ -5,7 +5,7 @@ import type { Complaint } from '../../platform/shell/language/shell.ts';
 import type { ScriptResult } from './shells.ts';
 
 /** Characters of a command, or of its output, that a finding holds. */
-const SHOWN_MAX = 400;
+export const SHOWN_MAX = 400;
 const WORD = /[a-z]+/gi;
 const VERDICT = /refused|rejected|denied|forbidden/i;
 

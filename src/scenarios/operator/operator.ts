@@ -5,7 +5,7 @@ import type { OperatorStep } from '../../plan/plan.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { startScript } from '../../platform/shell/run-script.ts';
 import type { Us } from '../../sim/time.ts';
-import { judgeJob, judgeStep } from './judge-step.ts';
+import { judgeJob, judgeStep, SHOWN_MAX } from './judge-step.ts';
 import { overlookedIn } from './overlooked.ts';
 import { type ShellClock, Shells } from './shells.ts';
 
@@ -57,7 +57,7 @@ export class Operator<Fleet> {
         problem: 'exit-code',
         code: process.status,
         wanted: 0,
-        output,
+        output: output.slice(-SHOWN_MAX),
       });
     };
     turn();
@@ -84,6 +84,8 @@ export class Operator<Fleet> {
     });
     if (result === null) return false;
     const facts = judgeStep(step, result);
+    // The end of the output says why a step has failed.
+    const kept = (text: string, max: number): string => (facts === null ? text.slice(0, max) : text.slice(-max));
     this.overlooked.push(...overlookedIn(step, result));
     this.records.push({
       step: step.id,
@@ -92,8 +94,8 @@ export class Operator<Fleet> {
       startedUs,
       endedUs: world.nowUs,
       code: result.code,
-      stdout: result.stdout.slice(0, 8_192),
-      stderr: result.stderr.slice(0, 4_096),
+      stdout: kept(result.stdout, 8_192),
+      stderr: kept(result.stderr, 4_096),
       asExpected: facts === null,
     });
     engine.tell({ kind: 'step', step, deviation: facts });

@@ -7,6 +7,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
 import type { Watcher } from '../watcher.ts';
 import type { Monitor } from './monitor.ts';
+import { needlessRepair, unmetRequirement } from './needless-repair.ts';
 import { type Stage, stage } from './stage.ts';
 
 /** An operator whom no alert wakes looks at the dashboards after this long. */
@@ -32,8 +33,8 @@ function runPhases(engine: Engine, watcher: Watcher | null): Ending {
   const staged = stage(engine, watcher);
   const { monitor, operator, paging, operations } = staged;
   prepare(staged);
-  if (operations.runUnattended === undefined) workThrough(staged);
-  else operations.runUnattended();
+  const unproved = operations.runUnattended === undefined ? workThrough(staged) : '';
+  operations.runUnattended?.();
   // Recovery is measured from the first alert, else from the first fault; -1 when there was neither.
   const pagedUs = monitor.firstFiringUs(paging);
   const zeroUs = pagedUs >= 0 ? pagedUs : engine.nemesis.firstFiredUs;
@@ -45,7 +46,7 @@ function runPhases(engine: Engine, watcher: Watcher | null): Ending {
   const ending = (pending: string, excused: Ending['excused'] = []): Ending => ({
     pending,
     excused,
-    vacuous: vacuity(engine),
+    vacuous: vacuity(engine) || unproved,
     alertToRecoveryUs,
     alerts: monitor.records(),
     commands: operator?.records ?? [],
@@ -79,20 +80,28 @@ function stepsOf({ plan }: Engine, phase: OperatorStep['phase']): readonly Opera
   return plan.operator?.steps.filter((step) => step.phase === phase) ?? [];
 }
 
-/** The operator is paged, diagnoses and resolves; a plan without one only lets the faults strike. */
-function workThrough({ engine, monitor, operator, paging }: Stage): void {
+/**
+ * The operator is paged, diagnoses and resolves; a plan without one only lets the faults strike.
+ * Returns why a pass would not be owed to the operator, or ''. The run goes on all the same, because the steps may do harm.
+ */
+function workThrough(staged: Stage): string {
+  const { engine, monitor, operator, paging } = staged;
   const { plan } = engine;
   if (operator === null || plan.operator === null) {
     engine.advance(engine.nemesis.originUs + plan.faultPhaseUs);
     // A user's system that still looks well must not count as recovered before its incident has shown.
     const startUs = Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
     if (plan.cluster.operated) awaitPage(engine, monitor, { startUs, onAlerts: paging, reactionUs: 0, steps: [] });
-    return;
+    return '';
   }
   // Where no alert calls anybody it is the incident itself that somebody looks into: without faults there is none (R17).
-  if (plan.faults.length === 0 && plan.operator.onAlerts.length === 0) return;
-  if (!awaitPage(engine, monitor, plan.operator)) return;
-  if (operator.work(stepsOf(engine, 'diagnose'))) operator.work(stepsOf(engine, 'resolve'));
+  if (plan.faults.length === 0 && plan.operator.onAlerts.length === 0) return '';
+  if (!awaitPage(engine, monitor, plan.operator)) return '';
+  const unmet = unmetRequirement(staged);
+  if (!operator.work(stepsOf(engine, 'diagnose'))) return unmet;
+  const needless = needlessRepair(staged);
+  operator.work(stepsOf(engine, 'resolve'));
+  return unmet || needless;
 }
 
 /** Runs until an alert pages the operator and the reaction time has passed; false when nothing ever did. */

@@ -8,6 +8,7 @@ import { IN_MAINTENANCE, INCIDENTS, STORE_INCIDENTS, scenarioNamed } from '../..
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
+import { parseYaml } from '../../plan/input/yaml.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { loadRuleSet, type RuleFileText } from '../../platform/alerts/rule-file.ts';
@@ -211,6 +212,13 @@ export class OwnReader {
 
 function isStory(file: string): boolean {
   return kindOfText(readText(file, 'scenario')) === 'scenario' && !holdsPlan(file);
+}
+
+/** The ids of the scenarios that the project has for a system. */
+export function projectScenarioIds(system: string): string[] {
+  const folder = join('scenarios', system);
+  const files = existsSync(folder) && !isShipped(folder) ? yamlFiles(folder, true).filter(isStory) : [];
+  return files.map((file) => String(Object(parseYaml(readText(file, 'scenario'), file).value).id));
 }
 
 /** `scenarios/<system>` of the working directory, as firedrill's own project has it. */

@@ -103,7 +103,7 @@ function lastReport(scene: Scene, host: number): Link {
   return { ...link, afterFaultOn: host };
 }
 
-const leaderAtEnd = (scene: Scene): number | undefined =>
+export const leaderAtEnd = (scene: Scene): number | undefined =>
   scene.all('election').findLast(({ host }) => scene.stateOf(host, Infinity)?.role === 'leader')?.host;
 
 /** A node that does not apply its entries has committed as many as the one that it is compared with. */

@@ -1,0 +1,21 @@
+import { addedSystems } from '../../cluster/registry/registry.ts';
+import { STRUCK_MARK } from '../../faults/triggers.ts';
+import type { ScenarioFault } from './schema.ts';
+
+/** The faults of a scenario that apply to a system. One that waits for a fault which is left out waits for that one's turn. */
+export function fittingFaults(faults: readonly ScenarioFault[], system: string): ScenarioFault[] {
+  const cluster = addedSystems().find(({ id }) => id === system)?.own?.replicated;
+  const fits = ({ only_with = [], nodes_min = 0 }: ScenarioFault): boolean =>
+    only_with.every((kind) => cluster?.faults.includes(kind)) && nodes_min <= (cluster?.nodes.length ?? 0);
+  const leftOut = faults.filter((fault) => !fits(fault));
+  // The last one comes first, because it may pass the wait on to an earlier one.
+  return faults.filter(fits).map((fault) => leftOut.reduceRight(withoutWaitFor, fault));
+}
+
+function withoutWaitFor(fault: ScenarioFault, { label, at, on: turn }: ScenarioFault): ScenarioFault {
+  const { on } = fault;
+  if (on?.mark === `${STRUCK_MARK}${label}`) return { ...fault, at, on: turn };
+  if (on?.after_fault !== label) return fault;
+  const struck = turn?.mark.startsWith(STRUCK_MARK) ? turn.mark.slice(STRUCK_MARK.length) : undefined;
+  return { ...fault, on: { ...on, after_fault: struck ?? turn?.after_fault } };
+}
