@@ -4,7 +4,7 @@ import { SECOND, type Us } from '../../sim/time.ts';
 /** Linux's TCP_TIMEWAIT_LEN, and its default for tcp_fin_timeout. */
 const LINGER_US = 60 * SECOND;
 
-/** How a listener was bound. The connections that it accepts share this object. */
+/** How a listener was bound. The connections that it accepts at one address share this object. */
 export interface PortClaim {
   readonly address: string;
   readonly port: number;

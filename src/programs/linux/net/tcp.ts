@@ -280,13 +280,19 @@ export class TcpSocket extends Socket implements StreamEvents {
       reusesPort: this.option('SO_REUSEPORT') !== 0,
       isInForce: () => owner.isAlive || !owner.hasOwnNetwork,
     };
+    // A connection holds only its own address, also if its listener has the wildcard.
+    const claims = new Map<string, PortClaim>();
+    const claimAt = ({ address }: Address): PortClaim => {
+      if (!claims.has(address)) claims.set(address, { ...claim, address });
+      return claims.get(address)!;
+    };
     const at = { ...this.claim(this.local), isShared: claim.reusesPort };
     const bound = owner.surroundings.sockets.listen(owner, at, (end) => {
       const listeners = [...this.fellowListeners(), this];
       const chosen = listeners[end.remote.port % listeners.length]!;
       const socket = new TcpSocket(owner, this.table, chosen.family);
       socket.connection = end as Connection;
-      owner.surroundings.sockets.heldPorts.add(socket.connection, claim);
+      owner.surroundings.sockets.heldPorts.add(socket.connection, claimAt(end.local));
       socket.local = end.local;
       socket.wasAccepted = true;
       for (const [name, value] of chosen.options) socket.options.set(name, value);
