@@ -10,7 +10,11 @@ import { compiled } from './kit.ts';
 
 const HAZARDS = join(import.meta.dirname, '../../fixtures/linux/traps/hazards.mjs');
 const NODES = [process.execPath, ...(process.env.FIREDRILL_NODES?.split(':') ?? [])];
-const probe = join(compiled({ 'probe.so': ['../traps/probe.c', '-shared', '-fPIC'] }), 'probe.so');
+const built = compiled({
+  'probe.so': ['../traps/probe.c', '-shared', '-fPIC'],
+  'no-handlers.so': ['../traps/no-handlers.c', '-shared', '-fPIC'],
+});
+const probe = join(built, 'probe.so');
 const hasCpuidFault = process.platform === 'linux' && readFileSync('/proc/cpuinfo', 'utf8').includes(' cpuid_fault');
 
 it.each(Object.keys(PASSING))('inside vitest, the shared traps bear %s', (name) => meet(name, probe, hasCpuidFault));
@@ -36,6 +40,10 @@ describe.each(NODES)('in %s', (node) => {
 
   it.each(Object.keys(LASTING))('they are given up for %s', (name) => {
     expect(run([name])).toBe('passed');
+  });
+
+  it('they bear a Node that starts its children without the handlers of fork', () => {
+    expect(run(['children', 'threads'], [], { LD_PRELOAD: join(built, 'no-handlers.so') })).toBe('passed');
   });
 
   it('they can be turned off', () => {

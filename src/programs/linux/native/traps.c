@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <ucontext.h>
 #include <unistd.h>
 
@@ -20,7 +21,7 @@ enum { ARCH_SET_CPUID = 0x1012 };
 static struct sigaction earlier;
 // It counts for all threads, because one that was started meanwhile has inherited the traps.
 static atomic_long releases = 1;
-static atomic_int has_seen_fork;
+static atomic_int does_clock_trap;
 
 static void set_traps(int on) {
   prctl(PR_SET_TSC, on ? PR_TSC_SIGSEGV : PR_TSC_ENABLE);
@@ -33,12 +34,6 @@ void release_traps(void) {
   set_traps(0);
   releases++;
   errno = error;
-}
-
-// A child inherits the trap of `rdtsc` even across exec, and would die in its loader.
-static void before_fork(void) {
-  has_seen_fork = 1;
-  release_traps();
 }
 
 // Whether it is `rdtsc`, `cpuid` or `rdtscp`.
@@ -59,14 +54,6 @@ static void on_fault(int signal, siginfo_t *info, void *context) {
   }
 }
 
-void prepare_traps(void) {
-  struct sigaction action = {.sa_sigaction = on_fault, .sa_flags = SA_SIGINFO | SA_ONSTACK};
-  // A profiler's handler reads the clock. If it interrupted this one, it would meet the trap while SIGSEGV is blocked.
-  sigfillset(&action.sa_mask);
-  sigaction(SIGSEGV, &action, &earlier);
-  pthread_atfork(before_fork, NULL, NULL);
-}
-
 // Nobody knows how an addon starts its children, or which signals its threads block, unless firedrill itself depends on it.
 static int is_unknown_addon(struct dl_phdr_info *library, size_t size, void *data) {
   static const char *known[] = {"better-sqlite3", "oxc-resolver", "oxc-transform"};
@@ -77,19 +64,35 @@ static int is_unknown_addon(struct dl_phdr_info *library, size_t size, void *dat
   return ending != NULL && strcmp(ending, ".node") == 0;
 }
 
-// A trap that does not reach the handler kills the process. So does one in a child of vfork or posix_spawn, which call no
-// `before_fork`. That is why Node must first have shown that it starts its children with fork.
+// A trap that does not reach the handler kills the process.
 static int is_safe(void) {
   struct sigaction action;
   sigset_t blocked;
   sigaction(SIGSEGV, NULL, &action);
   pthread_sigmask(SIG_BLOCK, NULL, &blocked);
   int is_handled = action.sa_sigaction == on_fault && !sigismember(&blocked, SIGSEGV);
-  return is_handled && has_seen_fork && !dl_iterate_phdr(is_unknown_addon, NULL);
+  return is_handled && !dl_iterate_phdr(is_unknown_addon, NULL);
+}
+
+// A child inherits the trap of `rdtsc` even across exec, and would die in its loader. posix_spawn and vfork call no handler, so
+// addon.ts releases the traps before this thread starts a child. Another thread of Node reads the clock as it begins, and so
+// loses the traps that it has inherited, provided that the clock uses `rdtsc`.
+void prepare_traps(void) {
+  struct sigaction action = {.sa_sigaction = on_fault, .sa_flags = SA_SIGINFO | SA_ONSTACK};
+  // A profiler's handler reads the clock. If it interrupted this one, it would meet the trap while SIGSEGV is blocked.
+  sigfillset(&action.sa_mask);
+  sigaction(SIGSEGV, &action, &earlier);
+  pthread_atfork(release_traps, NULL, NULL);
+  if (!is_safe()) return;
+  long before = releases;
+  set_traps(1);
+  clock_gettime(CLOCK_MONOTONIC, &(struct timespec){0});
+  does_clock_trap = releases != before;
+  release_traps();
 }
 
 void take_traps(long *seen) {
   if (*seen == releases) return;
   *seen = releases;
-  if (is_safe()) set_traps(1);
+  if (does_clock_trap && is_safe()) set_traps(1);
 }

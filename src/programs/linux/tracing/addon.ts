@@ -1,5 +1,6 @@
-import { spawnSync } from 'node:child_process';
+import { ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { attempt } from '../../../plan/attempt.ts';
 import { noteCoarseClock } from '../../../plan/seldom.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { localMemoryFile, type MemoryFile } from './memory-file.ts';
@@ -76,16 +77,24 @@ export function fillShared(shared: Buffer, vdsoPath: string): void {
 
 /** Makes each stop of a program several times cheaper, as src/programs/linux/native/traps.c explains. */
 function shareTraps(native: Exports): void {
+  // `spawnSync` and `execSync` end here, also where a module has kept its own reference to them.
+  const synchronous = attempt(() => Object(process).binding('spawn_sync'), undefined);
+  if (synchronous === undefined) return;
+  // No child may inherit the traps, and another addon may start one as soon as it is loaded.
+  const starters = [
+    [synchronous, 'spawn'],
+    [ChildProcess.prototype, 'spawn'],
+    [process, 'dlopen'],
+  ];
+  for (const [holder, name] of starters) {
+    const start = holder[name];
+    holder[name] = function (this: unknown, ...given: unknown[]): unknown {
+      native.releaseTraps();
+      return start.apply(this, given);
+    };
+  }
   native.shareTraps();
-  // This file cannot be executed, but the attempt shows the addon how Node starts a child.
-  spawnSync('/dev/null', { stdio: 'ignore' });
   noteCoarseClock(native.coarseMs);
-  // Another addon may start a child as soon as it is loaded, and that child must not inherit the traps.
-  const { dlopen } = process;
-  process.dlopen = (...given) => {
-    native.releaseTraps();
-    dlopen.apply(process, given);
-  };
 }
 
 /** The tracer in this process. `emptyProgram` is the path of the executable with which every real process begins. */
