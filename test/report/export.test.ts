@@ -49,6 +49,11 @@ describe('junit', () => {
     expect(suites[3]!.testcase![0]!.failure![0]!.message).toContain('expected to fail');
   });
 
+  it("has only those attributes on its root that the schema of Jenkins' xUnit plugin allows", () => {
+    const [root] = /<testsuites [^>]*>/.exec(junitReport(model));
+    expect(root.match(/\w+(?==)/g)).toEqual(['name', 'tests', 'failures', 'errors', 'time']);
+  });
+
   it('keeps hostile text as text', async () => {
     const written = junitReport(model);
     expect(written).not.toContain('<img');

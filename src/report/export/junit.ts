@@ -204,13 +204,13 @@ function countsOf(cases: readonly XmlElement[]): Record<keyof Counts, number | s
   return { tests: cases.length, failures, errors: having('error') - both, skipped: having('skipped'), time };
 }
 
-function sumOf(suites: readonly XmlElement[]): Record<keyof Counts, number | string> {
+/** The schema of Jenkins' xUnit plugin, junit-10.xsd, allows `skipped` only on each suite. */
+function sumOf(suites: readonly XmlElement[]): Record<Exclude<keyof Counts, 'skipped'>, number | string> {
   const sum = (name: string): number => suites.reduce((total, { attributes }) => total + Number(attributes[name]), 0);
   return {
     tests: sum('tests'),
     failures: sum('failures'),
     errors: sum('errors'),
-    skipped: sum('skipped'),
     time: sum('time').toFixed(3),
   };
 }
