@@ -3,13 +3,13 @@
 // not be able to read it, so this file imports nothing.
 
 /** The oldest Node of `engines` in package.json. A test keeps the two equal. */
-const NODE_MIN = 26;
+const NODE_MIN = '26.10.0';
 
 /** Becomes the masking of secrets when that is loaded. */
 let masked = (text: string): string => text;
 
 const version = process.versions.node;
-if (Number.parseInt(version, 10) < NODE_MIN) {
+if (version.localeCompare(NODE_MIN, 'en', { numeric: true }) < 0) {
   process.stderr.write(
     `firedrill: Node ${version} is too old, at least ${NODE_MIN} is needed\n` +
       '  remedy: npm ci installs the pinned one in a clone of firedrill, and `npm install --save-dev node` a current one in your project; npx and npm scripts then use it\n',

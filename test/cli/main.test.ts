@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bugReport, dispatch } from '../../src/cli/dispatch.ts';
 import { worstExit } from '../../src/plan/exit-codes.ts';
+import { NODE_MIN, requireCurrentNode } from '../../src/system/prepare/node-version.ts';
 import { listen } from './kit.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -85,22 +86,31 @@ describe('the version gate', () => {
     return spawnSync(process.execPath, [file, '--version'], { encoding: 'utf8' });
   };
 
-  it.each(['8.17.0', '24.21.0', '25.9.0'])('refuses Node %s with 64 and says how to get the right one', (version) => {
-    const { status, stdout, stderr } = started(version);
-    expect([status, stdout]).toEqual([64, '']);
-    expect(stderr).toMatch(new RegExp(`Node ${version} is too old, at least 26 is needed\n {2}remedy: npm ci`));
-  });
+  it.each(['8.17.0', '24.21.0', '25.9.0', '26.9.0'])(
+    'refuses Node %s with 64 and says how to get the right one',
+    (version) => {
+      const { status, stdout, stderr } = started(version);
+      expect([status, stdout]).toEqual([64, '']);
+      expect(stderr).toMatch(new RegExp(`Node ${version} is too old, at least 26.10.0 is needed\n {2}remedy: npm ci`));
+    },
+  );
 
-  it.each(['26.0.0', '27.1.0'])('lets Node %s pass', (version) => {
+  it.each(['26.10.0', '26.100.0', '27.1.0'])('lets Node %s pass', (version) => {
     // It then looks for the rest of the program, which does not stand beside this copy: an error of ours.
     expect(started(version)).toMatchObject({ status: 70, stderr: expect.stringContaining('ERR_MODULE_NOT_FOUND') });
   });
 
   it('asks for what package.json asks for, and loads nothing before', () => {
     const { engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-    const [, major] = /NODE_MIN = (\d+)/.exec(source) ?? [];
-    expect(engines.node).toBe(`>=${major}`);
+    const [, oldest] = /NODE_MIN = '(.*)'/.exec(source) ?? [];
+    expect(engines.node).toBe(`>=${oldest}`);
     expect(source).not.toMatch(/^\s*import\s+[^(]/m);
+    expect(NODE_MIN).toBe(oldest);
+  });
+
+  it('holds for the library too', () => {
+    for (const version of ['25.11.0', '26.9.0']) expect(() => requireCurrentNode(version)).toThrow('is too old');
+    for (const version of ['26.10.0', '27.0.0']) expect(() => requireCurrentNode(version)).not.toThrow();
   });
 });
 

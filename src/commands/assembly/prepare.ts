@@ -16,6 +16,7 @@ import { declareSecretsOf } from '../../system/definition/secrets.ts';
 import { requireUsedSettings } from '../../system/definition/settings.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
 import { Build } from '../../system/prepare/inputs.ts';
+import { requireCurrentNode } from '../../system/prepare/node-version.ts';
 import { NOTHING_LEARNED, type Parts, runnableOf, systemOf, withProcessRules } from '../../system/prepare/prepare.ts';
 import { SavedDisks, withSavedDisks } from '../../system/prepare/saved-disks.ts';
 import { definitionWithout, orFallingBack } from '../../system/programs/fallbacks.ts';
@@ -56,6 +57,7 @@ async function systemOfParts(parts: Parts, use: BaselineUse, disks: SavedDisks):
 }
 
 async function prepare(name: string, given: SystemDefinition, use: BaselineUse, disks: SavedDisks): Promise<System> {
+  requireCurrentNode();
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = given?.journeys?.length ? new (await import('./journeys.ts')).Journeys(given) : undefined;
   const parts = await wholeParts(name, given, journeys !== undefined, WEB_PARTS);
