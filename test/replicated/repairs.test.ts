@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { repairReasons } from '../../src/commands/gate/repair-controls.ts';
+import { type RepairControl, repairReasons } from '../../src/commands/gate/repair-controls.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
@@ -82,8 +82,7 @@ describe('a scenario with repairing steps', () => {
 
   it('does not pass a gate whose run without them has no verdict', async () => {
     const plan = await planOn(store(), [TRAP, crash(), repair()].join('\n'));
-    const rules = (...controls: Parameters<typeof repairReasons>[1]) =>
-      repairReasons([plan, plan], controls).map(({ rule }) => rule);
+    const rules = (...controls: RepairControl[]) => repairReasons([plan, plan], [{ controls }]).map(({ rule }) => rule);
     expect(rules()).toEqual(['repair-not-shown']);
     expect(rules({ place: 0, verdict: 'inconclusive', reason: 'hung' })).toEqual(['repair-not-shown']);
     expect(rules({ place: 0, verdict: 'failed', reason: '' })).toEqual([]);

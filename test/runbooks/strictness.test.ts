@@ -180,7 +180,8 @@ describe('a scenario', () => {
 
   it('lists what its pass rests on', async () => {
     const files = { 'compose.yaml': 'services: {web: {restart: always, healthcheck: {test: x}}, proxy: {}}' };
-    const steps = `resolve:
+    const steps = `heals_alone: The step only looks.
+resolve:
   - id: look
     run: |
       docker logs nobody

@@ -121,7 +121,7 @@ describe('toPlan', () => {
 
   it('has no operator when there is nothing to do, and refuses a variant that is not there', () => {
     const bare = TEXT.replace(/diagnose:[\s\S]*?recovered:/, 'diagnose: []\nresolve: []\nrecovered:').replace(
-      / {2}literal:[\s\S]*/,
+      / {2}literal:[\s\S]*|^operator:.*\n( .*\n)*/gm,
       '',
     );
     expect(toPlan(scenario(bare), 'safe', 1).operator).toBeNull();

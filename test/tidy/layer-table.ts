@@ -147,7 +147,7 @@ export const LAYERS: readonly Row[] = [
 
   row('system', SYSTEM),
   row('runbooks/oncall', [
-    ...[...FOR_PROGRAMS, 'faults', 'platform/host', 'engine', 'system'],
+    ...[...FOR_PROGRAMS, 'faults', 'platform/host', 'platform/shell', 'engine', 'system'],
     ...['programs/containers', 'programs/node', 'programs/supervisor', 'programs/servers'],
   ]),
   row('runbooks', [...SYSTEM, 'runbooks/oncall']),
@@ -189,7 +189,7 @@ export const LAYERS: readonly Row[] = [
   ]),
   row('commands/init', [
     ...[...FOR_INIT, 'programs/containers', 'engine', 'engine/systems', 'cluster/registry', 'report'],
-    ...['engine/histories', 'web/init', 'commands/assembly', 'commands/explore'],
+    ...['engine/histories', 'scenarios/selection', 'web/init', 'commands/assembly', 'commands/explore'],
   ]),
   row('commands/runner', FOR_RUNNER),
   row('commands/report', FOR_VERDICTS),

@@ -103,8 +103,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   );
   const corpus = judgedCorpus(work, shards);
   const isWhole = evidence.late!.length === 0;
-  const controls = shards.flatMap((each) => each.controls ?? []);
-  const further = [...repairReasons(work.plans, controls), ...own.reasons, ...code.reasons, ...corpus.reasons];
+  const further = [...repairReasons(work.plans, shards), ...own.reasons, ...code.reasons, ...corpus.reasons];
   const { reasons, exitCode } = gateVerdict(work.policy, { ...evidence, canaries }, further);
   const races = shards.flatMap((each) => each.races);
   const twins = shards.flatMap((each) => each.twins);

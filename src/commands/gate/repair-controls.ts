@@ -17,7 +17,11 @@ export function controlledPlaces(plans: readonly RunPlan[]): number[] {
   return [...Map.groupBy(repairing, ([, { scenario }]) => scenario).values()].map((own) => own[0]![0]);
 }
 
-export function repairReasons(plans: readonly RunPlan[], controls: readonly RepairControl[]): Reason[] {
+export function repairReasons(
+  plans: readonly RunPlan[],
+  shards: readonly { readonly controls?: readonly RepairControl[] }[],
+): Reason[] {
+  const controls = shards.flatMap((each) => each.controls ?? []);
   return controlledPlaces(plans).flatMap((place) => {
     const plan = plans[place]!;
     const control = controls.find((each) => each.place === place);

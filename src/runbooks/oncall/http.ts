@@ -33,7 +33,8 @@ function answerIn(text: string, method: string, isOver: boolean): HttpAnswer | n
   if (answer === undefined) return null;
   const headers = answer.fields.split('\r\n').filter((line) => !/^(content-(type|length):|$)/i.test(line));
   const contentType = headerOf(answer.headers, 'content-type') ?? '';
-  return { code: answer.status, contentType, headers, body: toText(answer.bytes.toString('latin1')) };
+  const body = toText(answer.bytes.toString('latin1'));
+  return { code: answer.status, contentType, headers, body, bodyBytes: answer.bytes.length };
 }
 
 /** Sends one request and closes the connection. Null when no whole answer has come by `endUs`. */

@@ -1,5 +1,6 @@
 import { findSystem } from '../../cluster/registry/registry.ts';
 import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
+import { replicatedSystem } from './own-defaults.ts';
 import type { Scenario } from './schema.ts';
 
 const PARTS: readonly Path[] = [[], ['variants', 'safe'], ['variants', 'literal']];
@@ -21,6 +22,9 @@ export function ignoredKeys(written: unknown, scenario: Scenario): Mistake[] {
   return [
     ...(findSystem(system)?.ignores ?? []).flatMap((key) => reject(key.split('.'), `${system} ignores this key`)),
     ...(hasOperator ? [] : reject(['operator'], 'has no effect, because the scenario has no steps')),
+    ...(replicatedSystem(system)
+      ? []
+      : reject(['operator', 'requires'], 'has an effect only on a system with a workload')),
     ...ofSteps.flatMap((path) => reject(path, 'has an effect only on a step under resolve')),
   ];
 }

@@ -4,7 +4,7 @@ import { nearest } from '../../plan/nearest.ts';
 import { notKnown } from '../../plan/unknown-name.ts';
 import type { RefusedRule } from '../../platform/alerts/rule.ts';
 import { groundsMistakes } from './grounds.ts';
-import { isUsers, replicatedSystem } from './own-defaults.ts';
+import { isUsers } from './own-defaults.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
 /** The script of a step with the place in a runbook of each of its lines, or why it has none. */
@@ -27,7 +27,7 @@ export interface Known {
 }
 
 /** What the scenario and each of its variants may say. */
-type Part = Pick<ScenarioVariant, 'inject' | 'diagnose' | 'resolve' | 'signals' | 'properties' | 'gates' | 'operator'>;
+type Part = Pick<ScenarioVariant, 'inject' | 'diagnose' | 'resolve' | 'signals' | 'properties' | 'gates'>;
 
 /** What of a well-formed scenario contradicts itself or names what there is not. */
 export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
@@ -54,12 +54,6 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
       among([...base, 'properties', index], 'property', name, known.properties);
     }
     judgeSignals(base, part.signals, among);
-    if (part.operator?.requires !== undefined && replicatedSystem(scenario.system) === undefined)
-      say(
-        [...base, 'operator', 'requires'],
-        'needs a system with a workload',
-        'check the state in a step under diagnose',
-      );
     for (const [index, { after_step }] of (part.gates ?? []).entries()) {
       if (after_step !== undefined)
         among([...base, 'gates', index, 'after_step'], 'step', after_step, stepIds(scenario));
