@@ -13,6 +13,9 @@ process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.c
 // `explore` writes a bundle for each failure, and many tests expect one.
 process.env['FIREDRILL_REPORTS'] ??= join(import.meta.dirname, 'node_modules/.cache/reports');
 
+// Most tests read what programs have printed, also in stored files. Those of published output take these two back.
+const env = { CI: 'false', FIREDRILL_PUBLISH_TEXT: '1' };
+
 // Checking all scenario files costs a command seconds. The build's check holds while no source is newer than it.
 const prebuilt = join(import.meta.dirname, 'dist/scenarios/selection/prebuilt.json');
 const builtMs = statSync(prebuilt, { throwIfNoEntry: false })?.mtimeMs ?? 0;
@@ -41,6 +44,7 @@ export default defineConfig({
       { name: 'end-to-end', description: 'The one case of a rare file that CI runs.' },
       { name: 'repetition', description: 'The case runs only in whole sweeps.' },
     ],
+    env,
     runner: 'test/support/runner.ts',
     reporters: ['default', reporter()],
     globalSetup: 'test/support/global-setup.ts',

@@ -42,6 +42,10 @@ const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);
 (await import(`${new URL('../../dist/', import.meta.url)}scenarios/selection/prebuilt.js`)).prebuild();
 await (await import(`${new URL('../../dist/', import.meta.url)}programs/node/realm/guest-script.js`)).prebuildGuest();
+const { OWN_WORDS_FILE, readOwnWords } = await import(
+  new URL('../../dist/plan/publishing/own-words.js', import.meta.url)
+);
+writeFileSync(OWN_WORDS_FILE, [...readOwnWords()].sort().join('\n'));
 
 const page = await build({
   absWorkingDir: root,

@@ -124,7 +124,8 @@ function passes(path) {
   const folder = path === FROM_TARBALL ? folderWithTarball() : freshFolder();
   // Job control gives each background command a process group, as in the reader's terminal.
   const script = ['exec 2>&1', 'set -m', "trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT", ...commands];
-  const env = { ...process.env, PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
+  // The guides show an engineer's own terminal.
+  const env = { ...process.env, CI: 'false', PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
   const options = { cwd: join(folder, named), env, encoding: 'utf8', maxBuffer: 2 ** 28, timeout: 1_200_000 };
   const { status, stdout } = spawnSync('bash', ['-c', script.join('\n')], options);
   rmSync(folder, { recursive: true, force: true });

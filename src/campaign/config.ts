@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { type BaselineUse, type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
 import { addedSystems, findSystem, register } from '../engine/systems/known.ts';
 import { declareOuterValues } from '../plan/input/outer-values.ts';
+import { declareUsersText } from '../plan/publishing/mode.ts';
 import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
 import { activeConfig } from './active-config.ts';
 
@@ -86,6 +87,7 @@ export async function needSystem(id: string): Promise<void> {
 }
 
 export async function importConfig(file: string): Promise<Record<string, unknown>> {
+  declareUsersText();
   let url: string;
   try {
     url = pathToFileURL(realpathSync(file)).href;

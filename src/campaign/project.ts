@@ -1,7 +1,9 @@
 /** What somebody needs beside a bundle to get the user's system as it was: the commit, and the variables of the config. */
+
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { withholdsText } from '../plan/publishing/mode.ts';
 import { isHarmless, LEFT_OUT } from '../plan/secrets/harmless.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { isSecretSetting, secretsWithin } from '../plan/secrets/names.ts';
@@ -44,6 +46,10 @@ function namesReadBy(config: string): string[] {
 const isSecret = (name: string, value: string): boolean =>
   isSecretSetting(name, value) || secretsWithin(value, true).length > 0 || masked(`='${value}'`) !== `='${value}'`;
 
+/** A switch, a small count, or the path of a file. */
+const isPublishable = (value: string): boolean =>
+  !withholdsText() || /^(\d{0,3}|true|false)$/.test(value) || existsSync(value);
+
 /** The path of a file is no secret, and often chooses the binary. */
 function shown(name: string, value: string): string | null {
   const isPlain = value.length <= VALUE_LENGTH_MAX && !/\p{Cc}/u.test(value) && !isSecret(name, value);
@@ -75,6 +81,15 @@ export function projectOf(config = activeConfig()?.file): Project {
   const variables = Object.fromEntries(all.flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
   const hiddenVariables = all.flatMap(([name, value]) => (value === null ? name : []));
   return { ...commits.get(folder)!, variables, ...(hiddenVariables.length > 0 && { hiddenVariables }) };
+}
+
+/** The values of variables are settings, so a published file has only those that `isPublishable` allows. */
+export function publishedProject(project: Project | undefined): Project | undefined {
+  if (project === undefined) return undefined;
+  const hidden = Object.entries(project.variables).flatMap(([name, value]) => (isPublishable(value) ? [] : name));
+  const variables = Object.fromEntries(Object.entries(project.variables).filter(([name]) => !hidden.includes(name)));
+  const hiddenVariables = [...(project.hiddenVariables ?? []), ...hidden].sort();
+  return { ...project, variables, ...(hiddenVariables.length > 0 && { hiddenVariables }) };
 }
 
 /** With the digests by which a view of a recording notices another config. */

@@ -9,6 +9,7 @@ import { ownEngine } from '../commands/runner/own-engine.ts';
 import { lastMsOf, tellOutOfTime } from '../commands/runner/time-limit.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
+import { declareNames } from '../plan/publishing/knowledge.ts';
 import { planOfError } from '../plan/run-error.ts';
 import { onSlowdown } from '../plan/slowdown.ts';
 import { ignoreUserError, isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
@@ -24,6 +25,8 @@ import { tellWhileWaiting } from './terminal/waiting.ts';
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
   const versions = ownVersions();
+  // A URL or a command among the arguments may hold a password.
+  declareNames(process.cwd(), versions.firedrill, ...argv.filter((word) => /^[\w./+-]+$/.test(word)));
   try {
     const line = await readCommandLine(withoutRecordings(argv), versions.firedrill);
     switch (line.kind) {

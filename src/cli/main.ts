@@ -5,8 +5,8 @@
 /** The oldest Node of `engines` in package.json. A test keeps the two equal. */
 const NODE_MIN = '26.10.0';
 
-/** Becomes the masking of secrets when that is loaded. */
-let masked = (text: string): string => text;
+/** No text of the user's is known before the real one is loaded. */
+let terminalText = (text: string): string => text;
 
 const version = process.versions.node;
 if (version.localeCompare(NODE_MIN, 'en', { numeric: true }) < 0) {
@@ -24,7 +24,7 @@ if (version.localeCompare(NODE_MIN, 'en', { numeric: true }) < 0) {
 function lost(error: unknown): void {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   process.stderr.write(
-    `firedrill: an error of firedrill itself, please report it (Node ${version}):\n${masked(text)}\n`,
+    `firedrill: an error of firedrill itself, please report it (Node ${version}):\n${terminalText(text)}\n`,
   );
   process.exit(70);
 }
@@ -32,7 +32,7 @@ function lost(error: unknown): void {
 async function start(): Promise<void> {
   (await import('../campaign/quick-load.ts')).loadQuickly();
   await (await import('../campaign/workers/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
-  ({ masked } = await import('../plan/secrets/masking.ts'));
+  ({ terminalText } = await import('../plan/publishing/text.ts'));
   const { processOutput } = await import('./terminal/output.ts');
   const { dispatch } = await import('./dispatch.ts');
   process.exitCode = await dispatch(process.argv.slice(2), processOutput());

@@ -1,5 +1,6 @@
 import { factsIn } from '../plan/facts/fact-log.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { learnFrom } from '../plan/publishing/data.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
 import { errorOfRun } from '../plan/run-error.ts';
 import { hasSecrets, masked, maskedData } from '../plan/secrets/masking.ts';
@@ -120,6 +121,7 @@ function callsOf({ world }: Engine): Pick<RunOutcome, 'calls'> {
 
 /** The plan stays as it is, because it must run again. Records keep their identity, by which explanations find them. */
 function withoutSecrets(outcome: RunOutcome): RunOutcome {
+  learnFrom(outcome.result);
   if (!hasSecrets()) return outcome;
   for (const record of outcome.records) if (record.text !== '') Object.assign(record, maskedData(record));
   const { plan, ...said } = outcome.result;

@@ -3,6 +3,7 @@ import { afterAll } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
+import { forgetTexts } from '../../src/plan/publishing/knowledge.ts';
 import { forgetSecrets } from '../../src/plan/secrets/masking.ts';
 import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 
@@ -11,6 +12,7 @@ afterAll(() => {
   setActiveConfig(undefined);
   register();
   forgetSecrets();
+  forgetTexts();
   forgetFileValues();
   wantFormerNames(false);
   // Node writes its cache at exit, and vitest kills its workers.

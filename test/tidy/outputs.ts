@@ -7,7 +7,12 @@ const WRITING_MODULES = /^node:(fs|zlib)|\/write-file\.ts$/;
 
 /** By the reason, the beginnings of their paths below `src`. */
 const ALLOWED: Readonly<Record<string, readonly string[]>> = {
-  'the ways out, which mask': ['plan/input/write-file.ts', 'plan/input/packed-json.ts', 'cli/terminal/output.ts'],
+  'the ways out, which mask': [
+    'plan/input/write-file.ts',
+    'plan/input/packed-json.ts',
+    'plan/publishing/private.ts',
+    'cli/terminal/output.ts',
+  ],
   'they mask what they print or pack, and may run without a command': [
     'cli/main.ts',
     'commands/explore/exploration.ts',
@@ -28,6 +33,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   "the user's own files, and plans, which must work as they are": [
     'campaign/known-failures/accepted-file.ts',
+    'campaign/known-failures/corpus.ts',
     'cli/bisect/bisect.ts',
     'cli/runbook/runbook.ts',
     'cli/shrink/shrink.ts',

@@ -7,9 +7,10 @@ import { attempt } from '../../plan/attempt.ts';
 import { noteVersion } from '../../plan/former-names/wanted.ts';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
-import { orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
+import { orCannotWrite, writeUnmasked } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
+import { withSecretsMasked } from '../../plan/publishing/data.ts';
 import { planText } from '../../plan/read.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { activeConfig } from '../active-config.ts';
@@ -178,7 +179,7 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
   const remedy = 'free or unlock the folder, or name another one with --corpus FOLDER';
   orCannotWrite(`the corpus file ${path}`, remedy, () => {
     mkdirSync(folder, { recursive: true });
-    writeWhole(path, entryText(entry));
+    writeUnmasked(path, withSecretsMasked(entryText(entry)));
     if (former !== undefined && former.name !== name) rmSync(join(folder, former.name));
   });
   return { name, isNew: true };
@@ -188,6 +189,8 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
 export function keepQuickForm(path: string, quick: readonly number[]): true {
   const { value } = parseJson(readText(path, 'corpus file'), path);
   const text = `${JSON.stringify({ ...Object(value), quick }, null, 1)}\n`;
-  orCannotWrite(`the corpus file ${path}`, 'free or unlock the folder', () => writeWhole(path, text));
+  orCannotWrite(`the corpus file ${path}`, 'free or unlock the folder', () =>
+    writeUnmasked(path, withSecretsMasked(text)),
+  );
   return true;
 }

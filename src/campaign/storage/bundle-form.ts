@@ -3,13 +3,17 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { System } from '../../engine/system.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { maskedBesidePlans, publishedWithSum } from '../../plan/publishing/data.ts';
+import { withholdsText } from '../../plan/publishing/mode.ts';
+import { keepWhole } from '../../plan/publishing/private.ts';
+import type { Published } from '../../plan/publishing/text.ts';
 import type { SeenTree } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { maskedBesidePlan } from '../../plan/secrets/leaving.ts';
 import { tiesOf } from '../../plan/tied.ts';
 import type { FailureKey } from '../known-failures/failure-key.ts';
-import type { Project } from '../project.ts';
+import { type Project, publishedProject } from '../project.ts';
 
 /** Version of the bundle's own form; the plan in it has its own. */
 export const BUNDLE_VERSION = 1;
@@ -43,6 +47,8 @@ export interface BundleContent {
   readonly project?: Project;
   /** Its explanation and the nodes' output, as src/report/account.ts describes them. */
   readonly account?: unknown;
+  /** The file lacks the text of programs. On the machine that wrote it, readers get that from the private place. */
+  readonly isTextWithheld?: true;
 }
 
 export function bundleContent(result: RunResult, firedrill: string, node: string, system?: System): BundleContent {
@@ -56,9 +62,16 @@ export function bundleContent(result: RunResult, firedrill: string, node: string
 }
 
 /** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */
-export function bundleText(given: BundleContent): string {
-  const content = maskedBesidePlan(given);
-  return `${JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 1)}\n`;
+export function bundleText(given: BundleContent): Published {
+  const whole = maskedBesidePlans(given);
+  const isWithheld = withholdsText() && !isBuiltIn(given.plan.system);
+  const shown = isWithheld ? { ...whole, project: publishedProject(whole.project), isTextWithheld: true } : whole;
+  const sumOf = (content: object): { checksum: string } => {
+    const checksum = checksumOf(content);
+    if (isWithheld) keepWhole(checksum, JSON.stringify(whole));
+    return { checksum };
+  };
+  return publishedWithSum(shown, sumOf, 1);
 }
 
 export function checksumOf(content: object): string {

@@ -13,6 +13,7 @@ export interface StepsMessage {
   readonly kind: 'steps';
   readonly traceHash: string;
   readonly text: string;
+  readonly quotes?: readonly string[];
 }
 
 /** By the hash of the run. A failure that is expected or accepted has no entry. */

@@ -1,6 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { findSystem } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { learnFrom } from '../../plan/publishing/data.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import type { InconclusiveReason } from '../../plan/result.ts';
 import { type StepsMessage, showSteps } from './first-steps.ts';
 import { RENEWED_SHARE, RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
@@ -59,8 +61,11 @@ export class Worker {
         clearTimeout(timer);
         timer = watch(limitMs * SLOW_RUN_FACTOR);
       };
-      const onAnswer = (answer: RunAnswer | StepsMessage): void =>
-        answer.kind === 'steps' ? showSteps(answer.traceHash, answer.text) : end(judge(answer, plan));
+      const onAnswer = (answer: RunAnswer | StepsMessage): void => {
+        for (const quote of answer.quotes ?? []) quoted(quote);
+        if (answer.kind === 'steps') showSteps(answer.traceHash, answer.text);
+        else end(judge(answer, plan));
+      };
       const onExit = (code: number | null, signal: string | null): void =>
         end({ kind: 'lost', reason: 'crashed', text: deathText(code, signal, this.said) });
       const onError = (error: Error): void => end({ kind: 'lost', reason: 'crashed', text: error.message });
@@ -112,7 +117,8 @@ export function judge(answer: RunAnswer, plan: RunPlan): Try {
     return answer.user
       ? { kind: 'refused', text: answer.text }
       : { kind: 'lost', reason: 'crashed', text: answer.text };
-  const { kind, result, plan: rewritten, fileUses, ...rest } = answer;
+  const { kind, result, plan: rewritten, fileUses, quotes: _, ...rest } = answer;
+  learnFrom({ result, plan: rewritten ?? plan, explained: rest.explained });
   if (fileUses) findSystem(plan.system)?.realFiles?.add(fileUses);
   return { kind, run: { ...rest, result: { ...result, plan: rewritten ?? plan }, ...(rewritten && { sent: plan }) } };
 }

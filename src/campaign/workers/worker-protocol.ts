@@ -4,6 +4,9 @@ import type { FilesRead, System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { wantFormerNames } from '../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { quotesInData } from '../../plan/publishing/data.ts';
+import { forgetQuotes } from '../../plan/publishing/knowledge.ts';
+import { quotesIn } from '../../plan/publishing/text.ts';
 import type { FileUse } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -101,7 +104,9 @@ interface DoneAnswer extends Omit<PoolRun, 'result' | 'sent'> {
 }
 
 /** From a worker: one answer for each request, in order. */
-export type RunAnswer =
+export type RunAnswer = Answer & { readonly quotes?: readonly string[] };
+
+type Answer =
   | DoneAnswer
   /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
   | { readonly kind: 'threw'; readonly user: boolean; readonly text: string };
@@ -112,15 +117,23 @@ export type RunAnswer =
  */
 export function serveRuns(load: () => Promise<RunPlanFunction>): void {
   endWithParent();
-  sendStepsWith((message) => void process.send?.(message));
+  sendStepsWith((message) => void process.send?.({ ...message, quotes: quotesIn(message.text) }));
   const loaded = load();
   let turn: Promise<void> = Promise.resolve();
   process.on('message', (request: RunRequest) => {
-    turn = turn.then(() => answer(loaded, request)).then((message) => void process.send?.(message));
+    turn = turn.then(() => answerWithQuotes(loaded, request)).then((message) => void process.send?.(message));
   });
   process.on('disconnect', () => process.exit(0));
   // Ctrl-C reaches the whole process group; the parent decides what becomes of its workers.
   process.on('SIGINT', () => {});
+}
+
+/** Only this process has seen what the programs have said, so it tells the parent which parts of its answer quote them. */
+async function answerWithQuotes(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
+  forgetQuotes();
+  const given = await answer(loaded, request);
+  const isPlain = given.kind === 'done' && given.result.verdict === 'passed';
+  return isPlain ? given : { ...given, quotes: quotesInData(given) };
 }
 
 export async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {

@@ -1,4 +1,4 @@
-import { basename, extname, join } from 'node:path';
+import { basename, extname, join, resolve } from 'node:path';
 import { onlyBundles, traceOfBundle } from '../../commands/report/bundle.ts';
 import { type ReportContext, reportContext } from '../../commands/report/context.ts';
 import { withLaunches } from '../../commands/report/launches.ts';
@@ -6,7 +6,10 @@ import { otherBuildOf } from '../../commands/report/other-build.ts';
 import { readReportSource } from '../../commands/report/read.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { orCannotWrite, refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
+import { isForOwnEyes, orCannotWrite, refuseOwnInput, writeAskedFor } from '../../plan/input/write-file.ts';
+import { publishedData } from '../../plan/publishing/data.ts';
+import { IS_CI, withholdsText } from '../../plan/publishing/mode.ts';
+import { privatePath } from '../../plan/publishing/private.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
@@ -19,6 +22,10 @@ import { isDatabase, reportModel } from './model.ts';
 import { openFile } from './open-file.ts';
 import { mayBeBugReport, type ReportFormat, type ReportOptions } from './options.ts';
 
+/** Nobody reads these but a CI service. */
+const FOR_CI: readonly ReportFormat[] = ['junit', 'github'];
+const HAS_TEXT = 'this report has the text of your programs and settings, so look for secrets before you share it';
+
 /** Writes a report. Returns 0 for one that was written, whatever it says; throws a `UserError` for a source it cannot read. */
 export async function report(
   given: ReportOptions,
@@ -27,20 +34,24 @@ export async function report(
   pages?: ScenarioPages,
 ): Promise<number> {
   const options = { ...given, what: bundleOrNewest(given.what, given.reports, out) };
-  const path = placeOf(options, out);
-  if (path !== null) refuseOwnInput(options.what, path, '--out');
+  if (options.out !== null) refuseOwnInput(options.what, options.out, '--out');
   const saved = options.rerun ? undefined : recordingBeside(options.what);
   if (saved !== undefined) out.stderr(`firedrill report: reading ${saved.file.path}; --rerun runs the plan\n`);
   const otherBuild = saved && otherBuildOf(saved.bundle, engine.versions);
   if (otherBuild !== undefined) out.stderr(`${otherBuild}\n`);
   const source = saved ?? (await reportContext(engine, pages ?? (await engine.pages!()), options.reports));
+  const path = placeOf(options, out);
   const drawn = options.format === 'perfetto' || options.format === 'shiviz';
-  const written = drawn ? await traceText(options, source) : await modelText(options, source, otherBuild);
+  const hasText = !FOR_CI.includes(options.format) && isForOwnEyes(path, options.reports);
+  const written = drawn ? await traceText(options, source) : await modelText(options, source, hasText, otherBuild);
+  if (hasText && withholdsText()) out.stderr(`firedrill report: ${HAS_TEXT}\n`);
   // What a log may show stays text; annotations are meant as orders, and a page must keep the hashes of its scripts.
   if (path === null)
     out.stdout(written, options.format === 'github' || options.format === 'html' ? 'document' : 'plain');
   else {
-    writeReport(path, written);
+    orCannotWrite(`the report ${path}`, 'name a file that can be written', () =>
+      writeAskedFor(path, written, options.reports),
+    );
     out.stderr(`report: ${path}\n`);
     if (options.open) await openFile(path);
   }
@@ -58,28 +69,32 @@ const ENDINGS: Readonly<Record<ReportFormat, string>> = {
   shiviz: 'shiviz.txt',
 };
 
-/** Nobody reads a page of HTML off a terminal: there it goes to a file beside the bundles, as with `--open`. Null: stdout. */
+/** Nobody reads a page of HTML off a terminal: there it goes to a file, as with `--open`. Null: stdout. */
 function placeOf(
   { what, out: path, open, reports, format }: ReportOptions,
   { toTerminal }: CommandOutput,
 ): string | null {
   if (path === '-') return null;
   if (path !== null || !(toTerminal || open)) return path;
-  return join(reports, `${basename(what, extname(what))}.${ENDINGS[format]}`);
+  const name = `${basename(what, extname(what))}.${ENDINGS[format]}`;
+  return withholdsText() && !IS_CI && !FOR_CI.includes(format) ? privatePath(name, resolve(what)) : join(reports, name);
 }
 
 async function modelText(
   options: ReportOptions,
   source: ReportContext | SavedRun,
+  hasText: boolean,
   otherBuild?: string,
 ): Promise<string> {
   const stored = await reportModel(options, source, otherBuild);
   const bundleOf = (): string | undefined =>
     readReportSource(options.what).kind === 'bundle' ? options.what : undefined;
-  const model = mayBeBugReport(options) && stored.kind === 'bundle' ? withLaunches(stored, bundleOf()) : stored;
+  const whole = mayBeBugReport(options) && stored.kind === 'bundle' ? withLaunches(stored, bundleOf()) : stored;
+  const told = withholdsText() ? { ...whole, problems: [...whole.problems, HAS_TEXT] } : whole;
+  const model = hasText ? told : publishedData(whole);
   switch (options.format) {
     case 'html':
-      return (await import('../../commands/report/html.ts')).htmlReport(model);
+      return (await import('../../commands/report/html.ts')).htmlReport(model, hasText);
     case 'junit':
       return (await import('../../report/export/junit.ts')).junitReport(model);
     case 'markdown':
@@ -113,8 +128,4 @@ async function traceText(options: ReportOptions, source: ReportContext | SavedRu
   const { plan } = result;
   const about = { subject, run: runTitle(plan), bundle: options.what };
   return (await import('../../report/export/perfetto.ts')).perfettoReport(trace, about);
-}
-
-function writeReport(path: string, content: string): void {
-  orCannotWrite(`the report ${path}`, 'name a file that can be written', () => writeWhole(path, content));
 }

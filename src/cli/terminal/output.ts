@@ -1,5 +1,7 @@
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
-import { leavingText } from '../../plan/secrets/leaving.ts';
+import { published, withSecretsMasked } from '../../plan/publishing/data.ts';
+import { IS_CI, WITHHELD_NOTICE } from '../../plan/publishing/mode.ts';
+import { hasWithheld } from '../../plan/publishing/text.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { plainPainted, plainText, withoutOrders } from '../../report/plain-text.ts';
 import type { TextKind, TextOutput } from '../../report/text-output.ts';
@@ -23,9 +25,9 @@ export function columnsOf({ columns }: CommandOutput): number {
   return columns ?? Number.POSITIVE_INFINITY;
 }
 
-/** A text as it may stand on a terminal and in a log. */
+/** A text as it may stand on a terminal and in a log. The terminal of CI is published. */
 export function printable(text: string, kind: TextKind = 'plain'): string {
-  const safe = leavingText(text);
+  const safe = IS_CI ? published(text) : withSecretsMasked(text);
   if (kind === 'document') return safe;
   return withoutOrders(kind === 'painted' ? plainPainted(safe) : plainText(safe));
 }
@@ -120,8 +122,15 @@ export function processOutput(): CommandOutput {
   process.stderr.on('error', () => {});
   const writeError = (text: string): void => void process.stderr.write(text);
   const panel = canDraw(process.stderr, TERM) ? new Panel(writeError, () => process.stderr.rows) : undefined;
-  const print = (text: string, write: (text: string) => void): void =>
-    panel ? panel.printAbove(text, write) : write(text);
+  let hasExplained = !IS_CI;
+  const print = (text: string, write: (text: string) => void): void => {
+    if (!hasExplained && hasWithheld(text)) {
+      hasExplained = true;
+      print(`firedrill: ${WITHHELD_NOTICE}\n`, writeError);
+    }
+    if (panel) panel.printAbove(text, write);
+    else write(text);
+  };
   process.on('exit', (code) => {
     panel?.show([]);
     const problem = outlet.untold();

@@ -17,7 +17,7 @@ import { fillPack, packFolderOf } from '../../campaign/storage/pack/pack.ts';
 import { buildWith } from '../../campaign/workers/bullmq/build.ts';
 import type { System } from '../../engine/system.ts';
 import { attempt } from '../../plan/attempt.ts';
-import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import { makeFolder, writePublished } from '../../plan/input/write-file.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
 import { shellWord } from '../../plan/shell-word.ts';
@@ -129,7 +129,7 @@ function writeBundle(
   const { version } = JSON.parse(readFileSync(`${import.meta.dirname}/../../../package.json`, 'utf8'));
   const built = `${version}+${buildWith(version, system.digest).build}`;
   makeFolder(dirname(path));
-  writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system), ...more }));
+  writePublished(path, bundleText({ ...bundleContent(result, built, process.version, system), ...more }));
   const files = system.environment && system.realFiles;
   if (files) fillPack(packFolderOf(path), files);
 }

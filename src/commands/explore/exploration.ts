@@ -19,8 +19,8 @@ import { planOfSeed } from '../../engine/systems/generators.ts';
 import { isDebugged } from '../../plan/debugged.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { terminalText } from '../../plan/publishing/text.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { masked } from '../../plan/secrets/masking.ts';
 import { slowdown } from '../../plan/slowdown.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
@@ -137,7 +137,7 @@ class Exploration {
     const { reports = variables['FIREDRILL_REPORTS'] || 'reports', shrinkRuns = 150 } = options;
     const { shrinkMs = 60_000 * slowdown() } = options;
     const say = (text: string): void =>
-      void process.stderr.write(`firedrill: ${system.id}: ${plainText(masked(text))}\n`);
+      void process.stderr.write(`firedrill: ${system.id}: ${plainText(terminalText(text))}\n`);
     const origin = { config, test, reports: reports && pathOf(reports) };
     const watcher = setting.watcher ?? { tell: say, progress: say };
     this.system = system;

@@ -1,5 +1,5 @@
 import { fileInStack } from '../../engine/systems/defined.ts';
-import { maskedData, throwMasked } from '../../plan/secrets/masking.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import type { DefinedSystem } from '../../system/definition/definition.ts';
 import type { Explored, ExploreOptions, Replayed } from '../../system/results.ts';
 import type { CorpusTestOptions, TestedEntry } from './test-corpus.ts';
@@ -14,12 +14,12 @@ export async function explore(system: DefinedSystem | URL, options?: ExploreOpti
   const test = fileInStack(/\.(?:test|spec)\.[cm]?[jt]sx?/);
   return (await import('./exploration.ts'))
     .exploreSeeds(await definedAt(system), options ?? {}, { test })
-    .then(maskedData, throwMasked);
+    .then(maskedData, throwPrintable);
 }
 
 /** Runs one seed as `explore` did, unshrunk. It resolves whatever the verdict is. */
 export async function replay(system: DefinedSystem | URL, seed: number): Promise<Replayed> {
-  return (await import('./seeds.ts')).replaySeed(await definedAt(system), seed).catch(throwMasked);
+  return (await import('./seeds.ts')).replaySeed(await definedAt(system), seed).catch(throwPrintable);
 }
 
 /**
@@ -27,7 +27,14 @@ export async function replay(system: DefinedSystem | URL, seed: number): Promise
  * retest. Rejects if a corpus file fails or is inconclusive, and if there is none.
  */
 export async function testCorpus(system: DefinedSystem | URL, options?: CorpusTestOptions): Promise<TestedEntry[]> {
-  return (await import('./test-corpus.ts')).testEntries(system, options ?? {});
+  return (await import('./test-corpus.ts')).testEntries(system, options ?? {}).catch(throwPrintable);
+}
+
+/** A test runner prints the stack and the fields of an error, and in CI that is published. */
+async function throwPrintable(error: unknown): Promise<never> {
+  if (!(error instanceof Error)) throw error;
+  const { printableError } = await import('../../plan/publishing/errors.ts');
+  throw printableError(error);
 }
 
 async function definedAt(system: DefinedSystem | URL): Promise<DefinedSystem> {

@@ -2,6 +2,7 @@
  * A shard that has ended leaves two files among its reports: a database with only its campaign, and a manifest whose
  * checksum covers both. A merge checks them all before it writes anything.
  */
+
 import { hash } from 'node:crypto';
 import { dirname, relative } from 'node:path';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
@@ -10,7 +11,7 @@ import type { CampaignRecord, CampaignSpec } from '../../campaign/storage/databa
 import type { FilesRead } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { writeInReports } from '../../plan/input/write-file.ts';
-import { maskedData } from '../../plan/secrets/masking.ts';
+import { publishedData } from '../../plan/publishing/data.ts';
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
@@ -67,7 +68,7 @@ export function writeShard(
   // The merge judges the runs of all shards together.
   const nothingTested = report.summary.runs === 0 ? (ending.nothingTested ?? '') : '';
   const excusedBundles = (report.excusedBundles ?? []).map((bundle) => relative(reports, bundle));
-  const manifest: Manifest = maskedData({
+  const manifest: Manifest = publishedData({
     spec,
     only,
     accepted: acceptedDigest(context),

@@ -5,8 +5,7 @@ import { attempt } from '../../plan/attempt.ts';
 import { noteWriter } from '../../plan/former-names/wanted.ts';
 import { readText } from '../../plan/input/text.ts';
 import { upgradedAttestation } from '../../plan/older-files/documents.ts';
-import { withoutSettings } from '../../plan/secrets/leaving.ts';
-import { maskedData } from '../../plan/secrets/masking.ts';
+import { publishedWithSum } from '../../plan/publishing/data.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
@@ -129,8 +128,7 @@ export function sha256(text: string): string {
 /** The text of an attestation: one spelling, with the hash at its end. */
 export function attestationText(content: Attested): string {
   const head = { format: 'firedrill-attestation', version: ATTESTATION_VERSION, note: NOTE };
-  const whole = withoutSettings({ ...head, ...maskedData(content) });
-  return `${JSON.stringify({ ...whole, sha256: sha256(JSON.stringify(whole)) }, null, 1)}\n`;
+  return publishedWithSum({ ...head, ...content }, (whole) => ({ sha256: sha256(JSON.stringify(whole)) }), 1);
 }
 
 /**

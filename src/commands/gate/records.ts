@@ -1,8 +1,9 @@
 /** All that a gate, or one shard of it, has run. The verdict follows from these records and the policy. */
+
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { SentNews } from '../../campaign/code-coverage/reached.ts';
+import { learnFrom } from '../../plan/publishing/data.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { leavingJson } from '../../plan/secrets/leaving.ts';
 import type { Shard } from '../../plan/shard.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { SentExplanation } from '../runner/explaining-run.ts';
@@ -72,10 +73,13 @@ export function emptyRecords(shard: Shard, startedAt: string, dirty: boolean): G
 }
 
 export const packRuns = (runs: readonly GatedRun[]): string =>
-  deflateRawSync(leavingJson(runs), { level: 1 }).toString('base64');
+  deflateRawSync(JSON.stringify(runs), { level: 1 }).toString('base64');
 
-export const unpackRuns = (packed: string): GatedRun[] =>
-  JSON.parse(inflateRawSync(Buffer.from(packed, 'base64')).toString());
+export function unpackRuns(packed: string): GatedRun[] {
+  const runs = JSON.parse(inflateRawSync(Buffer.from(packed, 'base64')).toString());
+  learnFrom(runs);
+  return runs;
+}
 
 /** The packed runs in the order of their places. A plan counts once, however many strategies or shards have led to it. */
 export function distinctRuns(shards: readonly GateRecords[]): {

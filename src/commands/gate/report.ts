@@ -6,6 +6,7 @@ import { writeIfRoom } from '../../campaign/storage/spare-room.ts';
 import { findSystem } from '../../cluster/registry/registry.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { makeFolder, OTHER_REPORTS, writeWhole } from '../../plan/input/write-file.ts';
+import { publishedData } from '../../plan/publishing/data.ts';
 import { systemReason, UserError, unlessUserError } from '../../plan/user-error.ts';
 import { githubReport } from '../../report/export/github.ts';
 import { junitReport } from '../../report/export/junit.ts';
@@ -100,9 +101,9 @@ export function writeGateReports(
 ): WrittenReports {
   const files: [string, () => string][] = [
     ['report.json', () => `${JSON.stringify(model, null, 1)}\n`],
-    ['junit.xml', () => junitReport(model)],
-    ['summary.md', () => markdownReport(model)],
-    ['annotations.txt', () => githubReport(model)],
+    ['junit.xml', () => junitReport(publishedData(model))],
+    ['summary.md', () => markdownReport(publishedData(model))],
+    ['annotations.txt', () => githubReport(publishedData(model))],
     ['report.html', () => htmlReport(model)],
     ['attestation.json', () => attestation],
   ];

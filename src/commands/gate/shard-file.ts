@@ -4,9 +4,10 @@ import { configDigest } from '../../campaign/project.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { ownBuild } from '../../campaign/workers/bullmq/build.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
+import { publishedData } from '../../plan/publishing/data.ts';
 import { planText } from '../../plan/read.ts';
-import { maskedBesidePlans, warnOfSecrets } from '../../plan/secrets/leaving.ts';
-import { hasSecrets, maskedData } from '../../plan/secrets/masking.ts';
+import { warnOfSecrets } from '../../plan/secrets/leaving.ts';
+import { hasSecrets } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import {
   checkIdentity,
@@ -19,7 +20,7 @@ import {
 } from '../totals/shard-file.ts';
 import { sha256 } from './attestation.ts';
 import type { Builds } from './builds.ts';
-import { type GateRecords, unpackRuns } from './records.ts';
+import { type GateRecords, packRuns, unpackRuns } from './records.ts';
 import type { GateWork } from './work.ts';
 
 /** A shard is one JSON document, unless its runs of about 5 kB each could outgrow the longest string. */
@@ -63,19 +64,22 @@ function warnOfPlans(path: string, { twins, retests, hunts, settled }: GateRecor
     if (warnOfSecrets(path, JSON.stringify(unpackRuns(runs).map(({ result }) => result.plan)))) return;
 }
 
-/** Returns the path. The settled runs were masked when they were packed. */
+/** Returns the path. */
 export function writeShard(folder: string, identity: ShardIdentity, given: GateRecords): string {
-  const { twins, retests, hunts } = given;
-  const records = { ...given, ...maskedBesidePlans({ twins, retests, hunts }) };
+  const settled = Object.entries(given.settled).map(([hash, runs]) => [
+    hash,
+    packRuns(publishedData(unpackRuns(runs))),
+  ]);
+  // The merge must make a failed run itself, to learn which files its bundle needs.
+  const records = { ...publishedData({ ...given, settled: {}, explained: {} }), settled: Object.fromEntries(settled) };
   const path = shardPath('gate', folder, records.shard);
   warnOfPlans(path, records);
-  const runs = Object.entries(records.settled);
+  const runs = Object.entries<string>(records.settled);
   const isLarge = runs.length > ONE_DOCUMENT_RUNS_MAX;
   const lines: GateRecords['settled'][] = [];
   for (let from = 0; isLarge && from < runs.length; from += RUNS_PER_LINE)
     lines.push(Object.fromEntries(runs.slice(from, from + RUNS_PER_LINE)));
-  // The merge must make a failed run itself, to learn which files its bundle needs.
-  const kept = { ...records, settled: isLarge ? {} : records.settled, explained: {}, races: maskedData(records.races) };
+  const kept = { ...records, settled: isLarge ? {} : records.settled };
   const content: GateShard = { format: 'firedrill-gate-shard', shard: records.shard, identity, records: kept };
   writeShardFile('gate', path, content, lines);
   return path;

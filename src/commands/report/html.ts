@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packedJson } from '../../plan/input/packed-json.ts';
+import { publishedData } from '../../plan/publishing/data.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { ReportModel } from '../../report/model.ts';
@@ -21,10 +22,10 @@ interface PageParts {
 
 /**
  * The report as one self-contained page of at most 3 MB. Details of the last signatures are left out where they have no
- * room; the page says so.
+ * room; the page says so. Only a page for the user's own eyes `hasText` of the programs.
  */
-export function htmlReport(report: ReportModel): string {
-  const model = pageModel(report);
+export function htmlReport(report: ReportModel, hasText = false): string {
+  const model = pageModel(hasText ? report : publishedData(report));
   const parts = pageParts();
   let shown = model;
   for (;;) {

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
-import { leavingText } from '../secrets/leaving.ts';
+import { withSecretsMasked } from '../publishing/data.ts';
 
-/** Nothing finds a secret in compressed bytes, so this is the one way to compress what is written. */
+/** For a recording, which is private, and for a page, whose writer has chosen its text. */
 export function packedJson(json: string, level?: number): Buffer {
-  return gzipSync(leavingText(json), { level });
+  return gzipSync(withSecretsMasked(json), { level });
 }

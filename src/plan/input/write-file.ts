@@ -1,7 +1,10 @@
 import { chmodSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { attempt, succeeds } from '../attempt.ts';
-import { leaving, warnOfSecrets } from '../secrets/leaving.ts';
+import { published, withSecretsMasked } from '../publishing/data.ts';
+import { IS_CI } from '../publishing/mode.ts';
+import type { Published } from '../publishing/text.ts';
+import { warnOfSecrets } from '../secrets/leaving.ts';
 import { isUserError, systemReason, UserError } from '../user-error.ts';
 
 /** Turns a refusal of the file system into an error that names `what` could not be written. */
@@ -23,11 +26,24 @@ export function writeInReports(path: string, write: () => void): void {
   });
 }
 
-/** Writes a file in one step, with its secrets masked. */
-export function writeWhole(path: string, text: string): void {
-  const safe = leaving(text);
-  warnOfSecrets(path, safe);
-  writeUnmasked(path, safe);
+/** Writes a file in one step, without the text of programs. */
+export const writeWhole = (path: string, text: string): void => writePublished(path, published(text));
+
+export function writePublished(path: string, text: Published): void {
+  warnOfSecrets(path, text);
+  writeUnmasked(path, text);
+}
+
+/** Whether a file that the user has asked for by name is for their own eyes, and so gets the text of programs. */
+export function isForOwnEyes(path: string | null, reports: string): boolean {
+  const isAmong = (folder: string): boolean => path !== null && resolve(path).startsWith(resolve(folder) + sep);
+  return !IS_CI && !isAmong('reports') && (resolve(reports) === resolve('.') || !isAmong(reports));
+}
+
+/** For such a file. */
+export function writeAskedFor(path: string, text: string, reports: string): void {
+  if (isForOwnEyes(path, reports)) writeUnmasked(path, withSecretsMasked(text));
+  else writeWhole(path, text);
 }
 
 /**

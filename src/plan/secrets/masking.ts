@@ -186,24 +186,3 @@ export function withChangedTexts<Value>(
     Object.entries(value!).map(([key, each]) => [keyOf(key), withChangedTexts(each, change, stays, key)]),
   ) as Value;
 }
-
-/** Masks a text that may be JSON, or lines of JSON, so that it stays valid. */
-export function maskedDocument(text: string): string {
-  if (!hasSecrets() || !/^(\{\s*"|\[\s*[{"]).*[\]}]\s*$/s.test(text)) return masked(text);
-  try {
-    return text.replace(/("[^"\\]*(?:\\.[^"\\]*)*")(:?)/g, (whole, literal: string, colon: string) => {
-      const value: string = JSON.parse(literal);
-      const changed = colon === '' ? masked(value) : Object.keys(maskedData({ [value]: 0 }))[0];
-      return changed === value ? whole : JSON.stringify(changed) + colon;
-    });
-  } catch {
-    return masked(text);
-  }
-}
-
-/** Throws the error again without secrets. A test runner prints its stack and its fields. */
-export function throwMasked(error: unknown): never {
-  if (error instanceof Error)
-    for (const key of Object.getOwnPropertyNames(error)) Reflect.set(error, key, maskedData(Reflect.get(error, key)));
-  throw error;
-}

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { attempt } from '../../plan/attempt.ts';
-import { cacheFolder } from './cache-folder.ts';
+import { cacheFolder } from '../../plan/cache-folder.ts';
 
 const SEAL_BYTES = 20;
 /** Of each kind, only so many of the newest files stay. */

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt, succeeds } from '../../plan/attempt.ts';
+import { cacheFolder } from '../../plan/cache-folder.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { cacheFolder } from '../node/cache-folder.ts';
 
 /** The path of a Unix socket has at most 103 bytes on macOS, and the folder's and the socket's own names take 60. */
 const PARENT_LENGTH_MAX = 40;

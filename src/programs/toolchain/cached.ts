@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { succeeds } from '../../plan/attempt.ts';
+import { cacheFolder } from '../../plan/cache-folder.ts';
 import { isNoSpace } from '../../plan/user-error.ts';
-import { cacheFolder } from '../node/cache-folder.ts';
 
 /** Files and folders that are costly to make. CI restores caches in part and cleaners prune them, so each has a checksum. */
 

@@ -4,7 +4,7 @@ import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts'
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../../engine/histories/formats/history-json.ts';
 import type { History } from '../../engine/system.ts';
-import { orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
+import { orCannotWrite, writeAskedFor } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { RunOptions, RunOutcome } from '../../scenarios/run.ts';
@@ -24,7 +24,7 @@ export async function runAndWriteHistory(
   const text = path.endsWith('.edn')
     ? historyEdn(history.operations())
     : historyText(history, plan, outcome.result.traceHash);
-  orCannotWrite(`the history ${path}`, 'name a file that can be written', () => writeWhole(path, text));
+  orCannotWrite(`the history ${path}`, 'name a file that can be written', () => writeAskedFor(path, text, 'reports'));
   return outcome;
 }
 

@@ -1,6 +1,7 @@
 /** The parts of a screen, and how they share a fixed number of lines. */
+
 import { countText } from '../../plan/count-text.ts';
-import { masked } from '../../plan/secrets/masking.ts';
+import { terminalText } from '../../plan/publishing/text.ts';
 import { widthOf, wrappedCell } from '../fitted-table.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 
@@ -38,9 +39,9 @@ export function fitted(parts: readonly Part[], linesMax: number): string[] {
   return parts.flatMap((part, index) => (counts[index] === 0 ? [] : part.lines(counts[index]!)));
 }
 
-/** A text as it will be printed. Secrets are masked first, because half of one would no longer be recognised. */
+/** A text as it will be printed. What is withheld goes first, so that the layout fits the rest. */
 export function shownText(text: string): string {
-  return withoutOrders(plainText(masked(text).replace(/\s*[\n\t]\s*/g, ' ')));
+  return withoutOrders(plainText(terminalText(text).replace(/\s*[\n\t]\s*/g, ' ')));
 }
 
 export function clipped(text: string, width: number, kept: 'start' | 'end' = 'start'): string {

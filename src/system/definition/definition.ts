@@ -196,6 +196,8 @@ export interface Definition<Part> {
   readonly timeoutMs?: number;
   /** With `false`, a system whose run without faults seems to do no work can still pass, as one whose requests all get 401. */
   readonly requireWork?: boolean;
+  /** With `true`, `reports` and the log of CI have what the programs print and answer. It suits a system without real secrets. */
+  readonly publishText?: boolean;
   /** Checks a run. It may be async. An error that it throws, as `assert` and `expect` do, fails the run. */
   atEnd?(outcome: Outcome): unknown;
 }

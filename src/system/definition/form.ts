@@ -74,6 +74,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     settleMs: milliseconds,
     timeoutMs: milliseconds,
     requireWork: z.boolean(),
+    publishText: z.boolean(),
     atEnd: callable,
   });
   return z

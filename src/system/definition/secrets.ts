@@ -4,6 +4,8 @@ import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { declareOuterValues } from '../../plan/input/outer-values.ts';
+import { declareNames } from '../../plan/publishing/knowledge.ts';
+import { declareSystem } from '../../plan/publishing/mode.ts';
 import { declareFile, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
 import { generatedIn, isPlainText, optionAndValue, tokensIn } from '../../plan/secrets/harmless.ts';
 import { declarePublic, declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
@@ -23,6 +25,8 @@ const COMMAND_KEY = /^(args|command|entrypoint|healthCheck|upgradeTo)$/;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
   declarePublic([name, ...Object.keys({ ...definition?.services, ...definition?.clients, ...definition?.outside })]);
+  declareSystem(name, definition?.publishText === true);
+  declareNames(name, ...keysIn(definition, 0));
   const variables = variablesIn(definition, '', 0);
   for (const variable of variables) declareVariable(...variable);
   // A variable or an argument may hold a whole file of settings, or a script that writes one.
@@ -42,6 +46,12 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
   }
   for (const [path, content] of Object.entries(Object(definition?.operations?.files)))
     if (typeof content === 'string') declareFile(path, Buffer.from(content));
+}
+
+/** The keys name hosts, files, variables and checks. */
+function keysIn(part: unknown, depth: number): string[] {
+  if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part) || depth > DEPTH_MAX) return [];
+  return Object.entries(part).flatMap(([key, value]) => [key, ...keysIn(value, depth + 1)]);
 }
 
 /** Every text that programs get from the definition, apart from files, by the name of its variable, option or key. */

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cacheFolder } from '../../plan/cache-folder.ts';
 import { declareFile } from '../../plan/secrets/files.ts';
 import { declareVariable } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -16,7 +17,6 @@ import { ASSERTION_VARIABLES } from '../../programs/linux/debugging/assertion-fi
 import { start } from '../../programs/linux/start.ts';
 import type { Commands, ContainerFacts, Launch, Surroundings } from '../../programs/linux/surroundings.ts';
 import { signalName } from '../../programs/linux/tasks/signals.ts';
-import { cacheFolder } from '../../programs/node/cache-folder.ts';
 import type { Volume } from '../definition/image-programs.ts';
 import type { PodContext } from '../definition/pod-context.ts';
 import type { AnyProgram } from '../definition/programs.ts';

@@ -10,6 +10,7 @@ import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { SPARES_CRASH, SPARES_INVARIANTS } from '../../plan/losses.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
 import { declarePrinted, maskedOutput } from '../../plan/secrets/quotes.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
@@ -65,6 +66,7 @@ export class Evidence {
   print(host: number, line: string, starts = 0): void {
     const count = (this.lines[host] ??= []).push(line);
     declarePrinted(this.lines[host]);
+    quoted(line);
     const firstLines = (this.firstLines[host] ??= new Map());
     if (!firstLines.has(starts)) firstLines.set(starts, count - 1);
     sightingsOf(this.engine)?.line(host, line);

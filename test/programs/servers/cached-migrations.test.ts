@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runSeed, systemOf } from '../../../src/commands/explore/seeds.ts';
 import { defineSystem, postgres } from '../../../src/library/node.ts';
-import { cacheFolder } from '../../../src/programs/node/cache-folder.ts';
+import { cacheFolder } from '../../../src/plan/cache-folder.ts';
 import { POSTGRES } from '../../../src/programs/servers/postgres/install.ts';
 import { Postgres } from '../../../src/programs/servers/postgres/server.ts';
 import { scratch } from '../../support/scratch.ts';

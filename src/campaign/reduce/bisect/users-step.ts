@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { countText } from '../../../plan/count-text.ts';
-import { masked } from '../../../plan/secrets/masking.ts';
+import { terminalText } from '../../../plan/publishing/text.ts';
 import { isUserError } from '../../../plan/user-error.ts';
 import { runPlan } from '../../../scenarios/run.ts';
 import { addSystems, readConfig } from '../../config.ts';
@@ -86,7 +86,7 @@ async function testCommit(tree: string, step: UsersStep): Promise<TestedCommit> 
 /** Builds and tests the commit that is checked out in `tree`. Returns the exit code for `git bisect run`. */
 export async function searchCommit(tree: string, step: UsersStep): Promise<number> {
   const commit = git(tree, 'rev-parse', '--short', 'HEAD');
-  const say = (text: string): void => console.error(masked(`bisect: ${commit} ${text}`));
+  const say = (text: string): void => console.error(terminalText(`bisect: ${commit} ${text}`));
   try {
     if (!buildProject(tree, step.project)) {
       say('is skipped, because it does not build');

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { addedSystems } from '../../../cluster/registry/registry.ts';
+import { attempt } from '../../../plan/attempt.ts';
 import { bundleExpectedForm } from '../../../plan/document-form.ts';
 import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { pathOf } from '../../../plan/input/diagnostics.ts';
@@ -10,10 +11,13 @@ import {
   OTHER_REPORTS,
   orCannotWrite,
   refuseOddPlace,
+  writePublished,
   writeWhole,
 } from '../../../plan/input/write-file.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
+import { declarePublished, learnFrom } from '../../../plan/publishing/data.ts';
+import { wholeOf } from '../../../plan/publishing/private.ts';
 import { planText } from '../../../plan/read.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { isUserError, UserError } from '../../../plan/user-error.ts';
@@ -29,7 +33,7 @@ import {
 } from '../bundle-form.ts';
 import { fillPack, packFolderOf } from '../pack/pack.ts';
 import { builtBy } from './built-by.ts';
-import { keepRecording, recordingPath } from './recording-file.ts';
+import { keepRecording, recordingPath, recordingPlace } from './recording-file.ts';
 import type { Versions } from './versions.ts';
 
 // biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
@@ -58,9 +62,9 @@ export function checkBundlePlace(path: string): void {
 /** Writes a bundle, its recording and its pack, each file whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
 export function writeBundle(path: string, content: BundleContent, recording?: Uint8Array): void {
   checkBundlePlace(path);
-  writeForUser(path, 'bundle', () => writeWhole(path, bundleText(content)));
+  writeForUser(path, 'bundle', () => writePublished(path, bundleText(content)));
   const write = (): void => keepRecording(path, content.expected, recording);
-  const spare = recording && { path: recordingPath(path), bytes: recording.length, write };
+  const spare = recording && { path: recordingPlace(path), bytes: recording.length, write };
   writeForUser(recordingPath(path), 'recording', spare ? () => writeIfRoom('recording', [spare]) : write);
   const files = content.files && addedSystems().find(({ id }) => id === content.plan.system)?.realFiles;
   if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
@@ -148,5 +152,13 @@ export function readIntact(path: string): {
     );
   }
   noteWriter(content['firedrill']);
-  return { content: upgraded(content), located };
+  return { content: upgraded(withText(content, checksum)), located };
+}
+
+function withText(content: Record<string, unknown>, checksum: string): Record<string, unknown> {
+  if (content['isTextWithheld'] !== true) return content;
+  const whole = attempt(() => JSON.parse(wholeOf(checksum)!), undefined);
+  if (whole === undefined) declarePublished(content);
+  else learnFrom(whole);
+  return whole ?? content;
 }

@@ -1,15 +1,19 @@
 /**
- * The results of the further runs about a failure, in a file beside its bundle. It is only a cache, so a file that does
- * not fit or cannot be written is ignored. It has results as a campaign's database does, and no text of a user's files.
+ * The results of the further runs about a failure, in a private file or beside its bundle. It is only a cache, so a file that does
+ * not fit or cannot be written is ignored.
  */
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { findSystem } from '../../../engine/systems/known.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
-import { leaving } from '../../../plan/secrets/leaving.ts';
+import { learnFrom } from '../../../plan/publishing/data.ts';
+import { withholdsText } from '../../../plan/publishing/mode.ts';
+import { privatePath } from '../../../plan/publishing/private.ts';
+import { masked } from '../../../plan/secrets/masking.ts';
 import type { KnownRuns } from '../../reduce/runner.ts';
 import { ownBuild } from '../../workers/bullmq/build.ts';
 import { writeIfRoom } from '../spare-room.ts';
@@ -22,7 +26,10 @@ interface Stored {
 }
 
 /** Not `.json`, so that nothing takes it for a bundle. */
-const knownRunsPath = (bundle: string): string => `${bundle.replace(/\.json$/, '')}.runs`;
+function knownRunsPath(bundle: string): string {
+  const beside = `${bundle.replace(/\.json$/, '')}.runs`;
+  return withholdsText() ? privatePath(basename(beside), resolve(bundle)) : beside;
+}
 
 const digestOf = (path: string): string =>
   attempt(() => createHash('sha256').update(readFileSync(path)).digest('hex'), '');
@@ -38,6 +45,7 @@ function stored(bundle: string, system: string): Stored | undefined {
   const read = (): Stored | undefined => {
     const found = JSON.parse(gunzipSync(readFileSync(knownRunsPath(bundle))).toString()) as Stored;
     const fits = found.build === build && Object.entries(found.files).every(([path, was]) => digestOf(path) === was);
+    learnFrom(found.runs);
     return fits ? { ...found, runs: [...new Map(found.runs)] } : undefined;
   };
   return build === undefined ? undefined : attempt(read, undefined);
@@ -56,7 +64,7 @@ export function keepKnownRuns(bundle: string, system: string, all: KnownRuns): v
     ...Object.fromEntries(read.map(({ real }) => [real, digestOf(real)])),
   };
   const text = JSON.stringify({ build, files, runs } satisfies Stored);
-  if (leaving(text) !== text) return;
+  if (masked(text) !== text) return;
   const [path, bytes] = [knownRunsPath(bundle), gzipSync(text)];
   attempt(
     () => writeIfRoom('recording', [{ path, bytes: bytes.length, write: () => writeUnmasked(path, bytes) }]),

@@ -1,16 +1,20 @@
 /**
- * The file beside a bundle from which the views show its run without making it again. Its first line is JSON, and lists
+ * The file from which the views show its run without making it again. Its first line is JSON, and lists
  * the parts that follow. Each part is JSON in gzip, so that a view unpacks only what it shows.
  */
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { attempt } from '../../../plan/attempt.ts';
 import { packedJson } from '../../../plan/input/packed-json.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
+import { learnFrom } from '../../../plan/publishing/data.ts';
+import { declareUsersText, withholdsText } from '../../../plan/publishing/mode.ts';
+import { privatePath } from '../../../plan/publishing/private.ts';
 import { systemReason, UserError } from '../../../plan/user-error.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import { type Part, type PartName, RECORDING_PARTS } from './recording-form.ts';
@@ -39,7 +43,23 @@ const HEAD = z.object({
 type Run = Pick<BundleContent['expected'], 'hash' | 'events'>;
 
 /** Not `.json`, so that nothing takes it for a bundle. */
-export const recordingPath = (bundle: string): string => `${bundle.replace(/\.json$/, '')}.recording`;
+const besideBundle = (bundle: string): string => `${bundle.replace(/\.json$/, '')}.recording`;
+
+/** It goes by the bundle's name and run, so that it is found after the bundle has been moved. */
+function inPrivate(bundle: string): string {
+  const run = attempt(() => JSON.parse(readFileSync(bundle, 'utf8')).expected.hash, '');
+  return privatePath(basename(besideBundle(bundle)), String(run));
+}
+
+/** Where a new recording goes. It has all that the programs have printed and sent. */
+export const recordingPlace = (bundle: string): string => (withholdsText() ? inPrivate(bundle) : besideBundle(bundle));
+
+/** Where the recording of this bundle is, or else would be. */
+export function recordingPath(bundle: string): string {
+  const beside = besideBundle(bundle);
+  if (existsSync(beside) || statSync(bundle, { throwIfNoEntry: false })?.isFile() !== true) return beside;
+  return withholdsText() || existsSync(inPrivate(bundle)) ? inPrivate(bundle) : beside;
+}
 
 export const hasRecording = (bundle: string): boolean => existsSync(recordingPath(bundle));
 
@@ -77,7 +97,7 @@ export function keepRecording(bundle: string, run: Run, content: Uint8Array | un
   if (content !== undefined) {
     // A link or a pipe of that name is replaced, and not written through.
     rmSync(path, { force: true });
-    writeUnmasked(path, content);
+    writeUnmasked(recordingPlace(bundle), content);
   } else if (
     statSync(path, { throwIfNoEntry: false })?.isFile() &&
     !attempt(() => new RecordingFile(bundle, run), false)
@@ -92,6 +112,7 @@ export class RecordingFile {
 
   constructor(bundle: string, run: Run) {
     this.path = recordingPath(bundle);
+    if (this.path !== besideBundle(bundle)) declareUsersText();
     const bytes = this.read();
     const headEnd = bytes.subarray(0, HEAD_BYTES_MAX).indexOf('\n');
     const first = Object(attempt(() => JSON.parse(bytes.toString('utf8', 0, Math.max(0, headEnd))), null));
@@ -132,6 +153,7 @@ export class RecordingFile {
     }
     if (!RECORDING_PARTS[name].safeParse(value).success)
       throw this.error(`the recording is damaged: its part "${name}" has another form`);
+    learnFrom(value);
     return upgraded(value as Part<Name>);
   }
 

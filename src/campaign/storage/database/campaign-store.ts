@@ -10,7 +10,11 @@ import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
-import { leavingJson, warnOfSecrets } from '../../../plan/secrets/leaving.ts';
+import { learnFrom, maskedBesidePlans, publishedJson } from '../../../plan/publishing/data.ts';
+import { declareNames } from '../../../plan/publishing/knowledge.ts';
+import { withholdsText } from '../../../plan/publishing/mode.ts';
+import { keepWhole, wholeOf } from '../../../plan/publishing/private.ts';
+import { warnOfSecrets } from '../../../plan/secrets/leaving.ts';
 import { hadTriedRaces, SIGNATURE_TEXT, upgradedMemory } from './older-rows.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
@@ -182,6 +186,7 @@ export class CampaignStore {
   beginMemory(id: number, digest: string, none: string): string {
     const [known] = this.all<{ json: string }>(SELECT_MEMORY, { id, digest });
     const json = known === undefined ? none : upgradedMemory(known.json);
+    declareNames(digest);
     this.run('INSERT OR IGNORE INTO memory VALUES (?, ?, ?, ?)', id, digest, json, json);
     return json;
   }
@@ -198,6 +203,7 @@ export class CampaignStore {
   }
 
   setMemory(id: number, { digest, atStart, atEnd }: MemoryRow): void {
+    declareNames(digest);
     this.run('INSERT OR REPLACE INTO memory VALUES (?, ?, ?, ?)', id, digest, atStart, atEnd);
   }
 
@@ -207,6 +213,7 @@ export class CampaignStore {
   }
 
   setBinaries(id: number, binaries: readonly BinaryCoverage[]): void {
+    learnFrom({ binaries });
     this.run('INSERT OR REPLACE INTO binaries VALUES (?, ?)', id, JSON.stringify(binaries));
   }
 
@@ -217,11 +224,19 @@ export class CampaignStore {
       index,
     );
     // If it is damaged, the run's plan gives the same again.
-    return attempt(() => row && upgraded(JSON.parse(gunzipSync(row.packed).toString())), undefined);
+    const read = (packed: Buffer): Value & object => {
+      const shown = gunzipSync(packed).toString();
+      return JSON.parse(wholeOf(shown) ?? shown);
+    };
+    const value = attempt(() => row && upgraded(read(row.packed)), undefined);
+    learnFrom(value);
+    return value;
   }
 
   setExplained(id: number, index: number, value: object): void {
-    this.run('INSERT OR REPLACE INTO explained VALUES (?, ?, ?)', id, index, gzipSync(leavingJson(value)));
+    const shown = publishedJson(value);
+    if (withholdsText()) keepWhole(shown, JSON.stringify(maskedBesidePlans(value)));
+    this.run('INSERT OR REPLACE INTO explained VALUES (?, ?, ?)', id, index, gzipSync(shown));
   }
 
   /** `running` clears the end, the other two set it to now. `error` says what has ended the campaign before its time. */
@@ -240,6 +255,7 @@ export class CampaignStore {
    * are ignored. On any error nothing of the batch is stored.
    */
   putRuns(id: number, rows: readonly RunRow[]): void {
+    learnFrom(rows);
     this.guarded(() => (this.writer ??= new RunWriter(this.database)).writeBatch(id, rows));
     for (const { planJson } of rows) this.hasWarned ||= warnOfSecrets(this.path, planJson);
   }
@@ -271,7 +287,9 @@ export class CampaignStore {
       this.all<{ id: number; name: string }>('SELECT id, name FROM mark').map((mark) => [mark.id, mark.name]),
     );
     const rows = this.all<StoredRun>(SELECT_RUNS, id, fromIndex, toIndex);
-    return rows.map((row) => decodeRun(row, (mark) => names.get(mark) ?? `mark ${mark}`));
+    const runs = rows.map((row) => decodeRun(row, (mark) => names.get(mark) ?? `mark ${mark}`));
+    learnFrom(runs.map((run) => ({ ...run, detail: attempt(() => JSON.parse(run.detail), '') })));
+    return runs;
   }
 
   /** All runs of a campaign in their order. A night may have millions, so they are read a batch at a time. */
@@ -376,6 +394,7 @@ export class CampaignStore {
 
 function readCampaign({ id, spec, started_ms, ended_ms, state }: StoredCampaign): CampaignRecord {
   const stored = JSON.parse(spec) as CampaignSpec;
+  learnFrom(stored);
   return {
     id,
     spec: { ...stored, strategy: presentStrategy(stored.strategy) },

@@ -2,8 +2,8 @@ import { accessSync, closeSync, constants, existsSync, openSync, readFileSync, r
 import { dirname, resolve } from 'node:path';
 import Database from 'better-sqlite3';
 import { succeeds } from '../../../plan/attempt.ts';
-import { leaving } from '../../../plan/secrets/leaving.ts';
 import { systemReason, UserError } from '../../../plan/user-error.ts';
+import { withPublishedCells } from './published-cells.ts';
 import { APPLICATION_ID, migrate, readAsNewest, SCHEMA_VERSION } from './schema.ts';
 import { corruptError, notDatabaseError, readOnlyError, storeError } from './store-error.ts';
 
@@ -29,26 +29,11 @@ export function openDatabase(path: string, busyMs: number = BUSY_MS): Database.D
     database.pragma('synchronous = NORMAL');
     database.pragma('foreign_keys = ON');
     migrate(database);
-    return masking(database);
+    return withPublishedCells(database);
   } catch (error) {
     database?.close();
     throw storeError(path, error);
   }
-}
-
-/** Masks every text that a statement is given, also in a query, which must find what was stored. */
-function masking(database: Database.Database): Database.Database {
-  const prepare = database.prepare.bind(database);
-  const safe = (value: unknown): unknown => (typeof value === 'string' ? leaving(value) : value);
-  database.prepare = ((sql: string) => {
-    const statement = prepare<unknown[]>(sql);
-    for (const name of ['run', 'get', 'all'] as const) {
-      const call = statement[name].bind(statement);
-      Object.assign(statement, { [name]: (...values: unknown[]) => call(...values.map(safe)) });
-    }
-    return statement;
-  }) as Database.Database['prepare'];
-  return database;
 }
 
 /** SQLite does not wait here as it does elsewhere: of two processes that switch at once, it refuses one. */
@@ -77,7 +62,7 @@ export function openToRead(path: string, busyMs: number = BUSY_MS): Database.Dat
       : new Database(withoutLog(readFileSync(path)), { readonly: true });
     checkContent(database, path);
     readAsNewest(database);
-    return database;
+    return withPublishedCells(database);
   } catch (error) {
     database?.close();
     if (error instanceof Error && 'syscall' in error) {

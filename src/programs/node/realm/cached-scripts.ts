@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cachedDataVersionTag } from 'node:v8';
 import { Script } from 'node:vm';
-import { cacheFolder } from '../cache-folder.ts';
+import { cacheFolder } from '../../../plan/cache-folder.ts';
 
 /**
  * Parsing Node's library is a fifth of the start of a process, so V8's compiled code is kept on disk. Node's own compile

@@ -1,0 +1,43 @@
+/** A database is published. Every text goes into it in its published form, and comes back whole on the machine that wrote it. */
+import type Database from 'better-sqlite3';
+import { published } from '../../../plan/publishing/data.ts';
+import { keepWhole, restored } from '../../../plan/publishing/private.ts';
+import { WITHHELD, withheldMessage } from '../../../plan/publishing/text.ts';
+
+/** The digest keeps two marks apart that differ only in what is withheld. */
+function cellOf(value: unknown, path: string): unknown {
+  if (typeof value !== 'string') return value;
+  const plain = published(value);
+  const shown = plain === value || /^[{[]/.test(value) ? plain : plain.replace(WITHHELD, withheldMessage(value));
+  if (shown.includes(WITHHELD.slice(0, -1))) keepWhole(shown, value, path);
+  return shown;
+}
+
+function wholeRow(row: unknown, path: string): unknown {
+  if (typeof row === 'string') return restored(row, path);
+  if (typeof row !== 'object' || row === null || ArrayBuffer.isView(row)) return row;
+  for (const [name, value] of Object.entries(row))
+    if (typeof value === 'string') Reflect.set(row, name, restored(value, path));
+  return row;
+}
+
+/** The values of a query are changed too, because it must find what was stored. */
+export function withPublishedCells(database: Database.Database): Database.Database {
+  const { name: path } = database;
+  const prepare = database.prepare.bind(database);
+  database.prepare = ((sql: string) => {
+    const statement = prepare<unknown[]>(sql);
+    const [run, get, all] = [
+      statement.run.bind(statement),
+      statement.get.bind(statement),
+      statement.all.bind(statement),
+    ];
+    const cells = (values: readonly unknown[]): unknown[] => values.map((value) => cellOf(value, path));
+    return Object.assign(statement, {
+      run: (...values: unknown[]) => run(...cells(values)),
+      get: (...values: unknown[]) => wholeRow(get(...cells(values)), path),
+      all: (...values: unknown[]) => all(...cells(values)).map((row) => wholeRow(row, path)),
+    });
+  }) as Database.Database['prepare'];
+  return database;
+}
