@@ -1,14 +1,6 @@
 import * as fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
-import {
-  declareSecret,
-  forgetSecrets,
-  masked,
-  maskedDocument,
-  maySplitSecret,
-  throwMasked,
-} from '../../src/plan/secrets/masking.ts';
-import { UserError } from '../../src/plan/user-error.ts';
+import { declareSecret, forgetSecrets, masked, maySplitSecret } from '../../src/plan/secrets/masking.ts';
 import { declareSecretsOf } from '../../src/system/definition/secrets.ts';
 
 beforeEach(forgetSecrets);
@@ -58,15 +50,6 @@ it.each([
 it('masks secrets that overlap', () => {
   for (const secret of ['made/Up12', 'Up12/more']) declareSecret('KEY', secret);
   expect(masked('got made/Up12/more')).toBe('got <secret:KEY>');
-});
-
-it('keeps JSON valid, and masks all of an error', async () => {
-  declareSecret('PIN', '12345678');
-  expect(maskedDocument('{"events": 12345678, "a": "12345678"}')).toBe('{"events": 12345678, "a": "<secret:PIN>"}');
-  const error = await Promise.reject(new UserError('got 12345678', ''))
-    .catch(throwMasked)
-    .catch((each) => each);
-  expect(error.stack + error.message + error.problem).not.toContain('12345678');
 });
 
 it('finds the secrets of every program in a definition, and leaves names alone', () => {

@@ -81,7 +81,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   { name: /^(preact|@observablehq\/plot)$/, from: [/^src\/report\/page\//] },
   { name: /^cli-table3$/, from: [/^src\/(report\/[^/]+$|cli\/)/] },
   { name: /^(string-width|wrap-ansi|fast-xml-builder)$/, from: [/^src\/report\//] },
-  { name: /^(fastest-levenshtein|@exodus\/bytes(\/.*)?)$/, from: [/^src\/plan\//] },
+  { name: /^(ci-info|fastest-levenshtein|@exodus\/bytes(\/.*)?)$/, from: [/^src\/plan\//] },
   { name: /^fflate$/, from: [/^src\/campaign\/storage\/pack\/zip/] },
   { name: /^yargs$/, from: [/^src\/cli\//] },
   { name: /^better-sqlite3$/, from: [/^src\/campaign\/storage\/database\//] },

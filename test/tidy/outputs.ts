@@ -18,7 +18,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'commands/explore/exploration.ts',
     'campaign/reduce/bisect/',
     'campaign/storage/bundles/recording-file.ts',
-    'campaign/storage/database/campaign-store.ts',
+    'campaign/storage/database/published-cells.ts',
     'campaign/storage/database/schema.ts',
   ],
   'plans and masked results, for workers': ['campaign/workers/bullmq/job.ts'],

@@ -38,11 +38,9 @@ const IN_CONFIGS = new Map<unknown, string>([
 const hasPauseForSleep = (all: string[]): boolean => !all.includes(THREAD_SLEEP) || all.includes('process.pause');
 const SLEEP_NEEDS_PAUSE = `${THREAD_SLEEP} pauses a part of a program, so it needs process.pause; add that, or remove ${THREAD_SLEEP}`;
 
-/** The form of a definition whose hosts each run a `part`, with `more` keys. */
-export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
-  const hosts = z.record(z.string(), part);
+function faultForm(): z.ZodType<string> {
   const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, ...STORAGE_FAULTS, THREAD_SLEEP];
-  const fault = z.custom<string>(
+  return z.custom<string>(
     (kind) => kinds.some((each) => each === kind) || (typeof kind === 'string' && /^action\.[\w-]+$/.test(kind)),
     {
       error: ({ input }) =>
@@ -51,6 +49,12 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
           : `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,
     },
   );
+}
+
+/** The form of a definition whose hosts each run a `part`, with `more` keys. */
+export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
+  const hosts = z.record(z.string(), part);
+  const fault = faultForm();
   const optional = z.object({
     ...more,
     name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected lower-case letters, digits and dashes'),

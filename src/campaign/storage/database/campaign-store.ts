@@ -3,21 +3,19 @@
  * Single failures are stored as files instead: the folder bundles has their plans, and the folder pack their programs.
  */
 
-import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
 import { attempt } from '../../../plan/attempt.ts';
 import { noteWriter } from '../../../plan/former-names/wanted.ts';
 import { upgraded } from '../../../plan/older-files/documents.ts';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
-import { learnFrom, maskedBesidePlans, publishedJson } from '../../../plan/publishing/data.ts';
+import { learnFrom } from '../../../plan/publishing/data.ts';
 import { declareNames } from '../../../plan/publishing/knowledge.ts';
-import { withholdsText } from '../../../plan/publishing/mode.ts';
-import { keepWhole, wholeOf } from '../../../plan/publishing/private.ts';
 import { warnOfSecrets } from '../../../plan/secrets/leaving.ts';
 import { hadTriedRaces, SIGNATURE_TEXT, upgradedMemory } from './older-rows.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
+import { packedCell, unpackedCell } from './published-cells.ts';
 import type {
   CampaignRecord,
   CampaignSpec,
@@ -224,19 +222,11 @@ export class CampaignStore {
       index,
     );
     // If it is damaged, the run's plan gives the same again.
-    const read = (packed: Buffer): Value & object => {
-      const shown = gunzipSync(packed).toString();
-      return JSON.parse(wholeOf(shown) ?? shown);
-    };
-    const value = attempt(() => row && upgraded(read(row.packed)), undefined);
-    learnFrom(value);
-    return value;
+    return attempt(() => row && (upgraded(unpackedCell(row.packed)) as Value), undefined);
   }
 
   setExplained(id: number, index: number, value: object): void {
-    const shown = publishedJson(value);
-    if (withholdsText()) keepWhole(shown, JSON.stringify(maskedBesidePlans(value)));
-    this.run('INSERT OR REPLACE INTO explained VALUES (?, ?, ?)', id, index, gzipSync(shown));
+    this.run('INSERT OR REPLACE INTO explained VALUES (?, ?, ?)', id, index, packedCell(value));
   }
 
   /** `running` clears the end, the other two set it to now. `error` says what has ended the campaign before its time. */

@@ -1,7 +1,10 @@
 /** A database is published. Every text goes into it in its published form, and comes back whole on the machine that wrote it. */
+
+import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
-import { published } from '../../../plan/publishing/data.ts';
-import { keepWhole, restored } from '../../../plan/publishing/private.ts';
+import { learnFrom, maskedBesidePlans, published, publishedJson } from '../../../plan/publishing/data.ts';
+import { withholdsText } from '../../../plan/publishing/mode.ts';
+import { keepWhole, restored, wholeOf } from '../../../plan/publishing/private.ts';
 import { WITHHELD, withheldMessage } from '../../../plan/publishing/text.ts';
 
 /** The digest keeps two marks apart that differ only in what is withheld. */
@@ -19,6 +22,19 @@ function wholeRow(row: unknown, path: string): unknown {
   for (const [name, value] of Object.entries(row))
     if (typeof value === 'string') Reflect.set(row, name, restored(value, path));
   return row;
+}
+
+export function packedCell(value: object): Buffer {
+  const shown = publishedJson(value);
+  if (withholdsText()) keepWhole(shown, JSON.stringify(maskedBesidePlans(value)));
+  return gzipSync(shown);
+}
+
+export function unpackedCell(packed: Buffer): object {
+  const shown = gunzipSync(packed).toString();
+  const value = JSON.parse(wholeOf(shown) ?? shown);
+  learnFrom(value);
+  return value;
 }
 
 /** The values of a query are changed too, because it must find what was stored. */
