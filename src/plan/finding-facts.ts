@@ -176,7 +176,7 @@ type ReadFacts = { readonly [Name in keyof typeof FORMS]?: ReturnType<(typeof FO
 /** No code reads these. They are printed, or stored for those who read the JSON. */
 type UnreadName =
   | ('last' | 'holds' | 'beforeUs' | 'afterUs' | 'leader' | 'write' | 'sentUs' | 'commit_number' | 'op_number')
-  | ('detail' | 'brokenOn' | 'thenFailed' | 'nearbyLine' | 'binary' | 'without')
+  | ('detail' | 'brokenOn' | 'thenFailed' | 'nearbyLine' | 'binary' | 'without' | 'adapterError')
   | ('access' | 'accessStack' | 'earlierAccess' | 'earlierStack')
   | ('wanted' | 'pattern' | 'labels' | 'atS' | 'mttrS' | 'act' | 'about' | 'dueS');
 

@@ -32,6 +32,7 @@ export class NodeStates {
   readonly askedUs = new Map<string, Us>();
   /** The states are read so many times as often as usual. */
   haste = 1;
+  onShown: ((node: Machine, life: number, state: NodeState) => void) | undefined;
   readonly invariants: StateInvariants;
   readonly rules: RuleWatch;
   readonly positions: Positions;
@@ -152,6 +153,7 @@ export class NodeStates {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
+    this.onShown?.(node, life, state);
     this.positions.take(node.name, state, this.engine.world.nowUs);
     this.noteFields(node, state);
     this.noteFields(state.role, state);

@@ -18,8 +18,8 @@ export interface CheckSummary {
 }
 
 interface Words {
-  /** For the checks of this kind that were made. */
-  checked(names: readonly string[]): string;
+  /** For the checks of this kind that were made, with the number of their comparisons. */
+  checked(names: readonly string[], count: number): string;
   /** For some that were not. */
   named(names: readonly string[]): string;
 }
@@ -42,6 +42,12 @@ const WORDS: Readonly<Record<CheckKind, Words>> = {
   answers: {
     checked: (names) => `the answers to ${listText(names)}`,
     named: (names) => `the answers to ${listText(names)}`,
+  },
+  errors: {
+    // Each answer is counted under both names, unless the workload allows one.
+    checked: (names, count) =>
+      `${countText(Math.round(count / names.length), 'answer')} in calm windows for ${names.length === 1 ? `${names[0]}s` : 'unexplained errors'}`,
+    named: () => 'unexplained errors',
   },
   rule: { checked: (names) => `${countText(names.length, 'rule')} on the nodes' states`, named: called('the rule') },
   member: { checked: () => 'each member after the faults', named: called('the check') },
@@ -95,8 +101,13 @@ export class CheckSum {
       .sort((one, other) => other.count - one.count)
       .filter((check) => told.size < told.add(keyOf(check)).size);
     const byKind = Map.groupBy(counts, ({ kind }) => kind);
+    const wordsOf = (kind: CheckKind, made: typeof counts): string =>
+      WORDS[kind].checked(
+        namesOf(made),
+        made.reduce((sum, { count }) => sum + count, 0),
+      );
     return {
-      checked: KINDS.flatMap((kind) => (byKind.has(kind) ? WORDS[kind].checked(namesOf(byKind.get(kind)!)) : [])),
+      checked: KINDS.flatMap((kind) => (byKind.has(kind) ? wordsOf(kind, byKind.get(kind)!) : [])),
       leftOut: [
         ...grouped(idle, ({ why }) => why && `, because ${why}`),
         ...(tookEffect ? this.missedFaults(tookEffect) : []),

@@ -47,7 +47,10 @@ describe('each member owes its data', () => {
     [
       'requests fail now and then',
       '3 of 3',
-      { workload: KEYS, answer: () => (Math.random() < 0.2 ? REFUSED : undefined) },
+      {
+        workload: { ...KEYS, allow: ['unexplained refusal'] },
+        answer: () => (Math.random() < 0.2 ? REFUSED : undefined),
+      },
     ],
     [
       'a learner is silent',

@@ -23,7 +23,9 @@ describe('the evidence of a run', () => {
     const result = await run({ state: positions });
     const { checked, leftOut, lacking, counts } = summaryOf(result);
     expect([result.verdict, lacking]).toEqual(['passed', []]);
-    expect(checked.join('; ')).toMatch(/^the answers to append and read; 6 rules on the nodes' states; each member/);
+    expect(checked.join('; ')).toMatch(
+      /^the answers to append and read; \d+ answers in calm .*; 6 rules on the nodes' states; each member/,
+    );
     const membersOf = (name: string) => counts.filter((each) => each.name === name).map(({ member }) => member);
     for (const name of ['read', READY.commit_number]) expect(membersOf(name)).toEqual(['n1', 'n2', 'n3']);
     expect(leftOut).toContain('the rule "equal commits have equal digests", because no node reports digest');

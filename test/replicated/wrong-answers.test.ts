@@ -59,8 +59,11 @@ it.each([
   expect((await runOf(defined)).result).toMatchObject({ traceHash: result.traceHash, findings: result.findings });
 });
 
-it('any other error is an unknown outcome', async () => {
-  expect((await runOf(listing("throw new Error('twice')"))).result.verdict).toBe('passed');
+it('any other error is an unknown outcome, which needs a fault', async () => {
+  const { findings } = (await runOf(listing("throw new Error('twice')"))).result;
+  expect(findings).toMatchObject([
+    { site: 'unexplained error', args: { adapterError: expect.stringContaining('twice') } },
+  ]);
 });
 
 it('an accepted wrong answer does not cover one with another reason', async () => {

@@ -18,11 +18,13 @@ interface OfLevels {
 }
 
 /**
- * `answers` are those to one operation of a workload, and a `rule` is one on the nodes' states. `member` and `recovery`
- * are the demands after the faults, of each member and of the whole system. The name of an `other` is its words.
+ * `answers` are those to one operation of a workload, and `errors` counts the answers that had to be no errors. A `rule`
+ * is one on the nodes' states. `member` and `recovery` are the demands after the faults, of each member and of the whole
+ * system. The name of an `other` is its words.
  */
 export type CheckKind =
   | 'answers'
+  | 'errors'
   | 'rule'
   | 'member'
   | 'recovery'

@@ -2,7 +2,9 @@
  * Which failures a real run can show, and when it has shown the same one. A real run words its findings as the simulation
  * does, and one of them must be equal at each level of src/plan/same-failure.ts that needs no further runs.
  */
+
 import { keysOf, type Origin, originOf } from '../../campaign/known-failures/identity/origin.ts';
+import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import { type Circumstance, readCircumstance } from '../../plan/circumstance.ts';
 import { type FindingFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { failureAt } from '../../plan/same-failure.ts';
@@ -82,7 +84,8 @@ export function expectedOf(given: RealFinding, hostNames: readonly string[]): Ex
 /** Whether a real run makes the check that has failed. */
 export function isCheckable({ property, site, end }: Expected, definition: SystemDefinition): boolean {
   if (end !== undefined) return end.message !== '';
-  if (property === 'INV-WORKLOAD') return true;
+  // A real run cannot know when its cluster is calm.
+  if (property === 'INV-WORKLOAD') return !isOfErrors(site);
   const hasStates = hasReadableStates(definition);
   if (property === 'INV-RECOVERS') return OF_CLIENTS.includes(site) || (hasStates && OF_LAST_STATES.includes(site));
   const isRule = STATE_RULES.some(({ name }) => name === site);

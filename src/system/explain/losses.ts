@@ -1,6 +1,7 @@
 /** What power losses have undone. Most of it is harmless, so the files that a program then looked for come first. */
 
 import { posix } from 'node:path';
+import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isOfType, type Placed } from '../../engine/recorded-events.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
@@ -207,8 +208,11 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
 export function lastRestartCause(run: FailedRun, place: number, all: readonly Loss[]): string | undefined {
   const { event } = run.records[place]!;
   const { property, site } = run.finding;
-  // Watches and the ends of leases are checked only after it.
-  if (event?.type !== 'last-restart' || (property === 'INV-WORKLOAD' && /watch|never ends/.test(site)))
+  // Watches, the ends of leases and errors are checked only after it.
+  if (
+    event?.type !== 'last-restart' ||
+    (property === 'INV-WORKLOAD' && (/watch|never ends/.test(site) || isOfErrors(site)))
+  )
     return undefined;
   const losses = all.filter((loss) => loss.place > place);
   const what = `the ${event.losesPower ? 'power loss' : 'restart'} at the end of the run`;

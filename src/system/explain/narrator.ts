@@ -34,6 +34,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-CHECK': 'a built-in check failed with "{site}"',
   'INV-RECOVERS endless-loop': '{on} does not return to its event loop, and was stopped at {at}',
   'INV-WORKLOAD': '{problem}',
+  'INV-WORKLOAD unexplained error': '{problem}: {adapterError}',
+  'INV-WORKLOAD unexplained refusal': '{problem}: {adapterError}',
   'INV-RECOVERS no-progress': 'no write was acknowledged for {waitedUs}, although all faults had ended',
   'INV-RECOVERS catch-up-needs-a-write':
     '{on} had committed {has} of {committed} after {waitedUs} without a fault, and caught up only after a new write',

@@ -1,6 +1,7 @@
 /** What the run without faults has shown. Faults are aimed at the work of that run, so its errors concern every later one. */
 
 import type { FirstRun } from '../../engine/first-run.ts';
+import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { isInQuestion, outcomeOf } from '../../plan/outcome.ts';
@@ -66,8 +67,9 @@ export function judgedFirstRun(
   const [finding] = result.findings;
   const isOfService =
     Object.hasOwn(definition.services, readFacts(finding?.args).on ?? '') || finding?.site === 'service-stays-down';
-  // `atEnd` always runs after that restart, whenever the harm was done.
-  const when = finding === undefined || finding.property === 'INV-AT-END' ? '' : afterLastRestart(lastRestart);
+  // `atEnd` and the check of errors always run after that restart, whenever the harm was done.
+  const isTimeless = finding === undefined || finding.property === 'INV-AT-END' || isOfErrors(finding.site);
+  const when = isTimeless ? '' : afterLastRestart(lastRestart);
   const how = finding === undefined ? `has no verdict: ${explanation(result)}` : `failed${when}: ${finding.site}`;
   const ending = result.verdict === 'passed' ? [] : [cut(maskedOutput(`the run ${how}`), LINE_LENGTH_MAX)];
   const lack = definition.requireWork === false ? undefined : noWork;

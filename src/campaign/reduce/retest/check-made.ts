@@ -1,5 +1,6 @@
 /** Whether the runs of a retest have made the check that had failed. Without a count for it they prove no fix. */
 
+import { isOfErrors } from '../../../engine/histories/workloads/allowances.ts';
 import { readCircumstance } from '../../../plan/circumstance.ts';
 import { FactLog } from '../../../plan/facts/fact-log.ts';
 import { AT_END, type CheckKind, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../../plan/facts/facts.ts';
@@ -29,6 +30,7 @@ const FATAL_LINE = 'fatal-line: ';
 function neededFor(property: string, site: string): Needed | undefined {
   switch (property) {
     case 'INV-WORKLOAD':
+      if (isOfErrors(site)) return { kinds: ['errors'], name: site };
       if (/revision/.test(site)) return { kinds: ['promise'], name: 'revisions' };
       return { kinds: ['answers'], name: OPERATIONS.find(([word]) => word.test(site))?.[1] };
     case 'INV-ALWAYS':

@@ -79,7 +79,7 @@ export function soughtIn({ expected, failure }: BundleContent): Sought {
 export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
 
 /** No lost write causes the anomalies whose sites begin so. */
-const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer'];
+const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer', 'unexplained '];
 
 /** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
 function mayBeLoss({ property, site = '', circumstance }: Sought): boolean {

@@ -8,6 +8,9 @@ export const OF_DUMPS = [
   'reordered in a dump',
 ] as const;
 
+/** An error in a calm window, whose outcome is unknown, and one that the adapter reports as not done. */
+export const OF_ERRORS = ['unexplained error', 'unexplained refusal'] as const;
+
 export const ALLOWANCES = [
   'read goes back',
   'commit goes back',
@@ -21,6 +24,7 @@ export const ALLOWANCES = [
   ...OF_DUMPS,
   'node rejects writes',
   'node has left',
+  ...OF_ERRORS,
 ] as const;
 
 export type Allowance = (typeof ALLOWANCES)[number];
@@ -30,5 +34,7 @@ export interface Allowing {
 }
 
 export const allows = ({ allow }: Allowing, name: Allowance): boolean => allow?.includes(name) === true;
+
+export const isOfErrors = (site: string): boolean => OF_ERRORS.some((name) => name === site);
 
 export const isAllowance = (name: string): name is Allowance => ALLOWANCES.includes(name as Allowance);
