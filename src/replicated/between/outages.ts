@@ -46,6 +46,7 @@ export class Outages {
   private committed: number | undefined;
   /** The last time at which no write could be expected. */
   private excusedUs: Us = 0;
+  private hasBegun = false;
 
   constructor(run: ClusterRun, cluster: Watched, clients: WorkloadClients, promisedMs: number) {
     this.run = run;
@@ -55,8 +56,11 @@ export class Outages {
     run.engine.nemesis.fireListeners.push((fault, hosts) => this.onFault(fault, hosts));
   }
 
+  /** The first acknowledgements may come before the cluster is ready, and the run passes on no mark until then. */
   onAcknowledgement(): void {
-    if (this.clients.writes.length === 1) this.look();
+    if (this.hasBegun) return;
+    this.hasBegun = true;
+    this.look();
   }
 
   onHealthy(): void {
