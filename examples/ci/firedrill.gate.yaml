@@ -1,4 +1,4 @@
-# What must hold before a deploy. node_modules/firedrill/docs/reference/policy.md explains each key.
+# What must hold before a deploy. firedrill's docs/reference/policy.md explains each key.
 version: 1
 name: before a deploy
 # Runs with random faults, against every system of the config. The seeds derive from the commit.

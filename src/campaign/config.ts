@@ -10,6 +10,7 @@ import { declareOuterValues } from '../plan/input/outer-values.ts';
 import { declareUsersText } from '../plan/publishing/mode.ts';
 import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
 import { activeConfig } from './active-config.ts';
+import { OtherVersion, resolveFiredrill } from './own-package.ts';
 
 const REMEDY = 'give --config a module that ends with: export default defineSystem({ ... })';
 const OWN_FOLDER = new URL('./', import.meta.url).href;
@@ -37,8 +38,9 @@ export function projectFolders(folder: string, farthest = false): string[] {
 }
 
 /** The systems that a config exports, the default export first. None of them is prepared yet. */
-export async function readConfig(file: string): Promise<Defined[]> {
-  const { default: first, ...others } = await importConfig(file);
+export async function readConfig(file: string, { usesInstalled = true } = {}): Promise<Defined[]> {
+  const hooks = resolveFiredrill(usesInstalled);
+  const { default: first, ...others } = await importConfig(file).finally(() => hooks.deregister());
   const within = isDefined(first) ? [first] : Object.values(Object(first));
   const systems = [...new Set([...within, ...Object.values(others)])].filter(isDefined);
   if (systems.length === 0) throw new UserError(`${file} exports no system`, REMEDY);
@@ -99,7 +101,7 @@ export async function importConfig(file: string): Promise<Record<string, unknown
     return await import(url);
   } catch (error) {
     // A file that the config reads, such as a Compose file, has its own place and remedy.
-    if (isUserError(error) && error.name === 'InputError') throw error;
+    if (error instanceof OtherVersion || (isUserError(error) && error.name === 'InputError')) throw error;
     const place = /file:\S+:\d+/.exec((error as Error)?.stack ?? '')?.[0];
     // The config has not got as far as to declare its secrets, and Node quotes the text that it cannot parse.
     const text = `${error}`.replace(

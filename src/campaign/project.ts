@@ -11,6 +11,7 @@ import { shellWord } from '../plan/shell-word.ts';
 import { activeConfig } from './active-config.ts';
 import { type Commit, commitAround } from './commit.ts';
 import { type ConfigFiles, configFilesOf, sourcesOfConfig } from './config-files.ts';
+import { startedAs } from './started-as.ts';
 
 /** A value that is left out is null. */
 type Variables = Readonly<Record<string, string | null>>;
@@ -128,7 +129,7 @@ const readersValue = (name: string): string => `"\${${name}:?}"`;
 
 /** The beginning of a command that is printed for people to type. */
 export function firedrill(variables = variablesOf()): string {
-  return [...assignments(variables, readersValue), 'npx firedrill'].join(' ');
+  return [...assignments(variables, readersValue), startedAs()].join(' ');
 }
 
 function isUnchanged(name: string, stored: string | null | undefined): boolean {

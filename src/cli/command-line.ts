@@ -1,11 +1,19 @@
-import yargs, { type Argv } from 'yargs';
+import yargs, { type Argv, type FallbackCompletionFunction } from 'yargs';
 import { nearest } from '../plan/nearest.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { COMMANDS, type CommandRow } from './command-table.ts';
 import { type CommandLine, commandOf, UsageMistake } from './command-values.ts';
-import { overview, shownParts, withHelpFlag } from './help.ts';
+import { asksAboutCompletion, COMPLETION_HELP, overview, shownParts, withHelpFlag } from './help.ts';
 
 const WIDTH = 100;
+const PARSING = {
+  'boolean-negation': false,
+  'camel-case-expansion': false,
+  'dot-notation': false,
+  'parse-numbers': false,
+  'parse-positional-numbers': false,
+  'short-option-groups': false,
+};
 
 /** The types of yargs lack this method. */
 type WithUsageConfiguration = Argv & { usageConfiguration(options: { 'hide-types': boolean }): Argv };
@@ -14,6 +22,8 @@ type WithUsageConfiguration = Argv & { usageConfiguration(options: { 'hide-types
 export async function readCommandLine(typed: readonly string[], version: string): Promise<CommandLine> {
   const argv = withHelpFlag(typed);
   if (argv.length === 0) return nothingTyped(version);
+  if (asksAboutCompletion(argv)) return { kind: 'text', text: COMPLETION_HELP };
+  if (argv[0] === '--get-yargs-completions') return completionsOf(argv);
   const valued = flagWithValue(argv);
   if (valued !== undefined) {
     const message = `--${valued} takes no value\n  remedy: write --${valued} alone, or leave it out`;
@@ -23,14 +33,7 @@ export async function readCommandLine(typed: readonly string[], version: string)
   const parser = (yargs() as WithUsageConfiguration)
     .usageConfiguration({ 'hide-types': true })
     .scriptName('firedrill')
-    .parserConfiguration({
-      'boolean-negation': false,
-      'camel-case-expansion': false,
-      'dot-notation': false,
-      'parse-numbers': false,
-      'parse-positional-numbers': false,
-      'short-option-groups': false,
-    })
+    .parserConfiguration(PARSING)
     .detectLocale(false)
     .exitProcess(false)
     // yargs lays out the help after every command, wanted or not, and wrapping is most of that work.
@@ -40,6 +43,7 @@ export async function readCommandLine(typed: readonly string[], version: string)
     .help('help')
     .alias('help', 'h')
     .version(version)
+    .completion('completion', false)
     .hide('help')
     .hide('version');
   const showsAll = argv.includes('--all');
@@ -64,6 +68,20 @@ export async function readCommandLine(typed: readonly string[], version: string)
     }
   });
   return outcome;
+}
+
+/** The script of `firedrill completion` asks for these. Where there are none, the shell completes files. */
+function completionsOf(argv: readonly string[]): Promise<CommandLine> {
+  return new Promise((settle) => {
+    const parser = yargs(argv).parserConfiguration(PARSING).exitProcess(false).help(false).version(false);
+    // yargs tells the kinds of such functions by their number of parameters.
+    const complete: FallbackCompletionFunction = (_word, _values, usual, _done) =>
+      usual((_error, words = []) => settle({ kind: 'text', text: words.map((word) => `${word}\n`).join('') }));
+    parser.completion('completion', false, complete);
+    for (const row of COMMANDS) addCommand(parser, row, true, () => {});
+    // The line is unfinished, so its errors mean nothing.
+    parser.fail(() => {}).parse();
+  });
 }
 
 /** yargs takes `--json=1` for `--json=false` and says nothing: a check that was asked for would be left out. */

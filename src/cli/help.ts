@@ -3,6 +3,18 @@ import { COMMAND_GROUPS, COMMANDS, type CommandRow } from './command-table.ts';
 
 const TITLE = 'firedrill: find and replay failures of a replicated log, in a deterministic simulation';
 
+/** yargs adds this command, and has no help for it. */
+export const COMPLETION_HELP = `firedrill completion
+
+print the script with which bash or zsh completes firedrill's commands and options
+
+Examples:
+  firedrill completion >> ~/.bashrc
+`;
+
+export const asksAboutCompletion = (argv: readonly string[]): boolean =>
+  argv.find((word) => word !== 'help') === 'completion' && argv.some((word) => /^(help|--help|-h)$/.test(word));
+
 /** yargs can group options but not commands, so this text replaces its list of commands. */
 export function overview(showsAll: boolean): string {
   return [TITLE, '', ...(showsAll ? allCommands() : mainCommands())].join('\n');
@@ -29,6 +41,7 @@ function allCommands(): string[] {
       '',
     ]),
     'Options:     firedrill COMMAND --help --all',
+    'Completion:  firedrill completion >> ~/.bashrc',
     'Version:     firedrill --version',
     'Exit codes:  0 everything ended as expected, 1 something did not, 2 only inconclusive runs,',
     '             3 nondeterminism, 64 bad input, 70 firedrill itself failed.',

@@ -31,6 +31,7 @@ function lost(error: unknown): void {
 
 async function start(): Promise<void> {
   (await import('../campaign/quick-load.ts')).loadQuickly();
+  (await import('../campaign/started-as.ts')).noteStart(process.argv[1]!);
   await (await import('../campaign/workers/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
   ({ terminalText } = await import('../plan/publishing/text.ts'));
   const { processOutput } = await import('./terminal/output.ts');

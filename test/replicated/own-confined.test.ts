@@ -1,8 +1,9 @@
 import { globSync, lstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { compileExecutable } from '../../src/programs/toolchain/compile.ts';
-import { confiner, READ_ONLY_SOURCE } from '../../src/replicated/own/confiner.ts';
+import { compileOnce } from '../../src/programs/toolchain/compile.ts';
+import { NATIVE_PARTS, sourcesOf } from '../../src/programs/toolchain/native-parts.ts';
+import { confiner } from '../../src/replicated/own/confiner.ts';
 import { Model } from '../../src/replicated/own/model.ts';
 import { connect } from '../../src/replicated/own/workload.ts';
 import { program } from '../support/programs.ts';
@@ -54,8 +55,8 @@ function connected(root: string, adapter: object, how) {
 
 function withoutLandlock() {
   const folder = scratch({ 'lacking.c': 'long __wrap_syscall(void) { return -1; }' });
-  const sources = [READ_ONLY_SOURCE, new URL(`file://${folder}/lacking.c`)];
-  return { words: [compileExecutable(sources, folder, ['-Drun_read_only=main', '-Wl,--wrap=syscall'])] };
+  const sources = [...sourcesOf(NATIVE_PARTS.readOnly), new URL(`file://${folder}/lacking.c`)];
+  return { words: [compileOnce(sources, folder, ['-Drun_read_only=main', '-Wl,--wrap=syscall'])] };
 }
 
 describe('the model of the workload own', () => {

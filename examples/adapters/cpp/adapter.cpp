@@ -1,5 +1,5 @@
 // Does firedrill's operations on your store.
-// node_modules/firedrill/docs/reference/adapters.md describes the requests.
+// firedrill's docs/reference/adapters.md describes the requests.
 #include "lines.hpp"
 
 #include <cstring>

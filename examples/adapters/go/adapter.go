@@ -1,5 +1,5 @@
 // Does firedrill's operations on your store. Print logs to stderr only.
-// node_modules/firedrill/docs/reference/adapters.md describes the requests.
+// firedrill's docs/reference/adapters.md describes the requests.
 package main
 
 import (

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Does firedrill's operations on your store.
- * node_modules/firedrill/docs/reference/adapters.md describes the requests.
+ * firedrill's docs/reference/adapters.md describes the requests.
  */
 public class Adapter {
     /** Runs in several threads at once. Returns null, a string, a number, a boolean, or lists and maps of these. */

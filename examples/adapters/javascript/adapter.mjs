@@ -1,4 +1,4 @@
-// Does the operations of the workload on one node. node_modules/firedrill/docs/reference/adapters.md has the rules.
+// Does the operations of the workload on one node. firedrill's docs/reference/adapters.md has the rules.
 // An operation that throws may or may not have taken effect.
 
 // FILL IN: the port and the requests of your store, or the calls of its client library. Keep the operations of your workload.

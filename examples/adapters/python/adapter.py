@@ -1,6 +1,6 @@
 """Does firedrill's operations on your store.
 
-node_modules/firedrill/docs/reference/adapters.md describes the requests.
+firedrill's docs/reference/adapters.md describes the requests.
 """
 
 import json

@@ -18,22 +18,23 @@
       paths:
         - reports/.cache/
   before_script:
-    - npm ci
+    - sh firedrill.fetch.sh "$HOME/.firedrill"
+    - export PATH="$HOME/.firedrill/bin:$PATH"
     - test ! -e firedrill.install.sh || sh firedrill.install.sh
     - test ! -e reports/binaries.tar.gz || tar -xzf reports/binaries.tar.gz
     - test ! -e reports/images.tar || docker load -i reports/images.tar
 
 firedrill-build:
   extends: .firedrill
-  image: node:26
+  image: buildpack-deps:trixie
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
     # GitLab judges a merge request by its own pipeline if it has one. So a pipeline of only these jobs would hide your failed tests.
     - &firedrill-change
       if: ($CI_COMMIT_BRANCH && $CI_PIPELINE_SOURCE != "schedule" && $FIREDRILL_PIPELINE != "merge-request") || ($CI_MERGE_REQUEST_IID && $FIREDRILL_PIPELINE == "merge-request")
-      exists: ['**/corpus/*.json']
+      exists: ['**/corpus/**/*.json']
   script:
-    # A tag can move between two jobs, and the merge refuses shards that had another Node or libc. So the other jobs get a digest.
+    # A tag can move between two jobs, and the merge refuses shards that had another libc. So the other jobs get a digest.
     - apt-get update && apt-get install -y skopeo
     - image=$(skopeo inspect --no-tags --format '{{.Name}}@{{.Digest}}' "docker://$CI_JOB_IMAGE")
     - mkdir -p reports && echo "FIREDRILL_IMAGE=$image" > reports/image.env
@@ -80,7 +81,7 @@ firedrill-nightly-shard:
   script:
     - seed=$(echo "$CI_PIPELINE_ID" | cksum | cut -d ' ' -f 1)
     # Only the merge can say whether too many runs were inconclusive, which is exit code 2.
-    - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX" || test $? = 2
+    - firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX" || test $? = 2
 
 # If RACE makes your config choose a build with a race detector, set FIREDRILL_RACE to "on". This job then searches that build.
 firedrill-nightly-race:
@@ -91,7 +92,7 @@ firedrill-nightly-race:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $FIREDRILL_RACE == "on"
   script:
-    - RACE=1 npx firedrill fuzz --config firedrill.config.ts --for 10m --reports reports/race
+    - RACE=1 firedrill fuzz --config firedrill.config.ts --for 10m --reports reports/race
   after_script:
     - *firedrill-fit
   artifacts:
@@ -114,13 +115,14 @@ firedrill-nightly:
       when: always
   script:
     - touch reports/began
-    - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --merge reports/shards
+    - firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --merge reports/shards
   after_script:
     # If the merge has refused the shards, the database has only earlier nights, which must not pass for this one.
     - test -e reports/began && test reports/campaigns.db -nt reports/began || exit 0
-    - npx firedrill report reports/campaigns.db --format markdown --out reports/summary.md
-    - npx firedrill report reports/campaigns.db --format junit --out reports/junit.xml
-    - npx firedrill report reports/campaigns.db --format json --out reports/report.json
+    - export PATH="$HOME/.firedrill/bin:$PATH"
+    - firedrill report reports/campaigns.db --format markdown --out reports/summary.md
+    - firedrill report reports/campaigns.db --format junit --out reports/junit.xml
+    - firedrill report reports/campaigns.db --format json --out reports/report.json
     - rm -rf reports/shards
     - *firedrill-fit
   artifacts:
@@ -141,7 +143,7 @@ firedrill-gate-shard:
   rules:
     - if: $CI_COMMIT_TAG
   script:
-    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX"
+    - firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX"
 
 firedrill-gate:
   extends: .firedrill
@@ -150,7 +152,7 @@ firedrill-gate:
     - if: $CI_COMMIT_TAG
       when: always
   script:
-    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --merge reports/shards --reports reports/gate
+    - firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --merge reports/shards --reports reports/gate
   after_script:
     - rm -rf reports/shards
     - *firedrill-fit
@@ -168,7 +170,7 @@ firedrill-corpus:
   rules:
     - *firedrill-change
   script:
-    - test ! -d corpus || npx firedrill corpus run --quick --config firedrill.config.ts --junit reports/corpus/junit.xml
+    - test ! -d corpus || firedrill corpus run --quick --config firedrill.config.ts --junit reports/corpus/junit.xml
   after_script:
     - *firedrill-fit
   artifacts:

@@ -22,7 +22,7 @@ const WHAT = 'list of accepted failures';
 const ENTRIES = z.array(ACCEPTED_FAILURE.transform(withSignatureRead)).nullish();
 const FORM = z.strictObject({ version: z.literal([1, 2]), waivers: ENTRIES });
 const EMPTY = `# Known failures, which explore, the tests, fuzz and gate do not report as new.
-# \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
+# \`firedrill accept BUNDLE --reason TEXT\` adds one. Remove it when its bug is fixed.
 version: 2
 `;
 

@@ -12,9 +12,9 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import { checkFolder, orCannotWrite, writeInReports, writeWhole } from '../../plan/input/write-file.ts';
 import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { compileForPrograms } from '../../programs/toolchain/compile.ts';
+import { nativePart } from '../../programs/toolchain/compile.ts';
 import { isCheckable } from '../../replicated/confirm/expected.ts';
-import { nativeSources, writeReproduction } from '../../replicated/confirm/folder/write.ts';
+import { writeReproduction } from '../../replicated/confirm/folder/write.ts';
 import { requireOwnNode } from '../../replicated/confirm/machine/own-node.ts';
 import type { DiskKind } from '../../replicated/confirm/outcome.ts';
 import { checkMachine, type Machine, requirePlatform } from '../../replicated/confirm/preflight.ts';
@@ -57,7 +57,7 @@ export async function confirm(options: ConfirmOptions, out: CommandOutput, engin
     mkdtempSync(join(tmpdir(), 'firedrill-confirm-')),
   );
   try {
-    const machine = checkMachine(compileForPrograms(nativeSources(), work, []), work, options.disk);
+    const machine = checkMachine(nativePart('sandbox', work), work, options.disk);
     const replayed = await replay(bundle.plan, definition);
     const parted = differences(bundle.expected, fingerprint(replayed.outcome.result));
     const isOtherRun = parted.length > 0;

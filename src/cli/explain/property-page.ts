@@ -1,3 +1,4 @@
+import { startedAs } from '../../campaign/started-as.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
 import { MEANINGS } from '../../engine/meanings.ts';
 import type { System } from '../../engine/system.ts';
@@ -85,7 +86,7 @@ export function propertyPageText({ property, meaning, about, systems }: Property
     `${property} fails when ${meaning}.`,
     ...(about === '' ? [] : ['', about]),
     ...parts,
-    ...(example === undefined ? [] : ['', `To see it catch one: npx firedrill mutants ${example}`]),
+    ...(example === undefined ? [] : ['', `To see it catch one: ${startedAs()} mutants ${example}`]),
   ];
   return `${lines.join('\n')}\n`;
 }

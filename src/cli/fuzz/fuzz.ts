@@ -4,6 +4,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { ownCommit } from '../../campaign/commit.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
+import { startedAs } from '../../campaign/started-as.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
@@ -159,5 +160,5 @@ function announce({ record }: OpenCampaign, { json, resume }: FuzzOptions, out: 
 }
 
 function commandText(): string {
-  return `npx firedrill ${process.argv.slice(2).join(' ')}`;
+  return `${startedAs()} ${process.argv.slice(2).join(' ')}`;
 }

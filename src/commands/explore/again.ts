@@ -5,6 +5,7 @@ import { dirname, relative } from 'node:path';
 import { findConfig } from '../../campaign/config.ts';
 import { type FailureKey, failuresOf, keyText } from '../../campaign/known-failures/failure-key.ts';
 import { firedrill, projectOfBundle, variablesOf } from '../../campaign/project.ts';
+import { startedAs } from '../../campaign/started-as.ts';
 import {
   type BundleContent,
   bundleContent,
@@ -94,7 +95,7 @@ export class SavedFailure {
     if (this.bundle === null) return [...this.problem, `Replay it: ${byTest}`];
     return [
       ...this.problem,
-      `Accept it: ${this.command('accept') ?? `npx firedrill accept ${shellWord(this.bundle)}`} --reason TEXT`,
+      `Accept it: ${this.command('accept') ?? `${startedAs()} accept ${shellWord(this.bundle)}`} --reason TEXT`,
       ...(config === undefined ? [`Bundle: ${this.bundle}`] : []),
       `Replay it: ${this.command('replay') ?? byTest}`,
     ];

@@ -4,8 +4,6 @@ import type { CiStep } from './toolchains.ts';
 /** GitLab caches only files in the project. The build hands on nothing from `reports`, and Go ignores folders with a dot. */
 const ON_GITLAB = '$PWD/reports/.cache';
 
-const expression = (text: string): string => `\${{ ${text} }}`;
-
 /** GitHub's action for Go has a cache of its own, so Go has no folders here. */
 const TOOLS = [
   {
@@ -38,30 +36,26 @@ const TOOLS = [
   },
 ];
 
-function cacheStep(folders: readonly string[], key: string, earlierKeys: readonly string[]): CiStep {
-  return {
-    uses: 'actions/cache@v6',
-    inputs: { path: folders.join('\n'), key, 'restore-keys': earlierKeys.join('\n') },
-  };
-}
-
 /** For the job that runs this build script. */
 export function downloadCaches(isGithub: boolean, script: string): CiStep[] {
-  return TOOLS.filter(({ command }) => command.test(script)).flatMap(({ name, folders, files, variables }) => {
-    if (!isGithub) return [`export ${variables}`];
-    const prefix = `firedrill-${name}-`;
-    return folders.length === 0 ? [] : [cacheStep(folders, prefix + expression(`hashFiles(${files})`), [prefix])];
-  });
+  return TOOLS.filter(({ command }) => command.test(script)).flatMap(
+    ({ name, folders, files, variables }): CiStep[] => {
+      if (!isGithub) return [`export ${variables}`];
+      const prefix = `firedrill-${name}-`;
+      const inputs = { path: folders.join('\n'), key: `${prefix}\${{ hashFiles(${files}) }}`, 'restore-keys': prefix };
+      return folders.length === 0 ? [] : [{ uses: 'actions/cache@v6', inputs }];
+    },
+  );
 }
 
-/** firedrill unpacks images into its cache. They may be private, and others can read a CI cache, so it is then not kept. */
-export function ownCache(isGithub: boolean, hasImages: boolean): CiStep[] {
-  if (!isGithub)
-    return [
-      `export npm_config_cache="${ON_GITLAB}/npm"${hasImages ? '' : ` FIREDRILL_CACHE="${ON_GITLAB}/firedrill"`}`,
-    ];
-  const prefix = `firedrill-cache-${expression('github.job')}-`;
-  const folders = ['~/.npm', ...(hasImages ? [] : ['~/.cache/firedrill'])];
-  // A pull request can read only its own caches and those of the default branch, where the nightly shards run.
-  return [cacheStep(folders, prefix + expression('github.sha'), [prefix, 'firedrill-cache-shard-'])];
+/**
+ * Only for GitLab. On GitHub a cache of a job in a container is of no use to one outside, which has another home and compression.
+ * firedrill unpacks images into its cache. They may be private, and others can read a CI cache, so it is then not kept.
+ */
+export function ownCache(hasPackage: boolean, hasImages: boolean): CiStep[] {
+  const variables = [
+    ...(hasPackage ? [`npm_config_cache="${ON_GITLAB}/npm"`] : []),
+    ...(hasImages ? [] : [`FIREDRILL_CACHE="${ON_GITLAB}/firedrill"`]),
+  ];
+  return variables.length === 0 ? [] : [`export ${variables.join(' ')}`];
 }

@@ -3,10 +3,11 @@
 import { dirname, resolve } from 'node:path';
 import { isChart, isKustomization } from '../../programs/containers/kubernetes/tools.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { usesPackage } from '../../system/project/names.ts';
 import type { CiSetting } from '../../system/project/options.ts';
 import { buildFolders } from './build-files.ts';
 import { downloadCaches, ownCache } from './ci-caches.ts';
-import { ciFiles } from './ci-files.ts';
+import { clusterCiFiles } from './ci-files.ts';
 import { packagesOf } from './packages.ts';
 import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
 
@@ -101,8 +102,8 @@ export function clusterJobs(
   }
   return {
     packages,
-    texts: ciFiles(answers, {
-      first: ownCache(isGithub, hasImages),
+    texts: clusterCiFiles(answers, {
+      first: isGithub ? [] : ownCache(usesPackage(answers.tooling), hasImages),
       steps,
       compilers: [...compilers, ...downloadCaches(isGithub, script)],
       hasImages,

@@ -4,8 +4,9 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import { Files } from '../../system/project/files.ts';
 import { commandOf, quoted } from '../../system/project/names.ts';
 import type { InitOptions } from '../../system/project/options.ts';
-import { isFile, toolingOf } from '../../system/project/package.ts';
+import { toolingOf } from '../../system/project/package.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
+import { writeTypes } from './editor-types.ts';
 import {
   adapterTemplate,
   CLUSTER_CONFIG,
@@ -36,14 +37,15 @@ export const quotedPath = (path: string): string =>
 export function initialiseDescribed(cluster: DescribedCluster, options: InitOptions) {
   const adapter = adapterTemplate(languageOf(options) ?? 'javascript', options.workload);
   const values: Record<string, string> = { ...cluster.values, KIND: kindText(options), ADAPTER: adapter.expression };
-  const files = new Files();
+  const [files, tooling] = [new Files(), toolingOf(options.manager)];
   files.write(
     CLUSTER_CONFIG,
-    readTemplate(cluster.template).replace(/\$([A-Z]+)/g, (_, key: string) => values[key]!),
+    writeTypes(files, tooling) +
+      readTemplate(cluster.template).replace(/\$([A-Z]+)/g, (_, key: string) => values[key]!),
   );
   for (const [path, text] of adapter.texts) files.write(path, text);
   files.write(BUILD_SCRIPT, buildScript([...cluster.build, ...adapter.build]));
-  const firedrill = commandOf({ tooling: toolingOf(options.manager) });
+  const firedrill = commandOf({ tooling });
   // This comes after the config is written, because a refusal can be settled there.
   try {
     cluster.check();
@@ -55,7 +57,6 @@ export function initialiseDescribed(cluster: DescribedCluster, options: InitOpti
     );
   }
   const missing = [
-    ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
     ...cluster.missing,
     `Watch the cluster start with ${firedrill} boot.`,
     `Complete the places marked FILL IN in ${adapter.texts[0]![0]}.`,

@@ -1,7 +1,7 @@
 /** `init` for a cluster that has no config yet. It copies the templates in examples/adapters. */
 
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
@@ -12,6 +12,7 @@ import { isFile, Package, toolingOf } from '../../system/project/package.ts';
 import { mainFileOf, serviceOf } from '../../system/project/scripts.ts';
 import { usualBuild } from './build-files.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
+import { typesNotes, writeTypes } from './editor-types.ts';
 import { type JvmBuild, jvmBuild } from './jvm-build.ts';
 import { buildScript } from './linux-project.ts';
 import { OWN_PYTHON, rootToolchain, SYSTEM_PYTHON, textOf } from './toolchains.ts';
@@ -33,8 +34,7 @@ interface Template {
 }
 
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
-export const SET_UP_NOTE =
-  'One page has every step from here to a gate: docs/guides/set-up.md in node_modules/firedrill.';
+export const SET_UP_NOTE = `One page has every step from here to a gate: ${join(import.meta.dirname, '../../../docs/guides/set-up.md')}`;
 const FOLDER = 'firedrill-adapter';
 const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
 
@@ -114,7 +114,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
   },
 };
 
-/** Any project has a package.json once firedrill is installed in it. */
+/** A project may have a package.json only for firedrill. */
 export function hasNodeService(): boolean {
   if (!isFile('package.json')) return false;
   const here = new Package('.');
@@ -242,20 +242,19 @@ export function writeTemplates(language: Language, present: string | undefined, 
   const adapter = adapterTemplate(language, options.workload);
   const ofServer = (jvm?.lines ?? usualBuild(server)).filter((line) => !adapter.build.includes(line));
   const build = [...ofServer, ...adapter.build];
-  const config = configText(language, server, adapter.expression, options);
+  const [files, tooling] = [new Files(), toolingOf(options.manager)];
+  const config = writeTypes(files, tooling) + configText(language, server, adapter.expression, options);
   const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapter.texts, ...filesOf(jvm)]);
   if (build.length > 0) texts.set(BUILD_SCRIPT, buildScript(build));
-  const files = new Files();
   for (const [path, text] of texts) files.write(path, text);
   const marked = [...texts.keys()].filter((path) => isFile(path) && readFileSync(path, 'utf8').includes('FILL IN'));
-  const firedrill = commandOf({ tooling: toolingOf(options.manager) });
+  const firedrill = commandOf({ tooling });
   const hasAdapter = present === undefined || readFileSync(present, 'utf8').includes(adapter.expression);
   const lacking = adapter.build.filter((line) => !line.startsWith('#') && !textOf(BUILD_SCRIPT).includes(line));
   const missing = [
     ...(marked.length === 0 ? [] : [`Complete the places marked FILL IN in ${marked.join(', ')}.`]),
     ...(hasAdapter ? [] : [`The workload in ${present} must have adapter: ${adapter.expression}`]),
     ...(lacking.length === 0 ? [] : [`${BUILD_SCRIPT} must run: ${lacking.join('\n')}`]),
-    ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
     ...(build.length > 0 ? [`Build with sh ${BUILD_SCRIPT}.`] : []),
     `Watch the cluster start with ${firedrill} boot.`,
   ];
@@ -263,6 +262,7 @@ export function writeTemplates(language: Language, present: string | undefined, 
   const notes = [
     options.language === undefined ? choice : 'Leave --language out when you run init again.',
     ...(options.workload === undefined && present === undefined ? [FOR_A_LOG] : []),
+    ...typesNotes(files, present ?? CLUSTER_CONFIG),
     SET_UP_NOTE,
   ];
   return untriedReport(files, firedrill, { found: { language }, notes, missing });

@@ -1,6 +1,5 @@
 /** `init` for a project whose own config has a workload or runs Linux programs. It needs only a policy and the files for CI. */
 
-import { existsSync } from 'node:fs';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
@@ -10,11 +9,14 @@ import { CONFIG, commandOf, POLICY } from '../../system/project/names.ts';
 import { ciOf, type InitOptions } from '../../system/project/options.ts';
 import { toolingOf } from '../../system/project/package.ts';
 import { usualBuild } from './build-files.ts';
+import { FETCH_SCRIPT } from './ci-files.ts';
 import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
 import { policyOf } from './cluster-policy.ts';
+import { typesNotes, writeTypes } from './editor-types.ts';
 import { firstRun } from './first-run.ts';
 import { gateSize, measuredRunMs } from './gate-size.ts';
 import { ownTest } from './own-tests.ts';
+import { textOf } from './toolchains.ts';
 
 const sized = (policy: string, runs: number): string =>
   policy.replace('seeds: 300', `runs: ${runs}`).replace('seeds: 5', 'seeds: 1');
@@ -52,6 +54,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const isTimed = isCluster && verdict === 'passed' && mayWrite(POLICY);
   const size = gateSize(isTimed ? await measuredRunMs(config).catch(ignoreUserError) : undefined, defaultJobs());
   files.write(POLICY, isCluster ? sized(policy, size.runs) : policy);
+  writeTypes(files, tooling);
   const test = ownTest(config, tooling);
   for (const [path, text] of test.texts) files.write(path, text);
   if (ci !== 'none' || test.texts.length > 0)
@@ -64,8 +67,10 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     missing.push(
       `Make sure that ${BUILD_SCRIPT} builds ${executables}, or that ${INSTALL_SCRIPT} installs what is not built. Committed files need nothing.${jobs.packages.length === 0 ? '' : ` The jobs install ${jobs.packages.join(', ')} with apt-get.`}`,
     );
-  if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
-    missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');
+  if (/^address=""$/m.test(textOf(FETCH_SCRIPT)))
+    missing.push(
+      `Put firedrill's release and its .sha256 file where CI can fetch them, and write that address into ${FETCH_SCRIPT}.`,
+    );
   if (options.workload !== undefined && options.workload !== workload?.kind)
     missing.push(`--workload does not change a config. Write kind: '${options.workload}' in ${config} yourself.`);
   missing.push(...jobs.missing);
@@ -83,6 +88,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     notes: [
       ...run.notes,
       ...jobs.notes,
+      ...typesNotes(files, config),
       ...(test.texts.some(([path]) => kept.includes(path)) ? [] : test.notes),
       ...(isCluster && written.includes(POLICY) ? [size.note] : []),
     ],

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { parse } from 'smol-toml';
 import { attempt } from '../../plan/attempt.ts';
-import { commandOf } from '../../system/project/names.ts';
+import { packagedCommand, usesPackage } from '../../system/project/names.ts';
 import { isFile, type Tooling } from '../../system/project/package.ts';
 import { buildFile } from './build-files.ts';
 import { GRADLE_FILES } from './jvm-build.ts';
@@ -26,7 +26,7 @@ const BUILD_SCRIPTS = ['build.gradle', 'build.gradle.kts'];
 const NEVER_UP_TO_DATE = 'tasks.test { doNotTrackState("firedrill tests the whole build") }';
 
 const about = (command: string): string =>
-  `${command} now also runs the quick form of each fixed bug in corpus. That needs Node and firedrill wherever the tests run.`;
+  `${command} now also runs the quick form of each fixed bug in corpus. That needs firedrill wherever the tests run.`;
 
 const without = (note: string): OwnTest => ({ texts: [], notes: [note] });
 
@@ -118,7 +118,7 @@ const RUNNERS = [
 
 export function ownTest(config: string, tooling: Tooling): OwnTest {
   // Without this flag, npx would fetch whatever package has that name where firedrill is not installed.
-  const command = commandOf({ tooling }).replace(/^npx/, 'npx --no-install');
+  const command = usesPackage(tooling) ? packagedCommand(tooling).replace(/^npx/, 'npx --no-install') : 'firedrill';
   const fill: Fill = (template, folder) =>
     readFileSync(new URL(`../../../examples/tests/${template}`, import.meta.url), 'utf8')
       .replace('$ROOT', relative(folder, '.') || '.')

@@ -68,7 +68,7 @@ export function aptStep(isGithub: boolean, packages: readonly string[]): string 
 function goSteps(isGithub: boolean): CiStep[] {
   const file = SIGNS.go.map(buildFile).find(isFile);
   if (isGithub)
-    return [{ uses: 'actions/setup-go@v6', inputs: file ? { 'go-version-file': file } : { 'go-version': USUAL_GO } }];
+    return [{ uses: 'actions/setup-go@v7', inputs: file ? { 'go-version-file': file } : { 'go-version': USUAL_GO } }];
   return [
     `curl -fsSL https://go.dev/dl/go${goVersion()}.linux-amd64.tar.gz | tar -xz -C /usr/local`,
     'export PATH="/usr/local/go/bin:$PATH"',
@@ -90,7 +90,7 @@ function rustSteps(isGithub: boolean): CiStep[] {
 function javaSteps(isGithub: boolean): CiStep[] {
   const version = javaVersion();
   if (isGithub)
-    return [{ uses: 'actions/setup-java@v5', inputs: { distribution: 'temurin', 'java-version': version } }];
+    return [{ uses: 'actions/setup-java@v6', inputs: { distribution: 'temurin', 'java-version': version } }];
   const archive = `https://api.adoptium.net/v3/binary/latest/${version}/ga/linux/x64/jdk/hotspot/normal/eclipse`;
   return [
     ...(isFile(buildFile('pom.xml')) ? [aptStep(isGithub, ['maven'])] : []),

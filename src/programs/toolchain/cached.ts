@@ -3,6 +3,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, stat
 import { join } from 'node:path';
 import { succeeds } from '../../plan/attempt.ts';
 import { cacheFolder } from '../../plan/cache-folder.ts';
+import { RUNTIME } from '../../plan/release-runtime.ts';
 import { isNoSpace } from '../../plan/user-error.ts';
 
 /** Files and folders that are costly to make. CI restores caches in part and cleaners prune them, so each has a checksum. */
@@ -36,6 +37,13 @@ export function restoreCached(name: string, target: string): boolean {
   remove(target);
   remove(join(folder, name));
   return false;
+}
+
+/** Copies a file that the release has ready to `target`. False in the package. */
+export function restoreReleased(name: string, target: string): boolean {
+  const path = join(RUNTIME, 'parts', name);
+  if (existsSync(path)) cpSync(path, target);
+  return existsSync(path);
 }
 
 export function keepCached(name: string, source: string): void {

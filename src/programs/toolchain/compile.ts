@@ -5,7 +5,8 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary, searchedFolders, type Wanted } from './binaries.ts';
-import { keepCached, restoreCached } from './cached.ts';
+import { keepCached, restoreCached, restoreReleased } from './cached.ts';
+import { NATIVE_PARTS, type NativePart, type PartName, PRELOAD_FLAGS, sourcesOf } from './native-parts.ts';
 import { watchSpace } from './space.ts';
 
 const COMPILER: Wanted = {
@@ -22,33 +23,26 @@ const CROSS_COMPILER: Wanted = {
   packages: { apt: 'gcc-x86-64-linux-gnu libc6-dev-amd64-cross' },
 };
 
-export const LIBRARY_FLAGS = ['-shared', '-fPIC'];
-
-/**
- * Compiles C files into one shared library, once for each text and platform, and puts a copy into a server's folder. The
- * server may run as a user who cannot read the cache. Headers are listed too, so that a change of one compiles again.
- */
-export function compileLibrary(sources: readonly URL[], folder: string, options: readonly string[] = ['-ldl']): string {
-  return compileOnce(COMPILER, sources, folder, [...LIBRARY_FLAGS, ...options]);
+/** Puts a copy of the part into a folder, because a server may run as a user who can read neither the cache nor the release. */
+export function nativePart(name: PartName, folder: string): string {
+  const part: NativePart = NATIVE_PARTS[name];
+  const wanted = part.isForPrograms && process.arch !== 'x64' ? CROSS_COMPILER : COMPILER;
+  return compileOnce(sourcesOf(part), folder, part.flags, wanted);
 }
 
-/** The same for a program of this machine. */
-export function compileExecutable(sources: readonly URL[], folder: string, options: readonly string[]): string {
-  return compileOnce(COMPILER, sources, folder, options);
-}
-
-/** The same for code that runs beside Linux programs, which are for x86-64 on every machine. */
-export function compileForPrograms(sources: readonly URL[], folder: string, options: readonly string[]): string {
-  return compileOnce(process.arch === 'x64' ? COMPILER : CROSS_COMPILER, sources, folder, options);
-}
-
-function compileOnce(wanted: Wanted, sources: readonly URL[], folder: string, options: readonly string[]): string {
+/** Compiles C files into one file in `folder`, once for each text and platform. */
+export function compileOnce(
+  sources: readonly URL[],
+  folder: string,
+  options: readonly string[] = PRELOAD_FLAGS,
+  wanted = COMPILER,
+): string {
   const paths = sources.map((source) => fileURLToPath(source));
   const key = hash('sha256', [process.platform, process.arch, ...paths.map((path) => readFileSync(path))].join('\0'));
   const name = `${basename(paths[0]!, '.c')}-${key.slice(0, 16)}${options.includes('-shared') ? '.so' : ''}`;
   const library = join(folder, name);
   watchSpace(folder);
-  if (!restoreCached(`library-${name}`, library)) {
+  if (!restoreReleased(name, library) && !restoreCached(`library-${name}`, library)) {
     compile(wanted, paths, library, options);
     keepCached(`library-${name}`, library);
   }

@@ -37,8 +37,8 @@ function filesOfRealNode(): GivenFile[] {
   return [
     [FOLDER, 'folder'],
     [`${FOLDER}/package.json`, Buffer.from('{ "type": "module" }')],
-    ...['real-node', 'functions'].map(
-      (name): GivenFile => [`${FOLDER}/${name}${EXTENSION}`, readFileSync(beside(name))],
+    ...['real-node', 'functions', '../../library/probes'].map(
+      (name): GivenFile => [`${FOLDER}/${basename(name)}${EXTENSION}`, readFileSync(beside(name))],
     ),
   ];
 }

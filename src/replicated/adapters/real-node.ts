@@ -1,5 +1,6 @@
 // Makes a JavaScript adapter, whose file is its argument, a program for the bridge. It runs in the real `node`.
 import { closeSync, openSync, writeSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 import { createInterface } from 'node:readline';
 import type { Result } from '../messages.ts';
 import { loadFunctions } from './functions.ts';
@@ -8,6 +9,18 @@ import { loadFunctions } from './functions.ts';
 const answers = openSync('/dev/stdout', 'a');
 closeSync(1);
 openSync('/dev/stderr', 'a');
+
+// The project need not have firedrill installed. placement.ts puts the probes beside this file.
+registerHooks({
+  resolve(name, context, next) {
+    try {
+      return next(name, context);
+    } catch (error) {
+      if (!/^firedrill\/(node|probes)$/.test(name)) throw error;
+      return { url: import.meta.url.replace('real-node', 'probes'), shortCircuit: true };
+    }
+  },
+});
 
 const answer = (id: number, result: Result): void => void writeSync(answers, `${JSON.stringify({ id, result })}\n`);
 const perform = await loadFunctions(process.argv[2]!, (error) => answer(0, { outcome: 'malformed', error }));

@@ -1,13 +1,13 @@
 /** Finds the tools, and tries the rights that real runs need, before any program of the user's starts. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary } from '../../programs/toolchain/binaries.ts';
+import { NATIVE_PARTS } from '../../programs/toolchain/native-parts.ts';
 import type { DiskKind, Tools } from './outcome.ts';
 
-/** The first gives the executable its name. */
-export const NATIVE_SOURCES = ['sandbox.c', 'program.c', 'calls.c', 'read-only.c', 'sandbox.h'];
+export const NATIVE_SOURCES = NATIVE_PARTS.sandbox.files.map((path) => basename(path));
 
 const TRIAL_SECONDS = 120;
 const ALLOW_NAMESPACES =

@@ -3,10 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { compileExecutable } from '../../programs/toolchain/compile.ts';
+import { nativePart } from '../../programs/toolchain/compile.ts';
 import type { Confiner } from './workload.ts';
-
-export const READ_ONLY_SOURCE = new URL('./read-only.c', import.meta.url);
 
 let known: Confiner | undefined;
 
@@ -14,7 +12,7 @@ function build(): string {
   if (process.platform !== 'linux') throw new Error('that needs Linux');
   const folder = mkdtempSync(join(tmpdir(), 'firedrill-model-'));
   try {
-    const executable = compileExecutable([READ_ONLY_SOURCE], folder, ['-Drun_read_only=main']);
+    const executable = nativePart('readOnly', folder);
     // The descriptor keeps the file when the folder is gone.
     const path = `/proc/self/fd/${openSync(executable, 'r')}`;
     const { status, stderr, error } = spawnSync(path, { encoding: 'utf8' });

@@ -1,5 +1,7 @@
-// The program that asks a JavaScript adapter for its model. Its argument is the adapter's file, and it imports nothing of firedrill.
+// The program that asks a JavaScript adapter for its model. It imports nothing of firedrill.
+// Its arguments are the adapter's file, and the URL of the probes, which the project need not have installed.
 import { writeFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 
@@ -12,6 +14,11 @@ const answer = (fields: object): void => writeFileSync(ANSWERS, `${JSON.stringif
 process.on('uncaughtException', (error) => {
   console.error(String(error));
   process.exit(1);
+});
+
+registerHooks({
+  resolve: (name, context, next) =>
+    /^firedrill\/(node|probes)$/.test(name) ? { url: process.argv[3]!, shortCircuit: true } : next(name, context),
 });
 
 const exported = await import(pathToFileURL(process.argv[2]!).href);

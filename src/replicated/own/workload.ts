@@ -47,7 +47,10 @@ export function connect(model: Model, { adapter, root, entry, filled }: Placed, 
   const env = { ...usualVariables(executable ? [executable] : []), ...ofPython, ...filled(adapter.env ?? {}) };
   const program = executable
     ? { command: [...wordsOf(confiner), executable, ...args.map(real)] }
-    : { command: [...confinedNode(confiner), MODULE, real(entry!)], answersOn: 3 as const };
+    : {
+        command: [...confinedNode(confiner), MODULE, real(entry!), import.meta.resolve('firedrill/probes')],
+        answersOn: 3 as const,
+      };
   model.connection = new Connection({ root, env, ...program });
 }
 

@@ -1,5 +1,6 @@
 /** How the files that `init` writes name each other, and the command. */
-import type { Tooling } from './package.ts';
+import { isOnPath } from '../../campaign/started-as.ts';
+import { isFile, Package, type Tooling } from './package.ts';
 
 export const CONFIG = 'firedrill.config.ts';
 export const JOURNEY = 'firedrill.http';
@@ -10,4 +11,14 @@ export const quoted = (text: string): string =>
 
 const EXEC = { npm: 'npx', pnpm: 'pnpm exec', yarn: 'yarn run' } as const;
 
-export const commandOf = ({ tooling }: { readonly tooling: Tooling }): string => `${EXEC[tooling.manager]} firedrill`;
+export const packagedCommand = ({ manager }: Tooling): string => `${EXEC[manager]} firedrill`;
+
+/** For messages. */
+export const commandOf = ({ tooling }: { readonly tooling: Tooling }): string =>
+  isOnPath() ? 'firedrill' : packagedCommand(tooling);
+
+/** Whether the project's tests and jobs get firedrill as a package. Its package.json may be only for something else. */
+export function usesPackage({ installIn }: Tooling): boolean {
+  const folders = ['.', installIn].filter((folder) => isFile(`${folder}/package.json`));
+  return folders.some((folder) => !isOnPath() || new Package(folder).uses('firedrill') !== undefined);
+}

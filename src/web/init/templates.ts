@@ -1,7 +1,7 @@
 /** The files that `init` writes. What comes from the project enters them as a string literal, never as code. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { CONFIG, commandOf, quoted } from '../../system/project/names.ts';
+import { CONFIG, packagedCommand, quoted } from '../../system/project/names.ts';
 import type { Answers } from './answers.ts';
 
 export const CLIENT = 'firedrill.client.mjs';
@@ -125,7 +125,7 @@ function jestText(answers: Answers, path: string, start: string, other: string |
 // Jest loads modules in a sandbox of its own, so firedrill runs in a child process.
 ${start}, () => {
 ${UNLESS_RECORDED}
-  const { status, stdout, stderr } = spawnSync('${commandOf(answers)} explore --config ${CONFIG}', {
+  const { status, stdout, stderr } = spawnSync('${packagedCommand(answers.tooling)} explore --config ${CONFIG}', {
     shell: true,
     encoding: 'utf8',
     env: { FIREDRILL_SEEDS: process.env.FIREDRILL_FOR ? '' : '50', ...process.env },

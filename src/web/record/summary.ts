@@ -1,4 +1,5 @@
 /** What `record` says at its end. */
+import { startedAs } from '../../campaign/started-as.ts';
 import { countText } from '../../plan/count-text.ts';
 import { aboutRaw, type RecordReport } from './record.ts';
 
@@ -14,7 +15,7 @@ export function summaryOf(report: RecordReport): string {
   const width = Math.max(0, ...uncovered.map(({ route }) => route.length));
   const used =
     outcome === 'written' ? ' The journeys come from the requests that it did send, and may lack routes.' : '';
-  const next = `Next: npx firedrill explore${config?.startsWith('firedrill.config.') ? '' : ` --config ${config}`}`;
+  const next = `Next: ${startedAs()} explore${config?.startsWith('firedrill.config.') ? '' : ` --config ${config}`}`;
   const sections = [
     journeys.flatMap(({ file, requests, routes }) => [
       `${file} (${countText(requests, 'request')})`,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../../src/library/node.ts';
 import { findBinary } from '../../../src/programs/toolchain/binaries.ts';
-import { compileLibrary } from '../../../src/programs/toolchain/compile.ts';
+import { compileOnce } from '../../../src/programs/toolchain/compile.ts';
 import { counter, counterDaemon } from '../../fixtures/servers/counter.ts';
 
 const fixture = (name: string) => new URL(`../../fixtures/servers/${name}`, import.meta.url);
@@ -97,6 +97,6 @@ describe('the real machine', () => {
     expect(() => findBinary(wanted)).toThrow(/NoDB is not installed.*install.* nodb`, or set FIREDRILL_NODB/s);
     vi.stubEnv('FIREDRILL_CC', '/no/cc');
     vi.stubEnv('FIREDRILL_CACHE', daemon.options.folder);
-    expect(() => compileLibrary([fixture('counter.ts')], daemon.options.folder)).toThrow(/FIREDRILL_CC names \/no\/cc/);
+    expect(() => compileOnce([fixture('counter.ts')], daemon.options.folder)).toThrow(/FIREDRILL_CC names \/no\/cc/);
   });
 });

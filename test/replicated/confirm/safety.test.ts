@@ -6,8 +6,7 @@ import { type AddressInfo, createServer, type ListenOptions } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { attempt } from '../../../src/plan/attempt.ts';
-import { compileForPrograms } from '../../../src/programs/toolchain/compile.ts';
-import { nativeSources } from '../../../src/replicated/confirm/folder/write.ts';
+import { nativePart } from '../../../src/programs/toolchain/compile.ts';
 import { checkMachine } from '../../../src/replicated/confirm/preflight.ts';
 import { playSeries } from '../../../src/replicated/confirm/series.ts';
 import { scratch } from '../../support/scratch.ts';
@@ -184,7 +183,7 @@ describe('a run that is under way', () => {
   it.for(['waits', 'is blocked'])('ends at its time limit if it %s', async (how) => {
     const project = await projectWith(ENDLESS, how === 'waits' ? {} : BLOCKING);
     const work = join(project, 'temporary');
-    const machine = checkMachine(compileForPrograms(nativeSources(), work, []), work, disk);
+    const machine = checkMachine(nativePart('sandbox', work), work, disk);
     const folder = join(project, 'repeat');
     const schedule = JSON.parse(read(join(folder, 'schedule.json')));
     const cwd = process.cwd();

@@ -1,6 +1,6 @@
 import { execSync, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, matchesGlob } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
@@ -20,51 +20,108 @@ function enter(files: Record<string, string>, below = '.'): void {
   onTestFinished(() => process.chdir(before));
 }
 
-function jobs(ci: 'github' | 'gitlab', command = ['./server']): string[] {
-  const { texts } = clusterJobs({ services: { n1: { command } } }, { ci, tooling: toolingOf('npm') });
-  return texts.map(([, text]) => text);
+/** By the names of the files, without `firedrill` and the ending. */
+function filesOf(ci: 'github' | 'gitlab', n1: object = { command: ['./server'] }): Record<string, string> {
+  const { texts } = clusterJobs({ services: { n1 } } as never, { ci, tooling: toolingOf('npm') });
+  return Object.fromEntries(
+    texts.map(([path, text]) => [/([a-z-]+)\.\w+$/.exec(path)![1]!.replace('firedrill-', ''), text]),
+  );
 }
 
-/** The nightly workflow and the gate's. */
-const sharded = (): string[] => jobs('github').slice(0, 2);
+const jobs = (ci: 'github' | 'gitlab', command = ['./server']): string[] => Object.values(filesOf(ci, { command }));
+
+/** What the job that builds does on GitHub. */
+const building = (): string => filesOf('github')['action']! + filesOf('github')['build']!;
 
 it.each([
   ['go.mod', 'module a\n\ngo 1.22\n', 'actions/setup-go', 'go1.22.0.linux-amd64'],
   ['Cargo.toml', '', 'rustup toolchain install', 'sh.rustup.rs'],
-  ['pom.xml', '<maven.compiler.release>25<', '"java-version":"25"', 'maven.*latest/25/'],
+  ['pom.xml', '<maven.compiler.release>25<', 'java-version: "25"', 'maven.*latest/25/'],
   ['CMakeLists.txt', '', 'sudo apt-get install -y build-essential cmake', 'build-essential cmake'],
   ['requirements.txt', '', 'pip install .* -r requirements.txt', 'pip install .* -r requirements.txt'],
   ['firedrill.build.sh', 'cd server && go build', 'actions/setup-go', 'go.dev'],
 ])('the jobs install the toolchain that %s shows before they build', (file, text, github, gitlab) => {
   enter({ [file]: text });
-  const building = (step: string) => expect.stringMatching(`${step}.*"sh firedrill.build.sh"`);
-  const parsed = [...jobs('github'), ...jobs('gitlab')].map((job) => JSON.stringify(parse(job)));
-  expect(parsed).toEqual([building(github), building(github), building(github), building(gitlab)]);
+  expect(building()).toMatch(new RegExp(`${github}.*sh firedrill.build.sh`, 's'));
+  expect(JSON.stringify(parse(jobs('gitlab')[0]!))).toMatch(new RegExp(`${gitlab}.*"sh firedrill.build.sh"`));
 });
 
-it('the jobs after the build get its Node and the digest of one image', () => {
+it('the jobs after the build get the digest of one image', () => {
   enter({ 'log/go.mod': '' }, 'log');
   const run = (lines: string[], env: object) =>
-    execSync(['docker() { test $1 = pull || echo a@1; }; skopeo() { echo a@1; }', ...lines].join('\n'), {
-      env: { ...process.env, ...env, GITHUB_OUTPUT: 'out' },
-    }).toString();
-  for (const workflow of sharded().map((text) => parse(text))) {
-    const { build, ...others } = workflow.jobs;
-    const pin = build.steps.find(({ id }: { id?: string }) => id === 'pin');
-    expect(run([pin.run, 'cat out; rm out'], workflow.env)).toMatch(/^node=\d+\.\d+\.\d+\nimage=a@1\n$/);
-    for (const job of Object.values(others))
-      expect(JSON.stringify(job)).toMatch(
-        /"image":"\S+ needs.build.outputs.image.*"node-version":"\S+ needs.build.outputs.node/,
-      );
+    execSync(
+      ['docker() { test $1 = pull || echo "$3" | sed s/{{.*/a@1/; }; skopeo() { echo a@1; }', ...lines].join('\n'),
+      {
+        env: { ...process.env, ...env, GITHUB_OUTPUT: 'out' },
+      },
+    ).toString();
+  const github = filesOf('github');
+  const { steps, outputs } = parse(github['build']!).jobs['firedrill-build'];
+  const pin = steps.find(({ id }: { id?: string }) => id === 'image');
+  expect([run([pin.run, 'cat out'], pin.env), outputs.image]).toEqual([
+    'digest=a@1\n',
+    expect.stringContaining('steps.image.outputs.digest'),
+  ]);
+  for (const name of ['nightly', 'gate']) {
+    const { build: _, ...others } = parse(github[name]!).jobs;
+    for (const job of Object.values(others)) expect(Object(job).container.image).toContain('needs.build.outputs.image');
   }
   const { 'firedrill-build': build, '.firedrill': shared } = parse(jobs('gitlab')[0]!);
   const lines = [...build.script.slice(1, 3), `. ../${build.artifacts.reports.dotenv}`, `echo ${shared.image}`];
   expect(run(lines, {})).toBe('a@1\n');
-  const { texts } = clusterJobs({ services: { n1: { image: 'a' } } }, { ci: 'github', tooling: toolingOf('npm') });
-  for (const [, text] of texts.slice(0, 2)) {
-    expect(text).not.toMatch(/container|image\b/i);
-    expect(JSON.stringify(parse(text).jobs.shard)).toContain('needs.build.outputs.node');
+  for (const text of Object.values(filesOf('github', { image: 'a' }))) expect(text).not.toMatch(/container|image\b/i);
+});
+
+it('a project without packages gets short jobs, which need neither Node nor npm', () => {
+  enter({ 'go.mod': '', 'pom.xml': '', 'firedrill.build.sh': 'mvn package' });
+  for (const text of [jobs('github').join(''), jobs('gitlab').join('')]) {
+    expect(text).not.toMatch(/npm|npx|\bnode\b/i);
+    expect(text.match(/\n/g)!.length).toBeLessThanOrEqual(203);
   }
+});
+
+it('a project with the package installs that, on the Node of this machine', () => {
+  enter({ 'log/package.json': '{}', 'log/package-lock.json': '{}' }, 'log');
+  const [github, gitlab] = [filesOf('github'), filesOf('gitlab')];
+  for (const text of [github, gitlab].flatMap(Object.values))
+    expect(text).not.toMatch(/fetch\.sh|\.firedrill\/|(?<!npx) firedrill \w+ \S+ -/);
+  expect(parse(github['action']!).runs.steps.slice(1, 3)).toMatchObject([
+    { with: { 'node-version': process.versions.node, 'cache-dependency-path': 'log/package-lock.json' } },
+    { run: 'npm ci', shell: 'bash', 'working-directory': 'log' },
+  ]);
+  expect(github['gate']).toMatch(/npx firedrill gate .*path: "log\/reports\/shard\/"/s);
+  expect(parse(gitlab['gitlab-ci']!)).toMatchObject({
+    '.firedrill': { before_script: expect.arrayContaining(['cd log', 'npm ci']) },
+    'firedrill-build': { image: 'node:26' },
+  });
+});
+
+it('the jobs unpack only a release whose checksum is right', ({ skip }) => {
+  skip(spawnSync('sh', ['-c', 'curl --version && sha256sum --version']).status !== 0, 'it needs curl and sha256sum');
+  enter({ 'firedrill/bin/firedrill': '' });
+  const script = filesOf('github')['fetch']!;
+  const fetch = (folder: string, address: string, checksum = '') => {
+    const filled = script.replace('address=""', `address=${address}`).replace('checksum=""', `checksum=${checksum}`);
+    return [spawnSync('sh', ['-c', filled, 'fetch', folder]).status === 0, existsSync(`${folder}/bin/firedrill`)];
+  };
+  const address = `file://${process.cwd()}/a.tar.gz`;
+  const sum = execSync('tar -czf a.tar.gz firedrill && sha256sum a.tar.gz').toString();
+  expect(fetch('no address', '')).toEqual([false, false]);
+  expect(fetch('no checksum', address)).toEqual([false, false]);
+  expect(fetch('pinned', address, sum.slice(0, 64))).toEqual([true, true]);
+  for (const [index, text] of [sum, '', '<html>', '0'.repeat(64)].entries()) {
+    writeFileSync('a.tar.gz.sha256', text);
+    expect(fetch(`beside ${index}`, address)).toEqual([text === sum, text === sum]);
+  }
+  writeFileSync('a.tar.gz.sha256', sum);
+  expect(fetch('replaced', address, '0'.repeat(64))).toEqual([false, false]);
+});
+
+it('on GitLab, an entry in any folder of the corpus creates its job', () => {
+  enter({});
+  const [pattern] = parse(jobs('gitlab')[0]!)['firedrill-corpus'].rules[0].exists;
+  const paths = ['corpus/a.json', 'corpus/raft/votes/a.json', 'log/corpus/raft/a.json', 'log/a.json'];
+  expect(paths.map((path) => matchesGlob(path, pattern))).toEqual([true, true, true, false]);
 });
 
 it.each([1, 3, 70])('on GitLab, each search that exits with %i fails the pipeline', (code) => {
@@ -73,8 +130,8 @@ it.each([1, 3, 70])('on GitLab, each search that exits with %i fails the pipelin
   const jobOf = (name: string): typeof all => ({ ...(all[name].extends && jobOf(all[name].extends)), ...all[name] });
   const failing = Object.keys(all).filter((name) => {
     const { script = [], allow_failure } = jobOf(name);
-    const lines = script.filter((line: string) => line.includes('npx firedrill'));
-    const { status } = spawnSync('sh', ['-e', '-c', [`npx() { return ${code}; }`, ...lines].join('\n')]);
+    const lines = script.filter((line: string) => /^(RACE=1 )?firedrill /.test(line));
+    const { status } = spawnSync('sh', ['-e', '-c', [`firedrill() { return ${code}; }`, ...lines].join('\n')]);
     return status !== 0 && allow_failure === undefined;
   });
   const names = ['nightly-shard', 'nightly-race', 'nightly', 'gate-shard', 'gate'];
@@ -88,12 +145,12 @@ it('a pull request runs the quick forms, and fails with them once there is a cor
   enter({ 'log/go.mod': '' }, 'log');
   const github = parse(jobs('github')[2]!);
   const { 'firedrill-corpus': gitlab, 'firedrill-build': build } = parse(jobs('gitlab')[0]!);
-  expect(github.on).toHaveProperty('pull_request');
+  expect(github.on).toBe('pull_request');
   expect(build.rules).toContainEqual(gitlab.rules[0]);
   expect(gitlab.artifacts.reports.junit).toBe('log/reports/corpus/junit.xml');
   const ends = () =>
     [github.jobs.corpus.steps.at(-2).run, ...gitlab.script].map((line) => {
-      const { status, stdout } = spawnSync('sh', ['-e', '-c', `npx() { echo "$2 $3 $4"; return 2; }; ${line}`]);
+      const { status, stdout } = spawnSync('sh', ['-e', '-c', `firedrill() { echo "$1 $2 $3"; return 2; }; ${line}`]);
       return `${status} ${stdout}`.trim();
     });
   expect(ends()).toEqual(['0', '0']);
@@ -134,18 +191,22 @@ it('every job installs the packages of the programs, and init names a program wi
   const services = { n1: { command: ['./server'], tools: ['relay', 'nap', 'homemade', 'sh'] } };
   for (const ci of ['github', 'gitlab'] as const) {
     const { texts, missing } = clusterJobs({ services }, { ci, tooling: toolingOf('npm') });
-    const counts = texts.map(([, text]) => text.match(/apt-get install -y relay-tools$/gm)?.length);
-    expect(counts).toEqual(ci === 'github' ? [3, 3, 1] : [1]);
+    const installing = texts.filter(([, text]) => /apt-get install -y relay-tools$/m.test(text));
+    expect(installing.map(([path]) => path)).toEqual([expect.stringMatching(/action\.yml|gitlab-ci/)]);
     expect(missing.join()).toContain('do not install homemade, for which');
   }
 });
 
 it('one job builds, and all install the runtime', () => {
   enter({ 'go.mod': '', 'pom.xml': '' });
-  for (const text of sharded())
-    expect([/setup-go/g, /sh firedrill.build.sh/g, /setup-java/g].map((step) => text.match(step)!.length)).toEqual([
-      1, 1, 3,
-    ]);
+  const having = (step: string) =>
+    Object.entries(filesOf('github')).flatMap(([name, text]) => (text.includes(step) ? name : []));
+  expect(['setup-go', 'sh firedrill.build.sh', 'setup-java', 'actions/firedrill'].map(having)).toEqual([
+    ['build'],
+    ['build'],
+    ['action'],
+    ['nightly', 'gate', 'pull-request', 'build'],
+  ]);
 });
 
 it("GitLab's jobs install helm for a chart, and init names what does not reach the shards", () => {
@@ -197,8 +258,7 @@ it('the jobs keep what the build has made, also in a subfolder', ({ skip }) => {
   for (const job of ['.firedrill-shard', 'firedrill-nightly', 'firedrill-gate'])
     expect(gitlab[job].after_script[0]).toBe('cd log');
   expect(gitlab['firedrill-build'].artifacts.paths).toContain('log/reports/binaries.tar.gz');
-  for (const text of sharded())
-    expect(text).toMatch(/go-version-file: "log\/go.mod".*upload-artifact.* log\/reports\/binaries.tar.gz/s);
+  expect(building()).toMatch(/go-version-file: "log\/go.mod".*upload-artifact.* log\/reports\/binaries.tar.gz/s);
 });
 
 it.each(['github', 'gitlab'] as const)('on %s, only the jobs of a web service run the corpus after the gate', (ci) => {
@@ -233,13 +293,13 @@ it.each([
   enter({ [file]: '', 'docs/Makefile': '', 'node_modules/a/Makefile': '', 'firedrill-adapter/Cargo.toml': '' });
   expect(usualBuild(['./bin/kv'])).toEqual([line]);
   writeFileSync('firedrill.build.sh', buildScript([line]));
-  expect(jobs('github')[0]).toContain(step);
+  expect(building()).toContain(step);
 });
 
 it('a Makefile in a subfolder does not hide the toolchain beside it', () => {
   enter({ 'server/Makefile': '', 'server/go.mod': '' });
   writeFileSync('firedrill.build.sh', buildScript(usualBuild([])));
-  expect(jobs('github')[0]).toContain('go-version-file: "server/go.mod"');
+  expect(building()).toContain('go-version-file: "server/go.mod"');
 });
 
 it('no subfolder of a Python package is built', () => {

@@ -24,10 +24,10 @@ it('init writes workflows that build a project of Linux programs', { timeout: 12
     canaries: { built_in: ['no-sync', 'old-disks'] },
     read_back: { members: 'all' },
   });
+  expect(ended.out).toMatch(/address into\s+firedrill.fetch.sh.*Editors complete/s);
+  expect(read('.github/workflows/firedrill-build.yml')).toContain('sh firedrill.build.sh');
   for (const name of ['nightly', 'gate'])
-    expect(read(`.github/workflows/firedrill-${name}.yml`)).toMatch(
-      /run: sh firedrill.build.sh.*--config firedrill.config.mjs/s,
-    );
+    expect(read(`.github/workflows/firedrill-${name}.yml`)).toContain('--config firedrill.config.mjs');
 });
 
 it('asks CI to provide the tools of a node too', () => {

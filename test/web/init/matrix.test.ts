@@ -6,10 +6,10 @@ import { example } from '../../../src/commands/init/ci-files.ts';
 import { needs } from '../../programs/linux/kit.ts';
 import { kvStore } from '../../programs/linux/kv-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { scratch } from '../../support/scratch.ts';
 import { REPETITION } from '../../support/sweep.ts';
-import { userProject } from '../../support/user-project.ts';
 import { ROOT } from '../../tidy/source.ts';
-import { CiRunner } from './ci-runner.ts';
+import { CiRunner, releaseAddress } from './ci-runner.ts';
 
 needs();
 
@@ -18,8 +18,8 @@ function initialised(ci: string): string {
   const store = kvStore('', 'bin/kv');
   const workload = { ...store.workload, clients: 1, burstMax: 3, everyMs: 500, adapter: { command: ['bin/adapter'] } };
   const definition = JSON.stringify({ ...store, root: undefined, workload, faultMsMax: 100 });
-  const cwd = userProject({
-    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${definition});`,
+  const cwd = scratch({
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${definition});`,
     'firedrill.build.sh': 'mkdir bin\ncc -g -DSKIPS=$SKIPS -o bin/kv c/kv.c\ncc -o bin/adapter c/kv-adapter.c',
     '.github/workflows/deploy.yml': example('cluster/github-deploy.yml'),
     'deploy.sh': 'echo deployed',
@@ -30,6 +30,8 @@ function initialised(ci: string): string {
   expect(firedrillIn(cwd, 'init', '--ci', ci).out).toMatch(/One\s+run\s+took/);
   expect(readFileSync(join(cwd, 'firedrill.gate.yaml'), 'utf8')).toMatch(/^ {2}runs: \d+0$/m);
   writeFileSync(join(cwd, 'firedrill.gate.yaml'), 'version: 1\nname: x\nrandom: {seeds: 2, strategies: [swarm]}\n');
+  const fetch = join(cwd, 'firedrill.fetch.sh');
+  writeFileSync(fetch, readFileSync(fetch, 'utf8').replace('address=""', `address="${releaseAddress()}"`));
   rmSync(join(cwd, 'bin'), { recursive: true });
   return cwd;
 }
@@ -43,6 +45,7 @@ it(
     expect(release.github('.github/workflows/deploy.yml'), release.log).toEqual([]);
     expect(release.log).toMatch(/gate PASSED.*\ndeployed/s);
     expect(release.log).not.toContain('reached 0 of');
+    expect(release.github('.github/workflows/firedrill-pull-request.yml'), release.log).toEqual([]);
     const night = new CiRunner(project, { SKIPS: '8', GITHUB_RUN_ID: '7' });
     expect(night.github('.github/workflows/firedrill-nightly.yml'), night.log).toEqual(['shard', 'campaign']);
     expect(globSync('firedrill-nightly/runs/*.recording', { cwd: night.artifacts }), night.log).not.toEqual([]);

@@ -48,22 +48,24 @@ it.each([
   ['mvn package', /~\/\.m2\/repository.*hashFiles/, 'maven.repo.local=$PWD/reports/.cache/'],
   ['./gradlew jar', /~\/\.gradle\/caches.*hashFiles/, 'GRADLE_USER_HOME="$PWD/reports/.cache/'],
   ['cargo build', /~\/\.cargo\/registry.*hashFiles/, 'CARGO_HOME="$PWD/reports/.cache/'],
-])('the jobs cache what %s downloads, and firedrill its own files unless they have images', (line, step, variable) => {
-  enter({ 'firedrill.build.sh': line });
-  const jobs = (ci: 'github' | 'gitlab', n1: object = { command: ['./server'] }) =>
-    clusterJobs({ services: { n1 } } as never, { ci, tooling: toolingOf('npm') }).texts.map(([, text]) => parse(text));
-  for (const workflow of jobs('github'))
-    expect(JSON.stringify(workflow)).toMatch(
-      new RegExp(`\\.cache/firedrill.*npm ci.*${step.source}.*sh firedrill.build`),
-    );
-  const [gitlab] = jobs('gitlab');
-  expect(gitlab['firedrill-build'].script.join().split('sh firedrill.build.sh')[0]).toContain(variable);
-  expect(gitlab['.firedrill'].before_script[0]).toContain('FIREDRILL_CACHE="$PWD/reports/.cache/');
-  for (const job of ['.firedrill', 'firedrill-nightly'])
-    expect(gitlab[job].cache[0].paths).toEqual(['reports/.cache/']);
-  for (const ci of ['github', 'gitlab'] as const)
-    expect(JSON.stringify(jobs(ci, { image: 'a' }))).not.toContain('.cache/firedrill');
-});
+])(
+  "the jobs cache what %s downloads, and on GitLab firedrill's files unless they have images",
+  (line, step, variable) => {
+    enter({ 'firedrill.build.sh': line });
+    const jobs = (ci: 'github' | 'gitlab', n1: object = { command: ['./server'] }) =>
+      clusterJobs({ services: { n1 } } as never, { ci, tooling: toolingOf('npm') })
+        .texts.filter(([path]) => path.endsWith('.yml'))
+        .map(([, text]) => parse(text));
+    expect(JSON.stringify(jobs('github')[3])).toMatch(new RegExp(`${step.source}.*sh firedrill.build`));
+    const [gitlab] = jobs('gitlab');
+    expect(gitlab['firedrill-build'].script.join().split('sh firedrill.build.sh')[0]).toContain(variable);
+    expect(gitlab['.firedrill'].before_script[0]).toContain('FIREDRILL_CACHE="$PWD/reports/.cache/');
+    for (const job of ['.firedrill', 'firedrill-nightly'])
+      expect(gitlab[job].cache[0].paths).toEqual(['reports/.cache/']);
+    for (const ci of ['github', 'gitlab'] as const)
+      expect(JSON.stringify(jobs(ci, { image: 'a' }))).not.toContain('.cache/firedrill');
+  },
+);
 
 it.each([
   [{ 'pom.xml': 'junit-jupiter' }, 'src/test/java/firedrill/FixedBugsTest.java', '"."'],
@@ -110,6 +112,11 @@ it.each([
   const { texts, notes } = ownTest(CONFIG, toolingOf('npm'));
   expect(texts[0]).toEqual(path && [path, expect.stringContaining(root!)]);
   expect(notes.join()).toMatch(path ? /now also runs/ : /No module with JUnit 5|writes no test|doNotTrackState/);
+});
+
+it('the test of a project with the package runs that one, and never downloads another', () => {
+  enter({ 'go.mod': '', 'package.json': '{}' });
+  expect(ownTest(CONFIG, toolingOf('npm')).texts[0]![1]).toContain('`npx --no-install firedrill corpus run');
 });
 
 const answer = (outcome: string, code: number): string =>
@@ -164,9 +171,9 @@ describe.each([
       ...ENTRIES,
       [CONFIG]: '',
       'firedrill.build.sh': 'touch built',
-      npx: '#!/bin/sh\nshift 9; sh "$1"',
+      firedrill: '#!/bin/sh\nshift 7; sh "$1"',
     });
-    chmodSync('npx', 0o755);
+    chmodSync('firedrill', 0o755);
     for (const [path, text] of ownTest(CONFIG, toolingOf('npm')).texts) new Files().write(path, text);
     const env = { ...process.env, PATH: `${process.cwd()}:${process.env['PATH']}` };
     execFileSync('sh', ['-c', build]);

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Your operations, and a model that says which replies are right. Workload.java describes the further methods.
- * node_modules/firedrill/docs/guides/own-operations.md explains it. The example is a stock of two items.
+ * firedrill's docs/guides/own-operations.md explains it. The example is a stock of two items.
  */
 // FILL IN: the types of your operations, of their replies, and of the state of the model.
 class Adapter extends Workload<Adapter.Op, String, Map<String, Integer>> {

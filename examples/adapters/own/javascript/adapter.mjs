@@ -1,5 +1,5 @@
 // Your operations, and a model that says which replies are right. kit.mjs describes the further keys.
-// node_modules/firedrill/docs/guides/own-operations.md explains it. The example is a stock of two items.
+// firedrill's docs/guides/own-operations.md explains it. The example is a stock of two items.
 import { adapterOf } from './kit.mjs';
 
 const ITEMS = ['nails', 'screws'];

@@ -1,6 +1,6 @@
 """Your operations, and a model that says which replies are right.
 
-node_modules/firedrill/docs/guides/own-operations.md explains it. The example is a stock of two items.
+firedrill's docs/guides/own-operations.md explains it. The example is a stock of two items.
 """
 
 from contextlib import closing

@@ -77,7 +77,9 @@ async function testCommit(tree: string, step: UsersStep): Promise<TestedCommit> 
   const { project, testedFile } = step;
   const earlier = readTested(testedFile);
   process.chdir(join(tree, project.folder));
-  await addSystems((await readConfig(resolve(tree, project.config))).filter(({ name }) => name === step.system));
+  // The build of an older commit may install an older firedrill.
+  const systems = await readConfig(resolve(tree, project.config), { usesInstalled: false });
+  await addSystems(systems.filter(({ name }) => name === step.system));
   const tested = { commit: git(tree, 'rev-parse', 'HEAD'), ...(await sample(step, earlier[0])) };
   writeFileSync(testedFile, JSON.stringify([...earlier, tested]));
   return tested;

@@ -1,6 +1,7 @@
 import { addedSystems, usualSystemId } from '../../../cluster/registry/registry.ts';
 import { isLoader } from '../../../plan/real-files.ts';
 import { variablesChange } from '../../project.ts';
+import { isOnPath } from '../../started-as.ts';
 import { buildWith } from '../../workers/bullmq/build.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import type { Versions } from './versions.ts';
@@ -79,7 +80,8 @@ export function changedSince(bundle: Written & Versions, own: Versions, hasOther
   const { firedrill, node, plan } = bundle;
   const isOwnCode = firedrill.startsWith(`${own.firedrill}+${buildWith(own.firedrill, undefined).build}.`);
   if (isOwnCode && isOtherNode(bundle, own)) {
-    const remedy = `replay it on Node ${node}, for example with npx -p node@${node} firedrill replay`;
+    const how = isOnPath() ? 'the release that has it' : `npx -p node@${node} firedrill replay`;
+    const remedy = `replay it on Node ${node}, for example with ${how}`;
     return `the bundle was written on Node ${node} and this is Node ${own.node}, on which a seed is another run: ${remedy}`;
   }
   const change = variablesChange(bundle.project);

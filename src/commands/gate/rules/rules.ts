@@ -3,6 +3,7 @@
 import { accepts, hasExpired } from '../../../campaign/known-failures/failure-key.ts';
 import { covers } from '../../../campaign/known-failures/signature.ts';
 import { SPARED } from '../../../campaign/settle/spared-runs.ts';
+import { startedAs } from '../../../campaign/started-as.ts';
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
 import type { CrashPointCount } from '../../../plan/crash-point-sum.ts';
@@ -86,7 +87,7 @@ function survivingCanaries({ canaries }: GateEvidence): Reason[] {
       return reason(
         'canary-survived',
         `the mutant ${id} was not found (${status})`,
-        `npx firedrill mutants ${id} --starts 1`,
+        `${startedAs()} mutants ${id} --starts 1`,
       );
     });
 }

@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { RUNTIME } from '../../../plan/release-runtime.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { UnreadableBinary } from './elf.ts';
 
@@ -11,12 +13,13 @@ const VARIABLE = 'FIREDRILL_BINUTILS';
 const CROSS_PREFIX = process.arch === 'x64' ? '' : 'x86_64-linux-gnu-';
 const PACKAGE = CROSS_PREFIX && ' for x86-64 (`sudo apt-get install binutils-x86-64-linux-gnu`)';
 const REMEDY = `install GNU binutils${PACKAGE}, or set ${VARIABLE} to their folder`;
-const USUAL_FOLDERS = ['/usr/bin', '/usr/local/bin'];
+/** The release's own come last, so that it reads a binary as the package does on the same machine. */
+const USUAL_FOLDERS = ['/usr/bin', '/usr/local/bin', join(RUNTIME, 'bin')];
 
 export class UnreadableDwarf extends Error {}
 
 /**
- * The output of a program of GNU binutils. They come with the C compiler that the tracer needs anyway. Only a fault of the
+ * The output of a program of GNU binutils. They come with a C compiler, and with the release. Only a fault of the
  * file is an `UnreadableBinary`. A missing or broken program must stop the command, because other machines would get other runs.
  */
 export function binutil(tool: string, args: readonly string[], input: readonly string[] = []): string {

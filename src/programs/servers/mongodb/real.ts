@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../../plan/user-error.ts';
-import { compileLibrary } from '../../toolchain/compile.ts';
+import { nativePart } from '../../toolchain/compile.ts';
 import { Daemon, type Link } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 import {
@@ -95,7 +95,7 @@ export class RealMongo {
       title: 'MongoDB',
       folder,
       command: [binary, ...flags, ...parameters],
-      env: { LD_PRELOAD: compileLibrary([new URL('./preload/mongod.c', import.meta.url)], folder) },
+      env: { LD_PRELOAD: nativePart('mongodb', folder) },
       // The second file shows that the library is loaded.
       readyFiles: [SOCKET, 'preloaded'],
     });

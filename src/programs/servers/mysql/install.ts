@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { UserError } from '../../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../../toolchain/binaries.ts';
 import { keepCached, restoreCached } from '../../toolchain/cached.ts';
-import { compileLibrary } from '../../toolchain/compile.ts';
+import { nativePart } from '../../toolchain/compile.ts';
 import { requireSpace } from '../../toolchain/space.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
@@ -99,7 +99,7 @@ export class Installation {
     );
     const user = process.getuid?.() === 0 ? ['--user=root'] : [];
     this.options = ['--no-defaults', ...user, ...OPTIONS, ...paths];
-    this.library = compileLibrary([new URL('./preload/mysqld.c', import.meta.url)], folder);
+    this.library = nativePart('mysql', folder);
     this.daemon = new Daemon({
       title: 'MySQL',
       folder,

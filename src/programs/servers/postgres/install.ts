@@ -15,7 +15,8 @@ import { dirname, join } from 'node:path';
 import { UserError } from '../../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../../toolchain/binaries.ts';
 import { keepCached, restoreCached } from '../../toolchain/cached.ts';
-import { compileLibrary } from '../../toolchain/compile.ts';
+import { nativePart } from '../../toolchain/compile.ts';
+import type { PartName } from '../../toolchain/native-parts.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 import { configText, fixedOptions, type Settings } from './settings.ts';
@@ -33,17 +34,6 @@ export const POSTGRES: Wanted = {
 };
 
 const MAJORS = [15, 16, 17, 18];
-const SOURCES = [
-  'postmaster.c',
-  'backend.c',
-  'statement.c',
-  'socket.c',
-  'standby.c',
-  'world.c',
-  'files.c',
-  'shared-memory.c',
-  'preload.h',
-];
 const NOBODY = { uid: 65_534, gid: 65_534 };
 const INITDB = ['--username=postgres', '--auth=trust', '--no-sync', '--encoding=UTF8', '--wal-segsize=1'];
 
@@ -73,24 +63,20 @@ export function install(bin: string | undefined, settings: Settings): Installed 
     );
   const options = fixedOptions(settings, major);
   const folder = serverFolder();
-  const library = (...names: string[]): string =>
-    compileLibrary(
-      names.map((name) => new URL(`./preload/${name}`, import.meta.url)),
-      folder,
-    );
+  const library = (name: PartName): string => nativePart(name, folder);
   // PostgreSQL does not run as root.
   const isRoot = process.getuid?.() === 0;
   if (isRoot) chownSync(folder, NOBODY.uid, NOBODY.gid);
   const user = isRoot && worksForNobody(binary, folder) ? NOBODY : undefined;
-  const disguise = isRoot && user === undefined ? [library('not-root.c')] : [];
+  const disguise = isRoot && user === undefined ? [library('notRoot')] : [];
   // Without LD_BIND_NOW each backend would look up the same symbols again.
-  const env = { LD_PRELOAD: [library(...SOURCES), ...disguise].join(':'), LD_BIND_NOW: '1' };
+  const env = { LD_PRELOAD: [library('postgres'), ...disguise].join(':'), LD_BIND_NOW: '1' };
   const command = [binary, '-D', '/proc/self/cwd', ...options];
   const daemon = new Daemon({ title: 'PostgreSQL', folder, command, env, user, readyFiles: ['control'] });
   const forInitdb = () => ({
     ...user,
     cwd: folder,
-    env: { LD_PRELOAD: [library('shared-memory.c', 'preload.h'), ...disguise].join(':') },
+    env: { LD_PRELOAD: [library('initdb'), ...disguise].join(':') },
   });
   const wipeAndConfigure = (): void => {
     wipe(binary, version, folder, forInitdb, isRoot);

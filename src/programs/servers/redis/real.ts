@@ -1,13 +1,9 @@
 import { join } from 'node:path';
-import { compileLibrary } from '../../toolchain/compile.ts';
+import { nativePart } from '../../toolchain/compile.ts';
 import { Daemon, type Link } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 import { DataFolder } from './data-folder.ts';
 import { clocksText, doubleIn, KIND, type LinkRecord, packed, readReport } from './records.ts';
-
-const PRELOAD_SOURCES = ['link.c', 'sockets.c', 'machine.c', 'threads.c', 'preload.h'].map(
-  (name) => new URL(`./preload/${name}`, import.meta.url),
-);
 
 export interface Clocks {
   unixUs(): number;
@@ -41,7 +37,7 @@ export class RealRedis {
         // jemalloc would make four arenas for each processor. The library keeps these two variables if they come first.
         MALLOC_CONF: 'narenas:1',
         JE_MALLOC_CONF: 'narenas:1',
-        LD_PRELOAD: compileLibrary(PRELOAD_SOURCES, folder),
+        LD_PRELOAD: nativePart('redis', folder),
         FIREDRILL_LINK: 'link',
         // Symbols are then looked up once, and not again by each server that is forked.
         LD_BIND_NOW: '1',

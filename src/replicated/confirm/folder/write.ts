@@ -9,17 +9,12 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { makeFolder, writeUnmasked } from '../../../plan/input/write-file.ts';
 import { maskedData } from '../../../plan/secrets/masking.ts';
-import { READ_ONLY_SOURCE } from '../../own/confiner.ts';
+import { NATIVE_PARTS, sourcesOf } from '../../../programs/toolchain/native-parts.ts';
 import { NATIVE_SOURCES } from '../preflight.ts';
 import type { Schedule } from '../schedule.ts';
 
 /** These files are TypeScript until firedrill is built. */
 const sourceOf = (path: string): string => fileURLToPath(new URL(path + extname(import.meta.url), import.meta.url));
-
-export const nativeSources = (): URL[] =>
-  NATIVE_SOURCES.map((name) =>
-    name === 'read-only.c' ? READ_ONLY_SOURCE : new URL(`../machine/native/${name}`, import.meta.url),
-  );
 
 /** What run.mjs needs beside the schedule. */
 export interface Origin {
@@ -100,7 +95,9 @@ export async function writeReproduction(
     'origin.json': `${JSON.stringify(maskedData(origin), null, 1)}\n`,
     'schedule.json': `${JSON.stringify(head, null, 1).slice(0, -2)},\n "steps": [\n${lines}\n]}\n`,
     'parts/LICENSES.txt': licences(),
-    ...Object.fromEntries(nativeSources().map((url, at) => [`parts/${NATIVE_SOURCES[at]}`, readFileSync(url, 'utf8')])),
+    ...Object.fromEntries(
+      sourcesOf(NATIVE_PARTS.sandbox).map((url, at) => [`parts/${NATIVE_SOURCES[at]}`, readFileSync(url, 'utf8')]),
+    ),
   };
   makeFolder(join(folder, 'parts'));
   for (const { path, contents } of outputFiles) writeUnmasked(path, contents);

@@ -5,7 +5,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { runSeed, systemOf } from '../../../../src/commands/explore/seeds.ts';
 import { defineSystem } from '../../../../src/library/node.ts';
 import { binaryAt } from '../../../../src/programs/linux/symbols/binaries.ts';
-import { compileLibrary } from '../../../../src/programs/toolchain/compile.ts';
+import { compileOnce } from '../../../../src/programs/toolchain/compile.ts';
 import { compiled } from '../kit.ts';
 
 const root = compiled({
@@ -74,7 +74,7 @@ it.each([
 it('C is compiled, and lines are read, with an empty PATH and an empty cache', () => {
   vi.stubEnv('PATH', '');
   vi.stubEnv('FIREDRILL_CACHE', join(root, 'cache'));
-  const library = compileLibrary([new URL('../../../fixtures/linux/c/checksum.c', import.meta.url)], root);
+  const library = compileOnce([new URL('../../../fixtures/linux/c/checksum.c', import.meta.url)], root);
   expect(binaryAt(library)!.hasSymbols).toBe(true);
   expect(binaryAt(join(root, 'optimised'))!.map().lack).toBe('');
 });

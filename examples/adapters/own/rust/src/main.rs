@@ -1,5 +1,5 @@
 //! Your operations, and a model that says which replies are right. Print logs to stderr only.
-//! node_modules/firedrill/docs/guides/own-operations.md explains it. The example is a stock of two items.
+//! firedrill's docs/guides/own-operations.md explains it. The example is a stock of two items.
 mod kit;
 
 use kit::{Error, Generator, Workload};
