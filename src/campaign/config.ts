@@ -6,7 +6,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type BaselineUse, type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
 import { addedSystems, findSystem, register } from '../engine/systems/known.ts';
-import { declareOuterValues } from '../plan/input/outer-values.ts';
+import { quoted } from '../plan/publishing/knowledge.ts';
 import { declareUsersText } from '../plan/publishing/mode.ts';
 import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
 import { activeConfig } from './active-config.ts';
@@ -103,12 +103,9 @@ export async function importConfig(file: string): Promise<Record<string, unknown
     // A file that the config reads, such as a Compose file, has its own place and remedy.
     if (error instanceof OtherVersion || (isUserError(error) && error.name === 'InputError')) throw error;
     const place = /file:\S+:\d+/.exec((error as Error)?.stack ?? '')?.[0];
-    // The config has not got as far as to declare its secrets, and Node quotes the text that it cannot parse.
-    const text = `${error}`.replace(
-      /(Unexpected token '.+?', (\.\.\.)?)?".*"(\.\.\.)?(?= is not valid JSON)/s,
-      'the text',
-    );
-    declareOuterValues([text], file);
+    // The config has not got as far as to declare its settings, and Node quotes the text that it cannot parse.
+    const text = `${error}`.replace(/".*"(?=(\.\.\.)? is not valid JSON)/s, quoted);
+    for (const value of Object.values(process.env)) if (value && text.includes(value)) quoted(value);
     throw new UserError(
       `${place === undefined || place.startsWith(OWN_FOLDER) ? file : place}: ${text}`,
       'fix the config; Node runs it and only strips its types, so it cannot use enums or decorators',

@@ -3,10 +3,9 @@
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { withholdsText } from '../plan/publishing/mode.ts';
-import { isHarmless, LEFT_OUT } from '../plan/secrets/harmless.ts';
+import { declareNames, quoted } from '../plan/publishing/knowledge.ts';
+import { IS_CI, withholdsText } from '../plan/publishing/mode.ts';
 import { masked } from '../plan/secrets/masking.ts';
-import { isSecretSetting, secretsWithin } from '../plan/secrets/names.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { activeConfig } from './active-config.ts';
 import { type Commit, commitAround } from './commit.ts';
@@ -44,26 +43,25 @@ function namesReadBy(config: string): string[] {
   return [...names].filter((name) => !AMBIENT.test(name)).sort();
 }
 
-const isSecret = (name: string, value: string): boolean =>
-  isSecretSetting(name, value) || secretsWithin(value, true).length > 0 || masked(`='${value}'`) !== `='${value}'`;
+const isDeclaredSecret = (value: string): boolean => masked(`='${value}'`) !== `='${value}'`;
 
 /** A switch, a small count, or the path of a file. */
 const isPublishable = (value: string): boolean =>
   !withholdsText() || /^(\d{0,3}|true|false)$/.test(value) || existsSync(value);
 
-/** The path of a file is no secret, and often chooses the binary. */
-function shown(name: string, value: string): string | null {
-  const isPlain = value.length <= VALUE_LENGTH_MAX && !/\p{Cc}/u.test(value) && !isSecret(name, value);
-  return value === '' || (isPlain && (isHarmless(value, name) || existsSync(value))) ? value : null;
+/** What a command can carry. In CI, commands are published. */
+function shown(value: string): string | null {
+  const isPlain = value.length <= VALUE_LENGTH_MAX && !/\p{Cc}/u.test(value) && !isDeclaredSecret(value);
+  return isPlain && (!IS_CI || isPublishable(value)) ? value : null;
 }
 
-/** The variables that are set and that a config reads. Only harmless ones have their values. */
+/** The variables that are set and that a config reads. Those that no command can carry have no value. */
 export function variablesOf(config = activeConfig()?.file): Variables {
   if (config === undefined) return {};
   const path = resolve(config);
   if (!namesByConfig.has(path)) namesByConfig.set(path, namesReadBy(path));
   const set = namesByConfig.get(path)!.filter((name) => Object.hasOwn(process.env, name));
-  return Object.fromEntries(set.map((name) => [name, shown(name, process.env[name]!)]));
+  return Object.fromEntries(set.map((name) => [name, shown(process.env[name]!)]));
 }
 
 /** Every variable whose name is a word of the config, which may read it from a copy of `process.env`. */
@@ -75,7 +73,7 @@ export function possibleVariablesOf(config: string): [name: string, value: strin
 }
 
 /** The commit is asked for once, because a long campaign keeps the code with which it began. */
-export function projectOf(config = activeConfig()?.file): Project {
+function wholeProject(config: string | undefined): Project {
   const folder = resolve(dirname(config ?? '.'));
   if (!commits.has(folder)) commits.set(folder, commitAround(folder));
   const all = Object.entries(variablesOf(config));
@@ -85,19 +83,20 @@ export function projectOf(config = activeConfig()?.file): Project {
 }
 
 /** The values of variables are settings, so a published file has only those that `isPublishable` allows. */
-export function publishedProject(project: Project | undefined): Project | undefined {
-  if (project === undefined) return undefined;
+export function publishedProject(project: Project): Project {
   const hidden = Object.entries(project.variables).flatMap(([name, value]) => (isPublishable(value) ? [] : name));
   const variables = Object.fromEntries(Object.entries(project.variables).filter(([name]) => !hidden.includes(name)));
   const hiddenVariables = [...(project.hiddenVariables ?? []), ...hidden].sort();
   return { ...project, variables, ...(hiddenVariables.length > 0 && { hiddenVariables }) };
 }
 
+export const projectOf = (config = activeConfig()?.file): Project => publishedProject(wholeProject(config));
+
 /** With the digests by which a view of a recording notices another config. */
 export function projectOfBundle(config = activeConfig()?.file): Project {
   const files = activeConfig()?.files ?? (config === undefined ? {} : configFilesOf(config));
   const short = Object.entries(files).map(([name, digest]) => [name, digest.slice(0, SHORT_DIGEST)]);
-  return { ...projectOf(config), ...(short.length > 0 && { configFiles: Object.fromEntries(short) }) };
+  return { ...wholeProject(config), ...(short.length > 0 && { configFiles: Object.fromEntries(short) }) };
 }
 
 /** Shards must share it. A function of the config may use any constant, so the digest of the system is not enough. */
@@ -119,7 +118,10 @@ export function storedVariables(project: Project | undefined): Variables | undef
 function assignments(variables: Variables, inPlaceOf: (name: string) => string): string[] {
   return Object.entries(variables).flatMap(([name, stored]) => {
     if (!/^[a-z_]\w*$/i.test(name)) return [];
-    const value = stored === null ? null : shown(name, `${stored}`);
+    const value = stored === null ? null : shown(`${stored}`);
+    declareNames(name);
+    // A page under `reports` has this command too.
+    if (value !== null && !isPublishable(value)) quoted(value);
     return `${name}=${value === null ? inPlaceOf(name) : shellWord(value)}`;
   });
 }
@@ -136,7 +138,7 @@ function isUnchanged(name: string, stored: string | null | undefined): boolean {
   const now = process.env[name];
   if (now === undefined) return stored === undefined;
   // Earlier releases did not store the name of a secret.
-  return stored === undefined ? isSecret(name, now) : stored === null || stored === now;
+  return stored === undefined ? isDeclaredSecret(now) : stored === null || stored === now;
 }
 
 /** Says how the config's variables differ from those with which a bundle was written; undefined if they do not. */
@@ -146,7 +148,8 @@ export function variablesChange(project: Project | undefined, config = activeCon
   const present = variablesOf(config);
   const changed = Object.keys({ ...stored, ...present }).filter((name) => !isUnchanged(name, stored[name]));
   if (changed.length === 0) return undefined;
-  const listed = (variables: Variables): string => assignments(variables, () => LEFT_OUT).join(' ') || 'no variable';
+  const listed = (variables: Variables): string =>
+    assignments(variables, () => '<left out>').join(' ') || 'no variable';
   const [before, now] = [listed(stored), listed(present)];
   if (before === now) return `the config had another value of ${changed.join(' and ')} when the bundle was written`;
   return `the config had ${before} when the bundle was written, and has ${now} now`;

@@ -1,7 +1,7 @@
 /** Nodes that have applied the same entries must have the same digest of them, whenever each of them gets there. */
 
 import type { FindingFacts } from '../plan/finding-facts.ts';
-import { maskedOutput } from '../plan/secrets/quotes.ts';
+import { quoted } from '../plan/publishing/knowledge.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { World } from '../sim/world.ts';
@@ -12,7 +12,7 @@ const SHOWN_MAX = 64;
 export const LAG_HINT =
   'if a node may apply an entry later than it commits it, report applied_number beside the digest';
 
-export const shownDigest = (digest: string): string => cut(maskedOutput(digest), SHOWN_MAX);
+export const shownDigest = (digest: string): string => cut(quoted(digest), SHOWN_MAX);
 
 /** Whether a process may only have gone on applying entries that it had already committed. */
 export const mayBeApplying = (state: NodeState, before: NodeState): boolean =>

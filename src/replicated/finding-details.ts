@@ -6,7 +6,7 @@ import { formerly } from '../plan/former-names/findings.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { INVARIANT } from '../plan/losses.ts';
-import { maskedOutput } from '../plan/secrets/quotes.ts';
+import { quoted } from '../plan/publishing/knowledge.ts';
 import { TRACEBACK } from '../programs/linux/runtimes.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
@@ -26,7 +26,7 @@ function tracebackEndIn(log: readonly string[]): number {
   return start < 0 ? -1 : log.findIndex((line, at) => at > start && /^\S/.test(line));
 }
 
-const shown = (line: string): string => cut(maskedOutput(readableLine(line)), LENGTH_MAX);
+const shown = (line: string): string => cut(quoted(readableLine(line)), LENGTH_MAX);
 
 export class FindingDetails {
   private readonly evidence: Pick<Evidence, 'logs'>;

@@ -9,7 +9,6 @@ import { kindOf } from '../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
 import { formerly, isFormerArg } from '../plan/former-names/findings.ts';
-import { maskedOutput } from '../plan/secrets/quotes.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
@@ -74,7 +73,7 @@ export class HistoryChecks {
 
   private leaveUndecided(): void {
     this.evidence.isUndecided = true;
-    this.evidence.whyUndecided = maskedOutput(kindOf(this.workload).whyUndecided ?? '');
+    this.evidence.whyUndecided = kindOf(this.workload).whyUndecided ?? '';
   }
 
   private report(found: Anomaly, history: readonly Attempt[]): void {
@@ -109,7 +108,7 @@ export class HistoryChecks {
     const namesOf = (each: Anomaly) => ({ ...this.circumstances.of(each), site: each.name });
     this.engine.report('INV-WORKLOAD', found.name, {
       problem: found.text,
-      ...(found.replies && { got: maskedOutput(found.replies.got), want: maskedOutput(found.replies.want) }),
+      ...(found.replies && { got: found.replies.got, want: found.replies.want }),
       ...args,
       ...hint,
       ...(former && formerly(() => ({ now: namesOf(found), beforeFirst: namesOf(former) }))),

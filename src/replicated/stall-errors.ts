@@ -4,7 +4,7 @@ import { type FindingFacts, nonEmpty } from '../plan/finding-facts.ts';
 import { formerly } from '../plan/former-names/findings.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
-import { maskedOutput } from '../plan/secrets/quotes.ts';
+import { masked } from '../plan/secrets/masking.ts';
 import { cut } from '../report/explain/words.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { lastErrorIn } from '../system/explain/last-error.ts';
@@ -19,7 +19,7 @@ const recentErrorsIn = (log: Log): string[] => errorsIn(log.slice(-RECENT_LINES)
 
 function mostFrequent(lines: readonly string[]): string {
   const kinds = [...Map.groupBy(lines, kindOfLine).values()].sort((one, other) => one.length - other.length);
-  return cut(maskedOutput(kinds.at(-1)?.at(-1) ?? ''), LENGTH_MAX);
+  return cut(masked(kinds.at(-1)?.at(-1) ?? ''), LENGTH_MAX);
 }
 
 /** `logs` are those of all nodes. `own` is the one among them whose node has stalled, if the others have not. */

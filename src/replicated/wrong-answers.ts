@@ -1,11 +1,12 @@
 /** Answers that are wrong by themselves, whatever else the history has. */
+
 import { inspect } from 'node:util';
 import type { Engine } from '../engine/engine.ts';
 import { type Attempt, isOk } from '../engine/histories/workloads/attempt.ts';
 import { expectedOutput, hasOutput, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { inputText } from '../engine/histories/workloads/words.ts';
 import { kindOfLine } from '../plan/line-kinds.ts';
-import { maskedOutput } from '../plan/secrets/quotes.ts';
+import { quoted } from '../plan/publishing/knowledge.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Result } from './messages.ts';
 import { recorded } from './workloads/outputs.ts';
@@ -28,7 +29,7 @@ export const isOfSystem = ({ plan }: Engine, hasWorked: boolean): boolean => has
 
 export function reportWrongAnswer(engine: Engine, { op, problem, reason }: WrongAnswer): void {
   if (!engine.running) return;
-  const said = reason === undefined ? undefined : cut(maskedOutput(reason), LENGTH_MAX);
+  const said = reason === undefined ? undefined : cut(quoted(reason), LENGTH_MAX);
   const needs = [`a wrong answer to a ${op}`, ...(said ? [`the reason ${kindOfLine(said)}`] : [])];
   engine.report('INV-WORKLOAD', said === undefined ? 'malformed answer' : 'wrong answer', {
     problem: said === undefined ? problem : `${problem}: ${said}`,
@@ -54,7 +55,7 @@ export function checkedResult(
   const output = hasOutput(workload, input) ? recorded(input, result.output) : null;
   const expected = expectedOutput(workload, input, output);
   if (expected === '') return { outcome: 'ok', output };
-  const shown = cut(maskedOutput(inspect(output, { breakLength: Infinity, compact: true })), LENGTH_MAX);
+  const shown = cut(quoted(inspect(output, { breakLength: Infinity, compact: true })), LENGTH_MAX);
   const error = `returned ${shown} for ${inputText(input)}; expected ${expected}`;
   const hasWorked = history.some((each) => each.input.op === op && isOk(each));
   if (!isOfSystem(engine, hasWorked)) return { outcome: 'malformed', error };

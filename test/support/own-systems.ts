@@ -5,7 +5,6 @@ import { register } from '../../src/cluster/registry/registry.ts';
 import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import { forgetTexts } from '../../src/plan/publishing/knowledge.ts';
 import { forgetSecrets } from '../../src/plan/secrets/masking.ts';
-import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 
 // Test files share a process, so the config, systems and secrets that a file has added go with it.
 afterAll(() => {
@@ -13,7 +12,6 @@ afterAll(() => {
   register();
   forgetSecrets();
   forgetTexts();
-  forgetFileValues();
   wantFormerNames(false);
   // Node writes its cache at exit, and vitest kills its workers.
   flushCompileCache();

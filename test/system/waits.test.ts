@@ -1,8 +1,6 @@
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, type SystemDefinition } from '../../src/library/node.ts';
-import { declareFile } from '../../src/plan/secrets/files.ts';
-import { forgetFileValues } from '../../src/plan/secrets/quotes.ts';
 import { glimpse, glimpseOfFrame } from '../../src/programs/node/guest/trace/glimpse.ts';
 import { program, runAlone } from '../programs/node/programs.ts';
 import { userProject } from '../support/user-project.ts';
@@ -86,21 +84,6 @@ it('a trace says when a timer closes a connection, and which request was on it',
     const request = get('http://s/slow', { timeout: 50 }).on('error', () => {}).on('timeout', () => request.destroy());`;
   const { story } = await runAlone(program(client), { services: { s: program(server) } });
   expect(story).toMatch(/closes its connection to \S+ when a timer expires, with the request GET \/slow on it/);
-});
-
-it('no line quotes a value of a given file, whichever way a program sends or writes it', async () => {
-  declareFile('/app/store.conf', Buffer.from('motto madeupgiven\n'));
-  onTestFinished(forgetFileValues);
-  const server = `import { createServer } from 'node:http';
-    createServer((_, response) => { response.write('madeupgiven'); setTimeout(() => response.end('madeupgiven'), 5); }).listen(80);`;
-  const client = `import { writeFileSync } from 'node:fs'; import { connect } from 'node:net';
-    writeFileSync('copy', 'madeupgiven');
-    await (await fetch('http://s/?key=madeupgiven', { method: 'POST', body: 'madeupgiven' })).text();
-    await fetch('http://s:81/?key=madeupgiven').catch(() => {});
-    connect(80, 's').end('madeupgiven').resume();`;
-  const { story } = await runAlone(program(client), { services: { s: program(server) } });
-  expect(story).toMatch(/copy <left out>.*POST .*answers 200 <left out>.*writes <left out>.*fails.*sends <left out>/s);
-  expect(story).not.toContain('madeupgiven');
 });
 
 it('binary data is shown as its length and its text, and a WebSocket frame without its mask', () => {

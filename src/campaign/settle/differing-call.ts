@@ -4,7 +4,7 @@ import { getSystemErrorName } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { attempt } from '../../plan/attempt.ts';
-import { withoutFileValues } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import { tieNotice, tiesOf } from '../../plan/tied.ts';
 import { CALL_ROW } from '../../sim/call-results.ts';
 
@@ -81,7 +81,7 @@ export async function differenceInReruns(run: (options: RunOptions) => Promise<u
     await run({ recording: false, onSystemCall: (line) => void calls.push(line) });
     return [...calls, 'the run ends'];
   };
-  const shown = (line = ''): string => `  ${line.replace(/".*"/, withoutFileValues)}`;
+  const shown = (line = ''): string => `  ${line.replace(/".*"/, quoted)}`;
   const first = await callsOfRun();
   for (let count = 0; count < RERUNS; count++) {
     const other = await callsOfRun();

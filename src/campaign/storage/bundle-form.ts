@@ -65,7 +65,9 @@ export function bundleContent(result: RunResult, firedrill: string, node: string
 export function bundleText(given: BundleContent): Published {
   const whole = maskedBesidePlans(given);
   const isWithheld = withholdsText() && !isBuiltIn(given.plan.system);
-  const shown = isWithheld ? { ...whole, project: publishedProject(whole.project), isTextWithheld: true } : whole;
+  const shown = isWithheld
+    ? { ...whole, project: whole.project && publishedProject(whole.project), isTextWithheld: true }
+    : whole;
   const sumOf = (content: object): { checksum: string } => {
     const checksum = checksumOf(content);
     if (isWithheld) keepWhole(checksum, JSON.stringify(whole));

@@ -10,7 +10,8 @@ import type { Engine } from '../../commands/runner/engine.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { checkFolder, orCannotWrite, writeInReports, writeWhole } from '../../plan/input/write-file.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { nativePart } from '../../programs/toolchain/compile.ts';
 import { isCheckable } from '../../replicated/confirm/expected.ts';
@@ -113,9 +114,9 @@ async function playAndTell(
   const logOf = ({ name }: Run): string => join(logs, `${name}.log`);
   const onRun = (run: Run): void => {
     // This also masks the lines of source that a runtime quotes.
-    const lines = run.outcome.log.map(maskedOutput);
+    const lines = run.outcome.log.map(quoted);
     writeInReports(logOf(run), () => writeWhole(logOf(run), `${lines.join('\n')}\n`));
-    (json ? out.stderr : out.stdout)(`${cut(maskedOutput(runLine(run)), LINE_LENGTH_MAX)}\n`);
+    (json ? out.stderr : out.stdout)(`${cut(masked(runLine(run)), LINE_LENGTH_MAX)}\n`);
   };
   const { signal, release } = interruptOfProcess();
   const seconds = runMs && Math.ceil(runMs / 1_000);

@@ -7,7 +7,6 @@ import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { masked } from '../../plan/secrets/masking.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
@@ -21,7 +20,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 import { resolved } from '../../system/definition/defaults.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import { declareSecretsOf } from '../../system/definition/secrets.ts';
+import { declareTextsOf } from '../../system/definition/secrets.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
 import { kindOfFile } from '../../system/faults/crash-points/sites.ts';
 import { obstaclesIn } from '../../system/pods/obstacles.ts';
@@ -96,7 +95,7 @@ export interface Booted {
 /** The first reads find nothing, which does not show that the adapter can read. */
 function exampleOf(attempts: readonly Attempt[]): string {
   const withData = attempts.find(({ output }) => (Array.isArray(output) ? output.length > 0 : output != null));
-  return cut(maskedOutput(attemptText(withData ?? attempts[0]!)), OPERATION_LENGTH_MAX);
+  return cut(masked(attemptText(withData ?? attempts[0]!)), OPERATION_LENGTH_MAX);
 }
 
 function firstSuccesses({ world }: Engine): Map<string, string> {
@@ -290,7 +289,7 @@ async function withRemedy(name: string, definition: SystemDefinition, booted: Bo
 }
 
 export async function bootOnce(name: string, given: SystemDefinition, forUs: Us, print: Print): Promise<Booted> {
-  declareSecretsOf(name, given);
+  declareTextsOf(name, given);
   let booted: Booted | undefined;
   await onFittingRuntime(withStartup(given), async (definition) => {
     if (booted !== undefined) print(booted.atUs, 'firedrill', 'starting again, with the adapter on the real node');

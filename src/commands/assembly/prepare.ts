@@ -12,7 +12,7 @@ import { withScenarios } from '../../runbooks/system.ts';
 import { checkForm } from '../../system/definition/form.ts';
 import { partsOf } from '../../system/definition/hosts.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import { declareSecretsOf } from '../../system/definition/secrets.ts';
+import { declareTextsOf } from '../../system/definition/secrets.ts';
 import { requireUsedSettings } from '../../system/definition/settings.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
 import { Build } from '../../system/prepare/inputs.ts';
@@ -32,7 +32,7 @@ export function preparePrograms(
   known: KnownSystem | undefined = knownSystem(name),
 ): Promise<System> {
   const whole = withStartup(given);
-  declareSecretsOf(name, whole);
+  declareTextsOf(name, whole);
   if (known !== undefined || use === 'none')
     return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none', new SavedDisks(known?.disks));
   tellWorkersOf(name, undefined);

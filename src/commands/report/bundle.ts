@@ -13,7 +13,6 @@ import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
-import { maskedOutputs } from '../../plan/secrets/quotes.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import { isAccount } from '../../report/account.ts';
 import { propertyMeaning } from '../../report/findings.ts';
@@ -113,7 +112,7 @@ export async function bundleModel(
       : checkedDetail(traced, run, context.engine);
   const model = withExcerpts(await assembly.model(parts, detailOf), systemOf(bundle.plan.system));
   const explanation = model.signatures[0]?.detail?.explanation;
-  const listings = maskedOutputs(listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation));
+  const listings = listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation);
   return { ...model, ...(listings && { listings }) };
 }
 
@@ -184,7 +183,7 @@ async function storedModel(
   return {
     ...model,
     made: { ...model.made, firedrill: writer, node },
-    ...(account?.listings && { listings: maskedOutputs(account.listings) }),
+    ...(account?.listings && { listings: account.listings }),
   };
 }
 

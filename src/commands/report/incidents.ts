@@ -1,5 +1,5 @@
 import type { CommandRecord } from '../../plan/result.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import type { Incident } from '../../report/incident-model.ts';
 import type { ReportIncident, ReportRun } from '../../report/model.ts';
 
@@ -8,7 +8,7 @@ const [RUNS_MAX, OUTPUT_MAX] = [3, 4_000];
 
 /** Secrets are masked first, because a part of one would not be recognised. */
 function shortened(printed: string): string {
-  const text = maskedOutput(printed);
+  const text = masked(printed);
   if (text.length <= OUTPUT_MAX) return text;
   const gap = `\n[${text.length - OUTPUT_MAX} characters are left out here; run --json has them]\n`;
   return text.slice(0, OUTPUT_MAX / 2) + gap + text.slice(-OUTPUT_MAX / 2);

@@ -17,7 +17,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import type { z } from 'zod';
-import { isHarmless, LEFT_OUT } from '../secrets/harmless.ts';
+import { quoted } from '../publishing/knowledge.ts';
 import {
   type Diagnostic,
   InputError,
@@ -202,7 +202,7 @@ function checkAliases(document: Document, located: Located, inEarlierDocuments =
       const size = sizes.get(node.source);
       if (size === undefined)
         throw wrong(
-          `nothing has the anchor &${isHarmless(node.source) ? node.source : LEFT_OUT} yet`,
+          `nothing has the anchor &${quoted(node.source)} yet`,
           'name it before it is used, or put the text in quotes',
         );
       aliased += size;

@@ -1,4 +1,5 @@
 /** What this process has learnt about texts. A config may have loaded another copy of firedrill, which must share it. */
+import { masked } from '../secrets/masking.ts';
 
 interface Knowledge {
   /** By the name of each of the user's systems, whether it has `publishText`. */
@@ -30,10 +31,11 @@ export const forgetTexts = (): void => void Object.assign(known, nothing());
 const UNREAD_QUOTES_MAX = 20_000;
 
 /**
- * Notes a text of a program or of the user's settings, and returns it. Unknown words are withheld anyway. A noted text is
- * also withheld where it consists of numbers and of words that firedrill uses too.
+ * Notes a text of a program or of the user's settings, and returns it with its declared secrets masked. Unknown words are
+ * withheld anyway. A noted text is also withheld where it consists of numbers and of words that firedrill uses too.
  */
-export function quoted(text: string): string {
+export function quoted(given: string): string {
+  const text = masked(given);
   const { quotes } = known.unread;
   if (quotes.add(text).size > 2 * UNREAD_QUOTES_MAX) {
     const last = [...quotes].slice(-UNREAD_QUOTES_MAX);

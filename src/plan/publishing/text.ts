@@ -2,9 +2,10 @@
  * Any string may hold the text of a program, so the writers of published output accept only `Published`. This file and
  * data.ts alone make that type. They keep what is known to be firedrill's own or a name, and withhold all else.
  */
+import { constants } from 'node:os';
 import { messageOf } from '../messages.ts';
 import { masked } from '../secrets/masking.ts';
-import { digestOf } from '../secrets/source-lines.ts';
+import { lettersOf } from '../secrets/source-lines.ts';
 import { IS_CI, withholdsText } from './mode.ts';
 import { isKnownWord, quotedWords, type Word, wordsOf } from './words.ts';
 
@@ -20,6 +21,8 @@ const BETWEEN_VALUES = /[\s"'`<>()[\]{},;|=]/;
 /** Lines and the columns of tables stay. */
 const BETWEEN_MESSAGES = /\n| {2}|\|/;
 
+const SYSTEM_NAMES = new Set([...Object.keys(constants.errno), ...Object.keys(constants.signals)]);
+
 /** Withholding spreads over the rest of a value, and over the short gaps in a message. */
 function spread(text: string, words: readonly Word[], given: readonly boolean[]): boolean[] {
   const found = [...given];
@@ -33,7 +36,8 @@ function spread(text: string, words: readonly Word[], given: readonly boolean[])
     if (isNear && !BETWEEN_MESSAGES.test(text.slice(words[last]!.to, from))) found.fill(true, last, at);
     last = at;
   }
-  return found;
+  // A failed call keeps the name of its error.
+  return found.map((isFound, at) => isFound && !SYSTEM_NAMES.has(words[at]!.text));
 }
 
 function spansOf(text: string, words: readonly Word[], found: readonly boolean[]): Word[] {
@@ -77,7 +81,4 @@ export function publishedText(text: string): Published {
 export const terminalText = (text: string): string => (IS_CI ? publishedText(text) : masked(text));
 
 /** Takes the place of a message that tells failures apart. Its 16 bits leave out all words with digits. */
-export function withheldMessage(message: string): string {
-  const digits = [...digestOf(messageOf(message))];
-  return `[withheld:${digits.map((digit) => 'abcdefghijklmnop'[Number.parseInt(digit, 16)]).join('')}]`;
-}
+export const withheldMessage = (message: string): string => `[withheld:${lettersOf(messageOf(message))}]`;

@@ -1,5 +1,4 @@
 /** The forms in which a secret can appear in a text: escaped, encoded, or cut short. */
-import { isSecretName, namesCredential } from './names.ts';
 
 /** A shorter text cannot be told from chance. */
 export const LENGTH_MIN = 4;
@@ -9,8 +8,6 @@ export interface Form {
   readonly text: string;
   /** For each character, the ways to write it. Encoders disagree about which characters they escape. */
   readonly letters: readonly (readonly string[])[];
-  /** It counts only behind the name of a credential. */
-  readonly needsName?: boolean;
 }
 
 const OTHER_SPELLINGS: Readonly<Record<string, readonly string[]>> = {
@@ -48,13 +45,6 @@ function spellingsOf(letter: string): string[] {
   return [...new Set([letter, bytes.join(''), ...inUrls, ...escapes, ...others])];
 }
 
-/** A file of secrets may have a value in the encoding of the place where it is used: a URL, JSON, SQL or XML. */
-export const decodingsOf = (value: string): string[] => [
-  new URLSearchParams(`value=${value.replace(/[&+]/g, encodeURIComponent)}`).get('value')!,
-  value.replace(/\\["\\/nrt]/g, (pair) => JSON.parse(`"${pair}"`)),
-  value.replaceAll("''", "'").replace(/&#(\d\d);/g, (_, code) => String.fromCharCode(code)),
-];
-
 /** Between bytes, as Node, Go, Rust, Python and OpenSSL print them. */
 const BYTE_GAPS = [' ', ',', ', ', ', 0x', ' 0x', ':', '\\x', '\\\\x'];
 
@@ -70,8 +60,8 @@ function wrappedLinesOf(value: string, base64: string): string[] {
   return [...ofBase64, ...ofWords].filter(({ length }) => length >= WRAPPED_LENGTH_MIN);
 }
 
-/** `raw` is given for a secret that is no text. */
-export function formsOf(name: string, value: string, raw: Uint8Array = new TextEncoder().encode(value)): Form[] {
+export function formsOf(name: string, value: string): Form[] {
+  const raw = new TextEncoder().encode(value);
   const bytes = Array.from(raw, (byte) => String.fromCharCode(byte));
   // Inside a longer text, as in `user:password`, base64 depends on the offset, and shares its ends with the neighbours.
   const inner = [0, 1, 2].map((offset) =>
@@ -122,14 +112,11 @@ export function endOf(form: Form, text: string, from: number): number {
 }
 
 /** A secret that is an ordinary word or a small number counts only by itself, and a short one only in the place of a value. */
-function isMeant({ text: secret, needsName }: Form, before: string, after: string): boolean {
-  if (!needsName && !/^([A-Za-z][a-z_-]{0,10}|\d{1,11}|.{1,5})$/.test(secret)) return true;
+function isMeant({ text: secret }: Form, before: string, after: string): boolean {
+  if (!/^([A-Za-z][a-z_-]{0,10}|\d{1,11}|.{1,5})$/.test(secret)) return true;
   const followsEscape = /(\\([nrt]|\d{1,3}|[ux][\da-f]{2,4})|%[\da-f]{2}|\[[\d;]+m)$/i.test(before);
   if ((/\w$|\d\.$/.test(before) && !followsEscape) || /^\.?\w/.test(after)) return false;
-  if (namesCredential(/([\w.-]+)[\s\\"':=>[]+$/.exec(before)?.[1] ?? '')) return true;
-  if (needsName) return false;
-  if (isSecretName(/(\w+)[\\"']*: ?$/.exec(before)?.[1] ?? '')) return true;
-  return /^(.{8,}|\d{6,})$/.test(secret) || /([='"]|= |Bearer )$/.test(before) || after.startsWith('@');
+  return /^(.{8,}|\d{6,})$/.test(secret) || /([='"]|[=:] |Bearer )$/.test(before) || after.startsWith('@');
 }
 
 /** Traces shorten long values. Without an ellipsis, the beginning of a secret counts if no other text is likely to have it. */

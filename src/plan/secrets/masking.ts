@@ -1,10 +1,9 @@
 /**
- * The one place that knows the user's secrets, and puts their names in their place. A run works with the real values, so
+ * The one place that knows the secrets that the user has declared, and puts their names in their place. A run works with the real values, so
  * its hash does not change. Its findings and its trace are masked as they leave it, before any format packs or escapes them.
  */
 import { type Candidate, FormIndex } from './form-index.ts';
-import { decodingsOf, endOf, type Form, formsOf, LENGTH_MIN } from './forms.ts';
-import { isSecretSetting, privateKeyLines, secretsWithin } from './names.ts';
+import { endOf, type Form, formsOf, LENGTH_MIN } from './forms.ts';
 
 interface Known {
   /** By value. A public name has no forms. */
@@ -18,7 +17,7 @@ const shared = globalThis as unknown as Record<symbol, Known | undefined>;
 const known: Known = (shared[Symbol.for('firedrill.secrets')] ??= { forms: new Map() });
 
 export const MASK = /<secret:[\w.-]*>/g;
-/** The letters with which the mask of a file's value ends, if that value has words. */
+/** 0.7.0 ended the mask of a file's value with four letters of its digest. */
 const MASK_TAG = /--([a-p]{4})>$/;
 const MASK_HERE = new RegExp(MASK, 'y');
 const MASK_LENGTH_MAX = 300;
@@ -28,48 +27,19 @@ const USUAL =
   /^(postgres(ql)?|mysql|mongo(db)?|redis|root|admin|guest|user|pass(word)?|secret|token|test|example|localhost|firedrill|true|false|null|none|(en|dis)abled|required)$/i;
 /** A private key fits in these limits. Of a longer value, such as an upload, traces show only the beginning. */
 const LENGTH_MAX = 8_192;
-const WORDS_MAX = 100;
-/** Each item of a secret list is a secret. */
-const LIST = /^\s*\[(?=[^{}]*["',])[^{}]*\]\s*$/;
-/** In a secret, what follows a user is a password, unless it is a path, a port or a short word. */
-const LOGIN = /^[\w.@-]+:(?!\/|\d{1,5}\b|[a-z]{1,7}$)([^"']{6,})$/;
+const LINES_MAX = 200;
+/** A shorter line of a file, such as a bracket or a heading, is in other texts too. */
+const LINE_LENGTH_MIN = 8;
 
-/** From now on, the value appears as `<secret:NAME>`. So do its parts that a program may use alone. */
+/** From now on, the value appears as `<secret:NAME>`. Output is masked line by line, so each of its lines does too. */
 export function declareSecret(name: string, whole: string): void {
-  const value = whole.slice(0, LENGTH_MAX);
-  const long = value.split(/[\s,]+/).filter(({ length }) => length >= 16);
-  // In a list of keys or in `user:password`, a shorter part counts if it is no ordinary word.
-  const short = value.split(/[\s,:;]+/).filter((part) => /^(?=.*(\d|[a-z][A-Z]))(?=.*[a-z])[^"/]{8,}$/.test(part));
-  const passwords = value.split(/[\s,;]+/).flatMap((part) => LOGIN.exec(part)?.[1] ?? []);
-  const items = LIST.test(value) ? value.split(/[\s,"'[\]]+/) : [];
-  const words = [...items, ...long, ...short, ...passwords].slice(0, WORDS_MAX);
-  for (const text of [value.trim(), ...decodingsOf(value.trim()), ...words, ...secretsWithin(value, true)]) {
-    if (text.length < LENGTH_MIN || USUAL.test(text) || isSettled(text)) continue;
-    known.forms.set(text, formsOf(labelOf(name), text));
+  const value = whole.slice(0, LENGTH_MAX).trim();
+  const lines = value.split(/\s*\n\s*/, LINES_MAX).filter(({ length }) => length >= LINE_LENGTH_MIN);
+  for (const text of [value, ...lines]) {
+    if (text.length < LENGTH_MIN || USUAL.test(text) || known.forms.has(text)) continue;
+    known.forms.set(text, formsOf(name.replace(/[^\w.-]/g, '_'), text));
     changed();
   }
-}
-
-/** For a key that is no text. A program can print it only in an encoding. */
-export function declareSecretBytes(name: string, whole: Uint8Array): void {
-  const bytes = whole.subarray(0, LENGTH_MAX);
-  const hex = Buffer.from(bytes).toString('hex');
-  // A file of zeros would mask every long number.
-  if (new Set(bytes).size < 2 * LENGTH_MIN || known.forms.has(hex)) return;
-  known.forms.set(hex, formsOf(labelOf(name), hex, bytes));
-  changed();
-}
-
-/** A private key is a secret under any name. */
-export function declarePrivateKeys(name: string, text: string): void {
-  for (const line of privateKeyLines(text)) declareSecret(name, line);
-}
-
-/** For a word or a number that logs are full of, as in `token: 3000`. It is masked only behind the name of a credential. */
-export function declareShortSecret(name: string, text: string): void {
-  if (text.length < LENGTH_MIN || USUAL.test(text) || known.forms.has(text)) return;
-  known.forms.set(text, [{ ...formsOf(labelOf(name), text)[0]!, needsName: true }]);
-  changed();
 }
 
 function changed(): void {
@@ -79,27 +49,13 @@ function changed(): void {
 /** For the text by which a failure is known. Two messages that come from a file must not become the same one. */
 export const withPlainMasks = (text: string): string => text.replace(MASK, (mask) => MASK_TAG.exec(mask)?.[1] ?? '0');
 
-export const labelOf = (name: string): string => name.replace(/[^\w.-]/g, '_');
-const isSettled = (text: string): boolean => known.forms.has(text) && !known.forms.get(text)![0]?.needsName;
-
 export const knownSecrets = (): string[] => [...known.forms].flatMap(([text, forms]) => (forms.length > 0 ? text : []));
-
-/** Declares the value if the name is that of a secret, and otherwise only the passwords and keys inside it. */
-export function declareVariable(name: string, value: string): void {
-  const isAddress = /^\w+:\/\/[\w.:-]+\/?$/.test(value) || /^(OLD)?PWD$/.test(name);
-  const text = /(user(name|info)?|login)s?$/i.test(name) ? `user=${value}` : value;
-  for (const secret of isSecretSetting(name, value) && !isAddress ? [value] : secretsWithin(text, true))
-    declareSecret(name, secret);
-  declarePrivateKeys(name, value);
-}
 
 /** Commands and file names need the names of a system and its hosts, even if a password is the same word. */
 export function declarePublic(names: readonly string[]): void {
   for (const name of names) known.forms.set(name, []);
   changed();
 }
-
-export const isPublic = (word: string): boolean => USUAL.test(word) || known.forms.get(word)?.length === 0;
 
 export function forgetSecrets(): void {
   known.forms.clear();
@@ -161,7 +117,7 @@ function longestAt(text: string, { at, forms }: Candidate): { name: string; end:
 
 /** Masks a number that the user's code has passed. Our own counts and times never go through here. */
 export const maskedNumber = (value: number): number | string =>
-  isSettled(`${value}`) && !isPublic(`${value}`) ? masked(`=${value}`).slice(1) : value;
+  known.forms.get(`${value}`)?.length ? masked(`=${value}`).slice(1) : value;
 
 /** Masks every text in plain data. */
 export const maskedData = <Value>(value: Value): Value => maskedExcept(value, () => false);
@@ -170,7 +126,7 @@ export const maskedExcept = <Value>(value: Value, stays: (part: unknown, key: st
   hasSecrets() ? withChangedTexts(value, masked, stays) : value;
 
 /** Changes every text in plain data, apart from those in the parts that stay. */
-export function withChangedTexts<Value>(
+function withChangedTexts<Value>(
   value: Value,
   change: (text: string) => string,
   stays: (part: unknown, key: string) => boolean,

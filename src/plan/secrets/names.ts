@@ -1,4 +1,4 @@
-/** Recognises secrets by the name that they go by. Masking and `record` share these rules. */
+/** Recognises secrets by their names, for `record` and `init`, which must keep them out of the files that they write. */
 
 const SECRET_NAME =
   /secret|passw|passphrase|passcode|pwd|token|(admin|db|key|mail|pg|require|root|smtp|store|user)pass|masterauth|_pat$|(api|app|access|account|auth|license|master|signing)key|private|credential|signature|authoriz|jwt|encrypt|mnemonic|sess(ion)?id|(access|backup|mfa|pin|recovery|reset|security|verification)_?(code|answer)|(^|_)(pass|pw|key|salt|pepper|auth|bearer|cookie|session|sess|sid|sig|dsn|hash|digest|otp|totp|pin|cvv|cvc|hmac|seed|webhook)s?\d?($|_)/;
@@ -62,17 +62,6 @@ const VALUE = /"((?:[^"\\]|\\.|"")*)"|'((?:[^'\\]|\\.|'')*)'|\{((?:[^}]|\}\})*)\
 /** Between semicolons, a value may have spaces. */
 const VALUE_IN_LIST = /([^;"'{\n][^;\n]*)/dy;
 
-/** Libraries name the header too, but without a key after it. */
-export const KEY_TEXT = /-----BEGIN [A-Z ]*(PRIVATE KEY|NKEY SEED)[A-Z ]*-----+(\\[rn]|\s)+[\w+/=:, -]{16}/;
-
-/** The lines of all private keys in a text, in which the breaks may be escaped. */
-export function privateKeyLines(text: string): string[] {
-  return [...text.matchAll(new RegExp(KEY_TEXT, 'g'))].flatMap(({ index }) => {
-    const [, body = ''] = /^-+BEGIN[A-Z ]+-+(.*?)(?:-----|$)/s.exec(text.slice(index)) ?? [];
-    return body.split(/\\+[rn]|\s/).filter((line) => /^[A-Za-z\d+/]{6,}=*$/.test(line));
-  });
-}
-
 export const snake = (key: string): string =>
   key
     .replace(/([a-z\d])([A-Z])/g, '$1_$2')
@@ -88,22 +77,14 @@ export function isSecretName(key: string): boolean {
   return !ABOUT_A_SECRET.test(names.at(-1)!) && names.some((name) => SECRET_NAME.test(withoutClusterTerms(name)));
 }
 
-export const describesSecret = (key: string): boolean =>
+const describesSecret = (key: string): boolean =>
   ABOUT_A_SECRET.test(snake(key)) || ABOUT_A_CREDENTIAL.test(`_${snake(key)}`);
 
 /** Whether the name alone shows that its value is a secret. */
-export function namesCredential(key: string): boolean {
+function namesCredential(key: string): boolean {
   const name = withoutClusterTerms(snake(key));
   return CREDENTIALS.some((pattern) => pattern.test(name)) && !describesSecret(key);
 }
-
-/** A table of these names lists secrets by their users. One such as `credentials` also has other settings. */
-export const listsSecrets = (key: string): boolean =>
-  namesCredential(key) && /(password|secret|token|key)s$/i.test(key);
-
-/** A quick test that spares most texts a closer reading. */
-export const mentionsSecret = (text: string): boolean =>
-  SECRET_NAME.test(snake(text)) || /psk|key|creds|pw\b|cookie/i.test(text);
 
 const withoutClusterTerms = (name: string): string =>
   CLUSTER_TERMS.reduce((rest, term) => rest.replace(term, ''), name);
@@ -111,7 +92,7 @@ const withoutClusterTerms = (name: string): string =>
 /** One key in 64 begins with a slash in base64, but it has padding, or no word follows the slash. */
 const BASE64_KEY = /^\/(?![A-Z]?[a-z]{2,}\d{0,2}(\/[^=]*)?$)(?=.*[A-Z])(?=.*[a-z])[A-Za-z\d+/]{15,}=*$/;
 
-export const isPath = (word: string): boolean => /^(file:\/\/|\.{0,2})\//.test(word) && !BASE64_KEY.test(word);
+const isPath = (word: string): boolean => /^(file:\/\/|\.{0,2})\//.test(word) && !BASE64_KEY.test(word);
 
 /** The path of a key is not the key. A setting such as `SEEDS` is no secret either if it holds addresses. */
 export function isSecretSetting(name: string, value: string): boolean {
@@ -132,7 +113,7 @@ interface NamedSpan {
 const spanOf = ({ indices }: RegExpExecArray): Span => indices!.findLast(Boolean)!;
 
 /** Where a text has logins and settings with a secret's name. */
-export function namedSpans(text: string): NamedSpan[] {
+function namedSpans(text: string): NamedSpan[] {
   const patterns = [...LOGINS, ...PASSWORDS, ...(JAAS_ENTRY.test(text) ? [JAAS_USER] : [])];
   const logins = patterns.flatMap((pattern) => [...text.matchAll(pattern)]);
   const found = logins.map((match): NamedSpan => ({ name: 'password', span: spanOf(match) }));

@@ -1,5 +1,4 @@
-import { masked } from '../../plan/secrets/masking.ts';
-import { withoutFileValues } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import { SLEEP_OPERATIONS } from '../../plan/sleeps.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
 import type { CodeStack, ProgramEvent, Waiter } from '../../sim/events.ts';
@@ -32,7 +31,7 @@ function readable(bytes: Uint8Array): string {
   const words = /[^\t\r\n -~]/.test(body) ? '' : body.replace(/^[*$]\d+\r\n/gm, '');
   const whole = `${first.replace(/HTTP\/1\.[01]/, '')} ${words}`.replace(/\s+/g, ' ').trim();
   // A node sends its password to its peers. It is taken out before a cut can split it.
-  const line = withoutFileValues(masked(whole));
+  const line = quoted(whole);
   return line.length > TEXT_MAX ? `${line.slice(0, TEXT_MAX)}…` : line;
 }
 

@@ -18,7 +18,7 @@ import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
 import { type Facilities, variablesOf } from './facilities.ts';
-import { withoutQuotedValues } from './quoted-data.ts';
+import { keptEvent } from './kept-event.ts';
 import { noteServerStart } from './server-starts.ts';
 import type { Unit } from './unit.ts';
 
@@ -165,7 +165,7 @@ export class LinuxProgram implements Running {
 
   note(text: string, site: string, event?: TraceEvent): void {
     if (this.isAlive && this.host.world.trace.recording)
-      this.host.machine.traceLine(site || this.name, ...withoutQuotedValues(text, event));
+      this.host.machine.traceLine(site || this.name, text, keptEvent(event));
   }
 
   private output(fd: 1 | 2, bytes: Uint8Array): void {

@@ -19,10 +19,10 @@ import type { Syscalls } from '../node/syscalls.ts';
 import { Boot } from './boot.ts';
 import { type Denial, Denials, problemOf } from './denials.ts';
 import { type Facilities, nodeVariablesOf } from './facilities.ts';
+import { keptEvent } from './kept-event.ts';
 import { NodeExit } from './node-exit.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
-import { withoutQuotedValues } from './quoted-data.ts';
 import { addressNamed } from './resolver.ts';
 import { sharedDraw } from './shared-draws.ts';
 import { listenOnFile } from './socket-files.ts';
@@ -280,8 +280,7 @@ export class Program implements Syscalls, Owner {
   note(text: string, site: string, event?: TraceEvent): void {
     if (!this.isAlive || !this.isRecording) return;
     const isOneOfSeveral = this.host.units.length > 1 || this.unit.birth !== undefined;
-    const [line, safe] = withoutQuotedValues(text, event);
-    this.host.machine.traceLine(site || this.name, isOneOfSeveral ? `[${this.pid}] ${line}` : line, safe);
+    this.host.machine.traceLine(site || this.name, isOneOfSeveral ? `[${this.pid}] ${text}` : text, keptEvent(event));
   }
 
   sometimes(name: string, fact: boolean): void {

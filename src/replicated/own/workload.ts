@@ -4,7 +4,6 @@ import { extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Attempt, WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import { checkerOf, type WorkloadKind } from '../../engine/histories/workloads/kinds.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
 import { isWithin } from '../../programs/node/loading/mounts.ts';
@@ -81,7 +80,7 @@ export function nextOf(
     return steps.next(last).value ?? undefined;
   } catch (error) {
     if (!(error instanceof ModelError)) throw error;
-    reject(maskedOutput(error.message));
+    reject(error.message);
     return undefined;
   }
 }

@@ -21,7 +21,7 @@ export function bugReportOf({ listings, made, signatures: [failure] }: ReportMod
   const origin =
     `firedrill ${made.firedrill} on Node ${made.node} ran these programs on a simulated network, disks and clocks. ` +
     'All times are simulated. This report does not show that the failure also comes on real machines. ' +
-    'Read it before you send it: it may quote settings and logs, and no rule recognises every secret.';
+    'Read it before you send it: it may quote your settings and logs.';
   const { signature, replay } = failure;
   return { document: failureOf(run!, explanation), origin, listings, signature, replay };
 }

@@ -1,6 +1,6 @@
 import { PART_BYTES_MAX } from '../../campaign/storage/bundles/recording-file.ts';
 import type { Part } from '../../campaign/storage/bundles/recording-form.ts';
-import { withoutFileValues } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 
 const WITH_DATA =
   /^[^(]* (p?read(64)?|p?write(64)?|send\w*|recv\w*|getrandom|setsockopt|IORING_OP_(READ|WRITE|SEND|RECV)\w*)\(/;
@@ -8,14 +8,14 @@ const WITH_DATA =
 const DATA = /(\(|, )(?:".*"(?:\.{3})?|0x[\da-f]+(?=, [^"]*$))/s;
 
 /**
- * The line of a call as `strace -s 0` prints it. CI publishes recordings, and no masking can follow an unknown secret
+ * The line of a call as `strace -s 0` prints it. With `publishText` CI publishes recordings, and no masking can follow a secret
  * through a program's copies, encodings and reads of single bytes.
  */
 export const withoutData = (line: string): string => (WITH_DATA.test(line) ? line.replace(DATA, '$1""...') : line);
 
-/** The line of a call with its data, but without the values of files, variables and arguments in that data. */
-export const withoutValuesInData = (line: string): string =>
-  WITH_DATA.test(line) ? line.replace(/(?<=").*(?=")/s, withoutFileValues) : line;
+/** The line of a call with its data, which is noted as a program's text. */
+export const withQuotedData = (line: string): string =>
+  WITH_DATA.test(line) ? line.replace(/(?<=").*(?=")/s, quoted) : line;
 
 /** The system calls of a run. Of more than a recording can hold, it keeps the last. */
 export class CallList {

@@ -4,7 +4,7 @@ import { systemOf } from '../../engine/systems/known.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { Finding } from '../../plan/result.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
-import { maskedOutputs } from '../../plan/secrets/quotes.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { type ClientOperation, isContradicting, numberedText } from '../clients/history.ts';
 import type { Explanation } from '../explanation.ts';
 import { findingText } from '../findings.ts';
@@ -37,7 +37,7 @@ export function detailWithoutRun(
     (one, other) => one.atUs - other.atUs,
   );
   const { op } = readFacts(reported?.args);
-  return maskedOutputs({
+  return maskedData({
     ...(explanation === null ? {} : { explanation }),
     excerpts: [],
     statements: statementsOf(recorded.records, timesUs),

@@ -1,8 +1,9 @@
 import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import type { CommandRecord } from '../../plan/result.ts';
-import { maskedOutput, withoutFileValues } from '../../plan/secrets/quotes.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import type { Monitor } from '../../scenarios/running/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';
@@ -122,7 +123,7 @@ export class Recorder implements Watcher {
   commandBegins(onHost: string, argv: readonly string[]): void {
     this.close();
     this.acted = true;
-    this.shows('note', `[${onHost}] + ${withoutFileValues(argv.join(' '))}`);
+    this.shows('note', `[${onHost}] + ${quoted(argv.join(' '))}`);
   }
 
   commandPrints(text: string): void {
@@ -148,7 +149,7 @@ export class Recorder implements Watcher {
       const { length } = world.trace.records;
       if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(...all);
       const words = event?.type === 'print' ? printedRow(text.slice(0, text.indexOf(': ')), event.line) : text;
-      this.record(atUs, kind, host, a, c, maskedOutput(words), kind === RECORD.log ? flagOf(event) : 0);
+      this.record(atUs, kind, host, a, c, masked(words), kind === RECORD.log ? flagOf(event) : 0);
       if (event?.type === 'suppression') this.faultRefused(event.label);
     };
     const step = world.step.bind(world);

@@ -4,7 +4,6 @@ import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts'
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { maskedOutput, maskedOutputs } from '../../plan/secrets/quotes.ts';
 import type { Account } from '../account.ts';
 import { withCommands } from '../explain/commands.ts';
 import { explanation, findingText, hostNames } from '../findings.ts';
@@ -59,12 +58,10 @@ export function recordingOf(traced: TracedRun, { account, output, scenario }: Su
     {
       summary,
       report,
-      trace: maskedOutputs(trace),
+      trace: trace,
       calls: watched.calls.kept,
       logs: whole(output.map(({ atUs, node, kind, text }) => [atUs, node, kind, text])),
-      records: whole(
-        lines.map(({ event, atUs, host, kind, detail }) => [event, atUs, host, kind, maskedOutput(detail)]),
-      ),
+      records: whole(lines.map(({ event, atUs, host, kind, detail }) => [event, atUs, host, kind, detail])),
       view: {
         ...whole(writer.chunks.map(savedChunk)),
         layout: { ...layout.parts, unused: [...(layout.parts.unused ?? [])] },

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { z } from 'zod';
-import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
+import { declareSecret } from '../../plan/secrets/masking.ts';
 import type { Service } from '../../programs/containers/compose/form.ts';
 import { ComposeProject, withOverride } from '../../programs/containers/compose/project.ts';
 import {
@@ -217,13 +217,6 @@ export function projectOf(given: Entry | readonly Entry[], options: ComposeOptio
   return project;
 }
 
-/** A secret that is filled into a command or another variable has lost the name by which it would be known. */
-function declareUsedVariables({ variables }: ComposeProject, result: Composed): void {
-  const text = JSON.stringify(result);
-  for (const [name, value] of variables)
-    if (value.length >= 8 && text.includes(JSON.stringify(value).slice(1, -1))) declareVariable(name, value);
-}
-
 export function composed(project: ComposeProject, options: ComposeOptions): Composed {
   const refusals = [...refusalsOf(project)].filter(({ key }) => !options.ignore?.includes(key));
   if (refusals.length > 0) throw project.error(withoutRepeats(refusals));
@@ -236,6 +229,5 @@ export function composed(project: ComposeProject, options: ComposeOptions): Comp
     const isJob = options.jobs?.includes(name) || isAwaitedJob(project, name);
     result[isJob ? 'jobs' : 'services'][hostOf(name)] = programOf(project, name, options);
   }
-  declareUsedVariables(project, result);
   return result;
 }

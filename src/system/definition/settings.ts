@@ -1,8 +1,9 @@
 /** Settings for which a definition lists several values. A plan records the one that its seed chose. */
+
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
 import type { RunPlan } from '../../plan/plan.ts';
-import { isHarmless } from '../../plan/secrets/harmless.ts';
+import { isOwnWord } from '../../plan/publishing/own-words.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { stream } from '../../sim/random.ts';
 import type { Definition } from './definition.ts';
@@ -18,12 +19,18 @@ const digestOf = (value: string | number): string => hash('sha256', `${value}`).
 
 const listsOf = (definition: object): Record<string, Values> => Reflect.get(definition, 'settings') ?? {};
 
+/** A round number with its unit, or up to three usual words such as `read-index`. */
+const isChoice = (value: string): boolean =>
+  /^(\d{1,5}0*[a-z]{0,3})?$/i.test(value) ||
+  (/^[a-z\d]+([-_.][a-z\d]+){0,2}$/i.test(value) &&
+    value.split(/[-_.]/).every((word) => !/\d{4}/.test(word) && isOwnWord(word)));
+
 /** Plans are published, so a plan only refers to a value that may be a secret. */
 function plannedValues(definition: object): [name: string, values: string[]][] {
   return Object.entries(listsOf(definition)).map(([name, values]) => [
     name,
     values.map((value) =>
-      typeof value === 'number' || isHarmless(value, name)
+      typeof value === 'number' || isChoice(value)
         ? String(value)
         : `<value ${values.indexOf(value) + 1}, ${digestOf(value)}>`,
     ),

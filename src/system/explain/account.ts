@@ -6,8 +6,7 @@ import type { Launch, System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
-import { masked } from '../../plan/secrets/masking.ts';
-import { maskedOutputs } from '../../plan/secrets/quotes.ts';
+import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import type { Account } from '../../report/account.ts';
 import { eventsOf } from '../../report/explain/events-of.ts';
 import { failedRun, type Recorded } from '../../report/explain/explain.ts';
@@ -47,7 +46,7 @@ export function accountOf(
   const output = Object.fromEntries(
     logsOf(system, recorded).map(({ name, lines }) => [name, lines.slice(-OUTPUT_LINES_MAX).map(lineOf)]),
   );
-  return maskedOutputs({
+  return maskedData({
     explanation,
     signature: signatureOf(result),
     isExpected: isExpected(result),

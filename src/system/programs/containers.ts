@@ -4,8 +4,6 @@ import { existsSync, realpathSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cacheFolder } from '../../plan/cache-folder.ts';
-import { declareFile } from '../../plan/secrets/files.ts';
-import { declareVariable } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { loadImage } from '../../programs/containers/images/load.ts';
 import { sourceOf } from '../../programs/containers/images/source.ts';
@@ -20,7 +18,6 @@ import { signalName } from '../../programs/linux/tasks/signals.ts';
 import type { Volume } from '../definition/image-programs.ts';
 import type { PodContext } from '../definition/pod-context.ts';
 import type { AnyProgram } from '../definition/programs.ts';
-import { declareSecretsAt } from '../definition/secrets.ts';
 import { machineOf, onHost } from './commands.ts';
 import { digestOf } from './digests.ts';
 import { givenFiles } from './files.ts';
@@ -88,10 +85,6 @@ export async function treeOf(program: AnyProgram, root: string, context?: PodCon
   const mounted = [...volumes, ...ofDisks.map((target) => ({ target }))].map((each) =>
     asOnKubernetes(mountOf(each, root), context),
   );
-  for (const variable of Object.entries(defaults.env)) declareVariable(...variable);
-  for (const { target, contents = {} } of volumes)
-    for (const [name, { data }] of Object.entries(contents)) declareFile(`${target}/${name}`, Buffer.from(data));
-  for (const { source } of mounted) if (source !== undefined) declareSecretsAt(source);
   return new ImageTree(image, mounted, workingDir);
 }
 

@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { declareFile } from '../../plan/secrets/files.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
 import type { Image } from '../../programs/node/realm/image.ts';
@@ -31,7 +30,6 @@ export function givenFiles(
       );
     }
   });
-  for (const [path, content] of given) if (typeof content !== 'string') declareFile(path, content);
   return given;
 }
 

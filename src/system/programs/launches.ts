@@ -4,52 +4,26 @@ import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import type { Launch } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { shownLine, shownValue, shownWords, withoutSecrets } from '../../plan/secrets/command-lines.ts';
-import { SETTINGS_FILE } from '../../plan/secrets/files.ts';
-import { isHarmless } from '../../plan/secrets/harmless.ts';
-import { isSecretName, snake } from '../../plan/secrets/names.ts';
-import { outlineOf } from '../../plan/secrets/statements.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { withSettings } from '../definition/settings.ts';
 import type { Compiled } from './compiled.ts';
 
 const FILE_BYTES_MAX = 4_000;
-const SHELL_WORDS = 'case cd do done echo elif else esac fi for if in mkdir rm set test then while'.split(' ');
+/** Other files may be keys or data. */
+const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 
-/** Formats nest and continue their values in too many ways, so a file that mentions a secret is left out whole. */
-const mayBeShown = (path: string, text: string): boolean =>
-  text.length <= FILE_BYTES_MAX &&
-  ![...path.split(/[/.]/), ...text.split(/[^\w.-]+/)].some((word) => isSecretName(snake(word)));
-
-function shownText(path: string, content: Uint8Array): string | null {
-  if (!SETTINGS_FILE.test(path) || content.length > FILE_BYTES_MAX) return null;
-  const text = Buffer.from(content).toString();
-  return mayBeShown(path, text) ? outlineOf(withoutSecrets('', text)) : null;
-}
+const shownText = (path: string, content: Uint8Array): string | null =>
+  SETTINGS_FILE.test(path) && content.length <= FILE_BYTES_MAX ? Buffer.from(content).toString() : null;
 
 const scriptPaths = ({ command = [] }: Compiled): string[] => command.filter((word) => word.endsWith('.sh'));
 const textIn = ({ image }: Compiled, word: string): string | undefined => image.project.text(posix.resolve(HOME, word));
 
-/** The real command lines are often in a shell script of the project. Its words follow the rule for arguments. */
+/** The real command lines are often in a shell script of the project. */
 function scriptsOf(program: Compiled): Launch['files'] {
-  const { defined, env = {} } = program;
-  const textOf = (word: string): string | undefined => textIn(program, word);
   return scriptPaths(program).flatMap((path) => {
-    const text = textOf(path);
-    if (text === undefined) return [];
-    // A here-document or an array spreads one value over several lines.
-    if (!mayBeShown(path, text) || /<<|=\(/.test(text)) return { path, text: null };
-    const lines = text.split('\n').filter((line) => !/^\s*#/.test(line));
-    const names = lines
-      .flatMap((line) => line.match(/[\w./-]+\.\w+/g) ?? [])
-      .filter((word) => textOf(word) !== undefined);
-    // The names of the service's variables are shown anyway.
-    const withoutVariables = (word: string): string =>
-      word.replace(/\$(\w+)/g, (all, name) => (Object.hasOwn(env, name) ? '' : all));
-    const plain = text.split(/\s+/).filter((word) => word.includes('$') && isHarmless(withoutVariables(word)));
-    const files = [...names, ...plain, ...SHELL_WORDS, ...(defined.tools ?? [])].map((name) => `/${name}`);
-    return { path, text: lines.map((line) => shownLine(line, files)).join('\n') };
+    const text = textIn(program, path);
+    return text === undefined ? [] : { path, text: text.length <= FILE_BYTES_MAX ? text : null };
   });
 }
 
@@ -72,8 +46,8 @@ export function launchesOf(
       return {
         host,
         digest: hash('sha256', JSON.stringify(whole)),
-        words: [...executable, ...shownWords(filled([...(command?.slice(1) ?? []), ...args]), paths)],
-        variables: Object.entries(filled(env)).map(([name, value]) => [name, shownValue(name, value, paths)] as const),
+        words: [...executable, ...filled([...(command?.slice(1) ?? []), ...args])],
+        variables: Object.entries(filled(env)),
         files: [
           ...scriptsOf(program),
           ...given.flatMap(([path, content]) =>

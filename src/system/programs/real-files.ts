@@ -3,7 +3,6 @@
 import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
-import { declareRealFile } from '../../programs/linux/files/opened-files.ts';
 import { FOLDER_MODE } from '../../programs/linux/files/real-tree.ts';
 import type { Commands } from '../../programs/linux/surroundings.ts';
 import type { PodCommands } from './pods.ts';
@@ -96,9 +95,6 @@ export class SystemFiles implements RealFiles {
       const group = this.groups.get(key);
       if (group === undefined || group.paths[use].has(path)) continue;
       group.paths[use].add(path);
-      // This process writes the pack, so it must know the secrets that a worker has met.
-      const real = use === 'read' ? group.all[0]!.tree.entry(path)?.real : undefined;
-      if (real !== undefined) declareRealFile(path, real);
     }
   }
 

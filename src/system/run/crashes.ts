@@ -4,7 +4,7 @@ import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
 import { FROM_FAULTS } from '../../programs/supervisor/boot.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
@@ -169,7 +169,7 @@ export class Crashes implements CrashJudge {
 
   private count(excuse: string, printed: string): void {
     const facts = factsIn(this.engine.world);
-    const line = excusedLineOf(maskedOutput(printed)) || '(no output)';
+    const line = excusedLineOf(quoted(printed)) || '(no output)';
     const name = `${excuse}: ${line}`;
     if (this.excusedLines.size < EXCUSED_LINES_MAX) this.excusedLines.add(name);
     facts.add('excusedCrashes', { reason: excuse });

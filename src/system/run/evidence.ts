@@ -12,7 +12,6 @@ import { readableLine } from '../../plan/log-line.ts';
 import { SPARES_CRASH, SPARES_INVARIANTS } from '../../plan/losses.ts';
 import { quoted } from '../../plan/publishing/knowledge.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
-import { declarePrinted, maskedOutput } from '../../plan/secrets/quotes.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { withoutUsage } from '../../programs/linux/usage-text.ts';
 import { cut } from '../../report/explain/words.ts';
@@ -65,7 +64,6 @@ export class Evidence {
 
   print(host: number, line: string, starts = 0): void {
     const count = (this.lines[host] ??= []).push(line);
-    declarePrinted(this.lines[host]);
     quoted(line);
     const firstLines = (this.firstLines[host] ??= new Map());
     if (!firstLines.has(starts)) firstLines.set(starts, count - 1);
@@ -131,7 +129,7 @@ export class Evidence {
   }
 
   failing(property: string): Fail {
-    const text = (value: unknown) => (typeof value === 'string' ? value : String(JSON.stringify(value)));
+    const text = (value: unknown) => quoted(typeof value === 'string' ? value : String(JSON.stringify(value)));
     const plain = (value: unknown) => (Number.isFinite(value) ? maskedNumber(value as number) : text(value));
     return (name, details = {}) => {
       const entries = typeof details === 'object' ? Object.entries(details ?? {}) : [['detail', details]];
@@ -245,7 +243,7 @@ export class Evidence {
       withoutUsage(this.logs(id).slice([...(this.firstLines[id]?.values() ?? [])].at(-1)))
         .filter((line) => line.trim() !== '')
         .slice(-LAST_LINES)
-        .map((line) => `${name} printed: ${cut(maskedOutput(readableLine(line)), LINE_LENGTH_MAX)}`),
+        .map((line) => `${name} printed: ${cut(quoted(readableLine(line)), LINE_LENGTH_MAX)}`),
     );
   }
 

@@ -1,6 +1,7 @@
 /** The cases in which the crash or exit of a program does not fail the run. A fault that was only near is none of them. */
+
 import { withoutTime } from '../../plan/line-kinds.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import { ACCIDENT } from '../../programs/linux/last-words.ts';
 import { FROM_FAULTS, LACKS_PEER } from '../../programs/supervisor/boot.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
@@ -69,9 +70,9 @@ export function excuseOfEnd(end: EndFacts): string {
 
 /** The line of a config that names this message. It has the longest part without a number, a quote or a secret. */
 export function givesUpLine(error: string): string {
-  const parts = withoutTime(maskedOutput(error)).split(/<secret[^>]*>|\w*\d\w*|["\p{Cc}]/u);
+  const parts = withoutTime(quoted(error)).split(/<secret[^>]*>|\w*\d\w*|["\p{Cc}]/u);
   const words = parts.map((part) => part.replace(/^\W+|[\s:,=]+$/g, ''));
   const longest = words.reduce((one, other) => (other.length > one.length ? other : one));
-  const pattern = (longest || maskedOutput(error)).slice(0, PATTERN_LENGTH_MAX).replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
-  return `logLines: { givesUp: [/${pattern || '^$'}/] }`;
+  const pattern = (longest || quoted(error)).slice(0, PATTERN_LENGTH_MAX).replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+  return `logLines: { givesUp: [/${quoted(pattern) || '^$'}/] }`;
 }

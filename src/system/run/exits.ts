@@ -4,7 +4,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { type FindingFacts, readFacts } from '../../plan/finding-facts.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
 import { messageOf } from '../../plan/messages.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Excuses } from './excuses.ts';
 import type { Exposure } from './exposure.ts';
@@ -56,7 +56,7 @@ function stageOf({ isJoining, wasAskedToJoin }: Absence, hadThisEnd: boolean): S
   return isJoining ? 'joining' : 'failed-to-join';
 }
 
-const kindOf = (line: unknown): string => messageOf(maskedOutput(String(line)));
+const kindOf = (line: unknown): string => messageOf(quoted(String(line)));
 
 const kindOfEnd = ({ site, args }: Reported): string =>
   JSON.stringify([site, args.code, args.crashStack, kindOf(args.error), kindOf(args.linesAround?.join('\n'))]);
@@ -170,7 +170,7 @@ export class Exits {
     const host = machines.findIndex(({ name }) => name === on);
     trace.note(nowUs, host, 'has a fatal error that nothing excuses', {
       type: 'fatal',
-      line: maskedOutput(String(line)),
+      line: quoted(String(line)),
     });
   }
 }

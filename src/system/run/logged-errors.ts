@@ -4,7 +4,7 @@ import type { FactLog } from '../../plan/facts/fact-log.ts';
 import type { LoggedKind } from '../../plan/facts/facts.ts';
 import { levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { readableLine } from '../../plan/log-line.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import {
   framesIn,
   JAVA_EXCEPTION,
@@ -39,7 +39,7 @@ function kindOf(line: string, endsTraceback: boolean): LoggedKind | undefined {
 
 /** Numbers are mostly times, counters and ids, so lines that differ only in them count as one. */
 const shortened = (line: string): string =>
-  withoutTime(maskedOutput(line))
+  withoutTime(masked(line))
     .replace(/<secret:[\w.-]*>|\b(?:0x)?[\da-f]*\d[\da-f]*\b|\d+/g, (word) => (word.startsWith('<') ? word : '#'))
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim()

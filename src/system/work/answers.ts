@@ -1,5 +1,5 @@
 /** Which of a run's requests succeeded, and how the others ended. */
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import type { Request } from './requests.ts';
 
 const LOGIN = /\/(?:log-?in|log_in|sign[-_]?in|sso|auth|authorize)\b/i;
@@ -62,7 +62,7 @@ function bodyIn(answer: string): string {
   const [head = '', body = ''] = answer.split('\r\n\r\n');
   const text = /^transfer-encoding:/im.test(head) ? (body.split('\r\n')[1] ?? '') : body;
   const decoded = /^content-encoding:/im.test(head) ? '' : Buffer.from(text, 'latin1').toString();
-  return maskedOutput(decoded)
+  return quoted(decoded)
     .replace(/<[^>]*>/g, ' ')
     .replace(/\s+/g, ' ')
     .trim()

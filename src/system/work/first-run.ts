@@ -5,8 +5,9 @@ import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { isInQuestion, outcomeOf } from '../../plan/outcome.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { cut } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
 import type { Definition } from '../definition/definition.ts';
@@ -34,7 +35,7 @@ export function errorsIn(meter: Meter, logs: readonly (readonly string[])[]): st
     .sort((one, other) => (other.status ?? 600) - (one.status ?? 600))
     .map(({ route, status, said, count }) => `${route} got ${answerText(status)}${times(count)}${said && `: ${said}`}`);
   const printed = world.machines.flatMap(({ id, name }) => {
-    const lines = logs[id]!.filter((line) => PRINTED_ERROR.test(line)).map(maskedOutput);
+    const lines = logs[id]!.filter((line) => PRINTED_ERROR.test(line)).map(quoted);
     const alike = Map.groupBy(lines, (line) => line.replace(/\d+/g, ''));
     return [...alike.values()].map((same) => `${name} printed${times(same.length)}: ${readableLine(same[0]!).trim()}`);
   });
@@ -48,7 +49,7 @@ export function errorsIn(meter: Meter, logs: readonly (readonly string[])[]): st
       hasWorked && !meter.reached.has(host) ? `no request reached ${name}` : [],
     ),
   ].flatMap((lines) => [
-    ...lines.slice(0, SHOWN_MAX).map((line) => cut(maskedOutput(line).replace(/\s+/g, ' '), LINE_LENGTH_MAX)),
+    ...lines.slice(0, SHOWN_MAX).map((line) => cut(masked(line).replace(/\s+/g, ' '), LINE_LENGTH_MAX)),
     ...(lines.length > SHOWN_MAX ? [`and ${lines.length - SHOWN_MAX} more of this kind`] : []),
   ]);
 }
@@ -71,11 +72,11 @@ export function judgedFirstRun(
   const isTimeless = finding === undefined || finding.property === 'INV-AT-END' || isOfErrors(finding.site);
   const when = isTimeless ? '' : afterLastRestart(lastRestart);
   const how = finding === undefined ? `has no verdict: ${explanation(result)}` : `failed${when}: ${finding.site}`;
-  const ending = result.verdict === 'passed' ? [] : [cut(maskedOutput(`the run ${how}`), LINE_LENGTH_MAX)];
+  const ending = result.verdict === 'passed' ? [] : [cut(masked(`the run ${how}`), LINE_LENGTH_MAX)];
   const lack = definition.requireWork === false ? undefined : noWork;
   return {
-    noWork: lack === undefined ? '' : maskedOutput(`in the run without faults, ${lack.cause}`),
-    remedy: lack === undefined ? '' : `${maskedOutput(lack.remedy)}. If this is meant, set \`requireWork: false\``,
+    noWork: lack === undefined ? '' : `in the run without faults, ${lack.cause}`,
+    remedy: lack === undefined ? '' : `${lack.remedy}. If this is meant, set \`requireWork: false\``,
     isFutile: lack !== undefined && (result.verdict !== 'failed' || (lack.isSetUp && !isOfService)),
     hasFailed: result.verdict === 'failed',
     when,

@@ -4,7 +4,6 @@ import type { Engine } from '../../engine/engine.ts';
 import type { FactLog } from '../../plan/facts/fact-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { Totals } from '../../plan/facts/facts.ts';
-import { withoutValuesInPath } from '../../plan/secrets/quotes.ts';
 import type { Packet } from '../../programs/kernel/packet.ts';
 import type { ServerFaults } from '../../programs/servers/faults.ts';
 import { NO_ANSWER, OTHER_ROUTES } from '../../report/exercised.ts';
@@ -62,7 +61,7 @@ export class Meter {
   private isCounting = true;
   private readonly faults: FaultMeter;
   /** Each route as it is published. */
-  private readonly routes = new Map<string, string>();
+  private readonly routes = new Set<string>();
   /** The classes of statements that came before the first request, and so need none. */
   private readonly background = new Set<string>();
   private hasRequests = false;
@@ -207,9 +206,8 @@ export class Meter {
 
   private ended(request: Request): void {
     const { status } = request.exchange;
-    if (this.routes.size < ROUTES_MAX && !this.routes.has(request.route))
-      this.routes.set(request.route, request.route.replace(/\/.*/, withoutValuesInPath));
-    const route = this.routes.get(request.route) ?? OTHER_ROUTES;
+    if (this.routes.size < ROUTES_MAX) this.routes.add(request.route);
+    const route = this.routes.has(request.route) ? request.route : OTHER_ROUTES;
     this.hasRequests ||= !request.isProbe;
     if (status === null) this.orphanedUs = this.world.nowUs;
     this.facts?.add('requests', { status: status === null ? NO_ANSWER : `${Math.floor(status / 100)}xx`, route });

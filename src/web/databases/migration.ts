@@ -6,7 +6,6 @@ import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import type { Repeatable, Server } from '../../programs/servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Entry, Program, SystemDefinition } from '../../system/definition/programs.ts';
-import { declareSecretsOf } from '../../system/definition/secrets.ts';
 import { migrationError } from '../../system/explain/excerpt.ts';
 import { learnedOfPrograms, partsFor, runnableOf, systemOf } from '../../system/prepare/prepare.ts';
 import { FIRST_SEED, runBaseline } from '../../system/prepare/system.ts';
@@ -71,7 +70,6 @@ export async function runMigration<Effect>(
       hasEnded = true;
     },
   };
-  declareSecretsOf('migration', definition);
   const probe = (await partsFor('migration', definition, { embedded: SQLITE, beginChecks: null })).programs[1]![0]!;
   // Whoever debugs a migration wants it to run.
   const key = repeatable && !isDebugged() && keyOfRun([probe], [repeatable.state, host, shared]);

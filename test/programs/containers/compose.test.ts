@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type ComposeOptions, compose } from '../../../src/library/node.ts';
-import { masked } from '../../../src/plan/secrets/masking.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { scratch } from '../../support/scratch.ts';
@@ -173,11 +172,6 @@ it('does not leave out a file that COMPOSE_FILE names', () => {
 it('takes the last volume at a target, a read-only tmpfs, and an override file of comments', () => {
   const { services } = read(one('volumes: [./a:/v/, data:/v], tmpfs: /t:ro'), { 'compose.override.yaml': '# none\n' });
   expect(services['a']!.volumes).toEqual([{ target: '/v' }, { target: '/t', tmpfs: true, readOnly: true }]);
-});
-
-it('masks a secret of .env that a service gets without its name', () => {
-  read(one('command: login $DB_PASSWORD'), { '.env': 'DB_PASSWORD=pq81xk29vnlz' });
-  expect(masked('login pq81xk29vnlz')).toBe('login <secret:DB_PASSWORD>');
 });
 
 it('accepts keys without an effect, and what services share only to read', () => {

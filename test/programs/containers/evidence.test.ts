@@ -4,7 +4,6 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
-import { masked } from '../../../src/plan/secrets/masking.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { scratch } from '../../support/scratch.ts';
@@ -76,20 +75,6 @@ it('an entrypoint of one empty word is none, as in Docker', async () => {
   const db = { image: layout, entrypoint: [''], command: ['counter', 'sync'] };
   const { logs } = await replay(defineSystem({ root, ...definitionOf(db) }), 2);
   expect(logs('db')[0]).toContain('counter /bin/counter');
-});
-
-it("masks the secrets in an image's variables and in a mounted folder", async () => {
-  const config = { ...onMusl.config, Env: ['API_TOKEN=vn81xk29qlzp'] };
-  const volumes = [{ target: '/settings', source: scratch({ 'conf.d/store.conf': 'password = zq47mw03hbtr\n' }) }];
-  const db = { image: writeLayout(join(root, 'secret'), { ...onMusl, config }), volumes };
-  await replay(defineSystem({ root, ...definitionOf(db) }), 2);
-  expect(masked('vn81xk29qlzp zq47mw03hbtr')).toBe('<secret:API_TOKEN> <secret:store.conf>');
-});
-
-it("masks the secrets in an image's own file that a program opens", async () => {
-  const layers = [...onMusl.layers, layerOf({ 'data/starts': 'password = kd83hs61mvxe\n' })];
-  await run(writeLayout(join(root, 'own-secret'), { ...onMusl, layers }));
-  expect(masked('kd83hs61mvxe')).toBe('<secret:starts>');
 });
 
 it('a program that hangs shows its stack', REPETITION, async () => {

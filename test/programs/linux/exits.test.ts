@@ -125,18 +125,18 @@ it('the end of the grace period of an earlier life excuses nothing', async () =>
   expect((await replay(defined, 1)).reason).toContain(CORRUPT);
 });
 
-it('the summary has each excused line once, without its time or secrets', async () => {
-  const script = `trap 'echo "10:00:0$((RANDOM % 10)) left $RANDOM, $API_TOKEN"; exit 1' TERM; sleep 99 & wait`;
+it('the summary has each excused line once, without its time', async () => {
+  const script = `trap 'echo "10:00:0$((RANDOM % 10)) left $RANDOM"; exit 1' TERM; sleep 99 & wait`;
   const defined = defineSystem({
     root: scratch(),
-    services: { db: { command: ['bash', '-c', script], env: { API_TOKEN: 'xk29vnq81lzp' } } },
+    services: { db: { command: ['bash', '-c', script] } },
     faults: [],
     strikes: [{ fault: 'process.terminate', host: 'db', atMs: 500 }],
     durationMs: 1_000,
     requireWork: false,
   });
   const { exercised } = await explore(defined, { seeds: 3 });
-  const line = expect.stringMatching(/^left \d+, <secret:API_TOKEN>$/);
+  const line = expect.stringMatching(/^left \d+$/);
   expect(exercised.excusedLines).toEqual([{ reason: 'after a signal', line, count: 3 }]);
 });
 

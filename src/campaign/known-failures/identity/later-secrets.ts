@@ -4,13 +4,13 @@ import { readPrinted } from '../../../plan/circumstance.ts';
 import { kindOfLine, WORDS_MAX } from '../../../plan/line-kinds.ts';
 import { messageOf } from '../../../plan/messages.ts';
 import { knownSecrets, MASK, masked, withPlainMasks } from '../../../plan/secrets/masking.ts';
-import { knownSettings, withoutExpression } from '../../../plan/secrets/quotes.ts';
+import { withoutExpression } from '../../../plan/secrets/source-lines.ts';
 
 type Replacement = readonly [words: string, standIn: string];
 
 /** What `reduce` leaves of each secret and of its mask. The longest come first. */
 function replacements(reduce: (text: string) => string): Replacement[] {
-  const all = [...knownSecrets().map((text) => ({ text, mask: '<secret:>' })), ...knownSettings()];
+  const all = [...knownSecrets().map((text) => ({ text, mask: '<secret:>' }))];
   return all
     .map(({ text, mask }): Replacement => [reduce(text), reduce(withPlainMasks(mask))])
     .filter(([words]) => words !== '')

@@ -7,7 +7,6 @@ import type { ContainerImage, ImageFile } from '../../containers/images/image.ts
 import { PLAIN_FOLDER, resolveLinks } from '../../containers/images/layers.ts';
 import { PAGE_BYTES } from '../abi.ts';
 import type { Entry } from '../files/open-file.ts';
-import { OpenedFiles } from '../files/opened-files.ts';
 import { shownMode } from '../files/real-tree.ts';
 import { madeUpStatus } from '../files/status.ts';
 
@@ -75,7 +74,7 @@ function subPathsIn(outer: Mount, mounts: readonly Mount[]): string[] {
 export class ImageTree {
   readonly image: ContainerImage;
   readonly loaded = new Map<string, string>();
-  readonly opened: Map<string, string> = new OpenedFiles();
+  readonly opened: Map<string, string> = new Map();
   /** Inner mounts come first. */
   readonly mounts: readonly Mount[];
   /** The folders that a container has even if its image lacks them. */

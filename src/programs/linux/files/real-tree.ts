@@ -5,7 +5,6 @@ import { HOME } from '../../kernel/calls.ts';
 import type { Project, Real } from '../../kernel/overlay.ts';
 import { PAGE_BYTES } from '../abi.ts';
 import type { Entry } from './open-file.ts';
-import { OpenedFiles } from './opened-files.ts';
 import { madeUpStatus } from './status.ts';
 import type { Tree } from './tree.ts';
 
@@ -51,7 +50,7 @@ export interface Replacement {
 /** The real files that Linux programs can read: installed software at its own paths, and the project at /app. */
 export class RealTree implements Tree {
   readonly loaded = new Map<string, string>();
-  readonly opened: Map<string, string> = new OpenedFiles();
+  readonly opened: Map<string, string> = new Map();
   private readonly project: Project;
   private readonly mounts: readonly string[];
   private readonly ends: readonly string[];

@@ -1,7 +1,6 @@
 import { existsSync, globSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
-import { declareFile } from '../../../plan/secrets/files.ts';
 import { memo } from '../../../sim/memo.ts';
 import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
@@ -67,20 +66,8 @@ export class Project {
 
   bytes(file: string): Uint8Array | null {
     this.read.add(file);
-    return this.declared(file);
+    return this.contents(file);
   }
-
-  /** A module may hold settings, like a file that the program reads itself. */
-  moduleText(file: string): string | undefined {
-    if (!file.includes('/node_modules/')) this.declared(file);
-    return this.text(file);
-  }
-
-  private readonly declared = memo((file): Uint8Array | null => {
-    const bytes = this.contents(file);
-    if (bytes !== null) declareFile(file, bytes);
-    return bytes;
-  });
 
   readonly contents = memo((file): Uint8Array | null => attempt(() => readFileSync(this.at(file)!.path), null));
 

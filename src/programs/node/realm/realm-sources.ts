@@ -23,7 +23,7 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     withImports,
     resolve: (request, parent, how) => code.resolve(request, parent, how),
     resolveLoosely: (request, parent, how) => code.resolveLoosely(request, parent, how),
-    text: (path) => project.moduleText(path),
+    text: (path) => project.text(path),
     compile(path, text) {
       const made = code.translated(path, withPrismaStandIn(text));
       if ('code' in made) return made;

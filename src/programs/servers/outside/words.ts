@@ -1,6 +1,5 @@
 /** What a recorded trace has about the requests of an outside host. */
 import { posix } from 'node:path';
-import { withoutValuesInPath } from '../../../plan/secrets/quotes.ts';
 import type { RequestEvent } from '../../../sim/events.ts';
 import { type HttpClass, objectsOf } from './classes.ts';
 import type { Protocol } from './faults.ts';
@@ -20,7 +19,7 @@ function bodyText(body: string): string {
 /** The query of a request to S3 may hold its signature, and the body is the data of the user's system. */
 export function lineOf(request: OutsideRequest, protocol: Protocol, outcome: string): string {
   const { client, method, url, path, headers, body } = request;
-  if (protocol === 's3') return `${client}: ${method} ${withoutValuesInPath(path)} -> ${outcome}`;
+  if (protocol === 's3') return `${client}: ${method} ${path} -> ${outcome}`;
   const key = headers['idempotency-key'];
   const parts = [
     method,
@@ -48,7 +47,7 @@ export class Namings {
     const others = this.unnamed.filter((each) => each !== path);
     const named = others.filter((each) => body.includes(posix.parse(each).name));
     this.unnamed = [...others.filter((each) => !named.includes(each)), path].slice(-UNNAMED_MAX);
-    return named.map(withoutValuesInPath);
+    return named;
   }
 }
 
@@ -62,7 +61,7 @@ export function eventOf(
     type: 'outside-request',
     client,
     operation,
-    objects: objectsOf(request, operation).map(withoutValuesInPath),
+    objects: objectsOf(request, operation),
     isRead: sort === 'read',
     isDelete: sort === 'delete',
     condition,

@@ -1,10 +1,7 @@
 import { isUtf8 } from 'node:buffer';
-import { declareFile } from '../../../plan/secrets/files.ts';
-import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
-import { declareSecretLines } from '../../../plan/secrets/secret-files.ts';
+import { declareSecret } from '../../../plan/secrets/masking.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import type { KubernetesProject } from '../../../programs/containers/kubernetes/project.ts';
-import { settingsIn } from '../secrets.ts';
 
 /** `base64` breaks its lines there. */
 const BASE64_LINE = /.{1,76}/g;
@@ -20,17 +17,13 @@ function encodingsOf(bytes: Buffer): string[] {
   return [...ofBinary, ...(lines.length > 1 ? [lines.join('\n')] : [])];
 }
 
-/** Every value of a Secret is one, whatever its key is called. A config map has secrets where a variable or a file of settings would. */
+/** Every value of a Secret is one, whatever its key is called. */
 export function declareSecretsIn({ entries }: KubernetesProject): void {
   for (const [title, data] of entries) {
-    for (const [key, bytes] of Object.entries(data)) {
-      const text = bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
-      if (title.startsWith('Secret ')) for (const each of [text, ...encodingsOf(bytes)]) declareSecret(key, each);
-      if (title.startsWith('Secret ') && isUtf8(bytes)) declareSecretLines(key, text);
-      const settings = settingsIn(key, text);
-      for (const variable of settings.length > 0 ? settings : [[key, text] as const]) declareVariable(...variable);
-      declareFile(key, bytes);
-    }
+    if (!title.startsWith('Secret ')) continue;
+    for (const [key, bytes] of Object.entries(data))
+      for (const each of [bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1'), ...encodingsOf(bytes)])
+        declareSecret(key, each);
   }
 }
 

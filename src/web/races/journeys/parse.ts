@@ -6,7 +6,8 @@
 import { basename } from 'node:path';
 import { InputError, wholeFile } from '../../../plan/input/diagnostics.ts';
 import { looseText } from '../../../plan/input/text.ts';
-import { declareSecret, declareVariable, masked } from '../../../plan/secrets/masking.ts';
+import { quoted } from '../../../plan/publishing/knowledge.ts';
+import { declareSecret, masked } from '../../../plan/secrets/masking.ts';
 import { type Header, headerOf } from '../../../system/http/messages.ts';
 import { formLines, isRequestLine, OTHER_DIALECT, withoutAdditions } from './dialects.ts';
 import { FORM_TYPE, type Journey, mediaTypeOf, NESTING_MAX, type Setup, type Step } from './journey.ts';
@@ -85,7 +86,7 @@ function define(source: Source, line: Line): void {
       `${name} has another value above or in its environment, and editors differ on which counts`,
       'rename one',
     ]);
-  if (!value.includes('{{')) declareVariable(name, value);
+  if (!value.includes('{{')) quoted(value);
   source.variables.set(name, value);
 }
 

@@ -1,9 +1,11 @@
 /** The text of an `.http` file while it is parsed: its variables, the files that it names, and its errors. */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import type { Diagnostic } from '../../../plan/input/diagnostics.ts';
-import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
+import { quoted } from '../../../plan/publishing/knowledge.ts';
+import { declareSecret } from '../../../plan/secrets/masking.ts';
 import { systemReason } from '../../../plan/user-error.ts';
 import { parseDotenv } from '../../../system/definition/dotenv.ts';
 import { ENVIRONMENTS_FILE, type Environments, environmentsOf, nearestFile } from './environments.ts';
@@ -126,7 +128,8 @@ export class Source {
     const isOwn = this.variables.has(name) || name.startsWith('$') || OF_REQUEST.test(name);
     const given = isOwn ? undefined : this.environments.variables.get(name);
     if (given !== undefined) {
-      (given.isPrivate ? declareSecret : declareVariable)(name, given.value);
+      if (given.isPrivate) declareSecret(name, given.value);
+      quoted(given.value);
       this.variables.set(name, given.value);
       this.hash.update(given.value);
     }
@@ -192,7 +195,8 @@ export class Source {
       return kind === 'dotenv'
         ? [`the nearest .env file does not set ${name}`, 'set it in a .env file beside this file or above it']
         : [`the environment variable ${name} is not set`, 'set it'];
-    (kind === 'dotenv' ? declareSecret : declareVariable)(name, value);
+    if (kind === 'dotenv') declareSecret(name, value);
+    quoted(value);
     this.environment.set(reference, value);
     this.hash.update(value);
     return undefined;

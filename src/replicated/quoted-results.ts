@@ -1,0 +1,16 @@
+import { quoted } from '../plan/publishing/knowledge.ts';
+import type { Result } from './messages.ts';
+
+/** No generated value looks like this, but a passphrase or a PIN does, and published output knows its words and numbers. */
+const PHRASE_OR_LONG_NUMBER = /\s|^\d{6,}$/;
+
+function quoteTextsIn(part: unknown): void {
+  if (typeof part === 'string' && PHRASE_OR_LONG_NUMBER.test(part)) quoted(part);
+  else if (typeof part === 'object' && part !== null) for (const each of Object.values(part)) quoteTextsIn(each);
+}
+
+/** Notes the errors and texts that come from an adapter as a program's text. */
+export function quoteResult(result: Result): void {
+  if (result.outcome === 'ok') quoteTextsIn(result.output);
+  else if (result.outcome !== 'malformed') quoted(result.error ?? '');
+}
