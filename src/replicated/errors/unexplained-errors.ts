@@ -3,12 +3,13 @@
  * so until the window ends. The rule reads no text, and needs no time in the config. It is for each client, because each
  * finds out by itself that a restart has broken its connection.
  */
+
 import { allows, OF_ERRORS } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, isOfWatch, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { inputText } from '../../engine/histories/workloads/words.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
-import { maskedOutput } from '../../plan/secrets/quotes.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { digestOf } from '../../plan/secrets/source-lines.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -148,7 +149,7 @@ export class UnexplainedErrors {
   }
 }
 
-const wordsOf = ({ error = '' }: Answer): string => cut(maskedOutput(error), LENGTH_MAX);
+const wordsOf = ({ error = '' }: Answer): string => cut(masked(error), LENGTH_MAX);
 
 /** These are published, so they have only a digest of the adapter's words. */
 const needsOf = (answer: Answer): string[] => [
