@@ -309,6 +309,8 @@ export function configText(setup: Setup, hasClient: boolean): string {
       ]),
     ),
     `  journeys: [${file(JOURNEY)}],`,
+    '  // CI logs and reports withhold what the programs print, because it may hold a secret. If this system has no real one:',
+    '  // publishText: true,',
     ...when(hasClient, ...block('clients', [`client: { entry: ${file(CLIENT)}, ${reach} },`])),
     '  // These checks need no invariant; docs/guides/checks.md of firedrill explains them. Add your own as atEnd.',
     '  checks: true,',

@@ -2,7 +2,13 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
-import { learnFrom, maskedBesidePlans, published, publishedJson } from '../../../plan/publishing/data.ts';
+import {
+  declarePublished,
+  learnFrom,
+  maskedBesidePlans,
+  published,
+  publishedJson,
+} from '../../../plan/publishing/data.ts';
 import { withholdsText } from '../../../plan/publishing/mode.ts';
 import { keepWhole, restored, wholeOf } from '../../../plan/publishing/private.ts';
 import { WITHHELD, withheldMessage } from '../../../plan/publishing/text.ts';
@@ -25,15 +31,15 @@ function wholeRow(row: unknown, path: string): unknown {
 }
 
 export function packedCell(value: object): Buffer {
-  const shown = publishedJson(value);
+  const shown = publishedJson(withholdsText() ? { ...value, isTextWithheld: true } : value);
   if (withholdsText()) keepWhole(shown, JSON.stringify(maskedBesidePlans(value)));
   return gzipSync(shown);
 }
 
 export function unpackedCell(packed: Buffer): object {
   const shown = gunzipSync(packed).toString();
-  const value = JSON.parse(wholeOf(shown) ?? shown);
-  learnFrom(value);
+  const { isTextWithheld, ...value } = JSON.parse(wholeOf(shown) ?? shown);
+  (isTextWithheld ? declarePublished : learnFrom)(value);
   return value;
 }
 
