@@ -5,8 +5,9 @@ const timeout = 1_500;
 const NO_MESSAGES = 404;
 
 export default {
+  /** Without an id, JetStream may store one publish twice. */
   async enqueue({ node, value }) {
-    await jetstream(await connectionTo(node), { timeout }).publish('jobs', value);
+    await jetstream(await connectionTo(node), { timeout }).publish('jobs', value, { msgID: value });
   },
   /** It asks for one message itself, because the library's consumers fetch ahead and repeat their requests. */
   async receive({ node }) {

@@ -53,6 +53,11 @@ function accountForAnswers({ engine }: ClusterRun, clients: WorkloadClients, has
     checks.leftOut('member', LEASE_NOT_WATCHED, 'no watch delivered a key with a lease, such as lease1');
     checks.compared('member', LEASE_NOT_WATCHED, '', leaseEventsIn(history).length);
   }
+  for (const [name, countIn] of Object.entries(kindOf(workload).occasions ?? {})) {
+    if (workload.allow?.some((each) => each === name)) continue;
+    checks.leftOut('member', name, 'no run had an occasion');
+    checks.compared('member', name, '', countIn(history));
+  }
   for (const alike of Map.groupBy(compared, (each) => `${keyOf(each)} ${each.node}`).values()) {
     const first = alike[0]!;
     checks.compared(

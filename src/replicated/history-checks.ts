@@ -1,7 +1,7 @@
 /** Reports what is wrong with the history of a run, also when another failure has ended that run. */
 
 import type { Engine } from '../engine/engine.ts';
-import { isAllowance } from '../engine/histories/workloads/allowances.ts';
+import { editFor } from '../engine/histories/workloads/allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch } from '../engine/histories/workloads/attempt.ts';
 import { checkData, checkWorkload, type WorkloadKind } from '../engine/histories/workloads/check.ts';
 import { furtherAnomalies, historyBefore, isAnomaly } from '../engine/histories/workloads/further.ts';
@@ -13,7 +13,7 @@ import { noteAnomaly } from '../system/explain/notes.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { Circumstances } from './circumstances.ts';
-import { allowHint } from './switches.ts';
+import { switchHint } from './switches.ts';
 
 /** Checks of a history that grows by this factor between them cost together about as much as five checks of all of it. */
 const GROWTH = 1.25;
@@ -36,8 +36,7 @@ export class HistoryChecks {
     this.checkedAnswers = engine.plan.endsEarly ? 0 : Infinity;
     const checks = checksIn(engine.world);
     for (const name of workload.allow ?? []) checks.leftOut('member', name, 'the workload allows it');
-    if (kindOf(workload).readersMayLag)
-      checks.leftOut('member', 'stale read', 'the workload does not have `linearizable: true`');
+    for (const [name, why] of Object.entries(kindOf(workload).leftOut ?? {})) checks.leftOut('member', name, why);
   }
 
   /**
@@ -101,9 +100,8 @@ export class HistoryChecks {
     if (isFurther && this.reported.has(kind)) return;
     this.reported.add(kind);
     noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
-    const isSilent = found.attempts.some((each) => (each as Attempt).input.op === 'poll' && (each as Attempt).isFinal);
-    const allowance = isSilent ? 'watch stalls' : found.name;
-    const hint = isAllowance(allowance) ? allowHint(allowance) : {};
+    const edit = editFor(found);
+    const hint = edit === undefined ? {} : switchHint(edit);
     const { former } = found;
     const namesOf = (each: Anomaly) => ({ ...this.circumstances.of(each), site: each.name });
     this.engine.report('INV-WORKLOAD', found.name, {

@@ -56,6 +56,8 @@ const LINE = z.object({
   client: count,
   node: name.default('a node'),
   process: count.exactOptional(),
+  epoch: count.exactOptional(),
+  calmSinceUs: count.exactOptional(),
   call: count,
   return: count.nullable(),
   callUs: count,

@@ -2,6 +2,7 @@
 
 import { type Attempt, type InputOf, isOk, type ListStep } from '../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../engine/histories/workloads/check.ts';
+import { latestMs } from '../engine/histories/workloads/overdue.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import { OwnScript } from './own/script.ts';
@@ -17,6 +18,8 @@ export const WHEN_UNVARIED = Symbol('when unvaried');
 /** A list is left alone after so many appends, so that reads stay short. */
 const APPENDS_MAX = 16;
 const RELEASES_MAX = 10;
+/** An abandoned lock is asked for so often within the longest time that its lease may take, and then a quarter as often more. */
+const REQUESTS_IN_LEASE = 16;
 /** Stores limit the size of a transaction. */
 const FINAL_STEPS_MAX = 100;
 
@@ -73,6 +76,16 @@ function set(fresh: () => string): Script {
   };
 }
 
+/** Other owners ask for an abandoned lock. Returns whether its owner must release it after all, because none has got it. */
+function* awaitExpiry(leaseMs: number, ask: () => Steps<Attempt>): Steps<boolean> {
+  for (let count = 0; count < 1.25 * REQUESTS_IN_LEASE; count++) {
+    yield Math.ceil(latestMs(leaseMs) / REQUESTS_IN_LEASE);
+    const next = yield* ask();
+    if (isOk(next) && next.output !== false) return false;
+  }
+  return true;
+}
+
 function lock(leaseMs: number | undefined, renews: boolean, fresh: () => string): Script {
   let isContinued = false;
   let owners = 100;
@@ -94,6 +107,7 @@ function lock(leaseMs: number | undefined, renews: boolean, fresh: () => string)
     return acquire;
   }
   return {
+    ...(leaseMs !== undefined && { abandon: () => withLock(() => awaitExpiry(leaseMs, withLock)) }),
     *turn(draw) {
       yield* withLock(function* (owner) {
         do yield draw.int(1, draw.pick([10, 300, Math.min(2 * (leaseMs ?? 1_000), 5_000)]));

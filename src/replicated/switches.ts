@@ -1,7 +1,7 @@
 /** A correct design may break some checks. Each has a switch of its own in the definition, which its finding names. */
 
 import type { Engine } from '../engine/engine.ts';
-import type { Allowance } from '../engine/histories/workloads/allowances.ts';
+import { type Allowance, allowEdit } from '../engine/histories/workloads/allowances.ts';
 import { leaveNote } from '../engine/narrator.ts';
 import { checksIn } from '../plan/facts/check-log.ts';
 import { factsIn } from '../plan/facts/fact-log.ts';
@@ -14,8 +14,7 @@ export const switchHint = (edit: string): { readonly hint: string } => ({
 export const propertyHint = (name: string): { readonly hint: string } =>
   switchHint(`set properties: { '${name}': false }`);
 
-export const allowHint = (name: Allowance): { readonly hint: string } =>
-  switchHint(`set allow: ['${name}'] in the workload`);
+export const allowHint = (name: Allowance): { readonly hint: string } => switchHint(allowEdit(name));
 
 /** Lists a behaviour that fails no run. It would have if the definition had the key `promise` under `promises`. */
 export function notice({ world }: Engine, text: string, promise?: string): void {

@@ -31,7 +31,9 @@ it.each<[WorkloadKind, string]>([
   [LOCK, ''],
   [STRICT_QUEUE, ''],
   [QUEUE, 'stack'],
-  [QUEUE, 'hasty'],
+  [{ ...QUEUE, exclusive: false }, 'hasty'],
+  [{ ...QUEUE, allow: ['late delivery'] }, 'expires late'],
+  [{ ...LOCK, allow: ['lock expires late'] }, 'expires late'],
   [{ ...QUEUE, allow: ['resurrected message'] }, 'keeps'],
   [{ kind: 'lock' }, 'no lease'],
   [under('strict-serializable'), ''],
@@ -70,6 +72,9 @@ it.each<[WorkloadKind, string, string]>([
   [QUEUE, 'never again', 'lost'],
   [QUEUE, 'garbage', 'invented'],
   [QUEUE, 'keeps', 'resurrected message'],
+  [QUEUE, 'hasty', 'duplicated'],
+  [QUEUE, 'expires late', 'late delivery'],
+  [QUEUE, 'delays', 'late delivery'],
   [STRICT_QUEUE, 'hasty', 'duplicated'],
   [STRICT_QUEUE, 'stack', 'reordered'],
   [LOCK, 'expires early', 'two holders'],
@@ -93,6 +98,22 @@ it.each<[WorkloadKind, string, string]>([
 ])('%j rejects the store "%s" with %s', async (kind, bug, anomaly) => {
   expect(await endings(storeSystem(kind, bug), 30, anomaly)).toContain(anomaly);
 });
+
+it.each<[WorkloadKind, string, string]>([
+  [QUEUE, 'hasty', 'set exclusive: false in the workload'],
+  [QUEUE, 'expires late', "set allow: ['late delivery'] in the workload"],
+  [LOCK, 'expires late', "set allow: ['lock expires late'] in the workload"],
+])(
+  'the run without faults measures the timer of %j, and "%s" fails with the line that allows it',
+  async (kind, bug, line) => {
+    const findingsOf = async (planted: string) => {
+      const system = await systemOf(storeSystem(kind, planted, { faults: [], durationMs: 100 }));
+      return (await runOn(system, { ...system.draw(0), isBaseline: true }, { recording: false })).result.findings;
+    };
+    expect(await findingsOf('')).toEqual([]);
+    expect((await findingsOf(bug))[0]?.args.hint).toContain(line);
+  },
+);
 
 const overlapping = (input: Attempt['input'], output: unknown): Attempt => ({
   ...{ input, output, outcome: 'ok', client: 0 },

@@ -44,6 +44,7 @@ it.each<[Name, string, string]>([
   ['keys', 'logs twice', 'watch invents'],
   ['keys', 'ignores renewals', 'lease ends early'],
   ['keys', 'never expires', 'lease never ends'],
+  ['keys', 'expires late', 'lease ends late'],
   ['keys', 'renews late', 'ended lease is back'],
   ['keys', 'drifts', 'replicas differ'],
   ['keys', 'cuts values', 'invented'],
@@ -51,12 +52,14 @@ it.each<[Name, string, string]>([
   ['log', 'forgets commits', 'lost commit'],
   ['log', 'commits the end', 'invented commit'],
   ['log', 'trims one more', 'trimmed too far'],
+  ['log', 'ignores trims', 'trimmed entry stays'],
   ['log', 'starts again', 'lost'],
   ['log', 'redelivers', 'reordered in a watch'],
   ['log', 'resumes late', 'lost in a watch'],
   ['log', 'falls silent', 'lost in a watch'],
   ['lock', 'ignores renewals', 'two holders'],
-  ['lock', 'never expires', 'no-progress'],
+  ['lock', 'expires late', 'lock expires late'],
+  ['lock', 'never expires', 'lock expires late'],
 ])('%s: the bug "%s" is found as %s', async (name, bug, finding) => {
   expect(await endings(richSystem(KINDS[name], bug), 60, finding)).toContain(finding);
 });
@@ -77,6 +80,15 @@ it.each<[Name, string]>([
     return (await firedrill('check-history', file)).code;
   };
   expect([await checked(''), await checked(bug)]).toEqual([0, 1]);
+});
+
+it('a short run without faults measures the leases of keys', async () => {
+  const system = await systemOf(richSystem(KINDS.keys, 'expires late', { faults: [], durationMs: 100 }));
+  const { result } = await runOn(system, { ...system.draw(0), isBaseline: true }, { recording: false });
+  expect(result.findings[0]).toMatchObject({
+    site: 'lease ends late',
+    args: { hint: expect.stringContaining('allow') },
+  });
 });
 
 async function underLoad(workload: WorkloadKind, kind: string, params: FaultPlan['params']) {

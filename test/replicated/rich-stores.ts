@@ -1,6 +1,6 @@
 /** Stores with all optional functions of their workloads. Each is correct unless it is given the name of a bug. */
 import { defineProtocol, type Host, type WorkloadKind } from '../../src/library/firedrill.ts';
-import { adapter, type Json, LEASE_MS, REFUSED, serverOf } from './stores.ts';
+import { adapter, type Json, LEASE_MS, REFUSED, serverOf, TIMERS_MS } from './stores.ts';
 
 type Functions = Record<string, (input: Json, node: number) => unknown>;
 
@@ -40,6 +40,7 @@ function keyValue(bug: string): Functions {
     if (bug === '' && chance(20)) feed.first = revision;
     return bug === 'wraps around' && revision < 20 ? revision + 10_000 : revision;
   };
+  const leaseMs = TIMERS_MS[bug] ?? LEASE_MS;
   const isLeased = (key: string): boolean => bug === 'never expires' || performance.now() < leases.get(key)!.untilMs;
   return {
     ...watches(bug, () => feed),
@@ -50,10 +51,10 @@ function keyValue(bug: string): Functions {
     put: ({ key, value }) => change(key, value),
     cas: ({ key, from, to }) => data.get(key) === from && change(key, to),
     delete: ({ key }) => data.has(key) && change(key, null),
-    lease: ({ key, value }) => void leases.set(key, { value, untilMs: performance.now() + LEASE_MS }),
+    lease: ({ key, value }) => void leases.set(key, { value, untilMs: performance.now() + leaseMs }),
     renew({ key }) {
       if (!isLeased(key) && bug !== 'renews late') return false;
-      if (bug !== 'ignores renewals') leases.get(key)!.untilMs = performance.now() + LEASE_MS;
+      if (bug !== 'ignores renewals') leases.get(key)!.untilMs = performance.now() + leaseMs;
       return true;
     },
     // The second replica often lags behind.
@@ -78,7 +79,11 @@ function log(bug: string): Functions {
       if (bug !== 'forgets commits' || input.offset < 5) of(input).committed = input.offset;
     },
     committed: (input) => (bug === 'commits the end' ? of(input).items.length : of(input).committed),
+    dump: () => ({
+      log: partitions.flatMap(({ items, first }) => items.slice(first).map(({ value }) => value)).join(' '),
+    }),
     trim(input) {
+      if (bug === 'ignores trims') return;
       const partition = of(input);
       partition.first = Math.max(partition.first, input.before + (bug === 'trims one more' ? 1 : 0));
       if (bug === 'starts again' && partition.first === partition.items.length)
@@ -91,7 +96,7 @@ function lock(bug: string): Functions {
   let [holder, untilMs] = ['', 0];
   const isHeld = (): boolean => (bug === 'never expires' ? untilMs > 0 : performance.now() < untilMs);
   const grant = (owner: string): boolean => {
-    [holder, untilMs] = [owner, performance.now() + LEASE_MS];
+    [holder, untilMs] = [owner, performance.now() + (TIMERS_MS[bug] ?? LEASE_MS)];
     return true;
   };
   return {

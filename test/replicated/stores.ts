@@ -61,13 +61,15 @@ function log(bug: string): Store {
 function set(bug: string): Store {
   const values: string[] = [];
   return ({ op, value }) => {
-    if (op === 'list') return values.slice(rarely() ? 1 : 0);
+    if (op === 'list') return values.slice(bug !== 'never lags' && rarely() ? 1 : 0);
     if (bug === 'evicts' && values.length === 20) values.shift();
     return values.push(bug === 'garbage' && rarely() ? 'junk' : value);
   };
 }
 
 export const LEASE_MS = 400;
+/** The bugs whose timers have another length. */
+export const TIMERS_MS: Record<string, number> = { hasty: 10, 'expires early': 100, 'expires late': 10 * LEASE_MS };
 
 function lock(bug: string): Store {
   let [holder, untilMs, token] = ['', 0, 0];
@@ -75,7 +77,7 @@ function lock(bug: string): Store {
     if (bug === 'never frees') return token++ === 0;
     if (op === 'release') return (untilMs = owner === holder || bug === 'anybody releases' ? 0 : untilMs);
     if (bug === 'no lease' ? untilMs > 0 : performance.now() < untilMs) return false;
-    [holder, untilMs] = [owner, performance.now() + (bug === 'expires early' ? 100 : LEASE_MS)];
+    [holder, untilMs] = [owner, performance.now() + (TIMERS_MS[bug] ?? LEASE_MS)];
     return (token = bug === 'forgets tokens' ? (token + 1) % 4 : token + 1);
   };
 }
@@ -112,14 +114,18 @@ function transactions(bug: string): Store {
 function queue(bug: string): Store {
   const dueMs = new Map<string, number>();
   return ({ op, value, message, receipt }) => {
-    if (op === 'enqueue') return void ((bug === 'drops' && rarely()) || dueMs.set(value, 0));
+    if (op === 'enqueue')
+      return void (
+        (bug === 'drops' && rarely()) ||
+        dueMs.set(value, bug === 'delays' ? performance.now() + 10 * LEASE_MS : 0)
+      );
     if (op === 'acknowledge')
       return receipt === `for ${message}` && ((bug === 'keeps' && rarely()) || dueMs.delete(message));
     const due = [...dueMs].filter(([, atMs]) => atMs < performance.now()).map(([each]) => each);
     const next = bug === 'garbage' && rarely() ? 'junk' : due.at(bug === 'stack' ? -1 : 0);
     if (next === undefined) return null;
     if (bug === 'never again') dueMs.delete(next);
-    else dueMs.set(next, performance.now() + (bug === 'hasty' ? 10 : LEASE_MS));
+    else dueMs.set(next, performance.now() + (TIMERS_MS[bug] ?? LEASE_MS));
     return { value: next, receipt: `for ${next}` };
   };
 }

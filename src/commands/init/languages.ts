@@ -47,7 +47,7 @@ const KEYS_OF: Readonly<Record<Kind, string>> = {
   set: `, ${LARGE_VALUES}`,
   lock: '',
   transactions: ", isolation: 'serializable'",
-  queue: ', redeliveryMs: 2_000',
+  queue: ', redeliveryMs: 2_000 /* as in your queue: an earlier or much later redelivery fails */',
   own: '',
 };
 

@@ -25,8 +25,10 @@
  * ends the lags that the invariants of the states allow during a run.
  */
 
+import { allows } from '../../engine/histories/workloads/allowances.ts';
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
+import { latestMs } from '../../engine/histories/workloads/overdue.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { plantedIn } from '../../plan/planted.ts';
 import { EXCUSES } from '../../plan/read-back.ts';
@@ -35,6 +37,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
+import { SETTLE_US } from '../calm-answers.ts';
 import type { Claims } from '../claims.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
@@ -56,6 +59,9 @@ const CHANGE_US = 2 * SECOND;
 const FOLLOW_US = 5 * SECOND;
 /** An addition may begin with a removal, and with a wait for the wiped node. */
 const ACTION_TIMEOUTS = 3;
+/** So many messages are added to a queue before its dumps. */
+const BACKLOG = 10;
+const TRIES_MAX = 8;
 
 interface Ended extends Nodes {
   readonly clients: WorkloadClients | undefined;
@@ -131,6 +137,7 @@ export class Ending {
       return;
     }
     if (!this.cluster.hasDamage) this.cluster.slowdown?.check();
+    if (engine.plan.isBaseline) this.abandon(context);
     const trustedFromUs = engine.nemesis.firstFiredUs < 0 && engine.plan.operator === null ? 0 : context.sinceUs;
     this.checkEverything(context, new DataCheck(context), trustedFromUs, definition.finalRestart === false);
     if (definition.finalRestart === false) return;
@@ -181,6 +188,7 @@ export class Ending {
     const { watchers, script } = clients;
     watchers?.replayAll();
     const results = this.runChecks([
+      ...this.dumpsOfBacklog(context),
       data,
       ...this.dumpChecks(context),
       ...this.stateChecks(),
@@ -203,6 +211,34 @@ export class Ending {
       const cover = { ...scope, evidence: `${node} ${EXCUSES[excuse]}` };
       excuses.coverOf({ ...scope, finding: `${node} has not proved its ${item}` }, [cover]);
     }
+  }
+
+  /** The check of the data empties a queue, so the copies are compared before it too, when they certainly hold something. */
+  private dumpsOfBacklog(context: CheckContext): Check[] {
+    const { engine, definition } = this.run;
+    const { clients } = context.reader;
+    if (!definition.workload!.dump || !kindOf(definition.workload!).readsConsume) return [];
+    for (let count = 0; count < BACKLOG && engine.running; count++)
+      context.reader.perform(clients.script.write(clients.first.draw));
+    return this.dumpChecks(context);
+  }
+
+  /** Under faults, a client seldom walks away at a time that is calm for long enough to measure the timer that frees what it held. */
+  private abandon({ reader }: CheckContext): void {
+    const { engine, definition } = this.run;
+    const { clients } = reader;
+    const { script, calm } = clients;
+    const { heldMs = 0 } = kindOf(definition.workload!);
+    if (script.abandon === undefined || allows(definition.workload!, 'lock expires late')) return;
+    if (!engine.running || latestMs(heldMs) * MS > engine.subject.restUsMax) return;
+    this.cluster.demands.wait(() => calm.sinceUs !== undefined, 2 * SETTLE_US);
+    // A lock may be taken at first, a queue may return nothing, and a node may refuse.
+    for (let tries = 0; tries < TRIES_MAX && engine.running; tries++) {
+      const first = reader.perform(script.abandon());
+      if (first?.outcome === 'ok' && first.output !== false && first.output !== null) break;
+      if (first?.output === false) engine.advance(engine.world.nowUs + heldMs * MS);
+    }
+    clients.check();
   }
 
   /** A write may hide a loss, so these follow the other checks. Each member must then show that it has got them. */

@@ -39,6 +39,10 @@ export function queueScript(redeliveryMs: number, shape: Stream, fresh: () => st
       const receive = yield { op: 'receive' };
       return isOk(receive) && receive.output !== null ? meetRedelivery(receive, draw, timeoutMs) : undefined;
     },
+    *abandon() {
+      yield* write();
+      return yield { op: 'receive' };
+    },
     *turn(draw) {
       yield* draw.chance(receivesInSix, 6) ? consume(draw) : write();
     },

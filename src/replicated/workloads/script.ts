@@ -42,6 +42,8 @@ export interface Script {
   readonly timeoutsMs?: readonly number[] | undefined;
   /** Sends an operation with which such a time may begin. If it is answered, this returns the steps that meet the end. */
   beginTimeout?(draw: Stream, timeoutMs: number): Steps<Steps | undefined>;
+  /** Takes what only time can free again, walks away, and returns that answer. It waits for the end, unless `readAll` does. */
+  abandon?(): Steps<Attempt>;
   /** Set if this run uses keys with leases. */
   readonly leaseMs?: number | undefined;
   /** Reads the keys that had a lease, up to the first that is not known to be gone. */

@@ -38,9 +38,17 @@ function keyValueLines(attempts: readonly Attempt<unknown>[]): object[] {
 }
 
 function workloadLine(attempt: Attempt<unknown>): object {
-  const { input, output, outcome, isFinal, process } = attempt;
+  const { input, output, outcome, isFinal, process, epoch, calmSinceUs } = attempt;
   const ending = outcome === 'not-done' ? { notDone: true } : { result: output };
-  return { ...timesOf(attempt), process, ...Object(input), ...ending, ...(isFinal && { final: true }) };
+  return {
+    ...timesOf(attempt),
+    process,
+    epoch,
+    calmSinceUs,
+    ...Object(input),
+    ...ending,
+    ...(isFinal && { final: true }),
+  };
 }
 
 export function historyOf(workload: WorkloadKind | undefined): History {

@@ -40,7 +40,8 @@ it.each(ALLOWING)('without its allowances, the checker finds more and gives no f
   // Some of these anomalies are too rare for the sample.
   for (let seed = 1; seed <= (further === 0 ? HISTORIES_MAX : HISTORIES); seed++) {
     const history = historyOf(each, seed);
-    const found = checkWorkload({ ...each.workload, allow: [] }, history);
+    // These stores may trim at any later time. The test of corruptions has one that may not.
+    const found = checkWorkload({ ...each.workload, allow: ['trimmed entry stays'] }, history);
     if (found === null || found === 'too-large' || checkWorkload(each.workload, history) !== null) continue;
     further++;
     if (isPossible(each.strictStore!(history), history))

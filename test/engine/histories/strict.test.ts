@@ -60,6 +60,7 @@ describe('a log', () => {
     ['has an older commit after a restart', 'nothing', [commit(1), commit(2), committed(2), committed(1, RESTARTED)]],
     ['must have the newest commit', 'stale read', [commit(1), commit(2), committed(1)], strict],
     ['keeps trimmed entries', 'nothing', [...appends, trim, all]],
+    ['until the end', 'trimmed entry stays', [...appends, trim, all, read(3, [], { isFinal: true })]],
     ['has them again', 'trimmed entry is back', [...trimmed, all]],
     ['while it replays its log', 'nothing', [...trimmed, read(0, [0, 1, 2], RESTARTED)]],
     [
@@ -201,5 +202,75 @@ describe('a watch', () => {
     ['has not come to its end', 'nothing', [...writes, poll('w1', 1, 1, 2)]],
     ['has only the other keys', 'nothing', [...writes, poll('w1', 1, 1, 4)]],
     ['skips a put before it', 'watch skips a put', [...writes, poll('w1', 1, 2), poll('w1', 3, 3, 4)]],
+  ]);
+});
+
+/** The times of an operation that takes half a millisecond. With `calmMs`, nothing has disturbed the cluster since then. */
+const at = (ms: number, calmMs: number | null = 0): Partial<Attempt> => ({
+  callUs: 1_000 * ms,
+  returnUs: 1_000 * ms + 500,
+  epoch: 0,
+  ...(calmMs !== null && { calmSinceUs: 1_000 * calmMs }),
+});
+
+describe('a queue', () => {
+  const QUEUE = { kind: 'queue', redeliveryMs: 500 } as const;
+  const enqueue = (value: string): Step => [{ op: 'enqueue', value }, null, at(0)];
+  const gets = (value: string, times: object): Step => [{ op: 'receive' }, { value }, times];
+  const nothing = (times: object): Step => [{ op: 'receive' }, null, times];
+  const acknowledge = (ms: number): Step => [{ op: 'acknowledge', message: 'v1' }, null, at(ms)];
+  const taken = [enqueue('v1'), gets('v1', at(10))];
+  const [early, late] = [acknowledge(20), acknowledge(600)].map((step) => [...taken, step, gets('v1', at(700))]);
+  const sqs = { ...QUEUE, allow: ['outdated receipt'] } as const;
+  check(QUEUE, [
+    ['delivers twice', 'duplicated', [...taken, gets('v1', at(20))]],
+    ['a little early', 'nothing', [...taken, gets('v1', at(500))]],
+    ['under a fault', 'duplicated', [...taken, gets('v1', at(20, null))]],
+    ['and may', 'nothing', [...taken, gets('v1', at(20, null))], { ...QUEUE, allow: ['duplicated under faults'] }],
+    ['after a restart', 'nothing', [...taken, gets('v1', { ...at(20, null), epoch: 1 })]],
+    [
+      'against its promise',
+      'duplicated',
+      [...taken, gets('v1', { ...at(20, null), epoch: 1 })],
+      { ...QUEUE, exclusive: true },
+    ],
+    ['redelivers late', 'late delivery', [...taken, nothing(at(600)), nothing(at(2_200)), gets('v1', at(5_000))]],
+    ['has one empty answer', 'nothing', [...taken, nothing(at(2_200)), gets('v1', at(5_000))]],
+    [
+      'restarts its timer',
+      'nothing',
+      [...taken, nothing(at(600)), nothing(at(3_000, 2_000)), gets('v1', at(3_100, 2_000))],
+    ],
+    [
+      'holds a message back behind another',
+      'nothing',
+      [
+        ...taken,
+        enqueue('v2'),
+        nothing(at(505)),
+        gets('v1', at(1_900)),
+        nothing(at(2_200)),
+        acknowledge(2_300),
+        gets('v2', at(2_400)),
+      ],
+    ],
+    ['ignores a late acknowledgement', 'resurrected message', late!],
+    ['and may do so', 'nothing', late!, sqs],
+    ['ignores a prompt one', 'resurrected message', early!, sqs],
+  ]);
+});
+
+describe('a lease', () => {
+  const lease: Step = [{ op: 'lease', key: 'lease1', value: 'v1' }, null, at(0)];
+  const get = (value: string | null, times: object): Step => [{ op: 'get', key: 'lease1' }, value, times];
+  const gone = get(null, at(9_000));
+  check({ kind: 'key-value', leaseMs: 500 }, [
+    ['lasts too long', 'lease ends late', [lease, get('v1', at(600)), get('v1', at(2_200)), gone]],
+    ['is renewed by an election', 'nothing', [lease, get('v1', at(600)), get('v1', at(3_600, 3_000)), gone]],
+    [
+      'is renewed',
+      'nothing',
+      [lease, get('v1', at(600)), [{ op: 'renew', key: 'lease1' }, true, at(1_900)], get('v1', at(2_200)), gone],
+    ],
   ]);
 });

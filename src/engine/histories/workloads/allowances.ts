@@ -1,4 +1,5 @@
 /** The behaviours that fail a run although some correct designs have them. A workload names those of its system under `allow`. */
+import type { Anomaly, Attempt } from './attempt.ts';
 
 export const OF_DUMPS = [
   'lost in a dump',
@@ -15,10 +16,16 @@ export const ALLOWANCES = [
   'read goes back',
   'commit goes back',
   'trimmed entry is back',
+  'trimmed entry stays',
   'repeated value',
   'renewal refused',
   'lock refused',
+  'lease ends late',
+  'lock expires late',
   'resurrected message',
+  'outdated receipt',
+  'duplicated under faults',
+  'late delivery',
   'watch skips a lease',
   'watch stalls',
   ...OF_DUMPS,
@@ -38,3 +45,12 @@ export const allows = ({ allow }: Allowing, name: Allowance): boolean => allow?.
 export const isOfErrors = (site: string): boolean => OF_ERRORS.some((name) => name === site);
 
 export const isAllowance = (name: string): name is Allowance => ALLOWANCES.includes(name as Allowance);
+
+export const allowEdit = (name: Allowance): string => `set allow: ['${name}'] in the workload`;
+
+/** The change to the config that allows this anomaly, if there is one. */
+export function editFor({ name, attempts, edit }: Anomaly): string | undefined {
+  const isSilent = (attempts as Attempt[]).some(({ input, isFinal }) => input.op === 'poll' && isFinal);
+  const allowance = isSilent ? 'watch stalls' : name;
+  return edit ?? (isAllowance(allowance) ? allowEdit(allowance) : undefined);
+}

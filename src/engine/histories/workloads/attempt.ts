@@ -81,6 +81,10 @@ export interface Attempt<Input = WorkloadInput> extends Operation<Input, unknown
   readonly node?: string;
   /** Tells the processes of that node apart. It is set only if the same one ran from the call to the answer. */
   process?: number;
+  /** It is set if no fault, restart, election or action came between this time and the answer. */
+  calmSinceUs?: number;
+  /** Operations with the same number have no restart of any node and no clock fault between them. */
+  epoch?: number;
   readonly callUs: number;
   outcome: 'ok' | 'not-done' | 'unknown';
   output: unknown;
@@ -106,6 +110,8 @@ export interface Anomaly {
   readonly replies?: { readonly got: string; readonly want: string };
   /** A value that is in a log twice, or has moved as if others were. */
   readonly duplicate?: { readonly value: string; readonly hasOnlyMoved: boolean };
+  /** The change to the config that allows it, where that is not its name under `allow`. */
+  readonly edit?: string;
   /** The larger anomaly that earlier versions reported for this history. Users have stored its name and circumstance. */
   readonly former?: Anomaly;
 }

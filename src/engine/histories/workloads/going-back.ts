@@ -17,12 +17,14 @@ import {
 } from './attempt.ts';
 import { listsOf } from './list-versions.ts';
 import { keptFromOf } from './log.ts';
+import { isCalm } from './overdue.ts';
 import { Progress } from './positions.ts';
 
 /** Whose answers a read must not fall behind. */
 export type Scope = 'process' | 'cluster';
 
 type Read = Attempt<InputOf<'read'>>;
+type Trim = Attempt<InputOf<'trim'>>;
 
 /** The groups of answers within which none may fall behind another, each in the order of the answers. */
 function groupsOf<Each extends Attempt>(attempts: readonly Each[], scope: Scope): Each[][] {
@@ -103,7 +105,7 @@ export function listsGoBack(history: readonly Attempt[]): Anomaly | null {
   return null;
 }
 
-/** A log may keep trimmed entries. A node that has dropped them must not have them again in that process, or at the end. */
+/** A node that has dropped trimmed entries must not have them again in that process, or at the end. */
 export function trimGoesBack(history: readonly Attempt[]): Anomaly | null {
   if (!history.some(({ input }) => input.op === 'trim')) return null;
   const startOf = (read: Read): number => compactionOf(read) ?? itemsOf<LogEntry>(read)[0]?.offset ?? 0;
@@ -124,6 +126,35 @@ export function trimGoesBack(history: readonly Attempt[]): Anomaly | null {
       const text = `${read.node} serves ${entry.value} at offset ${entry.offset}, which it had dropped after a trim`;
       if (earlier !== undefined) return anomaly('trimmed entry is back', text, earlier, read);
     }
+  }
+  return null;
+}
+
+/**
+ * Pairs the first page of each final reading with the furthest trim that was acknowledged before it. If trimmed entries
+ * may come back, a fault may have undone a trim, and so only those of the same calm count.
+ */
+export function finalPagesAfterTrims(history: readonly Attempt[], mayBeUndone: boolean): [Read, Trim][] {
+  const trims = only(history, 'trim').filter(isOk);
+  if (trims.length === 0) return [];
+  trims.sort((one, other) => other.input.before - one.input.before);
+  const byNode = Map.groupBy(only(history, 'read').filter(isOk), ({ node }) => node);
+  return [...byNode.values()]
+    .flatMap((reads) => [...firstPagesOfFinalReads(reads)])
+    .flatMap((page): [Read, Trim][] => {
+      const lasts = (trim: Trim): boolean => !mayBeUndone || (isCalm(page) && page.calmSinceUs === trim.calmSinceUs);
+      const trim = trims.find((each) => each.returnSeq < page.callSeq && lasts(each));
+      return trim === undefined ? [] : [[page, trim]];
+    });
+}
+
+/** A node may trim in its own time, but must have done so by its final reading. */
+export function trimStays(history: readonly Attempt[], mayBeUndone: boolean): Anomaly | null {
+  for (const [page, trim] of finalPagesAfterTrims(history, mayBeUndone)) {
+    const [entry] = itemsOf<LogEntry>(page);
+    if (entry === undefined || entry.offset >= trim.input.before) continue;
+    const text = `${page.node} still serves ${entry.value} at offset ${entry.offset}, although a trim before ${trim.input.before} was acknowledged`;
+    return anomaly('trimmed entry stays', text, trim, page);
   }
   return null;
 }

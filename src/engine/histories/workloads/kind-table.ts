@@ -7,14 +7,22 @@ import type { Allowance } from './allowances.ts';
 import { allows } from './allowances.ts';
 import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf, type WorkloadInput } from './attempt.ts';
 import { checkCommits } from './commits.ts';
-import { listsGoBack, logGoesBack, setGoesBack, trimGoesBack } from './going-back.ts';
+import { finalPagesAfterTrims, listsGoBack, logGoesBack, setGoesBack, trimGoesBack, trimStays } from './going-back.ts';
 import { checkerOf, type OfKind, type OwnChecker, type WorkloadKind } from './kinds.ts';
-import { checkLeases } from './leases.ts';
+import { calmLeases, checkLeases, lateLease } from './leases.ts';
 import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
 import { checkLog } from './log.ts';
-import { checkQueue, duplicatedMessage, reorderedMessage, resurrectedMessage } from './queue.ts';
-import { refusedLock, refusedRenewal } from './refusals.ts';
+import {
+  calmDeliveries,
+  calmRedeliveries,
+  checkQueue,
+  duplicatedMessage,
+  lateDelivery,
+  reorderedMessage,
+  resurrectedMessage,
+} from './queue.ts';
+import { calmExpiries, lateExpiry, refusedLock, refusedRenewal } from './refusals.ts';
 import { checkChanges, checkRevisions } from './revisions.ts';
 import { checkSet, repeatedValue } from './set.ts';
 import { checkTransactions } from './transactions.ts';
@@ -36,6 +44,10 @@ export interface Kind {
   readonly strictChecks?: readonly Check[];
   /** The checks that `allow` turns off. */
   readonly allowable?: Partial<Record<Allowance, Check>>;
+  /** For the checks that need a rare occasion: how many the history has. */
+  readonly occasions?: Readonly<Record<string, (history: readonly Attempt[]) => number>>;
+  /** The checks that an option would add, each with what the workload has or lacks instead. */
+  readonly leftOut?: Readonly<Record<string, string>>;
   /** The options that make `check` demand more of the same operations, each with the operation that shows it. */
   readonly promises?: readonly (readonly [option: string, operation: string])[];
   /** How its values are stored, and so what a dump must show. */
@@ -44,6 +56,8 @@ export interface Kind {
   readonly hasData: boolean;
   /** Whether a write can hide the loss of an earlier one, so that a read must come first. */
   readonly overwrites?: boolean;
+  /** Whether reading the data removes it, so that a dump must come first. */
+  readonly readsConsume?: boolean;
   /** Whether a node may show its old data only when it has committed a new write. */
   readonly showsDataLate?: boolean;
   /** Whether a read may return old data. */
@@ -78,7 +92,11 @@ function keyValue(workload: OfKind<'key-value' | 'register'>): Kind {
     checkWatches: (history) =>
       (revisions || watch ? (checkChanges(history) ?? wrongLeaseEvent(history)) : null) ??
       (allows(workload, LEASE_NOT_WATCHED) ? null : skippedLease(history)),
-    allowable: { 'renewal refused': (history) => refusedRenewal(history, leaseMs) },
+    allowable: {
+      'renewal refused': (history) => refusedRenewal(history, leaseMs),
+      'lease ends late': (history) => lateLease(history, leaseMs),
+    },
+    occasions: leaseMs === undefined ? {} : { 'lease ends late': calmLeases },
     promises: revisions ? [['revisions', 'put']] : [],
     values: kind === 'register' ? 'one key' : 'keys',
     hasData: true,
@@ -97,7 +115,13 @@ function inPartitions(check: Check): Check {
   };
 }
 
-function log({ commit, trim, linearizable }: OfKind<'log'>): Kind {
+const LAGS = { 'stale read': 'the workload does not have `linearizable: true`' };
+
+function log(workload: OfKind<'log'>): Kind {
+  const { commit, trim, linearizable } = workload;
+  const mayUndoTrims = allows(workload, 'trimmed entry is back');
+  const trimsCompared = (history: readonly Attempt[]): number =>
+    [...Map.groupBy(history, partitionOf).values()].flatMap((part) => finalPagesAfterTrims(part, mayUndoTrims)).length;
   const strictChecks: Check[] = [
     (history) => logGoesBack(history, 'cluster'),
     (history) => checkCommits(history, 'cluster'),
@@ -114,11 +138,14 @@ function log({ commit, trim, linearizable }: OfKind<'log'>): Kind {
       'read goes back': inPartitions((history) => logGoesBack(history, 'process')),
       'commit goes back': inPartitions((history) => checkCommits(history, 'process')),
       'trimmed entry is back': inPartitions(trimGoesBack),
+      'trimmed entry stays': inPartitions((history) => trimStays(history, mayUndoTrims)),
     },
+    occasions: trim ? { 'trimmed entry stays': trimsCompared } : {},
     values: 'entries',
     hasData: true,
     showsDataLate: true,
     readersMayLag: !linearizable,
+    leftOut: linearizable ? {} : LAGS,
     // Each node may trim its log in its own time.
     servesCopies: !trim,
     hasOffsets: true,
@@ -135,6 +162,7 @@ function set({ linearizable }: OfKind<'set'>): Kind {
     hasData: true,
     showsDataLate: true,
     readersMayLag: !linearizable,
+    leftOut: linearizable ? {} : LAGS,
     servesCopies: true,
   };
 }
@@ -143,7 +171,12 @@ function lock({ leaseMs, renew }: OfKind<'lock'>): Kind {
   return {
     operations: ['acquire', 'release', ...given(renew, 'renew')],
     check: (history) => checkLock(history, leaseMs),
-    allowable: { 'renewal refused': (history) => refusedRenewal(history, leaseMs), 'lock refused': refusedLock },
+    allowable: {
+      'renewal refused': (history) => refusedRenewal(history, leaseMs),
+      'lock refused': refusedLock,
+      'lock expires late': (history) => (leaseMs === undefined ? null : lateExpiry(history, leaseMs)),
+    },
+    occasions: leaseMs === undefined ? {} : { 'lock expires late': calmExpiries },
     values: 'owner',
     hasData: false,
     mayRefuse: true,
@@ -163,17 +196,28 @@ function transactions({ isolation }: OfKind<'transactions'>): Kind {
   };
 }
 
-function queue({ redeliveryMs, exclusive, ordered }: OfKind<'queue'>): Kind {
-  const promised: [option: string, isGiven: boolean | undefined, check: Check][] = [
-    ['exclusive', exclusive, (history) => duplicatedMessage(history, redeliveryMs)],
-    ['ordered', ordered, reorderedMessage],
-  ];
+function queue(workload: OfKind<'queue'>): Kind {
+  const { redeliveryMs, exclusive, ordered } = workload;
+  const exclusion = allows(workload, 'duplicated under faults') ? 'in a calm' : 'in an epoch';
+  const duplicated: Check = (history) => duplicatedMessage(history, redeliveryMs, exclusive ? 'always' : exclusion);
+  const outdated: Check = (history) => resurrectedMessage(history, redeliveryMs, 'outdated');
   return {
     operations: ['enqueue', 'receive', 'acknowledge'],
     check: checkQueue,
-    strictChecks: promised.flatMap(([, isGiven, check]) => (isGiven ? check : [])),
-    allowable: { 'resurrected message': resurrectedMessage },
-    promises: promised.flatMap(([option, isGiven]) => (isGiven ? [[option, 'receive'] as const] : [])),
+    strictChecks: [...(exclusive === false ? [] : [duplicated]), ...(ordered ? [reorderedMessage] : [])],
+    allowable: {
+      'resurrected message': (history) => resurrectedMessage(history, redeliveryMs, 'current'),
+      ...(!allows(workload, 'resurrected message') && { 'outdated receipt': outdated }),
+      'late delivery': (history) => lateDelivery(history, redeliveryMs),
+    },
+    occasions: { 'late delivery': calmRedeliveries, ...(exclusive === undefined && { duplicated: calmDeliveries }) },
+    leftOut: {
+      ...(exclusive === false && { duplicated: 'the workload has `exclusive: false`' }),
+      ...(exclusive === undefined && { 'duplicated after a restart': 'the workload does not have `exclusive: true`' }),
+      ...(!ordered && { reordered: 'the workload does not have `ordered: true`' }),
+    },
+    promises: (['exclusive', 'ordered'] as const).filter((name) => workload[name]).map((name) => [name, 'receive']),
+    readsConsume: true,
     values: 'unknown',
     hasData: true,
     showsDataLate: true,

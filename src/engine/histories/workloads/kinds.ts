@@ -27,7 +27,7 @@ export type WorkloadKind = Allowing & { readonly dump?: boolean; readonly fill?:
         readonly kind: 'queue';
         /** The time after which a message that nobody has acknowledged is delivered again. */
         readonly redeliveryMs: number;
-        /** A promise: no message is delivered again before that time. */
+        /** No message is delivered again before that time. By default a restart or a clock fault excuses that, with true nothing does, and false turns the check off. */
         readonly exclusive?: boolean;
         /** A promise: the first deliveries follow the order of the enqueues. */
         readonly ordered?: boolean;

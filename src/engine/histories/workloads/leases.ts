@@ -1,4 +1,5 @@
 import { type Anomaly, type Attempt, anomaly, answersOf, type InputOf, isOk, only, unwritten } from './attempt.ts';
+import { isCalm, msBetween, overdue } from './overdue.ts';
 
 type Lease = Attempt<InputOf<'lease'>>;
 
@@ -68,4 +69,38 @@ function missingEnd(lease: Lease, uses: readonly Attempt[], leaseMs: number): An
     return anomaly('lease never ends', text, lease, renewal, read);
   }
   return null;
+}
+
+/** The answers about each key with a lease that was seen to be gone, in the order of their calls. */
+function endedLeases(history: readonly Attempt[]): Attempt<InputOf<'lease' | 'get' | 'renew'>>[][] {
+  const byKey = Map.groupBy(only(history, 'lease', 'get', 'renew'), ({ input }) => input.key);
+  return [...byKey.values()].filter(
+    (uses) => uses[0]!.input.op === 'lease' && only(uses, 'get').some((get) => isOk(get) && get.output === null),
+  );
+}
+
+/** A key that outlasts its lease by far. If it never goes, the final reads report that instead. */
+export function lateLease(history: readonly Attempt[], leaseMs = 0): Anomaly | null {
+  for (const uses of endedLeases(history)) {
+    const requests = only(uses, 'lease', 'renew');
+    const grants = requests.filter((each) => isOk(each) && each.output !== false);
+    const unanswered = requests.filter(({ outcome }) => outcome === 'unknown').length;
+    const grantBefore = (read: Attempt): Attempt | undefined =>
+      answersOf(grants.filter(({ callSeq }) => callSeq < read.returnSeq)).at(-1);
+    for (const [grant, reads] of Map.groupBy(only(uses, 'get').filter(findsKey), grantBefore)) {
+      const [first, last] = (grant && overdue(reads, grant.returnUs!, leaseMs, unanswered)) ?? [];
+      if (grant === undefined || last === undefined) continue;
+      const text = `${uses[0]!.input.key} was still there ${msBetween(grant, last)} ms after its lease of ${leaseMs} ms had begun`;
+      return anomaly('lease ends late', text, grant, first, last);
+    }
+  }
+  return null;
+}
+
+/** The leases that have begun and ended in one calm. */
+export function calmLeases(history: readonly Attempt[]): number {
+  const endsInCalm = (uses: readonly Attempt[]): boolean =>
+    isCalm(uses[0]!) &&
+    only(uses, 'get').some((get) => get.output === null && get.calmSinceUs === uses[0]!.calmSinceUs);
+  return endedLeases(history).filter(endsInCalm).length;
 }

@@ -1,8 +1,13 @@
 /**
- * Checks a queue that delivers each message until it is acknowledged. A receive may always return nothing, unless it is
- * final. One without an answer may have taken any one message.
+ * Checks a queue that delivers each message until it is acknowledged. A receive may return nothing for a while, unless it
+ * is final. One without an answer may have taken any one message.
  */
+import { allowEdit } from './allowances.ts';
 import { type Anomaly, type Attempt, anomaly, answersOf, type Delivery, isOk, only, unwritten } from './attempt.ts';
+import { isCalm, latestMs, msBetween, overdue } from './overdue.ts';
+
+/** The share of `redeliveryMs` that must have passed. The rest is left for rounding, and for clocks that differ a little. */
+const HIDDEN_SHARE = 0.9;
 
 /** All that a history has about one message. */
 interface Life {
@@ -57,31 +62,115 @@ function lost(lives: readonly Life[], drain: Attempt): Anomaly | null {
   const [first] = gone;
   if (first === undefined) return null;
   const text = `${drain.node} has no message left, although no client has acknowledged ${gone.length} of ${due.length}, first ${first.value}`;
-  return anomaly('lost', text, first.enqueue, first.deliveries.at(-1), drain);
+  const found = anomaly('lost', text, first.enqueue, first.deliveries.at(-1), drain);
+  if (gone.some(({ deliveries }) => deliveries.length === 0)) return found;
+  return { ...found, edit: 'let the adapter give back each message that is not acknowledged within redeliveryMs' };
 }
 
-export function resurrectedMessage(history: readonly Attempt[]): Anomaly | null {
-  return firstOf(livesIn(history), ({ value, deliveries, acknowledgements }) => {
-    const [acknowledgement] = answersOf(acknowledgements);
+/** Whether the message may have been due again, or have gone to another consumer, when this acknowledgement came. */
+function isOutdated(acknowledgement: Attempt, { deliveries }: Life, redeliveryMs: number): boolean {
+  const { client, input, callSeq, returnSeq, returnUs } = acknowledgement;
+  const hasReceipt = ({ output }: Attempt): boolean =>
+    JSON.stringify((output as Delivery).receipt) === JSON.stringify(Reflect.get(input, 'receipt'));
+  const own = deliveries.findLast((each) => each.client === client && each.returnSeq < callSeq && hasReceipt(each));
+  if (own === undefined) return false;
+  const isReplaced = deliveries.some(
+    (each) => each !== own && each.returnSeq > own.callSeq && each.callSeq < returnSeq,
+  );
+  return isReplaced || returnUs! - own.callUs >= HIDDEN_SHARE * redeliveryMs * 1_000;
+}
+
+/** Some queues confirm an acknowledgement with an outdated receipt, and ignore it. That has an allowance of its own. */
+export function resurrectedMessage(
+  history: readonly Attempt[],
+  redeliveryMs: number,
+  receipt: 'current' | 'outdated',
+): Anomaly | null {
+  return firstOf(livesIn(history), (life) => {
+    const { value, deliveries, acknowledgements } = life;
+    const acknowledgement = answersOf(acknowledgements).find(
+      (each) => isOutdated(each, life, redeliveryMs) === (receipt === 'outdated'),
+    );
     const again = deliveries.find(({ callSeq }) => callSeq > (acknowledgement?.returnSeq ?? Infinity));
     const text = `${value} was delivered again after its acknowledgement had been confirmed`;
-    return again && anomaly('resurrected message', text, acknowledgement, again);
+    const found = again && anomaly('resurrected message', text, acknowledgement, again);
+    return found && receipt === 'outdated' ? { ...found, edit: allowEdit('outdated receipt') } : found;
   });
 }
 
+/**
+ * When a queue must keep a delivered message hidden. Most forget at a restart what they have delivered, and a clock that
+ * jumps ends their timers. Some forget it at an election or a broken connection too.
+ */
+export type Exclusion = 'always' | 'in an epoch' | 'in a calm';
+
+const shareCalm = (one: Attempt, other: Attempt): boolean => isCalm(one) && one.calmSinceUs === other.calmSinceUs;
+const shareEpoch = (one: Attempt, other: Attempt): boolean => one.epoch !== undefined && one.epoch === other.epoch;
+
+function editForDuplicate(earlier: Attempt, later: Attempt, exclusion: Exclusion): string {
+  if (shareCalm(earlier, later)) return 'set exclusive: false in the workload';
+  return exclusion === 'always' ? 'remove exclusive from the workload' : allowEdit('duplicated under faults');
+}
+
 /** Two deliveries of one message that cannot have been `redeliveryMs` apart. */
-export function duplicatedMessage(history: readonly Attempt[], redeliveryMs: number): Anomaly | null {
+export function duplicatedMessage(
+  history: readonly Attempt[],
+  redeliveryMs: number,
+  exclusion: Exclusion,
+): Anomaly | null {
+  const leastUs = (exclusion === 'always' ? 1 : HIDDEN_SHARE) * redeliveryMs * 1_000;
+  const counts = { always: () => true, 'in an epoch': shareEpoch, 'in a calm': shareCalm }[exclusion];
   return firstOf(livesIn(history), ({ value, deliveries }) => {
     for (const [at, later] of deliveries.entries()) {
       const spanUs = (earlier: Attempt): number =>
         Math.max(later.returnUs! - earlier.callUs, earlier.returnUs! - later.callUs);
-      const earlier = deliveries.slice(0, at).findLast((each) => spanUs(each) < redeliveryMs * 1_000);
+      const earlier = deliveries.slice(0, at).findLast((each) => counts(each, later) && spanUs(each) < leastUs);
       if (earlier === undefined) continue;
       const text = `${value} was delivered twice within ${Math.ceil(spanUs(earlier) / 1_000)} ms, although redeliveryMs is ${redeliveryMs}`;
-      return anomaly('duplicated', text, earlier, later);
+      return { ...anomaly('duplicated', text, earlier, later), edit: editForDuplicate(earlier, later, exclusion) };
     }
     return null;
   });
+}
+
+/** A message that was due stays away from receives that get nothing. If it never comes, it is lost instead. */
+export function lateDelivery(history: readonly Attempt[], redeliveryMs: number): Anomaly | null {
+  const empty = only(history, 'receive').filter((each) => isOk(each) && each.output === null && isCalm(each));
+  const lives = livesIn(history);
+  // A queue that keeps its order may hold all messages back behind one that a consumer has.
+  const isBlocked = (receive: Attempt): boolean =>
+    lives.some(
+      ({ deliveries, acknowledgements }) =>
+        acknowledgements.every(({ returnSeq }) => returnSeq > receive.callSeq) &&
+        deliveries.some(
+          (each) => each.callSeq < receive.returnSeq && msBetween(each, receive) < latestMs(redeliveryMs),
+        ),
+    );
+  return firstOf(lives, ({ value, enqueue, deliveries }) => {
+    for (const [at, delivery] of deliveries.entries()) {
+      const since = at === 0 ? enqueue : deliveries[at - 1];
+      if (since === undefined || !isOk(since) || msBetween(since, delivery) < latestMs(redeliveryMs)) continue;
+      const untilSeq = Math.min(...deliveries.slice(at).map(({ callSeq }) => callSeq));
+      const between = empty.filter(({ callSeq, returnSeq }) => callSeq > since.returnSeq && returnSeq < untilSeq);
+      const waits = at === 0 ? between.filter((each) => !isBlocked(each)) : between;
+      const [first, last] = overdue(waits, since.returnUs!, redeliveryMs) ?? [];
+      if (last === undefined) continue;
+      const how = at === 0 ? 'enqueued' : 'delivered and not acknowledged';
+      const text = `a receive got nothing ${msBetween(since, last)} ms after ${value} was ${how}, although redeliveryMs is ${redeliveryMs}`;
+      return anomaly('late delivery', text, since, first, last, delivery);
+    }
+    return null;
+  });
+}
+
+export const calmDeliveries = (history: readonly Attempt[]): number =>
+  livesIn(history).flatMap(({ deliveries }) => deliveries.filter(isCalm)).length;
+
+/** The deliveries whose timer has run from its start to its end in one calm. */
+export function calmRedeliveries(history: readonly Attempt[]): number {
+  const follows = (each: Attempt, at: number, all: readonly Attempt[]): boolean =>
+    isCalm(each) && all[at - 1]?.calmSinceUs === each.calmSinceUs;
+  return livesIn(history).flatMap(({ deliveries }) => deliveries.filter(follows)).length;
 }
 
 /** A message must have had its first delivery before one that was sent after its enqueue had been answered. */

@@ -1,5 +1,6 @@
 /** The answer `false` says that a lease has ended, or that a lock is taken. These checks find it where that cannot be so. */
-import { type Anomaly, type Attempt, anomaly, isOk, only } from './attempt.ts';
+import { type Anomaly, type Attempt, anomaly, answersOf, isOk, only } from './attempt.ts';
+import { isCalm, msBetween, overdue } from './overdue.ts';
 
 const isRefused = (attempt: Attempt): boolean => isOk(attempt) && attempt.output === false;
 
@@ -55,4 +56,46 @@ export function refusedLock(history: readonly Attempt[]): Anomaly | null {
     if (end.returnSeq > (freedBy?.returnSeq ?? -1)) freedBy = end;
   }
   return null;
+}
+
+/** By the last grant or renewal before them: the requests for a lock whose owner has not asked to release it. */
+function requestsAfterClaims(history: readonly Attempt[]): Map<Attempt, Attempt[]> {
+  const claims = answersOf(only(history, 'acquire', 'renew')).filter((each) => !isRefused(each));
+  const releases = Map.groupBy(only(history, 'release'), holderOf);
+  const claimBefore = (request: Attempt): Attempt | undefined => {
+    const claim = claims.findLast((each) => each !== request && each.callSeq < request.returnSeq);
+    const isReleased = claim && releases.get(holderOf(claim))?.some(({ callSeq }) => callSeq < request.returnSeq);
+    return isReleased ? undefined : claim;
+  };
+  const groups = Map.groupBy(only(history, 'acquire').filter(isCalm), claimBefore);
+  groups.delete(undefined);
+  return groups as Map<Attempt, Attempt[]>;
+}
+
+/** Each of these may have taken or renewed the lock for one more lease. A node that never serves a client has done neither. */
+function unansweredClaims(history: readonly Attempt[]): Attempt[] {
+  const requests = only(history, 'acquire', 'renew');
+  const serving = new Set(requests.filter(isOk).map(({ node }) => node));
+  return requests.filter(({ outcome, node }) => outcome === 'unknown' && serving.has(node));
+}
+
+export function lateExpiry(history: readonly Attempt[], leaseMs: number): Anomaly | null {
+  const unanswered = unansweredClaims(history);
+  for (const [claim, requests] of requestsAfterClaims(history)) {
+    const further = unanswered.filter(({ callSeq }) => callSeq < requests.at(-1)!.returnSeq).length;
+    const [first, last] = overdue(requests.filter(isRefused), claim.returnUs!, leaseMs, further) ?? [];
+    if (last === undefined) continue;
+    const text = `the lock was still refused ${msBetween(claim, last)} ms after the lease of ${holderOf(claim)} had begun, although leaseMs is ${leaseMs}`;
+    return anomaly('lock expires late', text, claim, first, last);
+  }
+  return null;
+}
+
+/** The leases that have begun in a calm, and whose end has let another owner in during the same calm, with no request in doubt. */
+export function calmExpiries(history: readonly Attempt[]): number {
+  const untilSeq = unansweredClaims(history)[0]?.callSeq ?? Infinity;
+  const ends = (claim: Attempt, each: Attempt): boolean =>
+    !isRefused(each) && each.calmSinceUs === claim.calmSinceUs && each.returnSeq < untilSeq;
+  return [...requestsAfterClaims(history)].filter(([claim, requests]) => requests.some((each) => ends(claim, each)))
+    .length;
 }

@@ -1,7 +1,7 @@
 /** The user's unchanged adapter on each client's host, and the history of what it has done. */
 
 import { NEVER_RETURNED } from '../../../engine/histories/sequential-model.ts';
-import type { Anomaly, Attempt, WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
+import { type Anomaly, type Attempt, isOk, type WorkloadInput } from '../../../engine/histories/workloads/attempt.ts';
 import { checkData, checkWorkload, expectedOutput, hasOutput } from '../../../engine/histories/workloads/check.ts';
 import { furtherAnomalies, isAnomaly } from '../../../engine/histories/workloads/further.ts';
 import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
@@ -10,12 +10,13 @@ import { type Circumstance, writeCircumstance } from '../../../plan/circumstance
 import type { ResolvedWorkload } from '../../../system/definition/defaults.ts';
 import { adapterName } from '../../../system/definition/hosts.ts';
 import { openBridge } from '../../adapters/bridge.ts';
+import { SETTLE_US } from '../../calm-answers.ts';
 import { spanOf } from '../../circumstances.ts';
 import type { Perform, Result } from '../../messages.ts';
 import { ownPart, recorded } from '../../workloads/outputs.ts';
 import { Values } from '../../workloads/values.ts';
 import type { Host } from '../machine/host.ts';
-import type { Schedule } from '../schedule.ts';
+import { isDisturbance, type Schedule } from '../schedule.ts';
 import type { HostProgram } from './config.ts';
 import { type Notes, nowUs, RunProblem } from './notes.ts';
 
@@ -37,11 +38,15 @@ export class Clients {
   private readonly values: Values;
   private readonly adapters = new Map<string, Perform>();
   private readonly stops: Stop[] = [];
+  /** A real machine may be slow at any time, so timers are checked only to repeat such a failure, and only between stops. */
+  private readonly checksTimers: boolean;
   private sequence = 0;
 
-  constructor(workload: ResolvedWorkload, { seed, settings }: Schedule, notes: Notes) {
+  constructor(workload: ResolvedWorkload, { seed, settings, steps, expected }: Schedule, notes: Notes) {
     this.workload = workload;
     this.notes = notes;
+    const onlyStops = steps.filter(isDisturbance).every((step) => ['stop', 'start', 'power-on'].includes(step.do));
+    this.checksTimers = onlyStops && expected.site in (kindOf(workload).occasions ?? {});
     this.values = new Values(seed, Number(settings['valueBytes'] ?? 0));
   }
 
@@ -89,6 +94,10 @@ export class Clients {
       attempt.returnSeq = this.sequence++;
       attempt.returnUs = nowUs();
       if (process !== undefined && process === this.processOf(node)) attempt.process = process;
+      if (notes.expected.site === 'duplicated' && (this.stops.at(-1)?.atUs ?? 0) < attempt.callUs)
+        attempt.epoch = this.stops.length;
+      const calmSinceUs = (this.stops.at(-1)?.atUs ?? -SETTLE_US) + SETTLE_US;
+      if (this.checksTimers && isOk(attempt) && calmSinceUs <= attempt.callUs) attempt.calmSinceUs = calmSinceUs;
     }
     if ('error' in result) this.lastError = `${input.op} on ${node}: ${result.error}`;
     notes.log(client, attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));

@@ -53,6 +53,7 @@ export class LastChecks {
       requests.overwrites && (() => this.read()),
       (nth) => this.write(nth),
       () => openOf(ofStates),
+      clients.workload.dump === true && kindOf(clients.workload).readsConsume === true && (() => this.dump()),
       () => this.read(),
       clients.workload.dump === true && (() => this.dump()),
       () => this.downtime(),

@@ -101,7 +101,9 @@ export function isOfNodes(run: FailedRun, hasWorkload: boolean): boolean {
 /** The line of the config that would allow this exit or answer. */
 function allowingHintOf({ finding: { property, site, args } }: FailedRun): Pick<Chain, 'hint'> {
   const { hint } = readFacts(args);
-  return hint !== undefined && (property === 'INV-NO-EXCEPTION' || isAllowance(site)) ? { hint } : {};
+  return hint !== undefined && (property === 'INV-NO-EXCEPTION' || property === 'INV-WORKLOAD' || isAllowance(site))
+    ? { hint }
+    : {};
 }
 
 /** Undefined for a failure that is none of a replicated log, such as an assertion of the user's. */
