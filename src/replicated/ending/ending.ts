@@ -38,6 +38,7 @@ import { READY } from '../../system/definition/cluster.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import { SETTLE_US } from '../calm-answers.ts';
+import { AFTERMATH_US } from '../circumstances.ts';
 import type { Claims } from '../claims.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
@@ -227,11 +228,12 @@ export class Ending {
   private abandon({ reader }: CheckContext): void {
     const { engine, definition } = this.run;
     const { clients } = reader;
-    const { script, calm } = clients;
+    const { script, history } = clients;
     const { heldMs = 0 } = kindOf(definition.workload!);
     if (script.abandon === undefined || allows(definition.workload!, 'lock expires late')) return;
     if (!engine.running || latestMs(heldMs) * MS > engine.subject.restUsMax) return;
-    this.cluster.demands.wait(() => calm.sinceUs !== undefined, 2 * SETTLE_US);
+    if (history.findLast(isOk)?.calmSinceUs === undefined)
+      engine.advance(engine.world.nowUs + SETTLE_US + AFTERMATH_US);
     // A lock may be taken at first, a queue may return nothing, and a node may refuse.
     for (let tries = 0; tries < TRIES_MAX && engine.running; tries++) {
       const first = reader.perform(script.abandon());

@@ -16,6 +16,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { noteAnomaly } from '../../system/explain/notes.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
+import { CalmAnswers } from '../calm-answers.ts';
 import type { WorkloadClients } from '../clients.ts';
 import { kindOfWrite } from '../ending/serving-pattern.ts';
 import { allowHint } from '../switches.ts';
@@ -59,7 +60,11 @@ export class UnexplainedErrors {
     this.run = run;
     this.clients = clients;
     this.windows = new CalmWindows(run, cluster);
-    clients.onOutcome = (attempt, node, error) => this.onOutcome(attempt, node, error);
+    const calm = new CalmAnswers(run.engine, cluster, this.windows);
+    clients.onOutcome = (attempt, node, error) => {
+      this.onOutcome(attempt, node, error);
+      calm.mark(attempt, node);
+    };
   }
 
   /** The adapter may complete the operations of a watch by itself, and a watch may break at any time. */
