@@ -14,6 +14,12 @@ export const CONFLICT = 'outside.409';
 export const SLOW_BEFORE = 'outside.slow-before';
 export const SILENCE = 'outside.silence-after';
 
+/**
+ * Short pages are no fault that comes and goes, because a recovery must meet them too. A plan has them as a setting, and
+ * the config turns them off by this name under `without`.
+ */
+export const SHORT_PAGES = { setting: 'shortPages', name: 'outside.short-pages' } as const;
+
 /** These have the parameter `ms`. It is the longest wait of a hold, and the delay of a late request or answer. */
 export const HOLDS: readonly string[] = [HOLD_FOR_RIVAL, HOLD_FOR_DELETE, HOLD_ONE];
 export const LATE_FAULTS: readonly string[] = [SLOW_BEFORE, 'outside.slow'];

@@ -280,6 +280,8 @@ export interface RequestEvent {
   readonly outcome: string;
   /** The kind of the fault that has hit it, or ''. */
   readonly fault: string;
+  /** It is a list, whose page firedrill has cut short. */
+  readonly isShortPage?: true;
   /** The values of a workload that are in its body. */
   readonly values: readonly string[];
   /** The objects whose names are in its body, and were in no earlier write that has succeeded. */

@@ -34,6 +34,7 @@ export const DOMAIN = {
   program: 32,
   linuxThreads: 40,
   linuxRandom: 41,
+  shortPages: 48,
 } as const;
 
 function word(h: number, k: number): number {

@@ -48,7 +48,13 @@ function caveatsOf(run: FailedRun): string[] {
   if (bug !== '') return [`firedrill has planted a bug in this run: ${plantedText(bug)}.`];
   const { fileSystem, metadata } = run.plan.settings ?? {};
   const isWeak = (fileSystem === 'posix' || metadata === 'unordered') && eventsOf(run, 'loss').length > 0;
-  return isWeak ? ['The power losses of this run followed weaker rules than those of ext4.'] : [];
+  const hasShortPage = eventsOf(run, 'outside-request').some(({ event }) => event.isShortPage);
+  return [
+    ...(isWeak ? ['The power losses of this run followed weaker rules than those of ext4.'] : []),
+    ...(hasShortPage
+      ? ['Lists of S3 had short or empty pages in this run. A client must go on while `IsTruncated` is true.']
+      : []),
+  ];
 }
 
 function actorOf({ plan, nameOf }: FailedRun, same: readonly Candidate[]): string {

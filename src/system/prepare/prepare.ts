@@ -2,6 +2,7 @@ import type { System } from '../../engine/system.ts';
 import { asPlanned } from '../../plan/avoided.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
 import { ONLY_RESTART, PLANTED, plantedIn } from '../../plan/planted.ts';
+import { SHORT_PAGES } from '../../plan/requests.ts';
 import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
 import { saveRemembered } from '../../programs/node/loading/remembered.ts';
 import { saveScripts } from '../../programs/node/realm/cached-scripts.ts';
@@ -170,6 +171,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         [TWO_CORES]: -1,
         [SPARES_CRASH]: 0,
         [PLANTED]: '',
+        ...(outside && { [SHORT_PAGES.setting]: 0 }),
         episodes: 1,
       },
       shrinking: { ...system.shrinking, tighter: definition.workload ? withOneEpisode : withFewerEpisodes },
@@ -212,6 +214,7 @@ async function planningOf(
       (plan) => fromSavedDisks(plan, definition, system.firstRun?.disksPay),
       (plan) => withDiskSettings(plan, definition),
       (plan) => withPodSettings(plan, definition),
+      (plan) => outside?.withShortPages(plan) ?? plan,
       withOwnLies,
       threadHolds(definition, baseline),
     ],

@@ -1,6 +1,9 @@
 import { extname } from 'node:path';
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
+import { sharedBootOf } from '../../engine/shared-boot.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { SHORT_PAGES } from '../../plan/requests.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerFaults } from '../../programs/servers/faults.ts';
 import { faultsOf, type Protocol } from '../../programs/servers/outside/faults.ts';
@@ -66,12 +69,13 @@ function checkOutside(outside: unknown): void {
 interface OutsideHost extends Suffering {
   readonly part: OutsideApi | OutsideServer;
   readonly protocol: Protocol;
+  readonly hasShortPages: boolean;
 }
 
 function hostOf(name: string, host: number, part: OutsideHost['part'], hasWorkload: boolean): OutsideHost {
   const { protocol = isOutsideServer(part) ? 'tcp' : hasWorkload ? 'http' : 'api', without: off = [] } = part;
   const all = faultsOf(protocol);
-  const kinds = all.map(({ kind }) => kind);
+  const kinds = [...all.map(({ kind }) => kind), ...(protocol === 's3' ? [SHORT_PAGES.name] : [])];
   const unknown = off.find((kind) => !kinds.includes(kind));
   if (unknown !== undefined)
     throw new UserError(
@@ -79,7 +83,8 @@ function hostOf(name: string, host: number, part: OutsideHost['part'], hasWorklo
       `use one of ${kinds.join(', ')}`,
     );
   const faults = all.map((fault) => (off.some((kind) => kind === fault.kind) ? { ...fault, isOptIn: true } : fault));
-  return { host, name, part, protocol, server: { faults, usesDisk: false } };
+  const hasShortPages = protocol === 's3' && !off.includes(SHORT_PAGES.name);
+  return { host, name, part, protocol, hasShortPages, server: { faults, usesDisk: false } };
 }
 
 /** What the outside hosts need of the subject of a run. */
@@ -129,6 +134,11 @@ export class OutsideHosts {
     });
   }
 
+  withShortPages(plan: RunPlan): RunPlan {
+    if (this.definition.faults?.length === 0 || !this.hosts.some(({ hasShortPages }) => hasShortPages)) return plan;
+    return { ...plan, settings: { [SHORT_PAGES.setting]: 1, ...plan.settings } };
+  }
+
   /** The outside hosts of one run, by their numbers. */
   beginRun(subject: Subject): Map<number, OutsideRun> {
     const { engine, world, realServers, evidence } = subject;
@@ -137,6 +147,11 @@ export class OutsideHosts {
       faults: realServers.faults,
       nemesis: () => engine.nemesis,
       isBooting: () => world.nowUs < subject.bootUs,
+      // A snapshot of a shared boot goes on with many plans, so their settings count only after it.
+      shortensPages: (host) =>
+        world.nowUs > (sharedBootOf(engine.plan)?.untilUs ?? -1) &&
+        engine.plan.settings?.[SHORT_PAGES.setting] === 1 &&
+        this.hosts.some((each) => each.host === host && each.hasShortPages),
       reject: (name, problem, remedy) =>
         evidence.abandon(new UserError(`outside ${name}: ${problem} (seed ${world.seed >>> 0})`, remedy)),
     };

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
-import { classOf } from '../../../src/programs/servers/outside/classes.ts';
+import { classOf, objectsOf } from '../../../src/programs/servers/outside/classes.ts';
+import { faultsOf } from '../../../src/programs/servers/outside/faults.ts';
 import { needsPrograms } from '../../support/programs.ts';
 import { layerOf, writeLayout } from '../containers/kit.ts';
 
@@ -15,14 +16,22 @@ afterAll(() => rmSync(root, { recursive: true }));
 const request = (line, fields = '', body = '') =>
   `${line} HTTP/1.1\r\nHost: store:9000\r\nAuthorization:  Signed a=b\r\n${fields}Content-Length: ${body.length}\r\n\r\n${body}`;
 const PUT = request('PUT /log/wal/0001.sst', 'If-None-Match: *\r\n', 'data');
+const deletionOf = (...keys) =>
+  request(
+    'POST /log?delete',
+    '',
+    `<Delete>${keys.map((key) => `<Object><Key>${key}</Key></Object>`).join('')}</Delete>`,
+  );
+const STAND_IN = { entry: join(fixtures, 'three-keys.mjs'), ports: [9000], protocol: 's3' };
 const sumOf = (text) =>
   `${[...Buffer.from(text)].reduce((sum, byte) => (sum * 31 + byte) % 1_000_003, 0)}`.padStart(7, '0');
 
 async function sent(texts: string[], faults: string[] = [], store: object = {}) {
+  const server = { command: ['./echo'], root, ports: [9000], protocol: 's3', ...store };
   const system = defineSystem({
     services: { idle: join(fixtures, 'store.mjs') },
     clients: { sender: { entry: join(fixtures, 'sender.mjs'), args: texts } },
-    outside: { store: { command: ['./echo'], root, ports: [9000], protocol: 's3', ...store } },
+    outside: { store: store === STAND_IN ? store : server },
     faults: [],
     strikes: faults.map((fault) => ({ fault: `outside.${fault}` as const, host: 'store', atMs: 0, forMs: 2_000 })),
     requireWork: false,
@@ -95,6 +104,54 @@ describe.runIf(needsPrograms('cc'))('a real server under outside', { timeout: 12
     expect(answers).toEqual(['timeout ""', expect.stringContaining('<Code>ConditionalRequestConflict<')]);
   });
 
+  it('has a 409 for a write that overlaps a batch deletion of its object, however the key is escaped', async () => {
+    const put = PUT.replace('0001.sst', 'a%3Db%26c');
+    const answerAfter = async (key) => (await sent([deletionOf('x', key), put], ['409', 'slow-before'])).answers[1];
+    expect(await answerAfter('wal/a=b&amp;c')).toContain('ConditionalRequestConflict');
+    expect(await answerAfter('wal/other')).not.toContain('ConditionalRequestConflict');
+  });
+
+  it('knows an upload no more after its 409, but lets it be aborted', async () => {
+    const completion = (id) => request(`POST /log/wal/0001.sst?uploadId=${id}`, 'If-None-Match: *\r\n');
+    const texts = [PUT, completion(1), completion(1), request('DELETE /log/wal/0001.sst?uploadId=1'), completion(2)];
+    const { answers } = await sent(texts, ['409', 'slow-before']);
+    expect(answers[1]).toContain('ConditionalRequestConflict');
+    expect(answers.map((answer) => answer.includes('NoSuchUpload'))).toEqual([false, false, true, false, false]);
+  });
+
+  it('keeps from a deletion the keys that it reports as failed', async () => {
+    const [answer] = (await sent([deletionOf(...'abcd')], ['partial-delete'], STAND_IN)).answers;
+    const [deleted, failed] = ['Deleted', 'Error'].map((name) => answer.match(RegExp(`(?<=<${name}><Key>).`, 'g')));
+    expect([deleted.length, [...deleted, ...failed].sort()]).toEqual([2, [...'abcd']]);
+    const real = await sent([deletionOf(...'abcd')], ['partial-delete']);
+    expect(real.answers[0].match(/(?<=<Error><Key>)./g)).toEqual(failed);
+    const rest = deletionOf(...deleted).replace(/(?<=\n)[\w-]+: +/g, (name) => `${name.trim().toLowerCase()} `);
+    expect(real.served).toEqual([sumOf(rest)]);
+    const single = await sent([deletionOf('a')], ['partial-delete']);
+    expect(single).toEqual({ answers: [expect.stringMatching(/200 OK.*<Error><Key>a</)], served: [] });
+  });
+
+  it.each([
+    ['a real server', { command: ['./echo'], root, ports: [9000], protocol: 's3' }],
+    ['a stand-in', STAND_IN],
+  ])('gives short and empty pages for %s, unless they are turned off', async (_, store) => {
+    const listsWithout = async (...names) => {
+      const system = defineSystem({
+        services: { idle: join(fixtures, 'store.mjs') },
+        clients: { lister: join(fixtures, 'lister.mjs') },
+        outside: { store: { ...store, without: [...faultsOf('s3').map(({ kind }) => kind), ...names] } },
+        faults: ['process.pause'],
+        http: 'portable',
+        requireWork: false,
+      });
+      return (await replay(system, 1)).logs('lister');
+    };
+    const lists = await listsWithout();
+    expect(lists.map((pages) => pages.replaceAll('|', ''))).toEqual(Array(20).fill('abc'));
+    expect(lists).toEqual(expect.arrayContaining([expect.stringMatching(/^\|/), expect.stringMatching(/\w\|\w/)]));
+    expect(await listsWithout('outside.short-pages')).toEqual(Array(20).fill('abc'));
+  });
+
   it.each([
     [[PUT], { ports: undefined }, 'outside.store.ports: expected the ports'],
     [[PUT], { ports: [9001] }, 'listens on 9000, but not on 9001'],
@@ -121,4 +178,13 @@ it.each([
   const { href: url, pathname: path } = new URL(`http://store${target}`);
   const body = '<Delete><Object><Key>wal/017.sst</Key></Object></Delete>';
   expect(classOf({ method, url, path, headers, body }, 's3').what).toBe(what);
+});
+
+it.each([
+  ['day%3D1/a%20b', 'day=1/a b'],
+  ['a%26b%27', 'a&amp;b&#39;'],
+  ['%C3%A9%25', '&#xE9;%'],
+])('a hold takes the path %s and the key %s of a deletion for one object', (path, key) => {
+  const deleted = objectsOf({ path: '/db', body: `<Object><Key>${key}</Key></Object>` }, 'DeleteObjects');
+  expect(deleted).toEqual(objectsOf({ path: `/db/${path}` }, 'PutObject'));
 });

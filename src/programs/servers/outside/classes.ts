@@ -2,8 +2,9 @@
 import { STATUS_CODES } from 'node:http';
 import type { RequestSort } from '../../../plan/requests.ts';
 import { mixString } from '../../../sim/mix.ts';
-import { BEFORE, BEFORE_ASSEMBLY, BEFORE_WRITE, type Protocol } from './faults.ts';
+import { BEFORE, BEFORE_ASSEMBLY, BEFORE_BATCH, BEFORE_WRITE, type Protocol } from './faults.ts';
 import type { Instruction, OutsideRequest } from './protocol.ts';
+import { elementsNamed, errorFields, withoutEntities, withoutEscapes, xmlDocument } from './s3-xml.ts';
 
 export interface RequestClass {
   /** As the parameter `what` of a fault names it, such as `PutObject /log/segments/* if-none-match`. */
@@ -53,10 +54,12 @@ function operationOf({ method, headers }: Classified, query: URLSearchParams): s
   return method === 'PUT' && isCopy ? 'CopyObject' : (PLAIN_OPERATIONS[method] ?? method);
 }
 
-/** The objects that a request is about. `DeleteObjects` lists them in its body. */
+/** The objects that a request is about, without the escapes of paths and of XML. `DeleteObjects` lists them in its body. */
 export function objectsOf({ path, body }: Classified, operation: string): string[] {
-  if (operation !== 'DeleteObjects') return [path];
-  return [...body.matchAll(/<Key>([^<]*)<\/Key>/g)].map(([, key]) => `${path.replace(/\/$/, '')}/${key}`);
+  const plain = withoutEscapes(path);
+  if (operation !== 'DeleteObjects') return [plain];
+  const bucket = plain.replace(/\/$/, '');
+  return [...body.matchAll(elementsNamed('Key'))].map(([, , key]) => `${bucket}/${withoutEntities(key!)}`);
 }
 
 /** The path without its ids, as in `/v1/charges/*`. */
@@ -98,6 +101,7 @@ export function classOf(request: Classified, protocol: Protocol): HttpClass {
     BEFORE,
     ...(isWrite && protocol !== 'api' ? [BEFORE_WRITE] : []),
     ...(ASSEMBLING.includes(operation) ? [BEFORE_ASSEMBLY] : []),
+    ...(operation === 'DeleteObjects' ? [BEFORE_BATCH] : []),
   ];
   const groups = [...new Set(wider)].filter((name) => name !== what);
   return { what, groups, sort, points, operation, shape, condition, isWrite };
@@ -111,6 +115,7 @@ export function identityOf({ client, path, body }: OutsideRequest, { what }: Req
 /** The codes of S3's documentation, by the status with which they come. */
 const S3_CODES: Readonly<Record<number, string>> = {
   200: 'InternalError',
+  404: 'NoSuchUpload',
   409: 'ConditionalRequestConflict',
   500: 'InternalError',
   503: 'SlowDown',
@@ -126,10 +131,6 @@ export function withErrorBody(instruction: Instruction, protocol: Protocol): Ins
       type: 'application/json',
       body: JSON.stringify({ error: { message: STATUS_CODES[status] } }),
     };
-  const fields = `<Code>${S3_CODES[status]}</Code><Message>A simulated fault has hit this request.</Message><RequestId>0</RequestId>`;
-  return {
-    ...instruction,
-    type: 'application/xml',
-    body: `<?xml version="1.0" encoding="UTF-8"?>\n<Error>${fields}</Error>`,
-  };
+  const body = xmlDocument(`<Error>${errorFields(S3_CODES[status])}<RequestId>0</RequestId></Error>`);
+  return { ...instruction, type: 'application/xml', body };
 }

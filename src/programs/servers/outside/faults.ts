@@ -19,6 +19,8 @@ export const BEFORE_WRITE = 'before a write';
 export const IN_OVERLAP = 'before an overlapping conditional write';
 /** S3 sends the status of these operations before it knows their outcome. */
 export const BEFORE_ASSEMBLY = 'before a copy or the completion of an upload';
+export const BEFORE_BATCH = 'before a batch deletion';
+export const PARTIAL_DELETION = 'outside.partial-delete';
 
 /** `api` is a stand-in of a web service's API, for which the config names no protocol. */
 export type Protocol = 'api' | 'http' | 's3' | 'tcp';
@@ -121,6 +123,11 @@ export const OUTSIDE_FAULTS: readonly OutsideFault[] = [
     kind: 'outside.error-in-200',
     words: 'S3 answers a copy or the completion of an upload with an error inside a 200',
     ...at(BEFORE_ASSEMBLY, ['s3'], { status: 200 }),
+  },
+  {
+    kind: PARTIAL_DELETION,
+    words: 'S3 answers a batch deletion with 200, but keeps some of its objects and reports an error for each',
+    ...at(BEFORE_BATCH, ['s3'], { status: 200 }),
   },
   { kind: HOLD_FOR_RIVAL, words: 'its writes are held until another node has made such a write', ...held },
   { kind: HOLD_FOR_DELETE, words: 'its writes are held until an object that it wrote is deleted', ...held },

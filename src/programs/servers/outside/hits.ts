@@ -16,6 +16,8 @@ export interface AroundOutside {
   readonly faults: ServerFaults;
   nemesis(): Nemesis;
   isBooting(): boolean;
+  /** Whether the lists of this host may get short pages now. */
+  shortensPages(host: number): boolean;
   /** Ends the run with an error of the user's. */
   reject(host: string, problem: string, remedy: string): void;
 }

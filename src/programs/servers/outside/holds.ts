@@ -11,7 +11,8 @@ import type { AroundOutside, Attempt } from './hits.ts';
 
 export interface Holdable extends Attempt {
   readonly kind: HttpClass;
-  readonly objects: readonly string[];
+  /** A deletion that fails in part loses those that stay. */
+  objects: readonly string[];
 }
 
 interface Hold {

@@ -3,7 +3,7 @@ import { STATUS_CODES } from 'node:http';
 import { MS } from '../../../sim/time.ts';
 import type { StreamEnd } from '../../kernel/calls.ts';
 import { type Head, Messages } from './messages.ts';
-import type { Instruction, Reader, Way } from './protocol.ts';
+import type { Instruction, Reader, Sent, Way } from './protocol.ts';
 import type { OutsideRun } from './run.ts';
 
 const HOLD_LOOK_US = 10 * MS;
@@ -14,6 +14,7 @@ const REQUEST_LINE = /^([A-Z]+) (\S+) HTTP\/1\.[01]$/;
 interface Exchange {
   readonly id: number;
   readonly method: string;
+  readonly needsBody: boolean;
   isWithServer: boolean;
   /** What is to happen to the answer, once its head has come, and how many of its bytes the client has. */
   fate?: Instruction;
@@ -22,6 +23,22 @@ interface Exchange {
 }
 
 const textOf = (body: Buffer): string => body.toString('utf8', 0, BODY_KEPT_MAX);
+
+const FRAMING = ['content-length', 'transfer-encoding', 'content-encoding'];
+
+function bytesOf(line: string, headers: Head['headers'], body: string): Buffer {
+  const fields = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
+  return Buffer.concat([Buffer.from([line, ...fields, '', ''].join('\r\n'), 'latin1'), Buffer.from(body)]);
+}
+
+/** A signature covers the target as it was written, so that is not parsed. */
+const requestBytes = (method: string, { url, headers, body }: Sent): Buffer =>
+  bytesOf(`${method} ${url.replace(/^\w+:\/\/[^/]*/, '')} HTTP/1.1`, headers, body);
+
+function answerBytes({ headers }: Head, body: string): Buffer {
+  const kept = Object.fromEntries(Object.entries(headers).filter(([name]) => !FRAMING.includes(name)));
+  return bytesOf('HTTP/1.1 200 OK', { ...kept, 'content-length': `${Buffer.byteLength(body)}` }, body);
+}
 
 export class HttpRelay {
   readonly ofClient: Reader;
@@ -81,8 +98,17 @@ export class HttpRelay {
     const origin = URL.parse(`http://${headers['host']}`)?.origin ?? 'http://localhost';
     const url = target.startsWith('/') ? origin + target : (URL.parse(target)?.href ?? origin);
     const from = this.way.client.remote.address;
-    const { id = 0, ...before } = this.run.answer({ step: 'arrives', from, method, url, headers, body: textOf(body) });
-    const exchange: Exchange = { id, method, isWithServer: false, isLate: false, sent: 0 };
+    // A batch deletion names its objects in its body.
+    const text = method === 'POST' && /[?&]delete\b/.test(target) ? body.toString() : textOf(body);
+    const { id = 0, ...before } = this.run.answer({ step: 'arrives', from, method, url, headers, body: text });
+    const exchange: Exchange = {
+      id,
+      method,
+      needsBody: before.needsBody === true,
+      isWithServer: false,
+      isLate: false,
+      sent: 0,
+    };
     this.exchange = exchange;
     this.hasContinued = false;
     const forward = (): void => {
@@ -93,7 +119,7 @@ export class HttpRelay {
       this.run.answer({ step: 'begins', id });
       exchange.isWithServer = true;
       this.server ??= this.connect();
-      this.server.write(bytes);
+      this.server.write(before.instead === undefined ? bytes : requestBytes(method, before.instead));
     };
     if (before.status !== undefined || before.connection !== undefined) this.finish(before);
     else if (before.delayMs !== undefined) this.way.after(before.delayMs * MS, forward);
@@ -123,8 +149,10 @@ export class HttpRelay {
     while (answers.head?.line.split(' ')[1]?.startsWith('1')) answers.take(answers.head.length);
     const { head } = answers;
     const status = Number(head?.line.split(' ')[1] ?? 502);
-    if (head === undefined && this.server !== undefined) return;
-    exchange.fate ??= this.fateOf(exchange, status, head);
+    const whole = exchange.needsBody && head !== undefined ? this.lengthOfAnswer(status, head) : undefined;
+    const isEarly = exchange.needsBody ? whole === undefined : head === undefined;
+    if (isEarly && this.server !== undefined) return;
+    exchange.fate ??= this.fateOf(exchange, status, head, whole);
     if (exchange.isLate) return;
     const { fate } = exchange;
     const length = head && this.lengthOfAnswer(status, head);
@@ -143,8 +171,13 @@ export class HttpRelay {
     this.finish(fate);
   }
 
-  private fateOf(exchange: Exchange, status: number, head: Head | undefined): Instruction {
-    const fate = this.run.answer({ step: 'answers', id: exchange.id, status, etag: head?.headers['etag'] ?? '' });
+  /** `whole` is the length of an answer that the run may rewrite. */
+  private fateOf(exchange: Exchange, status: number, head: Head | undefined, whole: number | undefined): Instruction {
+    const taken = whole === undefined ? undefined : this.answers.take(whole);
+    const [etag, body] = [head?.headers['etag'] ?? '', taken?.body.toString()];
+    const fate = this.run.answer({ step: 'answers', id: exchange.id, status, etag, body });
+    if (taken !== undefined)
+      this.answers.push(fate.rewritten === undefined ? taken.bytes : answerBytes(head!, fate.rewritten));
     if (fate.delayMs === undefined) return fate;
     exchange.isLate = true;
     this.way.after(fate.delayMs * MS, () => {
@@ -166,7 +199,7 @@ export class HttpRelay {
     const { id, method } = this.exchange!;
     if (status !== undefined) {
       const retry = retryAfterS === undefined ? [] : [`Retry-After: ${retryAfterS}`];
-      const fields = [`Content-Type: ${type}`, `Content-Length: ${body.length}`, ...retry];
+      const fields = [`Content-Type: ${type}`, `Content-Length: ${Buffer.byteLength(body)}`, ...retry];
       const lines = [`HTTP/1.1 ${status} ${STATUS_CODES[status]}`, ...fields, '', method === 'HEAD' ? '' : body];
       client.write(Buffer.from(lines.join('\r\n')));
     }

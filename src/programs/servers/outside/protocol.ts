@@ -22,11 +22,19 @@ export interface OutsideRequest {
   readonly fault: string | null;
 }
 
+export type Sent = Pick<OutsideRequest, 'url' | 'headers' | 'body'>;
+
 export type Question =
   | ({ readonly step: 'arrives'; readonly from: string } & Pick<OutsideRequest, 'method' | 'url' | 'headers' | 'body'>)
   | { readonly step: 'waits'; readonly id: number }
   | { readonly step: 'begins'; readonly id: number }
-  | { readonly step: 'answers'; readonly id: number; readonly status: number; readonly etag: string }
+  | {
+      readonly step: 'answers';
+      readonly id: number;
+      readonly status: number;
+      readonly etag: string;
+      readonly body?: string | undefined;
+    }
   | { readonly step: 'ends'; readonly id: number; readonly body: string }
   | { readonly step: 'done'; readonly id: number }
   | { readonly step: 'unhandled'; readonly id: number }
@@ -39,6 +47,12 @@ export interface Instruction {
   readonly delayMs?: number;
   /** Ask `waits` until this is absent. */
   readonly isHeld?: true;
+  /** Pass this on in the place of the request. */
+  readonly instead?: Sent | undefined;
+  /** Wait for the whole answer, and give its `body` to the step `answers`. */
+  readonly needsBody?: true;
+  /** Go on as if the server had answered 200 with this body. */
+  readonly rewritten?: string;
   /** Answer with this status, content type and body instead. */
   readonly status?: number;
   readonly type?: string;

@@ -55,7 +55,7 @@ function fail(
   { status = 500, type = 'text/plain', body = '', retryAfterS }: Instruction,
 ): void {
   if (retryAfterS !== undefined) outgoing.setHeader('retry-after', retryAfterS);
-  outgoing.writeHead(status, { 'content-type': type, 'content-length': body.length }).end(body);
+  outgoing.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(body) }).end(body);
 }
 
 /** Reads the handler's body to its end, and streams it to the client unless `outgoing` is null. Returns its text. */
@@ -94,15 +94,26 @@ async function serve(
     while (before.isHeld && ask({ step: 'waits', id }).isHeld) await sleep(HOLD_LOOK_MS);
     ask({ step: 'begins', id });
     const hasBody = bytes.length > 0 && method !== 'GET' && method !== 'HEAD';
-    const response = await handler(new Request(url, { method, headers, body: hasBody ? bytes : null }));
-    await answer(id, response, outgoing);
+    const sent = before.instead ?? { url, headers, body: bytes };
+    const request = new Request(sent.url, { method, headers: sent.headers, body: hasBody ? sent.body : null });
+    await answer(id, await handler(request), outgoing, before);
   }
   ask({ step: 'done', id });
 }
 
-async function answer(id: number, response: Response | undefined, outgoing: ServerResponse): Promise<void> {
-  if (typeof response?.status !== 'number') return void ask({ step: 'unhandled', id });
-  const after = ask({ step: 'answers', id, status: response.status, etag: response.headers.get('etag') ?? '' });
+async function answer(
+  id: number,
+  given: Response | undefined,
+  outgoing: ServerResponse,
+  { needsBody }: Instruction,
+): Promise<void> {
+  if (typeof given?.status !== 'number') return void ask({ step: 'unhandled', id });
+  const whole = needsBody && (await given.clone().text());
+  const after = ask({ step: 'answers', id, status: given.status, etag: given.headers.get('etag') ?? '', body: whole });
+  const response =
+    after.rewritten === undefined
+      ? given
+      : new Response(after.rewritten, { headers: { 'content-type': 'application/xml' } });
   const isReset = after.connection === 'reset' || response.type === 'error';
   if (after.delayMs !== undefined) {
     // The run may end before the late answer is sent, and `atEnd` still needs its body.

@@ -4,6 +4,7 @@ import type { RequestEvent } from '../../../sim/events.ts';
 import { type HttpClass, objectsOf } from './classes.ts';
 import type { Protocol } from './faults.ts';
 import type { Instruction, OutsideRequest } from './protocol.ts';
+import { withoutEscapes } from './s3-xml.ts';
 
 const BODY_SHOWN_MAX = 60;
 const UNNAMED_MAX = 100;
@@ -43,7 +44,8 @@ export class Namings {
   private unnamed: string[] = [];
 
   /** Takes each write that has succeeded, and returns the objects that it is the first to name. */
-  of({ path, body }: OutsideRequest): string[] {
+  of({ path: escaped, body }: OutsideRequest): string[] {
+    const path = withoutEscapes(escaped);
     const others = this.unnamed.filter((each) => each !== path);
     const named = others.filter((each) => body.includes(posix.parse(each).name));
     this.unnamed = [...others.filter((each) => !named.includes(each)), path].slice(-UNNAMED_MAX);
@@ -54,7 +56,7 @@ export class Namings {
 export function eventOf(
   request: OutsideRequest,
   { operation, condition, sort }: HttpClass,
-  facts: Pick<RequestEvent, 'sentUs' | 'outcome' | 'etag' | 'fault' | 'names'>,
+  facts: Pick<RequestEvent, 'sentUs' | 'outcome' | 'etag' | 'fault' | 'names' | 'isShortPage'>,
 ): RequestEvent {
   const { client, headers, body, response } = request;
   return {
