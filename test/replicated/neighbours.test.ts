@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import type { TestedCommit } from '../../src/campaign/reduce/bisect/users-step.ts';
 import type { StoredFailure } from '../../src/campaign/reduce/retest/experiments.ts';
@@ -6,7 +6,7 @@ import type { Sites } from '../../src/campaign/reduce/retest/moved-sites.ts';
 import type { Progress } from '../../src/campaign/reduce/retest/progress.ts';
 import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
 import type { Setting } from '../../src/campaign/reduce/retest/setting.ts';
-import { withCircumstance } from '../../src/campaign/reduce/retest/sought.ts';
+import { isSameSymptom, soughtFinding, withCircumstance } from '../../src/campaign/reduce/retest/sought.ts';
 import { certaintyLines, certaintyOf } from '../../src/cli/bisect/users.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
@@ -21,7 +21,12 @@ const CRASH = 'INV-NO-EXCEPTION';
 const PUT = 'write of data in put < serve';
 const FORMER = { old: PUT, caller: 'write of data in serve', other: 'write of data in compact < timer' };
 
-afterEach(() => register());
+const WIDE = { nearby: true };
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  register();
+});
 
 /** The property that fails after a kill at this pass of this site, if any. */
 type Failure = (site: string, nth: number, plan: RunPlan) => string | false;
@@ -33,6 +38,7 @@ async function retested(
   more: Partial<Setting> = {},
   ofHit: Partial<FaultPlan> = {},
   ofRecovery: Sites = {},
+  passesBefore?: number,
 ) {
   const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
   register(system);
@@ -49,14 +55,20 @@ async function retested(
   const plan = { ...sample.plan, faults: [hit] };
   const sought = { property: CRASH };
   const rate = { runs: 7, failing: [1, 2, 3, 4, 5, 6, 7] };
-  const measured = { ...rate, sought, plan, sites: FORMER, trigger: [`${hit.kind} at old`] };
+  const usage = passesBefore && {
+    acknowledged: sample.acknowledged,
+    sites: { old: { passes: passesBefore, changes: 1 } },
+  };
+  const measured = { ...rate, sought, plan, sites: FORMER, trigger: [`${hit.kind} at old`], ...(usage && { usage }) };
   const factsOf = (passed: Sites) => ({
     comparisons: sample.facts!.comparisons,
     sites: Object.entries(passed).map(([id, words]) => ({ id, words, count: 20 })),
-    passedPoints: Object.keys(passed).map((id) => ({ point: pointKey(id, 'kill'), count: 20 })),
+    passedPoints: Object.keys(passed).flatMap((id) =>
+      (['kill', 'power-lost-1'] as const).map((fault) => ({ point: pointKey(id, fault), count: 20 })),
+    ),
   });
   const run = (each: RunPlan): RunResult => {
-    const { site, nth } = each.faults.find(isAtSite)!.params;
+    const { site, nth } = each.faults.find(isAtSite)?.params ?? {};
     const isHit = `${site}` in sites;
     const property = isHit && failure(`${site}`, Number(nth), each);
     const findings = [{ property, site: 'x', atUs: 0, args: { hookStack: 'commit' } }];
@@ -90,11 +102,16 @@ describe('a retest finds a bug that an edit has kept', () => {
       { ...FORMER, b: 'write of data in flush < loop' },
       crashAt('b', 1, 1),
     ],
-    ['if it now needs repeated faults', FORMER, (_site, _nth, { faults }) => faults.length > 3 && CRASH],
   ])('%s', async (_, sites, failure) => {
     const tested = await retested(sites, failure);
     expect(tested.answer).toBe('fails');
     expect(await retested(sites, failure, { width: 5 })).toMatchObject({ runs: tested.runs, answer: 'fails' });
+  });
+
+  it('only in the wider search, if it now needs repeated faults', async () => {
+    const failure: Failure = (_site, _nth, { faults }) => faults.length > 3 && CRASH;
+    expect((await retested(FORMER, failure)).answer).toBe('passes');
+    expect((await retested(FORMER, failure, WIDE)).answer).toBe('fails');
   });
 
   it('and lets a fix pass, without a hit in unrelated code', async () => {
@@ -107,9 +124,12 @@ describe('a retest finds a bug that an edit has kept', () => {
   it('and gives up all sites that only the stored hit leads to after six runs, but no other', async () => {
     const ofRecovery = Object.fromEntries([...'wxyz'].map((id) => [id, `write of ${id} in recover`]));
     const sites = { ...FORMER, b: 'write of data in flush < loop' };
-    const { runs } = await retested(sites, () => false);
-    expect(await retested(sites, () => false, {}, {}, ofRecovery)).toMatchObject({ answer: 'passes', runs: runs + 6 });
-    expect((await retested(sites, crashAt('b', 20, 3), {}, {}, ofRecovery)).answer).toBe('fails');
+    const { runs } = await retested(sites, () => false, WIDE);
+    expect(await retested(sites, () => false, WIDE, {}, ofRecovery)).toMatchObject({
+      answer: 'passes',
+      runs: runs + 6,
+    });
+    expect((await retested(sites, crashAt('b', 20, 3), WIDE, {}, ofRecovery)).answer).toBe('fails');
   });
 
   it('or names the site for which its runs were too few', async () => {
@@ -119,10 +139,57 @@ describe('a retest finds a bug that an edit has kept', () => {
   });
 });
 
+describe('after a new release with many new file calls', () => {
+  const added = Array.from({ length: 40 }, (_, at) => [`new-${at}`, `write of index in step${at} < loop`]);
+  const sites = { old: PUT, ...Object.fromEntries(added) };
+
+  it('a fix is proved in twelve runs, and the answer says what is left', async () => {
+    const tested = await retested(sites, () => false);
+    expect(tested).toMatchObject({ answer: 'passes', runs: 12 });
+    expect(retestText(tested)).toMatch(/corpus run --nearby would add 159 runs at further places$/);
+    expect(await retested(sites, () => false, { width: 5 })).toMatchObject({ answer: 'passes', runs: 12 });
+  });
+
+  it('a bug that has stayed in its function still fails', async () => {
+    expect((await retested(sites, crashAt('old', 8, 8))).answer).toBe('fails');
+  });
+
+  it('a run without faults spares the many runs of a crash point, unless its site is passed more often now', async () => {
+    const params = { site: 'old', nth: 2, when: 'before', state: 'one-lost', change: 2 };
+    const after = (passesBefore: number, failure: Failure) =>
+      retested(sites, failure, {}, { kind: 'host.power-loss-in-call', params }, {}, passesBefore);
+    const kept = await after(20, () => false);
+    expect([kept.answer, kept.runs]).toEqual(['passes', 12]);
+    expect(retestText(kept)).toContain('1 more compared the file calls without faults;');
+    expect((await after(17, crashAt('old', 8, 8))).answer).toBe('fails');
+  });
+
+  it('the wider search finds one that has moved to other code', async () => {
+    expect((await retested(sites, crashAt('new-30', 1, 1), WIDE)).answer).toBe('fails');
+  });
+
+  it('a limit on the wider search is reported, and one on the first answer leaves no pass', async () => {
+    const limited = await retested(sites, () => false, { ...WIDE, runs: 20 });
+    expect([limited.answer, retestText(limited)]).toEqual(['passes', expect.stringContaining('has left out')]);
+    expect((await retested(sites, () => false, { ...WIDE, runs: 4 })).answer).toBe('unsure');
+  });
+
+  it.each([
+    [6, 'unsure'],
+    [30, 'passes'],
+  ])('the end of the time after %i runs of the wider search gives the answer %s', async (runs, answer) => {
+    let made = 0;
+    vi.spyOn(Date, 'now').mockImplementation(() => made);
+    const counting: Failure = () => ++made < 0 && CRASH;
+    const tested = await retested(sites, counting, { ...WIDE, forMs: runs });
+    expect([tested.answer, tested.runs]).toEqual([answer, runs]);
+  });
+});
+
 describe('a sync that an edit has added', () => {
   const sites = { old: PUT, sync: 'fsync of data in serve' };
   const afterWrite = { kind: 'host.power-loss-in-call', params: { site: 'old', when: 'after', state: 'all-lost' } };
-  const BOTH = ['process.crash-in-call before sync', 'host.power-loss-in-call before sync'];
+  const BOTH = ['host.power-loss-in-call before sync', 'process.crash-in-call before sync'];
   const ALLOWED: PointFault[] = ['kill', 'power-before'];
 
   /** Gives the answer, and the hits that were tried. The bug needs a power loss before the second pass of the sync. */
@@ -168,15 +235,19 @@ describe('a sync that an edit has added', () => {
   }
 
   it('gets a power loss before it, whatever faults the plan has', async () => {
-    expect(await tried(true, ALLOWED)).toEqual(['fails', ...BOTH]);
+    expect(await tried(true, ALLOWED)).toEqual(['fails', BOTH[0]]);
     expect((await tried(true, ALLOWED, [afterWrite]))[0]).toBe('fails');
     expect(await tried(false, ALLOWED)).toEqual(['passes', ...BOTH]);
   });
 
-  it('gets none if far fewer variations pass it than have failed, but one that most of them pass does', async () => {
-    const passedBy = (isPassed: (variation: number) => boolean) => tried(true, ALLOWED, [], {}, isPassed);
-    expect(await passedBy((variation) => variation === 2)).toEqual(['passes']);
-    expect(await passedBy((variation) => variation !== 2)).toEqual(['fails', ...BOTH]);
+  it('gets no further ones if far fewer variations pass it than have failed', async () => {
+    const runsOf = async (isPassed: (variation: number) => boolean) => {
+      const progress: Progress[] = [];
+      await tried(false, ALLOWED, [], { ...WIDE, onProgress: progress.push.bind(progress) }, isPassed);
+      return progress.at(-1)!.runs;
+    };
+    expect(await runsOf((variation) => variation === 2)).toBeLessThan(await runsOf(() => true));
+    expect((await tried(true, ALLOWED, [], {}, (variation) => variation !== 2))[0]).toBe('fails');
   });
 
   it('makes the retest correct the number of runs that it has announced', async () => {
@@ -210,6 +281,23 @@ it.each([
   const failed = { plan: system.draw(1), facts, reached: kinds.map((kind) => [`fault:${kind}`, 1]) } as RunResult;
   expect(readCircumstance(withCircumstance({ property: CRASH }, [failed]).circumstance)?.restart).toBe(restart);
   expect(withCircumstance({ property: 'INV-WORKLOAD' }, [failed]).circumstance).toBeUndefined();
+});
+
+it.each([
+  ['lost', 'lost', 'across a power loss', 'the same'],
+  ['lost', 'lost', 'without a restart', 'related'],
+  ['lost', 'replicas differ', 'across a restart', 'related'],
+  ['lost', 'duplicated', 'across a restart', 'another'],
+  ['lost', 'reordered', 'across a restart', 'another'],
+  ['replicas differ', 'invented in a dump', 'across a restart', 'another'],
+  ['duplicated', 'lost', 'across a restart', 'another'],
+  ['duplicated', 'duplicated', 'across a restart', 'the same'],
+])('beside a stored %s across a restart, %s %s is %s', (stored, site, circumstance, expected) => {
+  const property = 'INV-WORKLOAD';
+  const sought = { property, site: stored, circumstance: 'across a restart' };
+  const result = { verdict: 'failed', findings: [{ property, site, atUs: 0, args: { circumstance } }] } as RunResult;
+  const ofFound = isSameSymptom(result, sought) ? 'the same' : 'related';
+  expect(soughtFinding(result, sought) ? ofFound : 'another').toBe(expected);
 });
 
 describe('another failure', () => {

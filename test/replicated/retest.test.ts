@@ -107,7 +107,7 @@ describe('a plan is tied to roles', () => {
     expect(plans.map((plan) => isVariationOf(plan, measured.plan))).toEqual([true, false]);
     const tested = await retest({ plan: failed!.plan, sought, measured }, await clusterWith(() => false));
     expect(retestText(tested)).toMatch(
-      /^the failure's faults took effect in 6 runs, and none failed, where 7 of 8 failed before; \d+ runs with changed faults passed too$/,
+      /^the failure's faults took effect in 5 runs, and none failed, where 7 of 8 failed before; 1 run with changed faults passed too$/,
     );
   });
 });
@@ -141,7 +141,7 @@ describe('a measurement ends the work when the faults have long been over', () =
     expect(tested.answer).toBe('passes');
     const [own, first, ...later] = made.map(({ virtualUs }) => virtualUs);
     expect(first).toBeLessThan(own! - 1_500_000);
-    expect(later[0]).toBeGreaterThan(own! - 500_000);
+    expect(Math.max(...later)).toBeGreaterThan(own! - 500_000);
   });
 
   it('unless the failure needs that work', async () => {
@@ -180,10 +180,15 @@ describe('the fates that shrinking has listed', () => {
     const hit = { ...restart(0), kind: 'host.power-loss-in-call', params: { site: 'a', state: 'one-lost' } };
     const listed = { ...plan, faults: [...plan.faults, hit] };
     const measured = { sought, plan: listed, trigger: [], runs: 7, failing: [1, 2, 3, 4, 5, 6, 7], sites: {} };
-    const experiments = new Experiments({ plan, sought, measured }, cluster);
+    const experiments = new Experiments({ plan, sought, measured }, { ...cluster, nearby: true });
     const sites = [{ id: 'a', words: 'fsync of log in put', count: 3 }];
-    experiments.add(experiments.next(1)[0], { ...(await listedRun(cluster)), facts: { sites } }, false);
-    const nearby = experiments.next(100).filter((each) => each.nearby !== undefined);
+    const result = { ...(await listedRun(cluster)), facts: { sites } };
+    const made = [];
+    for (let [next] = experiments.next(1); next !== undefined; [next] = experiments.next(1)) {
+      made.push(next);
+      experiments.add(next, result, false);
+    }
+    const nearby = made.filter((each) => each.nearby !== undefined);
     expect(nearby.filter((each) => each.plan.decisions !== undefined)).toEqual([]);
     expect(new Set(nearby.map((each) => each.nearby.neighbour === undefined))).toEqual(new Set([true, false]));
   });

@@ -52,12 +52,13 @@ export interface CorpusOptions extends RetestLimits, CorpusRunOptions {
  */
 export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Engine): Promise<number> {
   if (options.action === 'list') return list(options, out);
-  const { jobs, runs, forMs, resume } = options;
+  const { jobs, runs, forMs, resume, nearby } = options;
   const setting = {
     width: jobs ?? defaultJobs(),
     runs,
     forMs,
     resume,
+    nearby,
     say: (text: string) => out.stderr(`corpus: ${text}\n`),
   };
   return withWorkers(setting, engine, ({ keeping, ...runner }) =>

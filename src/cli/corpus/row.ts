@@ -23,6 +23,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     value('note', 'for add: one line on what went wrong'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
     flag('quick', 'for run: only the variations of each file whose fix is proved; the others get a full retest'),
+    flag('nearby', 'for run: then search for each failure at further places, near it and near the changed code'),
     flag('resume', 'for run: take the passed runs of an earlier retest of this build'),
     flag('screens', 'for run: also show the steps of each failure, which costs one more run'),
     value('junit', 'for run: also write the verdicts to this file, as JUnit XML'),
@@ -36,6 +37,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     ['$0 corpus add aa6d6e0d --note "a retry was charged twice"', 'keep the plan of a bug, before you fix it'],
     ['$0 corpus run', 'exit with 1 if a corpus file no longer ends as expected'],
     ['$0 corpus run d341982c --quick --junit junit.xml', 'a quick test of one fixed bug, for CI'],
+    ['$0 corpus run --nearby --for 5m', 'at night: also look for each fixed bug where it may have moved'],
   ],
   notes: [
     'A corpus file must pass once its bug is fixed. One with a mutant, a guard that is switched off or a literal',
@@ -66,15 +68,17 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
     throw new UserError(`corpus ${action} takes no ${what}`, 'leave it out, or use corpus add');
   }
   const [quick, screens, junit] = [isSet(values, 'quick'), isSet(values, 'screens'), text(values, 'junit')];
-  const resume = isSet(values, 'resume');
-  const ofRun =
-    (quick && 'quick') || (resume && 'resume') || (screens && 'screens') || (junit !== undefined && 'junit');
+  const [resume, nearby] = [isSet(values, 'resume'), isSet(values, 'nearby')];
+  const [ofRun] =
+    Object.entries({ quick, nearby, resume, screens, junit: junit !== undefined }).find(([, is]) => is) ?? [];
   if (action !== 'run' && ofRun)
     throw new UserError(`corpus ${action} takes no --${ofRun}`, 'leave it out, or use corpus run');
+  if (quick && nearby) throw new UserError('--quick makes fewer runs, and --nearby more', 'leave one of them out');
   if (junit === '') throw new UserError('--junit names no file', 'give one, as in --junit junit.xml');
   return {
     ...(action === 'run' && named.length > 0 && { entries: named }),
     ...(quick && { quick }),
+    ...(nearby && { nearby }),
     ...(resume && { resume }),
     ...(screens && { screens }),
     ...(junit !== undefined && { junit }),

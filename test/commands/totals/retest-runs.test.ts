@@ -15,7 +15,7 @@ afterEach(() => {
 });
 
 /** The run behind an accepted failure ends as the run itself does, so that the stored failure cannot show. */
-async function retested(width: number, endOf: (plan: RunPlan) => End, stored: StoredFailure = STORED) {
+async function retested(width: number, endOf: (plan: RunPlan) => End, stored: StoredFailure = STORED, nearby = false) {
   const made: RunPlan[] = [];
   const passing = new Script('seed', 'passed', 'seed');
   const run = async (plan: RunPlan) => {
@@ -28,6 +28,7 @@ async function retested(width: number, endOf: (plan: RunPlan) => End, stored: St
   const tested = await retest(stored, {
     execute: (plans) => Promise.all(plans.map(run)),
     width,
+    nearby,
     acceptedFailures: [withSignatureRead(KNOWN)],
   });
   return { ...tested, text: retestText(tested), made };
@@ -92,9 +93,11 @@ describe('a run of the neighbourhood that an accepted failure has ended', () => 
     const often = await retested(
       1,
       hiding(isThere, (count) => count % 3 !== 2),
+      STORED,
+      true,
     );
     expect([often.answer, often.text]).toEqual(['unsure', expect.stringContaining('too few runs passed at the')]);
-    const once = await retested(1, hiding(isThere, first));
+    const once = await retested(1, hiding(isThere, first), STORED, true);
     expect([once.answer, once.hiddenNearby]).toEqual(['passes', 1]);
     expect(once.made.filter(isThere).length).toBeGreaterThanOrEqual(5);
   });

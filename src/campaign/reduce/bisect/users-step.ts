@@ -64,7 +64,7 @@ async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<O
   const { execute, width } = new Runner(runPlan);
   const runner = { execute, width, runs: runsMax, mayExceedRuns, forMs, acceptedFailures: accepted.inForce };
   const endsAtMs = endOf(runner);
-  const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
+  const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, { ...runner, nearby: true });
   const { failure } = tested;
   if (failure === undefined || bad !== undefined)
     return { ...commitAfter(tested), signature: storedSought(sought).signature };

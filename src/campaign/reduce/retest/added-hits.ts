@@ -79,15 +79,20 @@ export class AddedHits implements CandidateSource {
   }
 
   get candidates(): Candidate[] {
-    return Object.keys(this.sites).flatMap((site) => {
+    const added = Object.keys(this.sites).flatMap((site) => {
       const crash = this.crashes.find(({ fault }) => this.passes.has(pointKey(site, fault)));
-      if (crash === undefined || site in this.former || this.isRare(site)) return [];
+      return crash === undefined || site in this.former || this.isRare(site) ? [] : { site, crash };
+    });
+    const syncs = added.filter(({ crash }) => crash === BEFORE_SYNC);
+    return [...syncs, ...added.filter(({ crash }) => crash !== BEFORE_SYNC)].flatMap(({ site, crash }) => {
+      // A single new sync is most likely the attempted fix, which may come too late.
+      const isOwn = crash === BEFORE_SYNC && syncs.length === 1;
       const mayKill = crash === BEFORE_SYNC && this.passes.has(pointKey(site, KILL.fault));
-      return (mayKill ? [UNFINISHED_SYNC, crash] : [crash]).flatMap((each) => this.runsAt(site, each));
+      return (mayKill ? [UNFINISHED_SYNC, crash] : [crash]).flatMap((each) => this.runsAt(site, each, isOwn));
     });
   }
 
-  private runsAt(site: string, crash: Crash): Candidate[] {
+  private runsAt(site: string, crash: Crash, isOwn: boolean): Candidate[] {
     const place = `${LABEL} ${site}`;
     const count = Math.min(CALLS_USUAL, this.passes.get(pointKey(site, crash.fault))!);
     const passes = Array.from({ length: count }, (_, at) => at + 1);
@@ -99,6 +104,7 @@ export class AddedHits implements CandidateSource {
       words: this.sites[site]!,
       site,
       rank,
+      isOwn: isOwn && rank < CALLS_USUAL && crash === BEFORE_SYNC,
       isNeeded: rank < CALLS_USUAL,
       labels: [[LABEL]],
       plan: (nth = pass) => this.planAt(site, crash, nth),

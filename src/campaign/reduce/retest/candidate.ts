@@ -1,8 +1,11 @@
-/** A retest passes only if it has tried every place that the failure may have now. Each kind of trigger lists its own. */
+/**
+ * A retest passes only if it has tried the places that the failure's own step may have now. Other places are merely near
+ * the failure or the changed code, and can wait for the wider search. Each kind of trigger lists both.
+ */
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 
-/** One run that must pass. */
+/** One run at a place that may have the bug. */
 export interface Candidate {
   readonly id: string;
   /** The candidates at one place share this, and those at one of its passes share `pass`. */
@@ -13,7 +16,9 @@ export interface Candidate {
   readonly site?: string;
   /** Its position among the candidates at its place, the nearest first. */
   readonly rank: number;
-  /** Without this run the answer is no pass, even if the user has limited the runs. */
+  /** The failure's own step may be there now, so every retest makes this run. */
+  readonly isOwn: boolean;
+  /** Without this run of the failure's own step the answer is no pass, even if the user has limited the runs. */
   readonly isNeeded: boolean;
   /** The labels of the faults at each place that it tries. One of each list must take effect. */
   readonly labels: readonly (readonly string[])[];

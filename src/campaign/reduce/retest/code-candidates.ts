@@ -5,8 +5,9 @@ import { placesNamed } from '../../../plan/sleeps.ts';
 import type { Candidate, CandidateSource, IsReached } from './candidate.ts';
 import { aimed, type CodePlace, functionKey, partsOfPlace, placeKey, placesOf, placeWords } from './code-places.ts';
 import type { FormerCode, Outline } from './outline.ts';
+import { ownPlaces } from './own-places.ts';
 
-/** More would outlast any retest. The nearest few are still tried, because they may show the failure. */
+/** More would outlast any retest. If the failure's own step may have more, the nearest few are still tried, because they may show it. */
 const MOVES = { max: 100, nearest: 20 };
 /** An added call makes another pass the dangerous one. */
 const PASS_OFFSETS = [1, -1, 2];
@@ -18,6 +19,8 @@ type Move = ReadonlyMap<string, CodePlace>;
 interface Group {
   readonly stored: readonly CodePlace[];
   readonly possible: readonly (readonly CodePlace[])[];
+  /** Those of them at which its own step can be now (own-places.ts). */
+  readonly likely: readonly (readonly CodePlace[])[];
   readonly hasChanged: boolean;
 }
 
@@ -92,9 +95,10 @@ export class CodeCandidates implements CandidateSource {
     if (this.stored.length === 0) return;
     if (!this.setting.outline.observe(result) && this.groups !== undefined) return;
     this.groups = [...Map.groupBy(this.stored, functionKey).values()].map((stored) => this.groupOf(stored));
-    const moves = allMoves(this.groups);
-    this.hasTooMany = moves.length > MOVES.max;
-    this.candidates = (this.hasTooMany ? moves.slice(0, MOVES.nearest) : moves).flatMap((move) => this.runsAt(move));
+    const own = allMoves(this.groups.map((group) => ({ ...group, possible: group.likely })));
+    this.hasTooMany = own.length > MOVES.max;
+    const moves = distinct([...own, ...allMoves(this.groups)]).slice(0, this.hasTooMany ? MOVES.nearest : MOVES.max);
+    this.candidates = moves.flatMap((move, at) => this.runsAt(move, at < own.length));
   }
 
   get movedTo(): string[] {
@@ -109,8 +113,8 @@ export class CodeCandidates implements CandidateSource {
     }
     const isLost = (own: CodePlace, possible: readonly CodePlace[]): boolean =>
       possible.every((to) => this.setting.isReached(moveKey(single(own, to))) !== true);
-    const [lost] = (this.groups ?? []).flatMap(({ stored, possible }) =>
-      stored.filter((own, at) => isLost(own, possible[at]!)),
+    const [lost] = (this.groups ?? []).flatMap(({ stored, likely }) =>
+      stored.filter((own, at) => isLost(own, likely[at]!)),
     );
     return lost && `no run has found the ${placeWords(lost)} again`;
   }
@@ -147,10 +151,13 @@ export class CodeCandidates implements CandidateSource {
         outline.placesIn(first.kind, [name]).sort((one, other) => distance(place, one) - distance(place, other)),
       ),
     );
-    return { stored, possible, hasChanged };
+    const kin = { own, newCallees: calledAndNew, related: [...called, ...heirs] };
+    const before = former?.functions[functionKey(first)]?.places;
+    const likely = stored.map((place, at) => ownPlaces(place, possible[at]!, { ...kin, before, hasChanged }));
+    return { stored, possible, likely, hasChanged };
   }
 
-  private runsAt(move: Move): Candidate[] {
+  private runsAt(move: Move, isLikely: boolean): Candidate[] {
     const place = moveKey(move);
     const { runsEach } = this.setting;
     const labels = [...move.keys()].map((key) =>
@@ -160,12 +167,16 @@ export class CodeCandidates implements CandidateSource {
     const hasChanged = groups.some((group) => group.hasChanged);
     const isStored = [...move].every(([key, to]) => key === placeKey(to));
     const offsets = [...Array<number>(runsEach).fill(0), ...PASS_OFFSETS.slice(0, isStored ? undefined : 1)];
+    // The variations wait at the stored place too. One run shows that it is reached, and one tries its next pass.
+    const isOwn = (offset: number, rank: number): boolean =>
+      isStored ? rank === 0 || (offset === 1 && move.size === 1) : offset === 0;
     return offsets.map((offset, rank) => ({
       id: `${place} ${rank}`,
       place,
       pass: `${place} ${offset}`,
       words: [...move.values()].map(placeWords).join(' and the '),
       rank,
+      isOwn: isLikely && isOwn(offset, rank),
       isNeeded: hasChanged && offset === 0,
       labels,
       plan: (early) => this.planAt(this.plan, move, (nth) => early ?? Math.max(1, nth + offset)),

@@ -6,6 +6,7 @@ import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { awaitedPlace } from '../../../plan/rare-steps.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import type { Candidate } from './candidate.ts';
 import { MISS_CHANCE_AT_CALL, MISS_CHANCE_WANTED, missChance, type Rate, rulesOutHidden } from './chance.ts';
 import { HiddenNearby, type NearbyPlan } from './hidden-nearby.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
@@ -14,11 +15,16 @@ import { Outline } from './outline.ts';
 import { RareSites } from './rare-sites.ts';
 import type { Setting } from './setting.ts';
 import { plannedAtSites } from './site-candidates.ts';
+import { UsageComparison, withoutFaults } from './site-usage.ts';
 import type { Sought } from './sought.ts';
 import { rewritesOf, variationOf, withRandomFates } from './variations.ts';
 
 /** The failure may be rarer in this build than where its rate was measured. The passes of the neighbourhood count too. */
-const PASSES_MIN = 10;
+const PASSES_MIN = 6;
+/** If the failure's own runs are fewer, the most likely further places get the rest. That tries all places of a small edit. */
+const RUNS_FOR_ANSWER = 12;
+/** A retest that is longer anyway gives so many further places their runs. */
+const SPARE_PLACES = 4;
 /** The variations for a failure whose rate is unknown, and the most for a rare one. */
 const RUNS_USUAL = 30;
 const RUNS_MAX = 100;
@@ -65,6 +71,12 @@ export interface Counts {
   /** Why the failure's place may be none of those that were tried. */
   readonly doubt: string | undefined;
   readonly isQuick: boolean;
+  /** The runs without faults, which compare the file calls with those of the build that had the bug. */
+  readonly comparisons: number;
+  /** The first answer is complete, and the wider search has begun. */
+  readonly isWide: boolean;
+  /** The runs at further places that have not been made. */
+  readonly nearbyLeft: number;
   /** The variations that would make the best quick form. There are none without a measurement. */
   readonly quickForm: readonly number[];
 }
@@ -104,35 +116,45 @@ export class Experiments {
   private readonly mayExceedRuns: boolean;
   private readonly neighbours: Neighbours;
   private readonly rareSites: RareSites;
+  private readonly usage: UsageComparison;
   /** The plans whose variations take turns, and the numbers of the variations that are left. */
   private readonly stems: readonly RunPlan[];
   private numbers: number[];
-  /** An edit may have made the measured plan a poor one, so each of these gets a run too. */
+  /** An edit may have made the measured plan a poor one, so these get the passes that are lacking, and in the wider search a run each. */
   private readonly otherPlans: RunPlan[];
   private readonly passes: Pass[] = [];
   private hidden = 0;
   private readonly hiddenNearby: HiddenNearby;
+  private readonly runsEach: number;
+  private readonly wantsWide: boolean;
+  private isWide = false;
   private readonly runs = { usual: 0, nearby: 0, extra: 0 };
+  /** Those of the runs nearby that were at no place of the failure's own step. */
+  private furtherRuns = 0;
   private nearbyPassed = 0;
 
-  constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, release }: Setting) {
+  constructor(stored: StoredFailure, { runs: runsMax, mayExceedRuns = false, nearby = false, release }: Setting) {
     const { plan, sought, measured, quick } = stored;
     this.stored = stored;
     this.runsMax = runsMax ?? Infinity;
     this.mayExceedRuns = mayExceedRuns;
+    this.wantsWide = nearby && quick === undefined;
+    this.runsEach = runsAtCall(measured);
     this.hiddenNearby = new HiddenNearby(measured);
     // Without a measurement nobody knows which rewrite helps, so they take turns.
     this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
     const otherPlans = measured ? rewritten(measured.plan, sought) : [];
     this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
     this.rareSites = new RareSites(measured);
+    this.usage = new UsageComparison(measured?.usage);
     this.neighbours = new Neighbours(
       withRandomFates(this.stems[0]!),
       measured?.sought ?? sought,
       measured,
       new Outline(plan, release),
-      runsAtCall(measured),
-      (site) => this.rareSites.has(site),
+      this.usage,
+      this.runsEach,
+      this.rareSites,
     );
     // The stored plan comes first, and then the variations that failed before.
     const count = runsMax ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
@@ -140,14 +162,14 @@ export class Experiments {
     this.numbers = [...new Set([...(quick ?? [0]), ...(measured?.failing ?? []), ...all])].slice(0, count);
   }
 
-  /** The next runs, as far as those before them tell. Variations and the neighbourhood take turns. */
+  /** The next runs, as far as those before them tell. Variations and the other places take turns. */
   next(count: number): Experiment[] {
     const { usual, nearby } = this.runs;
     const { quick } = this.stored;
     if (quick)
       return this.numbers.slice(0, Math.min(count, this.quickRunsLeft(quick))).map((each) => this.variation(each));
     if (usual === 0) return [{ number: 0, plan: this.stored.plan }];
-    if (usual + nearby >= this.runsMax) return this.mayExceedRuns ? this.nearby(count, true) : [];
+    if (usual + nearby >= this.runsMax) return this.mayExceedRuns ? this.neededNearby(count) : [];
     const variations = this.needsVariations ? this.numbers.slice(0, count).map((each) => this.variation(each)) : [];
     const near = this.nearby(count);
     const next: Experiment[] = [];
@@ -158,7 +180,14 @@ export class Experiments {
     return next;
   }
 
-  add({ number, nearby }: Experiment, result: RunResult, isHidden: boolean): void {
+  add(experiment: Experiment, result: RunResult, isHidden: boolean): void {
+    this.count(experiment, result, isHidden);
+    if (this.wantsWide && !this.isWide)
+      this.isWide = !(this.needsVariations && this.numbers.length > 0) && this.nearby(1).length === 0;
+    this.rareSites.mayWait = this.mayTellRareSites;
+  }
+
+  private count({ number, nearby }: Experiment, result: RunResult, isHidden: boolean): void {
     const hasPassed = result.verdict === 'passed';
     const isUncut = number === 0 && this.stored.measured !== undefined;
     this.neighbours.observe(result, isUncut || number >= FIRST_NEARBY);
@@ -168,13 +197,14 @@ export class Experiments {
       if (isHidden) this.hidden++;
       if (hasPassed) this.passes.push({ number, events: result.events, fired: firedIn(result) });
       if (number > 0) this.rareSites.add(result, this.reached.at(-1)?.number === number);
-      this.rareSites.mayWait = this.mayTellRareSites;
       return;
     }
     this.runs.nearby++;
-    if (hasPassed) this.nearbyPassed++;
+    if (hasPassed && !nearby.isComparison) this.nearbyPassed++;
     const { neighbour, isRepeated } = nearby;
-    if (neighbour !== undefined) this.neighbours.add(neighbour, result);
+    if (neighbour?.isOwn === false && !isRepeated) this.furtherRuns++;
+    if (nearby.isComparison) this.usage.add(result);
+    else if (neighbour !== undefined) this.neighbours.add(neighbour, result);
     else if (!isRepeated) this.otherPlans.shift();
     const isClean = hasPassed && (neighbour === undefined || wasHit(neighbour, result));
     this.hiddenNearby.add(nearby, isHidden ? 'hidden' : isClean ? 'passed' : 'other');
@@ -202,6 +232,11 @@ export class Experiments {
       unchecked,
       doubt,
       isQuick: this.stored.quick !== undefined,
+      comparisons: Number(this.stored.measured?.usage !== undefined && !this.usage.awaitsRun),
+      isWide: this.isWide,
+      nearbyLeft: this.stored.quick
+        ? 0
+        : this.neighbours.left.further.length + (this.isWide ? this.otherPlans.length : 0),
       quickForm: this.quickForm,
     };
   }
@@ -212,9 +247,34 @@ export class Experiments {
     const made = runs.usual + runs.nearby + runs.extra;
     if (stored.quick) return Math.min(runsMax, made + this.passesLeft);
     if (made === 0) return Math.min(runsMax, plannedRuns(stored));
-    const nearby = this.neighbours.left + this.otherPlans.length + this.hiddenNearby.repeated.length;
+    const { own, further } = this.neighbours.left;
+    const wider = this.wantsWide ? further.length + this.otherPlans.length : Math.min(further.length, this.spareRuns);
+    // Mostly the numbers have not shifted.
+    if (this.comparison && !this.wantsWide)
+      return Math.min(runsMax, Math.max(made + this.passesLeft + 1, RUNS_FOR_ANSWER));
+    const nearby = own.length + wider + this.hiddenNearby.repeated.length;
     const left = Math.max(this.variationsLeft + nearby, PASSES_MIN - this.reached.length - this.nearbyPassed);
     return Math.max(made, Math.min(runsMax, made + left));
+  }
+
+  /** The runs that the first answer needs in any case, with those that are made. */
+  private get ownRuns(): number {
+    const { usual, nearby } = this.runs;
+    return usual + nearby - this.furtherRuns + this.passesLeft + this.neighbours.left.own.length;
+  }
+
+  /** The run that can show that a crash point's numbers have not shifted. It is worth making where their runs are many. */
+  private get comparison(): NearbyPlan | undefined {
+    const isUseful = this.usage.awaitsRun && this.ownRuns > RUNS_FOR_ANSWER && this.neighbours.left.own.length > 0;
+    const plan = isUseful ? withoutFaults(this.stems[0]!) : undefined;
+    return plan && { plan, isComparison: true };
+  }
+
+  /** How many more runs the further places get before the first answer. */
+  private get spareRuns(): number {
+    const own = this.ownRuns;
+    const spare = own > RUNS_FOR_ANSWER ? SPARE_PLACES * this.runsEach : RUNS_FOR_ANSWER - own;
+    return Math.max(0, spare - this.furtherRuns);
   }
 
   /** The variations that the measured rate still needs, if all of them pass. */
@@ -268,16 +328,21 @@ export class Experiments {
 
   /** With `--runs`, the end could come while a site still waits. */
   private get mayTellRareSites(): boolean {
-    return this.runsMax === Infinity && this.runs.usual <= RUNS_FOR_SITES && this.numbers.length > 0;
+    return this.isWide && this.runsMax === Infinity && this.runs.usual <= RUNS_FOR_SITES && this.numbers.length > 0;
   }
 
   private get needsVariations(): boolean {
+    if (this.lacksEvidence) return true;
+    return (
+      this.reached.length > 0 && this.reached.length + this.nearbyPassed + this.nearby(PASSES_MIN).length < PASSES_MIN
+    );
+  }
+
+  private get lacksEvidence(): boolean {
     if (this.mayHideFailure || (this.mayTellRareSites && this.rareSites.hasDoubt)) return true;
     const { stored, runs, runsMax } = this;
-    const passed = this.reached.length;
-    if (passed === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;
-    if (!stored.measured || missChance(stored.measured, this.passedVariations.length) > MISS_CHANCE_WANTED) return true;
-    return passed + this.nearbyPassed + this.nearby(PASSES_MIN).length < PASSES_MIN;
+    if (this.reached.length === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;
+    return !stored.measured || missChance(stored.measured, this.passedVariations.length) > MISS_CHANCE_WANTED;
   }
 
   private variation(number: number): Experiment {
@@ -285,11 +350,31 @@ export class Experiments {
     return { number, plan: variationOf(stem, number) };
   }
 
-  private nearby(count: number, onlyNeeded = false): Experiment[] {
+  /** The further places come last, when it is known how many runs are left for them. */
+  private nearby(count: number): Experiment[] {
+    const { comparison } = this;
+    if (comparison) return [{ nearby: comparison, number: FIRST_NEARBY + this.runs.nearby, plan: comparison.plan }];
+    const { own, further } = this.neighbours.left;
+    if (this.isWide) return this.numbered([...own, ...further], this.otherPlans, count);
+    const hasVariations = this.lacksEvidence && this.numbers.length > 0;
+    if (hasVariations) return this.numbered(own, [], count);
+    const candidates = [...own, ...further.slice(0, this.spareRuns)];
+    const lacking =
+      this.reached.length > 0 ? PASSES_MIN - this.reached.length - this.nearbyPassed - candidates.length : 0;
+    return this.numbered(candidates, this.otherPlans.slice(0, Math.max(0, lacking)), count);
+  }
+
+  private neededNearby(count: number): Experiment[] {
+    const needed = this.neighbours.left.own.filter(({ isNeeded }) => isNeeded);
+    return this.numbered(needed, [], count);
+  }
+
+  private numbered(candidates: readonly Candidate[], plans: readonly RunPlan[], count: number): Experiment[] {
     const { neighbours } = this;
+    const first = candidates.slice(0, count).map((candidate) => neighbours.neighbourOf(candidate));
     const all: NearbyPlan[] = [
-      ...neighbours.next(count, onlyNeeded).map((neighbour) => ({ neighbour, plan: neighbour.plan })),
-      ...(onlyNeeded ? [] : this.otherPlans).map((plan) => ({ plan: neighbours.atMovedPlaces(plan) })),
+      ...first.map((neighbour) => ({ neighbour, plan: neighbour.plan })),
+      ...plans.map((plan) => ({ plan: neighbours.atMovedPlaces(plan) })),
       ...this.hiddenNearby.repeated,
     ];
     return all.slice(0, count).map((each, at) => {
@@ -300,10 +385,11 @@ export class Experiments {
 }
 
 /** About how many runs a retest takes to pass. A trigger that has moved needs more. */
-export function plannedRuns({ sought, measured }: StoredFailure): number {
+export function plannedRuns({ measured }: StoredFailure): number {
   if (!measured?.failing.length) return RUNS_USUAL;
   let passes = 1;
   while (passes < RUNS_MAX && missChance(measured, passes) > MISS_CHANCE_WANTED) passes++;
-  const nearby = rewritten(measured.plan, sought).length + plannedAtSites(measured.plan, runsAtCall(measured));
-  return Math.max(PASSES_MIN, 1 + passes + nearby);
+  const atSites = plannedAtSites(measured.plan, runsAtCall(measured));
+  const withUsage = Math.min(1 + passes + atSites, Math.max(RUNS_FOR_ANSWER, 1 + passes));
+  return Math.max(PASSES_MIN, measured.usage ? withUsage : 1 + passes + atSites);
 }

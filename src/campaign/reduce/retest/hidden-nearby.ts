@@ -15,6 +15,8 @@ const RUNS_MAX = 30;
 export interface NearbyPlan {
   readonly plan: RunPlan;
   readonly neighbour?: Neighbour;
+  /** It has no faults (site-usage.ts), and so cannot hide the failure. */
+  readonly isComparison?: boolean;
   /** It runs again because one of its runs was hidden. */
   readonly isRepeated?: boolean;
 }
@@ -37,6 +39,7 @@ export class HiddenNearby {
   }
 
   add(nearby: NearbyPlan, ending: 'passed' | 'hidden' | 'other'): void {
+    if (nearby.isComparison) return;
     const key = planText(nearby.plan);
     const runs = this.byPlan.get(key) ?? { of: nearby, all: 0, passed: 0, hidden: 0 };
     this.byPlan.set(key, runs);

@@ -16,6 +16,7 @@ import { sitesIn } from './moved-sites.ts';
 import { FORMER_CODE, type FormerCode, Outline } from './outline.ts';
 import { follows, isRepeatable } from './repetition.ts';
 import { endOf, resultsOf, type Setting } from './setting.ts';
+import { SITE_USAGE, type SiteUsage, usageIn, withoutFaults } from './site-usage.ts';
 import { SOUGHT, type Sought, soughtFinding, soughtOf, withChecks, withCircumstance } from './sought.ts';
 import { rewritesOf, variationOf, withRandomFates } from './variations.ts';
 
@@ -39,6 +40,8 @@ export const MEASUREMENT = z
     failing: z.array(z.int().min(1)),
     /** All sites that its runs have passed. Earlier releases stored them only for a plan with crash points. */
     sites: z.record(z.string(), z.string()).optional(),
+    /** For a plan with crash points, how its run without faults has used the sites. Earlier releases did not store it. */
+    usage: SITE_USAGE.optional(),
     /** For a plan that waits for places in the code. Earlier releases did not store it. */
     code: FORMER_CODE.optional(),
     plan: z.unknown(),
@@ -172,6 +175,13 @@ function codeOf(plan: RunPlan, failed: readonly RunResult[], all: readonly RunRe
   return outline.kept(fired.flatMap(placesOf));
 }
 
+async function usageOf(plan: RunPlan, runner: Setting, endsAtMs: number): Promise<{ usage?: SiteUsage }> {
+  const calm = withoutFaults(plan);
+  for await (const [, run] of resultsOf(calm ? [calm] : [], (each) => each, runner, endsAtMs))
+    return { usage: usageIn(run) };
+  return {};
+}
+
 /** The run of the round or episode that the failure needs, or of fewer seconds of work, or else `failed`. */
 async function shortRun(failed: RunResult, named: readonly string[], { sought, runner, endsAtMs }: Sampling) {
   const finding = soughtFinding(failed, sought)!;
@@ -225,6 +235,7 @@ export async function measure(
     runs,
     failing,
     sites,
+    ...(await usageOf(plan, runner, endsAtMs)),
     code,
     plan,
   };

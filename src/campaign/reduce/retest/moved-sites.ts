@@ -62,6 +62,13 @@ export function possibleSites(stored: string, former: Sites, present: Sites): st
   });
 }
 
+/** Whether a new site is more like another former one that is gone, and so has the calls of that one. */
+export function isHeirOfOther(site: string, stored: string, former: Sites, present: Sites): boolean {
+  const likenessTo = (id: string): number => likeness(former[id] ?? '', present[site]!, true);
+  const isCloser = (id: string): boolean => !(id in present) && likenessTo(id) > likenessTo(stored);
+  return !(site in former) && Object.keys(former).some(isCloser);
+}
+
 export function atMovedSites(plan: RunPlan, moved: ReadonlyMap<string, string>): RunPlan {
   const faults = plan.faults.map((fault) => {
     const site = moved.get(String(fault.params['site']));

@@ -5,12 +5,14 @@
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { AddedHits } from './added-hits.ts';
-import type { Candidate, CandidateSource, IsRare } from './candidate.ts';
+import type { Candidate, CandidateSource } from './candidate.ts';
 import { CodeCandidates } from './code-candidates.ts';
 import type { Measurement } from './measure.ts';
 import { type Sites, sitesIn } from './moved-sites.ts';
 import type { Outline } from './outline.ts';
+import type { RareSites } from './rare-sites.ts';
 import { SiteCandidates } from './site-candidates.ts';
+import type { UsageComparison } from './site-usage.ts';
 import type { Sought } from './sought.ts';
 
 const EARLY_PASSES = 4;
@@ -19,7 +21,7 @@ const ATTEMPTS_MAX = 6;
 /** A place counts as unreached after so many runs that have missed it, half of which have waited for an early pass. */
 const MISSES_MAX = 6;
 
-export interface Neighbour extends Pick<Candidate, 'id' | 'place' | 'labels' | 'words'> {
+export interface Neighbour extends Pick<Candidate, 'id' | 'place' | 'labels' | 'words' | 'isOwn'> {
   readonly plan: RunPlan;
 }
 
@@ -35,6 +37,9 @@ export const wasHit = ({ labels }: Neighbour, { faultsFired }: RunResult): boole
 export class Neighbours {
   private readonly sites: SiteCandidates;
   private readonly sources: readonly CandidateSource[];
+  private readonly rareSites: RareSites;
+  /** Without a measurement, nothing says which places are the failure's own. */
+  private readonly ownsAll: boolean;
   private readonly attempts = new Map<string, Attempt[]>();
   private readonly atPlaces = new Map<string, Attempt[]>();
   /** For the labels of a crash point, the sites of each run in which it has waited in vain. */
@@ -46,15 +51,19 @@ export class Neighbours {
     sought: Sought,
     measured: Measurement | undefined,
     outline: Outline,
+    usage: UsageComparison,
     runsEach: number,
-    isRare: IsRare,
+    rareSites: RareSites,
   ) {
+    this.rareSites = rareSites;
+    this.ownsAll = measured === undefined;
+    const isRare = (site: string): boolean => rareSites.has(site);
     const isReached = (place: string): boolean | undefined => this.isReached(place);
-    this.sites = new SiteCandidates(plan, measured?.sites, runsEach, isRare);
+    this.sites = new SiteCandidates(plan, measured?.sites, usage, runsEach, isRare);
     this.sources = [
-      this.sites,
       new CodeCandidates(plan, { outline, former: measured?.code, runsEach, isReached }),
       new AddedHits(plan, sought, measured?.sites, runsEach, isRare),
+      this.sites,
     ];
   }
 
@@ -90,19 +99,24 @@ export class Neighbours {
     return this.sources.reduce((moved, source) => source.atMovedPlaces(moved), plan);
   }
 
-  /** The first of those that still need a run. The places take turns. */
-  next(count: number, onlyNeeded: boolean): Neighbour[] {
-    const open = this.open.filter(({ isNeeded }) => isNeeded || !onlyNeeded);
-    return open.slice(0, count).map(({ id, place, labels, words, rank, plan }) => {
-      // A place that has been split is passed less often than before.
-      const early = this.attempts.get(id)?.includes('missed') ? 1 + (rank % EARLY_PASSES) : undefined;
-      return { id, place, labels, words, plan: this.atMovedPlaces(plan(early)) };
-    });
+  /** The candidates that still need a run, the most likely first. The places take turns. */
+  get left(): { readonly own: readonly Candidate[]; readonly further: readonly Candidate[] } {
+    const ownPlaces = new Set(this.all.flatMap(({ isOwn, place }) => (isOwn ? place : [])));
+    // One miss must not give up a place of the failure's own step.
+    const isMissed = (place: string): boolean =>
+      ownPlaces.has(place) && this.atPlaces.has(place) && this.isReached(place) === undefined;
+    const open = this.open.map((each) => ({ ...each, isOwn: each.isOwn || this.ownsAll || isMissed(each.place) }));
+    const isSeldom = ({ site }: Candidate): number => Number(site !== undefined && this.rareSites.isInDoubt(site));
+    return {
+      own: open.filter(({ isOwn }) => isOwn),
+      further: open.filter(({ isOwn }) => !isOwn).sort((one, other) => isSeldom(one) - isSeldom(other)),
+    };
   }
 
-  /** How many still need a run. */
-  get left(): number {
-    return this.open.length;
+  neighbourOf({ id, place, labels, words, rank, isOwn, plan }: Candidate): Neighbour {
+    // A place that has been split is passed less often than before.
+    const early = this.attempts.get(id)?.includes('missed') ? 1 + (rank % EARLY_PASSES) : undefined;
+    return { id, place, labels, words, isOwn, plan: this.atMovedPlaces(plan(early)) };
   }
 
   /** A place that has not had the runs that it needs, or at one of whose passes most runs have failed in another way. */
@@ -112,7 +126,7 @@ export class Neighbours {
       return countOf(attempts, 'failed') >= Math.max(ATTEMPTS_MAX, countOf(attempts, 'passed') + 1);
     };
     const hidden = [...Map.groupBy(this.all, ({ pass }) => pass).values()].find(isHidden);
-    return (this.open.find(({ isNeeded }) => isNeeded) ?? hidden?.[0])?.words;
+    return (this.left.own.find(({ isNeeded }) => isNeeded) ?? hidden?.[0])?.words;
   }
 
   private isReached(place: string): boolean | undefined {

@@ -39,8 +39,10 @@ export class RareSites {
     return this.isTooRare(site) || (this.mayWait && this.isInDoubt(site));
   }
 
-  private isInDoubt(site: string): boolean {
-    return this.before !== undefined && (this.counts.get(site) ?? 0) < this.variations && !this.isTooRare(site);
+  /** Whether some variations have not passed this new site, but too few to call it rare. */
+  isInDoubt(site: string): boolean {
+    const isNew = this.before !== undefined && this.former?.[site] === undefined;
+    return isNew && (this.counts.get(site) ?? 0) < this.variations && !this.isTooRare(site);
   }
 
   private isTooRare(site: string): boolean {

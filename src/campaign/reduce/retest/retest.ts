@@ -10,6 +10,10 @@
  *     (neighbours.ts, with site-candidates.ts for crash points, added-hits.ts for new file calls, and
  *     code-candidates.ts for places in the code). rare-sites.ts leaves out the calls that are merely seldom made.
  *
+ * The answer rests on the variations, on the places at which the failure's own step can be now, and on a few of the most
+ * likely others. The rest of the neighbourhood is the wider search of `--nearby`, which follows that answer. It can turn a
+ * pass into another answer by what its runs show, but not by the runs that it has no time for.
+ *
  * These rules always hold:
  *   - One run with the failure is enough for `fails`. sought.ts recognises it, although lines and addresses have
  *     changed.
@@ -54,7 +58,7 @@ import { hasWorkload } from './measure.ts';
 import { costText, goingOnText, type KeptRuns, type Progress, type RetestRunner, shareText } from './progress.ts';
 import { isHidden, RetestTally, standsAgainstPass, type Tallied } from './retest-tally.ts';
 import { endOf, type Setting } from './setting.ts';
-import { soughtFinding } from './sought.ts';
+import { isSameSymptom, soughtFinding } from './sought.ts';
 
 /** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
 const IN_QUESTION_MAX = 5;
@@ -65,7 +69,7 @@ export interface Retest extends Counts, Tallied {
   /** `unsure`: no run had the failure, but these runs do not rule it out. */
   readonly answer: 'fails' | 'passes' | 'not-reached' | 'unsure';
   /** The run that has the failure. The stored plan has the number 0. */
-  readonly failure?: { readonly number: number; readonly result: RunResult };
+  readonly failure?: { readonly number: number; readonly result: RunResult; readonly isSame: boolean };
   readonly isOutOfTime?: boolean;
   /** Why this build does not make the check that had failed. */
   readonly whyCheckIsOff?: string;
@@ -161,7 +165,7 @@ async function retestUntil(
     else continue;
     for (const each of settled) check.add(each.run.result);
     if (failed === undefined) tally.add(settled);
-    else failure ??= { number: experiment.number, result: failed };
+    else failure ??= { number: experiment.number, result: failed, isSame: isSameSymptom(failed, sought) };
     if (failed || isLost(result) || (stored.measured && tally.inQuestion >= IN_QUESTION_MAX)) mayRun = false;
     if (mayRun && !stored.quick && experiments.next(1).length > 0) tell(progress());
     if (failure === undefined) runner.onProgress?.(progress());
@@ -169,7 +173,8 @@ async function retestUntil(
   const counts = { ...experiments.counts, ...tally.result(), keptRuns: kept?.taken ?? 0 };
   if (failure !== undefined) return { ...counts, answer: 'fails', failure };
   // A slow machine must not make a pass of fewer runs.
-  if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true, progress: progress() };
+  if (Date.now() >= endsAtMs && !counts.isWide)
+    return { ...counts, answer: 'unsure', isOutOfTime: true, progress: progress() };
   const answer = answerOf(counts);
   // Runs that have ended otherwise may not have come to the check, and their own reason says more.
   const whyCheckIsOff = answer === 'unsure' ? '' : check.whyNot(sought);
@@ -204,19 +209,23 @@ function otherRunsTexts(tested: Retest): string[] {
     open === undefined
       ? others[0] && `the first with ${signatureOf(others[0])}`
       : `such as one with ${signatureOf(open)}, which is not accepted`;
-  const missed = runs - passed - nearby - others.length - undecided.length;
+  // One that has failed is among the others.
+  const compared = [...others, ...undecided].some(({ plan }) => plan.faults.length === 0) ? 0 : tested.comparisons;
+  const missed = runs - passed - nearby - others.length - undecided.length - compared;
   return [
     ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
     ...(behind === 0 ? [] : [`${countText(behind, 'further run')} went on behind an accepted failure`]),
     ...(hidden === 0 ? [] : [`an accepted failure may have hidden the stored one in ${countText(hidden, 'run')}`]),
     ...(undecided.length === 0 ? [] : [`${undecided.length} more had no verdict: ${doubts.join('; ')}`]),
+    ...(compared === 0 ? [] : ['1 more compared the file calls without faults']),
     ...(missed === 0 ? [] : [`${missed} more missed the faults`]),
     ...(keptRuns === 0 ? [] : [`${countText(keptRuns, 'run')} came from an earlier retest of this build`]),
   ];
 }
 
 function countsText(tested: Retest): string {
-  const { passed, nearby, before, movedTo } = tested;
+  const { passed, nearby, before, movedTo, answer, nearbyLeft, isWide } = tested;
+  const left = isWide ? 'the limit of the wider search has left out' : 'corpus run --nearby would add';
   const rate =
     before === undefined
       ? '; how often they fail with the bug was not measured'
@@ -226,6 +235,7 @@ function countsText(tested: Retest): string {
     ...(nearby === 0 ? [] : [`${countText(nearby, 'run')} with changed faults passed too`]),
     ...otherRunsTexts(tested),
     ...movedTo.map((words) => `a fault whose place is gone was tried at the ${words}`),
+    ...(answer === 'passes' && nearbyLeft > 0 ? [`${left} ${countText(nearbyLeft, 'run')} at further places`] : []),
   ].join('; ');
 }
 
@@ -243,8 +253,12 @@ function quickText(tested: Retest): string {
 
 export function retestText(tested: Retest): string {
   const { answer, runs, failure, progress, open, unchecked, doubt, isQuick } = tested;
-  if (failure !== undefined)
-    return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
+  if (failure !== undefined) {
+    const found = `${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
+    return failure.isSame
+      ? `it still fails: ${found}`
+      : `it fails in another way, which may have the same cause: ${found}`;
+  }
   if (progress !== undefined)
     return `inconclusive: its time limit ended the retest after ${shareText(progress)} without the failure; raise --for, or corpus_time in a gate's policy${goingOnText(progress)}`;
   if (tested.whyCheckIsOff)
@@ -268,6 +282,7 @@ export function retestDocument(tested: Retest) {
     runs,
     passed,
     nearby,
+    ...(tested.nearbyLeft > 0 && answer === 'passes' && { nearbyLeft: tested.nearbyLeft }),
     otherFailures: others.length,
     ...(doubts.length > 0 && { undecided: undecided.length, doubts }),
     before: before === undefined ? null : { runs: before.runs, failed: before.failing.length },

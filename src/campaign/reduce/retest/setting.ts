@@ -13,6 +13,8 @@ export interface RetestLimits {
   readonly runs?: number | undefined;
   /** The real time for one failure. */
   readonly forMs?: number | undefined;
+  /** After the answer whether the failure is gone, the wider search near it and near the changed code follows. */
+  readonly nearby?: boolean | undefined;
   /** The user has asked to go on from the runs of an earlier retest. */
   readonly resume?: boolean | undefined;
 }

@@ -5,7 +5,8 @@ import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { isOfSend } from '../../../plan/site-words.ts';
 import { type Candidate, type CandidateSource, type IsRare, inTurns } from './candidate.ts';
-import { atMovedSites, movedSites, possibleSites, type Sites, sitesIn } from './moved-sites.ts';
+import { atMovedSites, isHeirOfOther, movedSites, possibleSites, type Sites, sitesIn } from './moved-sites.ts';
+import type { UsageComparison } from './site-usage.ts';
 
 /** Most failures need one hit, or a few that lead into the recovery. The last ones of the plan are varied. */
 const HITS_VARIED = 3;
@@ -45,13 +46,15 @@ export class SiteCandidates implements CandidateSource {
   private readonly passes = new Map<string, number>();
   private readonly plan: RunPlan;
   private readonly former: Sites | undefined;
+  private readonly usage: UsageComparison;
   private readonly runsEach: number;
   private readonly isRare: IsRare;
   /** The last hit at each site that is varied. */
   private readonly hits: readonly FaultPlan[];
 
   /** `former` has the sites of the build with the bug, if that was measured. `runsEach` runs at the right call rule the bug out. */
-  constructor(plan: RunPlan, former: Sites | undefined, runsEach: number, isRare: IsRare) {
+  constructor(plan: RunPlan, former: Sites | undefined, usage: UsageComparison, runsEach: number, isRare: IsRare) {
+    this.usage = usage;
     this.plan = plan;
     this.former = former;
     this.runsEach = runsEach;
@@ -110,10 +113,22 @@ export class SiteCandidates implements CandidateSource {
       Math.max(length, this.runsEach * Math.min(length, CALLS_USUAL));
     // Any added write moves the lost change, and a single run at its new place would often miss the bug.
     const runsAtChanges = isUsual ? this.runsEach * atChanges.length : runsFor(atChanges);
+    // Each pass has had a run by then, and the last turn of the nearest ones can wait.
+    const ownAtPasses = Math.max(atPasses.length, PASSES_MAX - 1, (this.runsEach - 1) * CALLS_USUAL);
+    const isAsBefore = this.hasNotShifted(stored, site);
+    const keepsChange = isAsBefore && (!isUsual || this.usage.keepsChanges(stored, site));
     return [
-      ...this.runsAt(hit, site, atPasses, runsFor(atPasses)),
-      ...this.runsAt(hit, site, atChanges, runsAtChanges),
+      ...this.runsAt(hit, site, atPasses, runsFor(atPasses), isAsBefore ? 0 : ownAtPasses),
+      ...this.runsAt(hit, site, atChanges, runsAtChanges, keepsChange ? 0 : runsAtChanges),
     ];
+  }
+
+  /** Whether the variations still hit the stored call, as far as this site can tell. */
+  private hasNotShifted(stored: string, site: string): boolean {
+    const { former = {}, sites, usage } = this;
+    const usual = this.moved.get(stored) ?? stored;
+    if (!usage.keepsPasses(stored, usual)) return false;
+    return site === usual || usage.keepsPasses(site, site) || isHeirOfOther(site, stored, former, sites);
   }
 
   private atNew(hit: FaultPlan, site: string): Candidate[] {
@@ -123,10 +138,12 @@ export class SiteCandidates implements CandidateSource {
       site,
       passes.map((nth) => ({ nth })),
       passes.length + this.runsEach - 1,
+      0,
     );
   }
 
-  private runsAt(hit: FaultPlan, site: string, passes: readonly Pass[], runs: number): Candidate[] {
+  /** The first `own` of these runs are those of the failure's own step. */
+  private runsAt(hit: FaultPlan, site: string, passes: readonly Pass[], runs: number, own: number): Candidate[] {
     const stored = siteOfHit(hit);
     const labels = [this.plan.faults.flatMap((fault) => (siteOfHit(fault) === stored ? fault.label : []))];
     return inTurns(passes, runs).map(({ pass, rank, turn }) => {
@@ -138,6 +155,7 @@ export class SiteCandidates implements CandidateSource {
         words: this.sites[site]!,
         site,
         rank,
+        isOwn: rank < own,
         isNeeded: rank < CALLS_USUAL,
         labels,
         plan: (nth = pass.nth) => this.planAt(hit, site, { ...pass, nth }),
@@ -159,5 +177,5 @@ export class SiteCandidates implements CandidateSource {
 /** About how many runs these candidates need, before any run has shown how often their sites are passed. */
 export function plannedAtSites({ faults }: RunPlan, runsEach: number): number {
   const sites = new Set(faults.filter(isAtSite).map(siteOfHit)).size;
-  return Math.min(sites, HITS_VARIED) * Math.max(PASSES_MAX, runsEach * CALLS_USUAL);
+  return Math.min(sites, HITS_VARIED) * Math.max(PASSES_MAX - 1, (runsEach - 1) * CALLS_USUAL);
 }

@@ -78,12 +78,27 @@ export function soughtIn({ expected, failure }: BundleContent): Sought {
 /** Lines move, and the sources may be in another folder. */
 export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
 
-/** No lost write causes the anomalies whose sites begin so. */
-const NO_LOSSES = ['watch ', 'rejected write', 'malformed answer', 'wrong answer', 'unexplained '];
+/** The anomalies in which something is missing or old. Any other, such as a value that is there twice, is another failure. */
+const LOSSES = [
+  'lost',
+  'stale ',
+  'diverged',
+  'replicas differ',
+  'not linearizable',
+  'read goes back',
+  'commit goes back',
+  'deleted key is back',
+  'ended lease is back',
+  'resurrected message',
+  'lease ends early',
+  'two holders',
+  'revision falls',
+  'revision repeats',
+];
 
 /** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
 function mayBeLoss({ property, site = '', circumstance }: Sought): boolean {
-  if (property !== 'INV-WORKLOAD' || NO_LOSSES.some((start) => site.startsWith(start))) return false;
+  if (property !== 'INV-WORKLOAD' || !LOSSES.some((start) => site.startsWith(start))) return false;
   return readCircumstance(circumstance)?.restart !== 'none';
 }
 
@@ -91,9 +106,12 @@ function mayBeLoss({ property, site = '', circumstance }: Sought): boolean {
 const hasName = ({ function: name }: Sought): boolean => name !== undefined && fileOfOffset(name) === undefined;
 
 function isAlike(found: Sought, sought: Sought): boolean {
+  return (mayBeLoss(found) && mayBeLoss(sought)) || hasSameSite(found, sought);
+}
+
+function hasSameSite(found: Sought, sought: Sought): boolean {
   if (found.property !== sought.property) return false;
   if (sought.site === undefined) return true;
-  if (mayBeLoss(found) && mayBeLoss(sought)) return true;
   if (hasName(found) && hasName(sought)) return found.function === sought.function;
   return withoutLines(found.site) === withoutLines(sought.site);
 }
@@ -101,4 +119,15 @@ function isAlike(found: Sought, sought: Sought): boolean {
 export function soughtFinding({ verdict, findings }: RunResult, sought: Sought): Finding | undefined {
   const isSought = (finding: Finding): boolean => isAlike(soughtOf(finding), sought);
   return verdict === 'failed' ? findings.find((each) => allNamesOf(each).some(isSought)) : undefined;
+}
+
+/** For a run with the sought finding: whether it also has the stored symptom, and as before with or without a restart. */
+export function isSameSymptom({ findings }: RunResult, sought: Sought): boolean {
+  const restartOf = ({ circumstance }: Sought) => readCircumstance(circumstance)?.restart;
+  const isSame = (found: Sought): boolean => {
+    const restarts = [restartOf(found), restartOf(sought)];
+    const isAsBefore = restarts.includes(undefined) || (restarts[0] === 'none') === (restarts[1] === 'none');
+    return hasSameSite(found, sought) && isAsBefore;
+  };
+  return findings.flatMap(allNamesOf).map(soughtOf).some(isSame);
 }
