@@ -156,12 +156,12 @@ describe('after a new release with many new file calls', () => {
 
   it('a run without faults spares the many runs of a crash point, unless its site is passed more often now', async () => {
     const params = { site: 'old', nth: 2, when: 'before', state: 'one-lost', change: 2 };
-    const after = (passesBefore: number, failure: Failure) =>
+    const comparedWith = (passesBefore: number, failure: Failure) =>
       retested(sites, failure, {}, { kind: 'host.power-loss-in-call', params }, {}, passesBefore);
-    const kept = await after(20, () => false);
+    const kept = await comparedWith(20, () => false);
     expect([kept.answer, kept.runs]).toEqual(['passes', 12]);
     expect(retestText(kept)).toContain('1 more compared the file calls without faults;');
-    expect((await after(17, crashAt('old', 8, 8))).answer).toBe('fails');
+    expect((await comparedWith(17, crashAt('old', 8, 8))).answer).toBe('fails');
   });
 
   it('the wider search finds one that has moved to other code', async () => {

@@ -52,7 +52,7 @@ it('a fixed bug gets a quick form, which fails when the bug is back', { timeout:
   expect(await retests(`${path.slice(-13, -5)} --quick`)).toMatchObject([quick]);
   expect(await retests(`other ${path} --quick`)).toMatchObject([quick, quick]);
   // Three variations would do, but this plan has no neighbourhood that could show a rarer failure.
-  expect(await retests('other')).toMatchObject([{ runs: 10, before: { runs: 7, failed: 7 } }]);
+  expect(await retests('other')).toMatchObject([{ runs: 6, before: { runs: 7, failed: 7 } }]);
   expect(await run('corpus run missing')).toMatchObject({
     code: 64,
     err: expect.stringContaining('no file missing'),

@@ -65,7 +65,7 @@ it('a measured failure outlasts an edit, and is gone after its fix', { timeout: 
   expect((await retest(stored, await buildOf('edited'))).answer).toBe('fails');
   const fixed = await buildOf('fixed');
   expect(retestText(await retest(stored, { ...fixed, runs: 12 }))).toMatch(
-    /^the failure's faults took effect in \d+ runs, and none failed, where \d of 4 failed before(;.* passed too)?(; \d+ more missed the faults)?$/,
+    /^the failure's faults took effect in \d+ runs, and none failed, where \d of 4 failed before(;.* passed too)?(; \d+ more missed the faults)?(; corpus run --nearby .*)?$/,
   );
   const tooRare = { ...stored, measured: { ...measured, runs: 20, failing: [1] } };
   expect((await retest(tooRare, { ...fixed, runs: 2 })).answer).toBe('unsure');
