@@ -84,6 +84,8 @@ const FORMS = {
   causes: TEXT,
   /** The kinds of files whose loss the failure needs. It is absent until further runs have tested that. */
   files: LINES,
+  /** The keys of the failure, as JSON with digests in the place of its messages. They outlast its publication. */
+  keyDigests: TEXT,
 
   /** The site that earlier releases gave to a race. */
   formerSite: TEXT,

@@ -1,6 +1,6 @@
 /** Sorts the lines that programs print, without knowing their loggers. */
 
-export const WORDS_MAX = 10;
+const WORDS_MAX = 10;
 export const DATE_WORD = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|UTC)$/;
 const LEADING_TIME = /^.{0,30}?\d\d:\d\d:\d\d[\d.,:+Z-]*[\]"]?\s*/;
 

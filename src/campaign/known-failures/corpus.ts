@@ -11,6 +11,7 @@ import { orCannotWrite, writeUnmasked } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { withSecretsMasked } from '../../plan/publishing/data.ts';
+import { declareNames } from '../../plan/publishing/knowledge.ts';
 import { planText } from '../../plan/read.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { activeConfig } from '../active-config.ts';
@@ -113,6 +114,7 @@ export function readEntry(path: string): CorpusEntry {
   }
   const { plan: unread, measured, ...head } = read.data;
   const plan = planAt(`${path}: plan`, unread);
+  declareNames(basename(path), head.note, head.site);
   if (!isBuiltIn(plan.system)) noteVersion(head.version);
   const needs = needsOf(plan);
   const wanted = head.expect === 'fails' ? needs : [];

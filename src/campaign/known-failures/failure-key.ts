@@ -2,10 +2,10 @@
 
 import { z } from 'zod';
 import type { System } from '../../engine/system.ts';
-import { isBuiltIn } from '../../engine/systems/known.ts';
+import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { isStepOf, type StepName, stepNameOf } from '../../plan/acts.ts';
 import { UNIDENTIFIED, writePrinted } from '../../plan/circumstance.ts';
-import { readFacts } from '../../plan/finding-facts.ts';
+import { readFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { type FormerNames, formerNamesOf, type Identity, identitiesOf } from '../../plan/former-names/identities.ts';
 import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
 import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
@@ -13,12 +13,15 @@ import { listIn, neededFilesOf, SPARES } from '../../plan/losses.ts';
 import { withoutValues } from '../../plan/messages.ts';
 import { presentWording } from '../../plan/older-files/names.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { declareNames } from '../../plan/publishing/knowledge.ts';
+import { withholdsText } from '../../plan/publishing/mode.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
 import { isSameLine } from '../../plan/secrets/source-lines.ts';
 import { isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { withoutBuildFolders } from './identity/build-folders.ts';
 import { areSameCalls, callsOf, codeAt, nativeCodeAt, SOURCE_PLACE } from './identity/code.ts';
+import { digestedCircumstance, keyDigestsOf, namesCarriedBy, withDigests } from './identity/digests.ts';
 import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
 import { needsOf } from './identity/needs.ts';
 import { keysOf, type Origin, originOf } from './identity/origin.ts';
@@ -54,7 +57,7 @@ export const ACCEPTED_FAILURE = z.strictObject({
   diskError: z.boolean().optional().describe('only such a step with a disk error just before it, or only one without'),
   exit: z.int().optional().describe('only an exit with this code'),
   message: WORDS.optional().describe(
-    'only a failure with this whole line, in which # stands for times, numbers and ids',
+    'only a failure with this whole line, in which # stands for times, numbers and ids, or with its digest',
   ),
   lines: z.array(WORDS).optional().describe('only a crash or exit that comes with all of these lines'),
   circumstance: WORDS.overwrite(presentWording)
@@ -74,10 +77,12 @@ export type StoredEntry = z.output<typeof ACCEPTED_FAILURE>;
 export type AcceptedFailure = StoredEntry & Signature;
 
 /** The readers of entries call this, so that no other code takes a signature's text apart. */
-export const withSignatureRead = <Key extends FailureKey>(key: Key): Key & Signature => ({
-  ...key,
-  ...readSignature(key.signature),
-});
+export function withSignatureRead<Key extends FailureKey>(key: Key): Key & Signature {
+  // The user has written these for git, so CI may print them.
+  const { reason = '', owner = '' } = key as Partial<StoredEntry>;
+  declareNames(reason, owner, key.signature, key.stack ?? '', key.function ?? '', ...(key.calls ?? []));
+  return { ...key, ...readSignature(key.signature) };
+}
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
 export const FAILURE_KEY = ACCEPTED_FAILURE.omit({ owner: true, reason: true, expires: true });
@@ -139,11 +144,29 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
     const exact = failureSignature(finding.property, finding.site);
     const failure = isOurs
       ? { key: { scenario: plan.scenario, signature: exact }, exact, finding, isOfModel: true }
-      : { ...usersFailure(system, plan, finding), spared: listIn(plan.settings?.[SPARES]) };
+      : { ...publishableFailure(system, plan, finding), spared: listIn(plan.settings?.[SPARES]) };
     const name = JSON.stringify([failure.key, readFacts(finding.args).conditions]);
     if (!failures.has(name)) failures.set(name, failure);
   }
   return [...failures.values()];
+}
+
+function publishableFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
+  const failure = usersFailure(system, plan, finding);
+  const [own, ...carried] = namesCarriedBy<FailureKey>(finding).map((name) => ({ ...failure, ...name }));
+  if (own !== undefined) return { ...own, former: { ...own.former, carried } };
+  return withholdsText() ? { ...failure, key: withDigests(failure.key), former: { withText: failure } } : failure;
+}
+
+/** For a run that is about to be stored. Whoever reads it without its texts still gets the same failures. */
+export function withKeyDigests(result: RunResult): RunResult {
+  const system = withholdsText() ? findSystem(result.plan.system) : undefined;
+  if (system === undefined || isBuiltIn(system.id) || result.findings.length === 0) return result;
+  const findings = result.findings.map((finding) => {
+    const keyDigests = keyDigestsOf(publishableFailure(system, result.plan, finding));
+    return { ...finding, args: writeFacts({ keyDigests }, finding.args) };
+  });
+  return { ...result, findings };
 }
 
 function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
@@ -219,9 +242,13 @@ export function narrowSignatureOf(result: RunResult): string {
   return isOfUser ? narrowSignatureAt(finding) : signatureOf(result);
 }
 
-export function narrowSignatureAt(finding: Finding): string {
+/** Earlier releases stored no digests, and nor does a system that publishes its text. */
+export function narrowSignatureAt(finding: Finding, hasDigest = withholdsText()): string {
   const inFunction = LINE_NUMBER.test(finding.site) ? '' : functionOf(finding);
-  return narrowed(failureSignature(finding.property, finding.site), circumstanceOf(finding) || inFunction);
+  const [carried] = namesCarriedBy<FailureKey>(finding);
+  const circumstance = carried === undefined ? circumstanceOf(finding) : (carried.key.circumstance ?? '');
+  const part = hasDigest ? digestedCircumstance(circumstance) : circumstance;
+  return narrowed(failureSignature(finding.property, finding.site), part || inFunction);
 }
 
 const narrowed = (signature: string, circumstance = ''): string =>

@@ -1,3 +1,4 @@
+import { publishedText } from '../../plan/publishing/text.ts';
 import type { RunResult } from '../../plan/result.ts';
 
 /** What of a result a signature is made of. */
@@ -43,7 +44,7 @@ export function siteOf({ property, findings }: Pick<RunResult, 'property' | 'fin
 export function signatureOf(result: Signed): string {
   if (result.verdict === 'failed') return failureSignature(result.property, siteOf(result));
   if (result.reason !== 'crashed' && result.reason !== 'hung') return '';
-  return `${result.reason}: ${firstLine(result.pending)}`;
+  return `${result.reason}: ${publishedText(firstLine(result.pending))}`;
 }
 
 /** Folders go, the file's name stays; numbers go, except the exit code. */

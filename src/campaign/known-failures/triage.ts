@@ -137,7 +137,9 @@ export class Triage {
   private namesOf(signature: string): string[] {
     const [run] = this.hasKeys && this.earlier.size + this.entries.size > 0 ? this.ownRuns(signature) : [];
     const failure = run && this.openFailuresOf(run).find(({ finding }) => narrowSignatureAt(finding) === signature);
-    return failure === undefined ? [signature] : allNamesOf(failure.finding).map(narrowSignatureAt).reverse();
+    const names = failure === undefined ? [] : allNamesOf(failure.finding).toReversed();
+    const stored = names.flatMap((each) => [narrowSignatureAt(each, false), narrowSignatureAt(each, true)]);
+    return [...new Set(stored).difference(new Set([signature])), signature];
   }
 
   private openFailuresOf({ campaign, index }: { campaign: number; index: number }): readonly KeyedFailure[] {

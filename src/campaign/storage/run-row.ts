@@ -1,6 +1,6 @@
 import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, NONDETERMINISM, recordOf } from '../../plan/run-record.ts';
-import { narrowSignatureOf } from '../known-failures/failure-key.ts';
+import { narrowSignatureOf, withKeyDigests } from '../known-failures/failure-key.ts';
 import { siteOf } from '../known-failures/signature.ts';
 import { SEED, type Slot } from '../order.ts';
 import { planHash } from '../plan-hash.ts';
@@ -41,7 +41,7 @@ export function rowOf(slot: Omit<Slot, 'derived'>, origin: string, run: PoolRun,
     wallMs,
     coverage: result.coverage ?? [],
     planJson: kept ? planJson : '',
-    detail: end.reason === NONDETERMINISM ? differenceText(run, second!) : detailText(judged),
+    detail: end.reason === NONDETERMINISM ? differenceText(run, second!) : detailText(withKeyDigests(judged)),
   };
 }
 

@@ -2,9 +2,11 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { addAcceptedFailure } from '../../campaign/known-failures/accepted-file.ts';
 import { entryText, isDay, withSignatureRead } from '../../campaign/known-failures/failure-key.ts';
+import { withDigests } from '../../campaign/known-failures/identity/digests.ts';
 import { sortOf } from '../../campaign/known-failures/identity/sort.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import { withholdsText } from '../../plan/publishing/mode.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { CommandOutput } from '../terminal/output.ts';
@@ -37,12 +39,13 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   const accepted = await Accepted.read(activeConfig()?.file);
   const { file } = accepted;
   const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, engine);
-  const { key } = failure;
+  // An older bundle names its failure with its messages.
+  const key = withholdsText() ? withDigests(failure.key) : failure.key;
   const comparison = await compare(key, failure, bundle, db);
   const asRead = withSignatureRead(key);
   const sort = failure.isOfModel ? 'rule' : sortOf(asRead);
   const isWide = comparison.alsoCovered.length > 0;
-  const covers = [...coverageLines(key), ...sortLines(sort, asRead)];
+  const covers = [...coverageLines(failure.former?.withText?.key ?? key), ...sortLines(sort, asRead)];
   const shown = `${[...covers, ...(hasNeedlessHits ? [NEEDLESS] : []), ...comparisonLines(comparison)].join('\n')}\n`;
   if (json) out.stderr(shown);
   else out.stdout(shown);

@@ -9,8 +9,10 @@ import { during } from '../../campaign/workers/tasks.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { checkFolder, orCannotWrite, writeInReports, writeWhole } from '../../plan/input/write-file.ts';
+import { checkFolder, orCannotWrite, writeAskedFor, writeInReports, writeWhole } from '../../plan/input/write-file.ts';
 import { quoted } from '../../plan/publishing/knowledge.ts';
+import { IS_CI, withholdsText } from '../../plan/publishing/mode.ts';
+import { privatePath } from '../../plan/publishing/private.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { nativePart } from '../../programs/toolchain/compile.ts';
@@ -111,11 +113,15 @@ async function playAndTell(
 ): Promise<number> {
   const { runs = DEFAULTS.runs, controls = DEFAULTS.controls, jobs = DEFAULTS.jobs, runMs, json } = options;
   const logs = join(options.reports, 'confirm', basename(path, '.json'));
-  const logOf = ({ name }: Run): string => join(logs, `${name}.log`);
+  const wholeLogs = withholdsText() && !IS_CI ? privatePath('confirm', resolve(logs)) : logs;
+  const logOf = ({ name }: Run, folder = logs): string => join(folder, `${name}.log`);
   const onRun = (run: Run): void => {
-    // This also masks the lines of source that a runtime quotes.
-    const lines = run.outcome.log.map(quoted);
+    const { log, steps, failures, error = '' } = run.outcome;
+    for (const text of [error, ...failures.map((each) => each.text)]) quoted(text);
+    const lines = withholdsText() ? steps : log;
     writeInReports(logOf(run), () => writeWhole(logOf(run), `${lines.join('\n')}\n`));
+    const whole = logOf(run, wholeLogs);
+    if (wholeLogs !== logs) writeInReports(whole, () => writeAskedFor(whole, `${log.join('\n')}\n`, options.reports));
     (json ? out.stderr : out.stdout)(`${cut(masked(runLine(run)), LINE_LENGTH_MAX)}\n`);
   };
   const { signal, release } = interruptOfProcess();
@@ -138,11 +144,17 @@ async function playAndTell(
     out.stderr(`firedrill confirm: cannot save the result in ${savedPath(path)}: ${systemReason(error)}\n`);
   }
   if (json) {
-    const details = made.map(({ outcome, ...run }) => ({ ...run, ...outcome, log: logOf({ ...run, outcome }) }));
+    const details = made.map((run) => {
+      const {
+        outcome: { steps: _, ...outcome },
+        ...head
+      } = run;
+      return { ...head, ...outcome, log: logOf(run, wholeLogs) };
+    });
     out.stdout(`${JSON.stringify({ bundle: path, isCheckable: true, ...verdict, reproduction, details }, null, 2)}\n`);
   } else {
     const where = [
-      `The logs are in ${logs}.`,
+      `The logs are in ${wholeLogs}.`,
       ...(reproduction ? [`Without firedrill: node ${join(reproduction, 'run.mjs')}`] : []),
     ];
     out.stdout(`${['', ...where, ...summaryLines(verdict)].join('\n')}\n`);

@@ -19,7 +19,7 @@ export const CONFIRM: Row<{ readonly name: 'confirm'; readonly options: ConfirmO
     value('out', 'write a reproduction that needs no firedrill to this new folder'),
     value('jobs', 'runs at a time (default: 3 or 4, by the number of cores)'),
     value('for', 'the limit of real time for each run (default: 8m, and three times its simulated time)'),
-    value('reports', "folder of the reports; the runs' logs go into its subfolder confirm (default: reports)"),
+    value('reports', "folder of the reports; the runs' steps go into its subfolder confirm (default: reports)"),
     JSON_FLAG,
   ],
   examples: [

@@ -2,6 +2,7 @@
 
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { SentNews } from '../../campaign/code-coverage/reached.ts';
+import { withKeyDigests } from '../../campaign/known-failures/failure-key.ts';
 import { learnFrom } from '../../plan/publishing/data.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { Shard } from '../../plan/shard.ts';
@@ -73,7 +74,9 @@ export function emptyRecords(shard: Shard, startedAt: string, dirty: boolean): G
 }
 
 export const packRuns = (runs: readonly GatedRun[]): string =>
-  deflateRawSync(JSON.stringify(runs), { level: 1 }).toString('base64');
+  deflateRawSync(JSON.stringify(runs.map((run) => ({ ...run, result: withKeyDigests(run.result) }))), {
+    level: 1,
+  }).toString('base64');
 
 export function unpackRuns(packed: string): GatedRun[] {
   const runs = JSON.parse(inflateRawSync(Buffer.from(packed, 'base64')).toString());

@@ -15,6 +15,10 @@ export interface FormerNames<Failure> {
   misplaced?: Failure | undefined;
   /** The same failure with the whole paths of the sources that its lines name. */
   withBuildFolders?: Failure | undefined;
+  /** The same failure with messages in the place of its digests. */
+  withText?: Failure | undefined;
+  /** All of the above, as a published finding carries them. */
+  carried?: readonly Failure[] | undefined;
 }
 
 /** How today's release names a finding. */
@@ -67,8 +71,12 @@ export function identitiesOf<Failure extends Named<Failure>>(failure: Failure): 
   };
   return [
     own,
-    ...[former.atWrapper, former.misplaced, former.withBuildFolders].flatMap((each) =>
-      each === undefined ? [] : identitiesOf(each),
-    ),
+    ...[
+      former.atWrapper,
+      former.misplaced,
+      former.withBuildFolders,
+      former.withText,
+      ...(former.carried ?? []),
+    ].flatMap((each) => (each === undefined ? [] : identitiesOf(each))),
   ];
 }

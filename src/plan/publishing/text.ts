@@ -3,9 +3,9 @@
  * data.ts alone make that type. They keep what is known to be firedrill's own or a name, and withhold all else.
  */
 import { constants } from 'node:os';
+import { tagOf } from '../message-digest.ts';
 import { messageOf } from '../messages.ts';
 import { masked } from '../secrets/masking.ts';
-import { lettersOf } from '../secrets/source-lines.ts';
 import { IS_CI, withholdsText } from './mode.ts';
 import { isKnownWord, quotedWords, type Word, wordsOf } from './words.ts';
 
@@ -81,4 +81,4 @@ export function publishedText(text: string): Published {
 export const terminalText = (text: string): string => (IS_CI ? publishedText(text) : masked(text));
 
 /** Takes the place of a message that tells failures apart. Its 16 bits leave out all words with digits. */
-export const withheldMessage = (message: string): string => `[withheld:${lettersOf(messageOf(message))}]`;
+export const withheldMessage = (message: string): string => `[withheld:${tagOf(messageOf(message))}]`;

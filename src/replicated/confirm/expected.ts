@@ -7,6 +7,7 @@ import { keysOf, type Origin, originOf } from '../../campaign/known-failures/ide
 import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import { type Circumstance, readCircumstance } from '../../plan/circumstance.ts';
 import { type FindingFacts, writeFacts } from '../../plan/finding-facts.ts';
+import { areOneMessage, messageDigest, tagOf } from '../../plan/message-digest.ts';
 import { failureAt } from '../../plan/same-failure.ts';
 import { MASK } from '../../plan/secrets/masking.ts';
 import { READY } from '../../system/definition/cluster.ts';
@@ -62,11 +63,26 @@ function withMasksAsWords({ args, ...finding }: RealFinding): RealFinding {
 
 const lettersOf = (text: string): string => text.replace(/\P{L}/gu, '');
 
+/** A reproduction may be published. Of a text with masks, it has the length and the digest of each part between them. */
+function digestOf(text: string): string {
+  const parts = text.split(ANY_TEXT).map(lettersOf);
+  return parts.length === 1 ? messageDigest(text) : parts.map((part) => part.length + tagOf(part)).join(ANY_TEXT);
+}
+
+/** Whether the letters begin with the first of these parts and end with the last, and have the others between them. */
+function hasParts([first = '', ...others]: readonly string[], letters: string): boolean {
+  const length = Number.parseInt(first, 10);
+  if (length > letters.length || length + tagOf(letters.slice(0, length)) !== first) return false;
+  if (others.length === 0) return length === letters.length;
+  for (let at = length; at <= letters.length; at++) if (hasParts(others, letters.slice(at))) return true;
+  return false;
+}
+
 /** A real run knows no secrets, so it has the value where the simulation has a mask. */
 function isSameText(expected: string, real: string): boolean {
-  const parts = expected.split(ANY_TEXT).map(lettersOf);
-  if (parts.length === 1) return expected === real;
-  return parts.join('') !== '' && new RegExp(`^${parts.join('.*')}$`).test(lettersOf(real));
+  const parts = expected.split(ANY_TEXT);
+  if (parts.length === 1) return areOneMessage(expected, real);
+  return parts.some((part) => !part.startsWith('0')) && hasParts(parts, lettersOf(real));
 }
 
 export function expectedOf(given: RealFinding, hostNames: readonly string[]): Expected {
@@ -75,9 +91,13 @@ export function expectedOf(given: RealFinding, hostNames: readonly string[]): Ex
   const end = endOf(finding, hostNames);
   if (end !== undefined) {
     const { message = '', lines = [] } = keysOf(end, site);
-    return { property, site, end: { message, lines, inFunction: end.stack[0] ?? '' } };
+    return {
+      property,
+      site,
+      end: { message: digestOf(message), lines: lines.map(digestOf), inFunction: end.stack[0] ?? '' },
+    };
   }
-  const [reason, restarts] = [reasonOf(finding), restartsOf(finding)];
+  const [reason, restarts] = [digestOf(reasonOf(finding)), restartsOf(finding)];
   return { property, site, ...(reason && { reason }), ...(restarts.length > 0 && { restarts }) };
 }
 

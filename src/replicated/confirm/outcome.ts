@@ -33,6 +33,8 @@ export interface Outcome {
   readonly isOurs?: boolean;
   /** The steps as they were played, between the lines of the programs. */
   readonly log: readonly string[];
+  /** The same without the text of programs. */
+  readonly steps: readonly string[];
 }
 
 export const outOfTime = (seconds: number): string => `it was not over after ${seconds} s`;
@@ -45,4 +47,5 @@ export const brokenRun = (error: string): Outcome => ({
   missed: [],
   error,
   log: [],
+  steps: [],
 });

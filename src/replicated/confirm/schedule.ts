@@ -89,11 +89,11 @@ export interface ScheduledHost {
 export interface Expected {
   readonly property: string;
   readonly site: string;
-  /** What is wrong, without data. */
+  /** A digest of what is wrong, without data. */
   readonly reason?: string;
   /** One of these must lie between the operations that contradict each other. */
   readonly restarts?: readonly Circumstance['restart'][];
-  /** Of a program's end, without times and numbers: its error, the lines that give its cause, and its function or ''. */
+  /** Of a program's end, without times and numbers: digests of its error and of the lines that give its cause, and its function or ''. */
   readonly end?: { readonly message: string; readonly lines: readonly string[]; readonly inFunction: string };
 }
 

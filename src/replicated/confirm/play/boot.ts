@@ -116,7 +116,7 @@ export class Boot {
     const command = host.commandFor({ ...launch, env: { ...launch.env, ...(node && { NODE: node.name }) } }, true);
     const onLine = (line: string): void => {
       this.lastLine = line;
-      notes.log(SETUP_HOST, `prints ${line}`);
+      notes.quote(SETUP_HOST, `prints ${line}`);
     };
     const program = new RealProgram(command, host.disk, { onLine, onCall: (call) => call.go() });
     // A tool may wait for ever on a connection that a fault has broken. The setup meets no fault.

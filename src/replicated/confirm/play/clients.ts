@@ -100,7 +100,7 @@ export class Clients {
       if (this.checksTimers && isOk(attempt) && calmSinceUs <= attempt.callUs) attempt.calmSinceUs = calmSinceUs;
     }
     if ('error' in result) this.lastError = `${input.op} on ${node}: ${result.error}`;
-    notes.log(client, attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));
+    notes.quote(client, attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));
     return attempt;
   }
 

@@ -94,7 +94,7 @@ export class Cluster implements NodeListener {
   }
 
   onLine(node: RealNode, line: string): void {
-    this.notes.log(node.name, `prints ${readableLine(line)}`);
+    this.notes.quote(node.name, `prints ${readableLine(line)}`);
     this.states.onLine(node, line);
     const fatal = this.matchOf('fatal', line);
     if (fatal === undefined || this.isHarmless(line)) return;
@@ -118,7 +118,7 @@ export class Cluster implements NodeListener {
     const text = `${ending ? `exits with ${ending.signal || ending.code}` : 'has a crash'}: ${error}`;
     const finding = { property: 'INV-NO-EXCEPTION', site: ending ? 'exit' : 'crash', args: { error, ...origin } };
     const isExcused = this.definition.failOnCrash === 'none' || this.isHarmless(error) || this.withDiskError.has(node);
-    notes.log(node.name, text);
+    notes.quote(node.name, text);
     if (ending !== undefined) this.clients.onStop('exit');
     if (this.states.isMember(node) && (notes.isExpected(finding) || (this.hasBooted && !isExcused)))
       notes.fail(finding, `${node.name} ${text}`);

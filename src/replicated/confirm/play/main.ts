@@ -33,7 +33,7 @@ function end(error?: unknown): never {
 process.on('uncaughtException', end);
 setTimeout(() => end(new RunProblem(outOfTime(order.seconds))), order.seconds * 1_000 - nowMs());
 // The bridge to an adapter passes on what that prints in this way.
-console.error = (...words: unknown[]): void => notes.log('adapter', `prints ${format(...words)}`);
+console.error = (...words: unknown[]): void => notes.quote('adapter', `prints ${format(...words)}`);
 
 const cluster = new Cluster(await loadDefinition(schedule, join(order.folder, 'parts')), schedule, order, notes);
 await cluster.install();

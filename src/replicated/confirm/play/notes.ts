@@ -20,7 +20,7 @@ export class Notes {
   private readonly failures = new Map<string, Outcome['failures'][number]>();
   private readonly added = new Set<string>();
   private readonly missed = new Set<string>();
-  private readonly lines: string[] = [];
+  private readonly lines: { readonly text: string; readonly isQuote: boolean }[] = [];
   private readonly sleepers = new Set<() => void>();
 
   constructor({ expected, hosts }: Schedule) {
@@ -32,9 +32,15 @@ export class Notes {
     return isSame(this.expected, finding, this.hostNames);
   }
 
-  log(actor: string, text: string): void {
-    const count = this.lines.push(`${(nowMs() / 1_000).toFixed(3).padStart(8)} s  ${actor}  ${text}`);
-    if (count > LOG_LINES_MAX) this.lines.splice(0, LOG_LINES_MAX / 4);
+  /** For a line in our own words. */
+  log(actor: string, words: string, isQuote = false): void {
+    const text = `${(nowMs() / 1_000).toFixed(3).padStart(8)} s  ${actor}  ${words}`;
+    if (this.lines.push({ text, isQuote }) > LOG_LINES_MAX) this.lines.splice(0, LOG_LINES_MAX / 4);
+  }
+
+  /** For a line that may have the text of a program. */
+  quote(actor: string, words: string): void {
+    this.log(actor, words, true);
   }
 
   fail(finding: RealFinding, text: string): void {
@@ -44,7 +50,8 @@ export class Notes {
     // The expected failure comes last.
     this.failures.delete(kind);
     this.failures.set(kind, { site: finding.site, text });
-    this.log('check', `${text}; ${isSame ? 'that is the same failure' : `that is ${kind}`}`);
+    this.quote('check', text);
+    this.log('check', isSame ? 'that is the same failure' : `that is ${kind}`);
   }
 
   add(what: string): void {
@@ -64,7 +71,8 @@ export class Notes {
       added: [...this.added],
       missed: [...this.missed],
       ...(error !== undefined && { error }),
-      log: this.lines,
+      log: this.lines.map(({ text }) => text),
+      steps: this.lines.flatMap(({ text, isQuote }) => (isQuote ? [] : text)),
     };
   }
 

@@ -70,7 +70,7 @@ export class States implements KnownStates, Members {
     };
     const engine = { report, world: { nowUs: 0, trace: { recording: false } } } as unknown as Engine;
     this.invariants = new StateInvariants(engine, definition.properties ?? {}, (problem) =>
-      notes.log('check', problem),
+      notes.quote('check', problem),
     );
     this.view = viewOf(this.current, this.lines, clients);
   }
@@ -215,7 +215,7 @@ export class States implements KnownStates, Members {
     const [machine, { state }, latest] = [asMachine(node), report, this.latest.get(node.name)];
     const before = latest?.life === report.life ? latest.state : undefined;
     if (state.role !== before?.role || !isSameTerm(state, before))
-      notes.log(node.name, `reports ${JSON.stringify(state)}`);
+      notes.quote(node.name, `reports ${JSON.stringify(state)}`);
     invariants.checkAll(machine, state, before ?? {});
     this.current.set(node.name, state);
     this.latest.set(node.name, report);
@@ -234,7 +234,8 @@ export class States implements KnownStates, Members {
     try {
       return property(new Map(running), this.view);
     } catch (error) {
-      this.notes.miss(`a property, which throws ${error}`);
+      this.notes.quote('check', `a property throws ${error}`);
+      this.notes.miss('a property, which throws');
       return true;
     }
   }
