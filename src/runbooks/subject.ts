@@ -9,7 +9,7 @@ import { ACCIDENT } from '../programs/linux/last-words.ts';
 import type { ServerKernel } from '../programs/servers/host.ts';
 import type { Postgres } from '../programs/servers/postgres/server.ts';
 import type { Kernel } from '../programs/supervisor/kernel.ts';
-import type { Unit } from '../programs/supervisor/unit.ts';
+import type { Cause, Unit } from '../programs/supervisor/unit.ts';
 import type { StopCause } from '../sim/host/journal.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
@@ -187,18 +187,18 @@ export class ScenarioSubject extends DeployedSubject {
     host: number,
     unit: Unit,
     error: string,
-    code: string,
+    cause: Cause,
     site: string,
     place?: Record<string, string>,
   ): void {
     this.log(host, site === '' ? error : `${error} (${site})`);
-    if (this.mayCrash(host) && code !== ACCIDENT && this.crashes.isPartOfIncident(host, unit)) {
+    if (this.mayCrash(host) && cause.code !== ACCIDENT && this.crashes.isPartOfIncident(host, unit)) {
       this.crashes.excuse(host, IN_RUNBOOK, error);
       return;
     }
     const isRepeated = this.clients.includes(host) && unit.lives > 1;
     const hint = '; in a scenario clients start again and again, unless operations.load takes their place';
-    super.crashed(host, unit, isRepeated ? error + hint : error, code, site, place);
+    super.crashed(host, unit, isRepeated ? error + hint : error, cause, site, place);
   }
 
   override onStop(machine: Machine, cause: StopCause): void {

@@ -11,16 +11,17 @@ const HANDLER = "process.on('uncaughtException', (error) => (console.error(error
 function ending(code: string, more: object = {}) {
   const entry = program(`
     import fs from 'node:fs';
-    import { connect } from 'node:net';
+    import { connect, createServer } from 'node:net';
+    import { Worker } from 'node:worker_threads';
     setInterval(() => {}, 1000);
-    if (!fs.existsSync('once')) setTimeout(() => { fs.writeFileSync('once', ''); ${code} }, 1500);`);
+    if (!fs.existsSync('once')) setTimeout(async () => { fs.writeFileSync('once', ''); ${code} }, 1500);`);
   const adapter = program(`
     const values = [];
     export const add = ({ value }) => void values.push(value);
     export const list = () => values;`);
   const workload = { kind: 'set', adapter, clients: 1, everyMs: 100 } as const;
   return defineSystem({
-    services: { n1: { entry } },
+    services: { n1: { entry, restart: 'always' } },
     workload,
     faults: [],
     finalRestart: false,
@@ -32,6 +33,8 @@ function ending(code: string, more: object = {}) {
 it.each([
   'process.abort()',
   'process.exit(1)',
+  'createServer().listen(7, () => process.exit(0))',
+  "new Worker('process.exit(3)', { eval: true })",
   `${HANDLER} undefined.compact()`,
   "console.error('connect ECONNREFUSED'); process.exit(1)",
   "connect(9, 'n1').on('error', ({ message }) => (console.error(message), console.error('bad index'), process.exit(1)))",
@@ -45,6 +48,32 @@ it.each([
   ['process.abort()', { failOnCrash: 'none' }],
 ])('`%s` is allowed with %o', async (code, more) => {
   expect(await endings(ending(code, more), 1)).toEqual(['passed']);
+});
+
+const FAILED_WRITE =
+  "await new Promise((done) => setTimeout(done, 200)); try { fs.writeFileSync('wal', Buffer.alloc(9000)); } catch {}";
+const TAKES_INPUT = `await new Promise((done) => {
+  createServer((socket) => socket.on('data', done)).listen(7);
+  connect(7, 'n1').write('next');
+});`;
+
+it.each([
+  ["console.error('the journal is gone'); process.exit(1)", /^passed/],
+  [`${TAKES_INPUT} console.error('the journal is gone'); process.exit(1)`, /^fatal-exit/],
+  ["throw new Error('the journal is gone')", /^crash at/],
+  ["throw new Error('cannot append (ENOSPC)')", /^passed/],
+  ['process.abort()', /^fatal-exit/],
+])('after a failed write, `%s` ends with %s', async (code, expected) => {
+  const strikes = [{ fault: 'disk.full', host: 'n1', atMs: 1_600, forMs: 150 }];
+  expect(await endings(ending(`${FAILED_WRITE} ${code}`, { strikes }), 1)).toEqual([expect.stringMatching(expected)]);
+});
+
+it.each([
+  ["new Worker('throw new Error(1)', { eval: true }).on('error', () => {})", /^crash at/],
+  ["fs.appendFileSync('node.log', 'checksum mismatch\\n')", /^fatal-line/],
+])('a node that goes on after `%s` fails the run', async (code, expected) => {
+  const defined = ending(code, { logLines: { fatal: [/mismatch/] } });
+  expect(await endings(defined, 1)).toEqual([expect.stringMatching(expected)]);
 });
 
 it('a programming error fails the run also while the node stops on a signal', async () => {

@@ -240,8 +240,7 @@ export class Connection implements StreamEnd {
     const { inbox, owner } = this;
     if (this.isClosed) this.discard();
     while (this.events !== null && this.isReading && !this.isLate && !this.hasPeerEnded) {
-      const { events } = this;
-      const readyBytes = inbox.readyBytes();
+      const [events, readyBytes] = [this.events, inbox.readyBytes()];
       const count = readyBytes > 0 ? this.chooseRead(readyBytes) : readyBytes;
       if (count < 0) break;
       const bytes = inbox.take(count);
@@ -249,6 +248,7 @@ export class Connection implements StreamEnd {
       const sites = inbox.sitesOfLast(count);
       this.owesAck = true;
       this.hasPeerEnded = count === 0;
+      if (owner.intake?.meetsError(this.local.port) === false && count > 0) owner.intake.takes();
       owner.enter(() => (count === 0 ? events.onEnd() : events.onData(bytes, sites[0]?.[1] ?? '', sites)));
     }
     this.wire.due.push(this);
@@ -256,6 +256,7 @@ export class Connection implements StreamEnd {
     if (error === '' || events === null) return;
     if (!this.isFull && (!this.isReading || this.isLate || this.hasPeerEnded)) return;
     this.abandon();
+    owner.intake?.meetsError(this.local.port);
     owner.enter(() => events.onError(error));
   }
 

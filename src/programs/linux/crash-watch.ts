@@ -2,6 +2,7 @@ import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import { formerly } from '../../plan/former-names/findings.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { STOP_US } from '../kernel/intake.ts';
 import { ownPlaceOf, type Place, thrownPlaceOf } from './crash-place.ts';
 import { crashedFunction, ownFunctions, printedFunctions } from './crashed-function.ts';
 import { lacksReason, linesAround, type PrintedLine } from './last-lines.ts';
@@ -16,7 +17,7 @@ import {
   type LastMoment,
 } from './last-words.ts';
 import { REPORT, TRACEBACK } from './runtimes.ts';
-import type { CrashScene, Ending, Surroundings } from './surroundings.ts';
+import type { CrashScene, Ending, ProcessEnd, Surroundings } from './surroundings.ts';
 import { javaStackAt } from './thrown-stacks.ts';
 
 /** What a program has printed, or has been refused, so shortly before its end may be the cause. */
@@ -26,12 +27,12 @@ const RECENT_LINES_MAX = 20_000;
 const FUNCTIONS_MAX = 10;
 /** A thread gets so long to print its message and its stack. */
 const REPORT_US = 100 * MS;
-/** A server that stops in order after a disk error needs some seconds for that. */
-const STOP_US = 5 * SECOND;
 /** A program that aborts because of what it has printed does so at once. */
 const ABORT_US = 10 * MS;
 /** Rust and UBSan report an error without a stack, and no signal need follow. */
 const REPORT_WITHOUT_STACK = /\bpanicked at |:\d+: runtime error: /;
+
+type End = Ending & Partial<Pick<ProcessEnd, 'name' | 'servedUs'>>;
 
 function originArgs(functions: readonly string[], lines: readonly string[], error: string): FindingFacts {
   const nearbyLine = lacksReason(error) ? lines.find((line) => !lacksReason(line)) : undefined;
@@ -47,7 +48,7 @@ export class CrashWatch {
   private readonly isHarmless: (error: string) => boolean;
   private readonly printed: PrintedLine[] = [];
   private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
-  private diskError = { errno: '', atUs: -Infinity };
+  private diskErrorUs: Us = -Infinity;
   private stack: { readonly atUs: Us; readonly frames: CodeStack; readonly unreportedPid?: number } | undefined;
   /** Of a process that has printed its error and crashed after another one had crashed without any. */
   private reporterStack: CodeStack | undefined;
@@ -55,7 +56,7 @@ export class CrashWatch {
   private errorExit = { atUs: -Infinity, program: '', code: 0 };
   private exitStack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
   /** A crash whose report may not be complete. */
-  private open: { readonly atUs: Us; signal: string; isHarmful?: boolean } | undefined;
+  private open: { readonly atUs: Us; signal: string; end?: End | undefined; isHarmful?: boolean } | undefined;
 
   constructor(host: CrashWatch['host'], onCrash: CrashWatch['onCrash'], isHarmless: CrashWatch['isHarmless']) {
     this.isHarmless = isHarmless;
@@ -65,6 +66,10 @@ export class CrashWatch {
 
   get recentLines(): string[] {
     return this.linesSince(this.crashedUs - RECENT_US);
+  }
+
+  get isReporting(): boolean {
+    return this.open !== undefined;
   }
 
   print(line: string): void {
@@ -145,22 +150,19 @@ export class CrashWatch {
     return { ...present, ...formerly(() => ({ now: present, beforeSecond: second, beforeFirst: asPrinted() })) };
   }
 
-  onChildKilled(signal: string): void {
+  onChildKilled(signal: string, end?: End): void {
     if (signal === 'SIGSEGV') this.closeHarmless(signal);
-    if (CRASH_SIGNALS.test(signal)) this.begin(signal);
+    if (CRASH_SIGNALS.test(signal)) this.begin(signal, end);
   }
 
-  /**
-   * Only its exit tells that Python has not handled an error, and a script or a parent may hide that exit. A process
-   * that is no server may be a client, whose other errors are expected.
-   */
-  onPythonFailed(code: number, isServer: boolean): void {
-    const crash = crashIn(this.recentLines, this.momentOf({ code, signal: '' }));
-    if (crash !== undefined && (isServer || crash.code === ACCIDENT)) this.begin('');
+  /** Only its exit tells that Python has not handled an error. Of a routine helper, only a programming error `counts`. */
+  onPythonFailed(end: End, counts: boolean): void {
+    const crash = crashIn(this.recentLines, this.momentOf(end));
+    if (crash !== undefined && (counts || crash.code === ACCIDENT)) this.begin('');
   }
 
-  onDiskError(errno: string): void {
-    this.diskError = { errno, atUs: this.nowUs };
+  onDiskError(): void {
+    this.diskErrorUs = this.nowUs;
   }
 
   /** Returns whether this is refused for the first time. */
@@ -170,20 +172,20 @@ export class CrashWatch {
     return isNew;
   }
 
-  momentOf(ending: Pick<Ending, 'code' | 'signal'>): LastMoment {
-    const { diskError, followsDiskError, recentStack } = this;
-    return { ...ending, diskError: diskError.errno, followsDiskError, stack: recentStack };
+  private momentOf(end: End): LastMoment {
+    const { followsDiskError, recentStack: stack } = this;
+    return { ...end, followsDiskError, stack, lastLines: this.linesSince(end.servedUs ?? -1) };
   }
 
   /** The crash with which the program ends. Without an ending, it is being killed. */
-  crashAt(ending?: Ending): Crash | undefined {
+  crashAt(ending?: End): Crash | undefined {
     if (ending?.signal === 'SIGSEGV') this.closeHarmless(ending.signal);
     const isOwn = ending !== undefined && (this.open === undefined || CRASH_SIGNALS.test(ending.signal));
     return isOwn ? crashIn(this.recentLines, this.momentOf(ending)) : this.openCrash(true);
   }
 
   /** A server that stops in order prints its fatal line some seconds before it exits. */
-  exitAt(ending: Ending): Exit {
+  exitAt(ending: End): Exit {
     const moment = this.momentOf(ending);
     const slow = exitIn(this.linesSince(this.crashedUs - STOP_US), moment);
     return { ...(slow.isFatal ? slow : exitIn(this.recentLines, moment)), program: this.programBehind(ending.code) };
@@ -230,7 +232,7 @@ export class CrashWatch {
   }
 
   private get followsDiskError(): boolean {
-    return this.crashedUs - this.diskError.atUs <= STOP_US;
+    return this.crashedUs - this.diskErrorUs <= STOP_US;
   }
 
   private originOfLine(error: string, printed: readonly PrintedLine[]): FindingFacts {
@@ -249,7 +251,7 @@ export class CrashWatch {
   /** A process that goes on without one of its threads has not stopped on purpose, so only its message can excuse that. */
   private openCrash(hasStopped: boolean): Crash | undefined {
     if (this.open === undefined) return undefined;
-    const moment = this.momentOf({ code: 1, signal: this.open.signal });
+    const moment = this.momentOf({ ...this.open.end, code: 1, signal: this.open.signal, signalOfChild: '' });
     return crashIn(this.recentLines, hasStopped ? moment : { ...moment, followsDiskError: false });
   }
 
@@ -265,13 +267,13 @@ export class CrashWatch {
     this.forget();
   }
 
-  private begin(signal: string): void {
+  private begin(signal: string, end?: End): void {
     if (this.onCrash === undefined) return;
     if (this.open !== undefined) {
       this.open.signal ||= signal;
       return;
     }
-    const open = { atUs: this.nowUs, signal };
+    const open = { atUs: this.nowUs, signal, end };
     this.open = open;
     this.host.agenda.after(this.followsDiskError ? STOP_US : REPORT_US, () => {
       if (this.open !== open) return;

@@ -2,7 +2,7 @@
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { messageOf, saysWhy } from '../../plan/messages.ts';
 import { crashedFunction, firstStackIn, ownFunctions, printedFunctions } from './crashed-function.ts';
-import { passedOnIn, quotesDiskError, STOPPED } from './passed-on-errors.ts';
+import { errorBehind, STOPPED } from './passed-on-errors.ts';
 import {
   framesIn,
   JAVA_EXCEPTION,
@@ -18,6 +18,7 @@ import type { Ending } from './surroundings.ts';
 import { withoutUsage } from './usage-text.ts';
 
 export const CRASH_SIGNALS = /^SIG(SEGV|BUS|ILL|FPE|ABRT|TRAP)$/;
+export const STOP_SIGNALS = /^SIG(TERM|INT|QUIT|KILL)$/;
 /** The `code` of a crash that no fault excuses, because no program stops in that way on purpose. */
 export const ACCIDENT = 'accident';
 
@@ -37,10 +38,11 @@ export const FRAMES_SHOWN = 4;
 const LAST_LINES = 10;
 
 export interface LastMoment extends Pick<Ending, 'code' | 'signal'>, Partial<Pick<Ending, 'signalOfChild'>> {
-  /** The latest error of the disk that the program was given, or ''. */
-  readonly diskError: string;
-  /** Whether the program has stopped soon after that error. */
+  readonly name?: string;
+  /** Whether the program has stopped soon after an error of the disk. */
   readonly followsDiskError?: boolean;
+  /** What it has printed since it last took new input. By default that is all. */
+  readonly lastLines?: readonly string[];
   /** The functions of the thread that crashed, for a program that prints none. The innermost comes first. */
   readonly stack?: readonly string[];
 }
@@ -52,11 +54,17 @@ export interface Exit {
   readonly printed: string;
   /** The same, unless that line is part of a usage text. Then it is the line with the error. */
   readonly error: string;
-  /** The line that says why, if later ones only announce the exit. */
-  readonly reason?: string;
+  /** The texts by which a config can name it, with the best one first. */
+  readonly names: readonly string[];
+  /** The first of those has only its program and its code. */
+  readonly isSilent: boolean;
+  /** The lines that give its reason. */
+  readonly message: readonly string[];
   /** As the `code` of a {@link Crash}. */
   readonly excuse: string;
   readonly isFatal: boolean;
+  /** It is an exit on purpose, and no signal, uncaught error or failed assertion. */
+  readonly isPlain: boolean;
   /** The executable that has exited, unless the service's script has done so on its own. */
   readonly program?: string;
 }
@@ -70,7 +78,7 @@ export interface CrashPlace {
   readonly functions: readonly string[];
 }
 
-export interface Crash extends CrashPlace {
+export interface Crash extends CrashPlace, Pick<Exit, 'names'> {
   readonly error: string;
   /** An errno that a fault causes, if the program may have died of one. Otherwise {@link ACCIDENT} or ''. */
   readonly code: string;
@@ -108,21 +116,17 @@ const givesReason = (line: string): boolean =>
   !(hasLevel(line) && levelOf(line) === 'other');
 
 /** The last message that gives a reason. An error that the program has logged before may have been handled. */
-export function lastMessageIn(lines: readonly string[]): string[] {
+function lastMessageIn(lines: readonly string[]): string[] {
   return messageAt(lines, lines.findLastIndex(givesReason));
 }
 
-/**
- * The error of a fault that the message of a deliberate stop passes on, or ''. Nodes log failed connections all the time,
- * so those count only in the `reasons` themselves.
- */
-function excuseOf(message: readonly string[], moment: LastMoment, reasons: readonly string[]): string {
-  // A program may keep an error until it needs the file, and then passes it on.
-  const passesOn = (line: string): boolean =>
-    passedOnIn(line) === 'disk' || (moment.followsDiskError === true && quotesDiskError(line));
-  if (moment.diskError !== '' && [...reasons, ...message].some(passesOn)) return moment.diskError;
-  return reasons.map(passedOnIn).find((cause) => cause !== undefined && cause !== 'disk') ?? '';
-}
+/** An error after which a program has gone on with its work is not the reason for its end. */
+const isLastWord = (line: string, { lastLines }: LastMoment): boolean =>
+  FATAL.test(line) || (lastLines?.some((each) => each === line || FAREWELL.test(each)) ?? true);
+
+/** Names an end that has no last words. */
+const silentEnd = ({ name = 'the program', code, signal, signalOfChild }: LastMoment): string =>
+  signal || signalOfChild ? `${name} dies of ${signal || signalOfChild}` : `${name} exits with ${code}`;
 
 function errorOf(report: readonly string[], signal: string, isPython: boolean): string {
   const [first = signal, second = ''] = report;
@@ -153,11 +157,14 @@ export function crashIn(lines: readonly string[], ending: LastMoment): Crash | u
   const outer = placeOf(thrown, ending);
   const original = originalStack(report, chain);
   // An abort without a report follows the line that gives its reason.
-  const own = report.length === 0 ? lastMessageIn(lines) : messageAt(report, report[0]!.endsWith(':') ? 1 : 0);
+  const before = report.length === 0 ? lastMessageIn(lines) : [];
+  const said = before.length > 0 && isLastWord(before[0]!, ending) ? before : [];
+  const own = report.length === 0 ? said : messageAt(report, report[0]!.endsWith(':') ? 1 : 0);
   const message = isPython ? chain.filter((line) => /^\S/.test(line)) : own;
   return {
     error,
-    code: isAccident ? ACCIDENT : excuseOf(message, ending, reasons),
+    names: report.length > 0 || isAccident ? [error] : [said[0] ?? silentEnd(ending), error],
+    code: isAccident ? ACCIDENT : errorBehind(reasons, message, ending.followsDiskError),
     stackLines: original.length === 0 ? thrown : original,
     ...(original.length === 0 ? outer : { ...placeOf(original, ending), wrapper: outer }),
   };
@@ -171,8 +178,24 @@ function hasCaughtAccident(lines: readonly string[], reason: string): boolean {
 
 export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
   const { code } = ending;
+  const signal = ending.signal || (ending.signalOfChild ?? '');
   const segfault = lines.find((line) => CAUGHT_SEGFAULT.test(line));
-  if (segfault !== undefined) return { code, printed: segfault, error: segfault, excuse: ACCIDENT, isFatal: true };
+  // A signal such as SIGPIPE comes by surprise, so no line announces it.
+  if (segfault !== undefined || (signal !== '' && !STOP_SIGNALS.test(signal))) {
+    const [error, excuse] = segfault === undefined ? [signal, ''] : [segfault, ACCIDENT];
+    const names = [segfault ?? silentEnd(ending)];
+    return {
+      code,
+      printed: error,
+      error,
+      names,
+      isSilent: segfault === undefined,
+      message: [],
+      excuse,
+      isFatal: true,
+      isPlain: false,
+    };
+  }
   const last = lines.filter((line) => /^\S/.test(line)).slice(-LAST_LINES);
   const uncaught = NODE_TRAILER.test(last.at(-1) ?? '') ? last.findLast((line) => /^\w*Error\b/.test(line)) : undefined;
   const fatal = uncaught ?? last.findLast((line) => FATAL.test(line));
@@ -180,10 +203,22 @@ export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
   const isAccident = hasCaughtAccident(last, printed) || NODE_PROGRAMMING_ERROR.test(uncaught ?? '');
   const isTelling = fatal !== undefined && givesReason(fatal);
   const message = isTelling ? messageAt(lines, lines.lastIndexOf(fatal)) : lastMessageIn(withoutUsage(lines));
-  const excuse = isAccident ? ACCIDENT : excuseOf(message, ending, [printed]);
   const error = fatal ?? withoutUsage(lines).findLast((line) => /^\S/.test(line)) ?? '';
   const [reason = error] = message;
-  return { code, printed, error, ...(reason !== error && { reason }), excuse, isFatal: fatal !== undefined };
+  const hasWords = reason !== '' && (fatal !== undefined || isLastWord(reason, ending));
+  const isSilent = !hasWords || code === 0;
+  const passedOn = hasWords ? errorBehind([printed], message, ending.followsDiskError) : '';
+  return {
+    code,
+    printed,
+    error: error || signal,
+    names: [...(isSilent ? [silentEnd(ending)] : []), ...(hasWords ? [reason] : []), error, printed],
+    isSilent,
+    message: hasWords ? message : [],
+    excuse: isAccident ? ACCIDENT : passedOn,
+    isFatal: fatal !== undefined,
+    isPlain: signal === '' && uncaught === undefined && !(hasWords && /\bAssertionError\b/.test(reason + error)),
+  };
 }
 
 /** Whether an exit has a fatal error of its own, apart from a panic before it and from a request to stop. */

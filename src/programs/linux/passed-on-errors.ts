@@ -5,11 +5,13 @@
 
 /** The cause is an error that Go's libraries return after a request to stop. */
 export const STOPPED = 'ECANCELED';
-export type PassedOn = 'disk' | 'ECONNRESET' | 'ETIMEDOUT' | typeof STOPPED;
+/** The cause is an error that an outside host has answered with. */
+export const FROM_OUTSIDE = 'outside';
+type PassedOn = 'EIO' | 'ECONNRESET' | 'ETIMEDOUT' | typeof STOPPED;
 
 /** The texts of the C library, and the runtimes' own for the same events. */
 const TEXTS: readonly (readonly [PassedOn, RegExp])[] = [
-  ['disk', /no space left on device|(input\/output|(disk )?i\/o) error|database or disk is full|ENOSPC|EIO/],
+  ['EIO', /no space left on device|(input\/output|(disk )?i\/o) error|database or disk is full|ENOSPC|EIO/],
   ['ECONNRESET', /connection (refused|reset( by peer)?|aborted|closed)|software caused connection abort|broken pipe/],
   ['ECONNRESET', /network is unreachable|no route to host|remote end closed connection without response/],
   ['ECONNRESET', /temporary failure in name resolution|server misbehaving/],
@@ -58,5 +60,17 @@ export function passedOnIn(line: string): PassedOn | undefined {
 
 const DISK_ERROR = new RegExp(`\\b(?:${TEXTS[0]![1].source}|errno\\W{1,3}(5|28))\\b`, 'i');
 
-/** Right after a failed call, a message need not have its error in one of the usual forms. */
-export const quotesDiskError = (line: string): boolean => messagesOf(line).some((each) => DISK_ERROR.test(each));
+/** The statuses and codes of the injected answers. A number in a time, a path or a place in the source is none. */
+const OUTSIDE_ERROR =
+  /(?<=[\s=("']|":)(409|429|50[03])(?![\w-]|[.:]\d)|\b(InternalError|SlowDown|ConditionalRequestConflict)\b/;
+
+/**
+ * The error that the message of a deliberate stop passes on, or ''. Nodes log failed connections all the time, so those
+ * count only in the `reasons` themselves. Right after a failed call, its error need not be in one of the usual forms.
+ */
+export function errorBehind(reasons: readonly string[], message: readonly string[], followsDiskError = false): string {
+  const lines = [...reasons, ...message];
+  const quotes = (error: RegExp): boolean => lines.flatMap(messagesOf).some((each) => error.test(each));
+  if (lines.some((line) => passedOnIn(line) === 'EIO') || (followsDiskError && quotes(DISK_ERROR))) return 'EIO';
+  return reasons.map(passedOnIn).find(Boolean) ?? (quotes(OUTSIDE_ERROR) ? FROM_OUTSIDE : '');
+}

@@ -8,6 +8,7 @@ import type { Agenda } from '../kernel/agenda.ts';
 import type { CallWatcher } from '../kernel/call-watcher.ts';
 import type { TurnClock } from '../kernel/clock.ts';
 import type { FileRequests } from '../kernel/file-requests.ts';
+import type { Intake } from '../kernel/intake.ts';
 import type { Names } from '../kernel/names.ts';
 import type { Project } from '../kernel/overlay.ts';
 import type { Sockets } from '../kernel/sockets.ts';
@@ -44,6 +45,7 @@ export interface Surroundings {
   readonly around: {
     readonly startUnixMs: number;
     readonly names?: Names;
+    readonly crashes?: { hasFailedAnswer(host: number, port: number): boolean };
     route?(name: string): number | undefined;
     hostnameOf?(host: number): string | undefined;
   };
@@ -59,8 +61,23 @@ export interface Ending {
   readonly signal: string;
   /** The signal that has killed a descendant, if the exit code passes it on as a shell does. Otherwise ''. */
   readonly signalOfChild: string;
-  /** Whether descendants were still running. */
-  readonly leavesOthers: boolean;
+}
+
+export interface ProcessEnd extends Ending {
+  readonly isFirst: boolean;
+  /** The name under which it was started, or '' for a part of a script. */
+  readonly program: string;
+  readonly name: string;
+  readonly command: string;
+  readonly executable: string;
+  /** A `command` is a shell or a tool of the system, such as `grep`. A `client` has opened a connection. */
+  readonly role: 'server' | 'command' | 'client' | 'helper';
+  readonly hasListened: boolean;
+  readonly wasAsked: boolean;
+  readonly livedUs: Us;
+  readonly intake: Intake;
+  /** What it has printed before this time is not about its end, because it has gone on with new input. */
+  readonly servedUs: Us;
 }
 
 /** Where a thread has got a signal that usually means a crash. */
@@ -94,6 +111,8 @@ export interface Launch {
   onOutput(fd: 1 | 2, bytes: Uint8Array): void;
   /** A process writes to its standard error, which is a file or a pipe, as after `2> server.log`. */
   onRedirected?(bytes: Uint8Array): void;
+  /** A process writes to any other file, which may be its log. */
+  onFileWritten?(file: object, bytes: Uint8Array): void;
   /** Adds a step to a recorded trace. */
   note(text: string, event?: ProgramEvent): void;
   /** `isProbe` says that programs usually try this and do without it. */
@@ -101,22 +120,20 @@ export interface Launch {
   /** A call has succeeded without the effect that it has on Linux. An error would stop programs that make it routinely. */
   onIgnored?(sentence: string): void;
   /** A call has got EIO or ENOSPC. */
-  onDiskError?(errno: string): void;
-  /** A signal has killed a process other than the first, or any process exits from its handler of SIGSEGV. */
-  onChildKilled?(signal: string): void;
+  onDiskError?(): void;
+  /** A process exits from its handler of SIGSEGV. */
+  onExitInHandler?(): void;
   /** The running thread is about to get a signal that usually means a crash. */
   onCrashSignal?(pid: number): void;
   /** The same for any thread, and also for a signal that was sent. `read` works only during this call. */
   onCrashScene?(read: () => CrashScene): void;
-  /**
-   * The running thread is about to end its process with an error code. `program` is '' for a part of a script.
-   * `child` names it as `onListen` would, unless it is the first process or a mere fork.
-   */
-  onErrorExit?(program: string, code: number, child: string | undefined, executable: string): void;
-  onListen?(server: string): void;
-  /** A process other than the first has listened on a socket, and now ends with an error although nobody has told it to. */
-  onServerDied?(code: number): void;
-  onEnd(ending: Ending): void;
+  onListen?(command: string): void;
+  /** A process has accepted a connection from another host. */
+  onServed?(): void;
+  /** Any process is about to end. If it `isRunning`, the running stack is its own. */
+  onProcessEnd?(end: ProcessEnd, isRunning: boolean): void;
+  /** The first process has ended, and with it all others that it has left running. */
+  onEnd(end: ProcessEnd & { readonly leavesOthers: boolean }): void;
 }
 
 /** A program that has been started, with all its descendants. */

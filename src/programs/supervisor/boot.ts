@@ -5,8 +5,6 @@ import type { StreamEnd, StreamEvents } from '../kernel/calls.ts';
 /** Errors that faults cause. To die of one and be restarted is a way to handle it. */
 export const FROM_FAULTS =
   /^(EIO|ENOSPC|EPIPE|ECONNRESET|ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|EAI_AGAIN|UND_ERR_(SOCKET|\w+_TIMEOUT))$/;
-/** Stands for the `code` of any other error of which a program dies while it starts and cannot use another host. */
-export const LACKS_PEER = 'LACKS_PEER';
 
 /** A boot is over when the program has had no business with other hosts for so long. */
 const QUIET_US = 50 * MS;

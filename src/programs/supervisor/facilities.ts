@@ -34,6 +34,10 @@ export interface Facilities extends Omit<Surroundings, 'around' | 'conditions'> 
   ended(unit: Unit, code: number): void;
 }
 
+/** Whether a program belongs to a node of a cluster, so that the ends of all its children are judged. */
+export const isOfNode = ({ around }: Facilities, unit: Unit): boolean =>
+  unit.isService === true && !unit.isProbe && around.crashes.hasWorkload;
+
 /** The environment of a program's next life. The hook is added here, because a new release replaces all other variables. */
 export function variablesOf({ around, conditions }: Facilities, { env, isService }: Unit): Unit['env'] {
   // A line that waits in a buffer until its process is killed would never be checked.

@@ -1,26 +1,35 @@
 import { posix } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
 import type { TraceEvent } from '../../sim/events.ts';
-import type { Us } from '../../sim/time.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Closable } from '../kernel/calls.ts';
 import { CrashWatch } from '../linux/crash-watch.ts';
-import { ACCIDENT, type Crash, type CrashPlace, type Exit, hasOwnReason } from '../linux/last-words.ts';
+import {
+  ACCIDENT,
+  CRASH_SIGNALS,
+  type Crash,
+  type CrashPlace,
+  type Exit,
+  hasOwnReason,
+  STOP_SIGNALS,
+} from '../linux/last-words.ts';
 import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
-import type { Ending, Started } from '../linux/surroundings.ts';
+import { REPORT } from '../linux/runtimes.ts';
+import type { ProcessEnd, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
 import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
-import { type Facilities, variablesOf } from './facilities.ts';
+import { type Facilities, isOfNode, variablesOf } from './facilities.ts';
 import { keptEvent } from './kept-event.ts';
+import { Lines } from './lines.ts';
 import { noteServerStart } from './server-starts.ts';
-import type { Unit } from './unit.ts';
+import { causeOfExit, type Unit } from './unit.ts';
 
 /** A script that has waited for a child ends within this time after it. A round figure of our own. */
 const WAITED_US_MAX = 1_000;
@@ -30,20 +39,6 @@ const FIND_LIBRARY =
   "install the library, or name its folder as in `env: { LD_LIBRARY_PATH: '/app/lib' }`; the project is at /app, and a folder outside it also needs `mounts`";
 const DO_WITHOUT = 'turn that feature off in its settings; docs/reference/linux-programs.md says what is simulated';
 const FUNCTIONS_SHOWN = 4;
-
-/** Cuts the output of a program into lines. */
-class Lines {
-  /** The unfinished line. */
-  rest = '';
-  private readonly decoder = new StringDecoder();
-
-  add(bytes: Uint8Array): string[] {
-    const lines = this.decoder.write(Buffer.from(bytes)).split('\n');
-    lines[0] = this.rest + lines[0];
-    this.rest = lines.pop()!;
-    return lines;
-  }
-}
 
 /** One life of a Linux program, as its host's supervisor or its parent in Node sees it. src/programs/linux runs it. */
 export class LinuxProgram implements Running {
@@ -56,15 +51,20 @@ export class LinuxProgram implements Running {
   /** Standard output and error. */
   private readonly streams = [new Lines(), new Lines()];
   private readonly redirected = new Lines();
+  private readonly files = new WeakMap<object, Lines>();
   private readonly watch: CrashWatch;
   private readonly startedUs: Us;
+  private readonly isWatched: boolean;
   private started: Started | undefined;
   private unread = { bytes: 0, sinceUs: 0 };
   private hasEnded = false;
-  /** The fatal error of a child that has been judged already. */
   private failedChild: { readonly atUs: Us; readonly code: number } | undefined;
-  private judgedError: string | undefined;
+  /** The latest end that has been judged, which a script may pass on. */
+  private judged: { readonly atUs: Us; readonly error: string } | undefined;
+  /** The file into which it is writing the report of a crash. */
+  private reportFile: object | undefined;
   private wasSignalled = false;
+  private lastSignal: string | undefined;
 
   /** `index` is the place of the unit on its host, or the pid of a child. */
   constructor(host: Facilities, unit: Unit, index: number) {
@@ -74,8 +74,9 @@ export class LinuxProgram implements Running {
     this.argv = unit.birth?.argv ?? host.around.withSettings([...unit.image.commands!.argv!, ...unit.args]);
     this.name = posix.basename(this.argv[0]!);
     this.startedUs = host.world.nowUs;
-    // A client may print the panic of a server, and a child is for its parent to handle.
-    const onCrash = unit.isService && !unit.birth ? (crash: Crash) => this.report(crash) : undefined;
+    // A client may print the panic of a server, and a child of a web service is for its parent to handle.
+    this.isWatched = unit.birth === undefined ? unit.isService === true : isOfNode(host, unit);
+    const onCrash = this.isWatched ? (crash: Crash) => this.report(crash) : undefined;
     this.watch = new CrashWatch(host, onCrash, (error) => host.around.crashes.isHarmless(error));
   }
 
@@ -99,23 +100,23 @@ export class LinuxProgram implements Running {
       hasInput: input instanceof End,
       onOutput: (fd, bytes) => this.output(fd, bytes),
       onRedirected: (bytes) => this.checkRedirected(bytes),
+      onFileWritten: (file, bytes) => this.checkFile(file, bytes),
       note: (text, event) => this.note(text, '', event),
       onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
       onIgnored: (sentence) => factsIn(this.host.world).note('caveats', { sentence: `Not simulated: ${sentence}` }),
-      onDiskError: (errno) => {
-        this.watch.onDiskError(errno);
+      onDiskError: () => {
+        this.watch.onDiskError();
         this.host.around.crashes.diskFailed(this.host.machine.id);
       },
-      onChildKilled: (signal) => this.watch.onChildKilled(signal),
+      onExitInHandler: () => this.watch.onChildKilled('SIGSEGV'),
       onCrashSignal: (pid) => this.watch.keepStack(pid),
       onCrashScene: (read) => this.watch.keepScene(read),
-      onErrorExit: (...exit) => this.exitsWithError(...exit),
       onListen: (server) => {
         (this.unit.servers ??= new Set()).add(server);
         noteServerStart(this.host.machine);
       },
-      // An exit with a reason of its own has just been judged.
-      onServerDied: (code) => this.judgeChild(code, (exit) => !this.wasSignalled && exit.error !== this.judgedError),
+      onServed: () => void (this.unit.hasServed = true),
+      onProcessEnd: (end, isRunning) => this.processEnds(end, isRunning),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
@@ -140,7 +141,8 @@ export class LinuxProgram implements Running {
   }
 
   signal(name: string): void {
-    this.wasSignalled = true;
+    this.wasSignalled ||= STOP_SIGNALS.test(name);
+    this.lastSignal = name;
     // Neither a child's signal nor the SIGKILL for a program that has already ended reaches the service.
     if (this.isAlive && this.unit.birth === undefined) this.host.around.crashes.signalled(this.host.machine.id);
     this.note(`gets ${name}`, '', { type: 'signal' });
@@ -182,10 +184,22 @@ export class LinuxProgram implements Running {
 
   /** Such a file may hold anything, so its lines are checked like the output, but stay out of the log. */
   private checkRedirected(bytes: Uint8Array): void {
-    if (!this.unit.isService || this.unit.birth !== undefined) return;
+    if (!this.isWatched) return;
     for (const line of this.redirected.add(bytes)) {
       this.watch.print(readableLine(line));
       this.host.around.crashes.checkFatal(this.host.machine.id, line);
+    }
+  }
+
+  /** Any other file counts as output only for the report of a crash, unless that has already begun elsewhere. */
+  private checkFile(file: object, bytes: Uint8Array): void {
+    const { watch } = this;
+    if (!this.isWatched) return;
+    if (!this.files.has(file)) this.files.set(file, new Lines());
+    for (const line of this.files.get(file)!.addIfText(bytes)) {
+      this.host.around.crashes.checkFatal(this.host.machine.id, line);
+      if (!watch.isReporting) this.reportFile = REPORT.test(line) ? file : undefined;
+      if (file === this.reportFile) watch.print(readableLine(line));
     }
   }
 
@@ -204,43 +218,62 @@ export class LinuxProgram implements Running {
     }
   }
 
-  /**
-   * A script may start the server again, so that the service itself never exits. Its other children are left alone,
-   * because a script that waits for a server often calls a client which prints a fatal error.
-   */
-  private exitsWithError(program: string, code: number, child: string | undefined, executable: string): void {
-    const { watch, unit } = this;
-    watch.keepExit(program, code);
-    if (child !== undefined) this.failedChild = { atUs: this.host.world.nowUs, code };
-    const isServer = child !== undefined && unit.servers?.has(child) === true;
-    if (posix.basename(executable).startsWith('python')) watch.onPythonFailed(code, isServer);
-    if (isServer) this.judgeChild(code, hasOwnReason);
-    else if (child !== undefined && posix.basename(executable).startsWith('node'))
-      this.judgeChild(code, ({ excuse }) => excuse === ACCIDENT);
+  /** Whether a process ends although nobody wants that. Only a server must not exit with 0, and its workers may. */
+  private isUnexpected(end: ProcessEnd): boolean {
+    const { unit } = this;
+    const isMain = end.isFirst && unit.birth === undefined;
+    const role = isMain || unit.servers?.has(end.command) ? 'server' : end.role;
+    // The service as a whole is asked only from outside. Its own processes may also signal it to report an error.
+    const isAskedWithin = end.wasAsked && (!isMain || end.code === 0);
+    const wasAsked = isAskedWithin || this.wasSignalled || (end.isFirst && end.signal === this.lastSignal);
+    if (!this.isWatched || this.host.around.crashes.isRoutine({ ...end, role })) return false;
+    if (wasAsked) return role === 'server' && end.signal === 'SIGPIPE';
+    return end.code !== 0 || (unit.hasServed === true && (isMain || end.hasListened));
   }
 
-  /** Judges the end of a child like that of the service, if it `counts`. */
-  private judgeChild(code: number, counts: (exit: Exit) => boolean): void {
+  /** A master or a script may start the server again, so that the service itself never exits. */
+  private processEnds(end: ProcessEnd, isRunning: boolean): void {
     const { watch, unit } = this;
-    const { around, machine } = this.host;
-    if (!unit.isService) return;
-    if (!around.crashes.hasStartedWell(unit) || watch.crashAt() !== undefined || watch.blamed(undefined)) return;
-    const exit = watch.exitAt({ code, signal: '', signalOfChild: '', leavesOthers: true });
-    if (!counts(exit)) return;
-    this.judgedError = exit.error;
-    around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
+    const { around, world } = this.host;
+    const isUnexpected = this.isUnexpected(end);
+    const hasFailed = end.code !== 0 && end.signal === '';
+    if (isRunning && (hasFailed || (isUnexpected && !CRASH_SIGNALS.test(end.signal))))
+      watch.keepExit(end.program, end.code);
+    if (end.isFirst) return;
+    if (end.signal !== '') watch.onChildKilled(end.signal, end);
+    if (hasFailed) this.failedChild = { atUs: world.nowUs, code: end.code };
+    if (hasFailed && end.executable.startsWith('python')) watch.onPythonFailed(end, isUnexpected);
+    // Its words may accuse a server that was told to stop, and a helper in Node.
+    const mayAccuse = hasFailed && (unit.servers?.has(end.command) === true || end.executable.startsWith('node'));
+    if (!this.isWatched || !(isUnexpected || mayAccuse) || !around.crashes.hasStartedWell(unit)) return;
+    if (watch.crashAt() !== undefined || watch.blamed(undefined)) return;
+    const exit = watch.exitAt(end);
+    if (isUnexpected || (unit.servers?.has(end.command) ? hasOwnReason(exit) : exit.excuse === ACCIDENT))
+      this.judge(exit, end);
   }
 
-  private end(ending: Ending): void {
+  private judge(exit: Exit, { intake }: ProcessEnd): void {
+    const { around, machine, world } = this.host;
+    this.judged = { atUs: world.nowUs, error: exit.error };
+    around.crashes.exited(
+      machine.id,
+      this.unit,
+      exit,
+      causeOfExit(exit, this.startedUs, intake),
+      this.watch.originOfExit(exit),
+    );
+  }
+
+  private end(ending: ProcessEnd & { readonly leavesOthers: boolean }): void {
     const { host, unit } = this;
     const { code, signal } = ending;
     for (const stream of this.streams) {
       if (stream.rest !== '') this.print(stream.rest);
       host.around.crashes.printedPart(host.machine.id, stream, '');
     }
-    // The death of a child is for its parent to handle.
-    if (unit.birth === undefined) this.explain(ending);
     if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed) this.leftOthers(ending);
+    if (unit.birth === undefined || this.isUnexpected(ending)) this.explain(ending);
+    if (code !== 0 && unit.birth !== undefined) unit.intake?.inherit(ending.intake);
     this.watch.forget();
     if (code !== 0) this.note(`exits with ${signal || code}`, '', { type: this.wasSignalled ? 'error-exit' : 'exit' });
     if (signal !== '') unit.birth?.reports.send({ signal });
@@ -250,11 +283,10 @@ export class LinuxProgram implements Running {
     if (!host.children.ended(unit, code)) host.ended(unit, code);
   }
 
-  private leftOthers(ending: Ending): void {
+  private leftOthers(ending: ProcessEnd): void {
     const { around, machine, world } = this.host;
     const { failedChild } = this;
-    if (around.crashes.hasStartedWell(this.unit))
-      around.crashes.exited(machine.id, this.unit, this.watch.exitAt(ending), this.startedUs);
+    if (around.crashes.hasStartedWell(this.unit)) this.judge(this.watch.exitAt(ending), ending);
     else if (failedChild !== undefined && world.nowUs - failedChild.atUs <= WAITED_US_MAX)
       around.diedOf(
         machine.id,
@@ -287,7 +319,7 @@ export class LinuxProgram implements Running {
 
   private report(crash: Crash): void {
     const { around, machine } = this.host;
-    const { error, code, wrapper } = crash;
+    const { error, code, names, wrapper } = crash;
     if (!around.crashes.isHarmless(error) && this.blamesRefusal(crash)) return;
     const [place, whole] = this.watch.placesOf(crash);
     const { site, frames, functions } = place;
@@ -296,8 +328,8 @@ export class LinuxProgram implements Running {
     const conflict = conflictIn(crash.stackLines);
     if (conflict !== undefined) for (const text of conflictSentences(conflict)) this.note(text, '', { type: 'crash' });
     else if (stack.some((each) => each !== site))
-      this.note(`crashes: in ${stack.join(', called from ')}`, '', { type: 'crash' });
-    const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
+      this.note(`crashes: in ${stack.reduce((all, caller) => `${all}, called from ${caller}`)}`, '', { type: 'crash' });
+    const cause = { code, names, startedUs: this.startedUs };
     const namesAt = (each: CrashPlace, at = '', said = error): FindingFacts & { site: string } => ({
       ...this.watch.originOfCrash(crash, each),
       site: `crash at ${at || this.unit.image.name}`,
@@ -318,18 +350,21 @@ export class LinuxProgram implements Running {
     });
   }
 
-  private explain(ending: Ending): void {
-    const { watch, unit } = this;
-    const { around, machine } = this.host;
+  private explain(ending: ProcessEnd): void {
+    const { watch, unit, judged } = this;
+    const { around, machine, world } = this.host;
     const crash = watch.crashAt(ending);
     if (crash !== undefined) this.report(crash);
     const exit = watch.exitAt(ending);
     const isSeparate = ending.signal === '' && hasOwnReason(exit);
     // A crash that the user accepts must not hide a fatal error after it.
     if (crash !== undefined && !(isSeparate && around.crashes.isHarmless(crash.error))) return;
-    if (ending.code === 0 || (ending.signal === '' && this.blamesRefusal())) return;
-    if (exit.error === this.judgedError) return;
-    const mayBeWrong = this.isUndisturbed && !around.crashes.hasStartedWell(unit);
+    const isUnexpected = this.isUnexpected(ending);
+    if (ending.code === 0 ? !isUnexpected : ending.signal === '' && this.blamesRefusal()) return;
+    // A script or a master passes on the end of its server.
+    const mayPassOn = judged !== undefined && world.nowUs - judged.atUs <= SECOND;
+    if (mayPassOn && ((ending.role === 'command' && !isSeparate) || exit.error === judged.error)) return;
+    const mayBeWrong = ending.code !== 0 && this.isUndisturbed && !around.crashes.hasStartedWell(unit);
     const refusal = mayBeWrong ? refusalIn(watch.recentLines, ending, unit.isService === true) : undefined;
     if (refusal !== undefined)
       around.diedOf(
@@ -338,8 +373,7 @@ export class LinuxProgram implements Running {
         refusal.includes('shared libraries') ? FIND_LIBRARY : FIND_COMMAND,
       );
     // Many programs pass SIGTERM on in their exit code.
-    else if (unit.isService && (!this.wasSignalled || isSeparate))
-      around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
+    else if (isUnexpected || (unit.isService && isSeparate)) this.judge(exit, ending);
     else if (unit.isService && ending.signal === '') around.crashes.exitedOnSignal(machine.id, exit);
   }
 

@@ -1,26 +1,38 @@
-/** Describes the exit of a Node service with an error code, which its last lines explain. */
+/** Describes the end of a Node program to the judge. */
+import { posix } from 'node:path';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import { ACCIDENT, exitIn, lastMessageIn } from '../linux/last-words.ts';
+import type { Intake } from '../kernel/intake.ts';
+import { ACCIDENT, exitIn, STOP_SIGNALS } from '../linux/last-words.ts';
+import { errorBehind } from '../linux/passed-on-errors.ts';
 import { NODE_PROGRAMMING_ERROR } from '../linux/runtimes.ts';
-import { type Boot, FROM_FAULTS, LACKS_PEER } from './boot.ts';
-import type { Facilities } from './facilities.ts';
-import type { Unit } from './unit.ts';
+import { CLUSTER_ID } from '../node/processes.ts';
+import { type Boot, FROM_FAULTS } from './boot.ts';
+import { type Facilities, isOfNode } from './facilities.ts';
+import { causeOfExit, type Unit } from './unit.ts';
 
 /** The exit code of `process.abort()`. */
 const ABORTED = 134;
 const RECENT = { lines: 50, us: SECOND };
 
 export class NodeExit {
+  hasListened = false;
   /** The program has crashed, which is reported by itself. */
-  isCrash = false;
-  wasSignalled = false;
+  private isCrash = false;
+  private wasAsked = false;
   private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
   private unfinishedLine = '';
   private readonly host: Facilities;
+  private readonly unit: Unit;
+  private readonly intake: Intake;
+  private readonly ofParent: Intake | undefined;
   private readonly startedUs: Us;
 
-  constructor(host: Facilities) {
+  constructor(host: Facilities, unit: Unit, intake: Intake) {
     this.host = host;
+    this.unit = unit;
+    this.ofParent = unit.birth && unit.intake;
+    this.intake = unit.intake = intake;
     this.startedUs = host.world.nowUs;
   }
 
@@ -31,29 +43,71 @@ export class NodeExit {
     this.host.around.crashes.printedPart(this.host.machine.id, this, this.unfinishedLine);
   }
 
-  /** The `code` by which an error is judged. */
-  causeOf(code: string, error: string, boot: Boot): string {
-    const credible = this.host.around.crashes.credibleInNode(this.host.machine.id, code, error, this.startedUs);
-    return boot.lacksPeer && !FROM_FAULTS.test(credible) ? LACKS_PEER : credible;
+  /** A program that survives any other signal goes on. */
+  signal(name: string, deliver: () => void): void {
+    const wasAsked = this.wasAsked || STOP_SIGNALS.test(name);
+    this.wasAsked = true;
+    deliver();
+    this.wasAsked = wasAsked;
+  }
+
+  crash({ lacksPeer }: Boot, error: string, code: string, site: string, stack: FindingFacts | undefined): void {
+    const { host, unit, startedUs, intake } = this;
+    this.isCrash = true;
+    // The workers of a cluster are the service. In a web service, any other child is for its parent to handle.
+    if (unit.birth !== undefined && !(CLUSTER_ID in unit.env) && !isOfNode(host, unit)) return;
+    const mayQuote = !FROM_FAULTS.test(code) && !NODE_PROGRAMMING_ERROR.test(error) && intake.lastError !== undefined;
+    const cause = { code: (mayQuote && errorBehind([], [error], true)) || code, names: [error], startedUs, lacksPeer };
+    host.around.crashed(host.machine.id, unit, error, cause, site, stack);
   }
 
   print(line: string): void {
     if (this.printed.push({ atUs: this.host.world.nowUs, line }) > RECENT.lines) this.printed.shift();
   }
 
-  report(unit: Unit, boot: Boot, code: number): void {
+  report({ lacksPeer }: Boot, code: number): void {
+    const { unit, intake, startedUs } = this;
     const { around, machine, world } = this.host;
+    if (code !== 0) this.ofParent?.inherit(intake);
+    const name = posix.basename(unit.birth?.argv[0] ?? unit.image.name);
+    if (this.isCrash || !unit.isService || !this.counts(name, code)) return;
+    const linesSince = (fromUs: Us): string[] =>
+      this.printed.filter(({ atUs }) => atUs >= fromUs).map(({ line }) => line);
+    const moment = { code, signal: '', name, lastLines: linesSince(intake.inputUs) };
+    const read = exitIn(linesSince(world.nowUs - RECENT.us), moment);
+    const errno = read.message
+      .join(' ')
+      .split(/\W+/)
+      .findLast((word) => FROM_FAULTS.test(word));
     const isAbort = code === ABORTED;
-    if (this.isCrash || !unit.isService || unit.birth !== undefined) return;
-    const lines = this.printed.filter(({ atUs }) => world.nowUs - atUs <= RECENT.us).map(({ line }) => line);
-    const exit = exitIn(lines, { code, signal: '', diskError: '' });
-    const words = lastMessageIn(lines).flatMap((line) => line.split(/\W+/));
-    const errno = words.findLast((word) => FROM_FAULTS.test(word));
-    const isAccident = NODE_PROGRAMMING_ERROR.test(exit.error);
-    const excuse = isAccident && !boot.lacksPeer ? ACCIDENT : this.causeOf(errno ?? '', exit.error, boot);
-    const error = exit.error || (isAbort ? 'process.abort()' : '');
-    const isFatal = exit.isFatal || isAbort || isAccident;
-    if (this.wasSignalled && !isFatal) return;
-    around.crashes.exitedInNode(machine.id, unit, { ...exit, error, excuse, isFatal }, this.startedUs, isAbort);
+    const isAccident = NODE_PROGRAMMING_ERROR.test(read.error);
+    const error = read.error || (isAbort ? 'process.abort()' : '');
+    const exit = {
+      ...read,
+      error,
+      names: [...read.names, error],
+      excuse: isAccident && !lacksPeer ? ACCIDENT : (errno ?? read.excuse),
+      isFatal: read.isFatal || isAbort || isAccident,
+      // From 128 on, the code stands for a signal.
+      isPlain: read.isPlain && code <= 128,
+    };
+    if (this.wasAsked && !exit.isFatal) return;
+    around.crashes.exitedInNode(
+      machine.id,
+      unit,
+      exit,
+      { ...causeOfExit(exit, startedUs, intake), lacksPeer },
+      isAbort,
+    );
+  }
+
+  /** The children of a web service are for their parent to handle, and a parent may replace its workers. */
+  private counts(name: string, code: number): boolean {
+    const { around, world } = this.host;
+    const { birth } = this.unit;
+    if (birth === undefined) return code !== 0 || (this.hasListened && around.crashes.hasWorkload);
+    const isWorker = this.hasListened || birth.ipc !== undefined || birth.thread !== undefined;
+    const end = { name, code, role: isWorker ? 'server' : 'helper', livedUs: world.nowUs - this.startedUs } as const;
+    return isOfNode(this.host, this.unit) && code !== 0 && !around.crashes.isRoutine(end);
   }
 }

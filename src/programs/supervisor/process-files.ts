@@ -10,6 +10,7 @@ import { ASSERTION_PATH } from '../linux/debugging/assertion-file.ts';
 import { parseSdkJson } from '../linux/debugging/sdk-json.ts';
 import { takeAssertion } from './assertions.ts';
 import type { Facilities } from './facilities.ts';
+import { Lines } from './lines.ts';
 
 /** Node holds the descriptors below this one when a program starts. */
 const FIRST_FD = 17;
@@ -35,13 +36,22 @@ export class ProcessFiles {
   private readonly reports = new Map<unknown, JsonLines>();
   private readonly onExcess: (excess: string) => void;
   private readonly onDiskError: () => void;
+  private readonly onWritten: (fd: number, bytes: Uint8Array) => void;
 
   constructor(owner: Owner & { random(): number }, host: Facilities, overlay: Overlay, program = 'a tool') {
     const { files, machine, conditions, around } = host;
     this.owner = owner;
     this.requests = files;
     this.overlay = overlay;
-    this.onDiskError = () => around.crashes.diskFailed(machine.id);
+    this.onDiskError = () => {
+      owner.intake?.fails('disk');
+      around.crashes.diskFailed(machine.id);
+    };
+    const texts: Lines[] = [];
+    this.onWritten = (fd, bytes) => {
+      if (owner.intake === undefined || !around.crashes.hasFatalLines) return;
+      for (const line of (texts[fd] ??= new Lines()).addIfText(bytes)) around.crashes.checkFatal(machine.id, line);
+    };
     this.onExcess = (excess) => conditions.giveUp(`a program on ${machine.name} ${excess}`);
     this.reports.set(ASSERTION_PATH, new JsonLines((line) => takeAssertion(host, program, line), parseSdkJson));
     if (conditions.onStateLine !== undefined)
@@ -131,6 +141,7 @@ export class ProcessFiles {
 
   private finish(asked: FileCall, call: FileCall, result: unknown): unknown {
     if (result === 'EIO' || result === 'ENOSPC') this.onDiskError();
+    if (asked[0] === 'write') this.onWritten(asked[1], asked[2]);
     if (typeof result === 'string') return result;
     const { descriptors } = this;
     if (asked[0] === 'realpath') return { path: call[1] };

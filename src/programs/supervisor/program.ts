@@ -6,12 +6,12 @@ import { DOMAIN, mix2, mix3, mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Address, Bound, Closable, FileCall, FileChange, StreamEnd, StreamEvents } from '../kernel/calls.ts';
+import { Intake } from '../kernel/intake.ts';
 import { OutputMeter } from '../kernel/output-meter.ts';
 import { Overlay } from '../kernel/overlay.ts';
 import type { Owner } from '../kernel/owner.ts';
 import { addressOn, hostAmong, isLoopback } from '../kernel/packet.ts';
 import { destinationOf } from '../kernel/ports.ts';
-import { CLUSTER_ID } from '../node/processes.ts';
 import type { Image } from '../node/realm/image.ts';
 import { Realm } from '../node/realm/realm.ts';
 import type { Guest } from '../node/sqlite/process.ts';
@@ -45,6 +45,7 @@ export class Program implements Syscalls, Owner {
   readonly followsPromises: boolean;
   readonly locate: Image['locate'];
   readonly processes: Syscalls['processes'];
+  readonly intake: Intake;
   readonly opened = new Set<Closable>();
   isAlive = true;
   isClockHeld = false;
@@ -69,7 +70,8 @@ export class Program implements Syscalls, Owner {
   constructor(host: Facilities, unit: Unit, index: number) {
     const { machine, world } = host;
     this.host = host;
-    this.ending = new NodeExit(host);
+    this.intake = new Intake(host);
+    this.ending = new NodeExit(host, unit, this.intake);
     this.unit = unit;
     this.name = unit.image.name;
     this.hostname = host.around.hostnameOf?.(machine.id) ?? machine.name;
@@ -109,9 +111,8 @@ export class Program implements Syscalls, Owner {
   }
 
   signal(name: string): void {
-    this.ending.wasSignalled = true;
     this.note(`gets ${name}`, '', { type: 'signal' });
-    this.enter(() => this.realm.signal(name));
+    this.ending.signal(name, () => this.enter(() => this.realm.signal(name)));
   }
 
   /** Ends with its host. */
@@ -209,6 +210,7 @@ export class Program implements Syscalls, Owner {
 
   listen(at: Address, given: (end: StreamEnd) => StreamEvents): Bound | string {
     const accept = this.boot.serves(given);
+    this.ending.hasListened = true;
     if (!at.path?.startsWith('/')) return this.host.sockets.listen(this, at, accept);
     return listenOnFile(this, this.host, at, this.files.resolve(at.path, false), accept);
   }
@@ -316,7 +318,7 @@ export class Program implements Syscalls, Owner {
     if (!this.isAlive) return;
     if (code !== 0) this.blame(this.denials.behindExit(this.host.world.nowUs), this.name);
     if (code !== 0) this.note(`exits with ${code}`, '', { type: 'error-exit' });
-    if (code !== 0 && this.isAlive) this.ending.report(this.unit, this.boot, code);
+    if (this.isAlive) this.ending.report(this.boot, code);
     this.exitCode = code;
     this.isAlive = false;
   }
@@ -325,11 +327,7 @@ export class Program implements Syscalls, Owner {
     const text = error.replace(/[\s\p{Cc}]+/gu, ' ').trim();
     this.blame(this.denials.behindCrash(text, site, this.host.world.nowUs), site || this.name);
     this.note(`crashes: ${text}`, site, { type: 'crash' });
-    const cause = this.ending.causeOf(code, text, this.boot);
-    // The workers of a cluster are the service. The death of any other child is for its parent to handle.
-    const counts = this.unit.birth === undefined || CLUSTER_ID in this.env;
-    if (this.isAlive && counts) this.host.around.crashed(this.host.machine.id, this.unit, text, cause, site, stack);
-    this.ending.isCrash = true;
+    if (this.isAlive) this.ending.crash(this.boot, text, code, site, stack);
     this.exit(1);
   }
 

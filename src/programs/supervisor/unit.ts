@@ -1,8 +1,10 @@
 import type { Diagnosis } from '../../plan/diagnosis.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Us } from '../../sim/time.ts';
+import type { Injected, Intake } from '../kernel/intake.ts';
 import type { Owner } from '../kernel/owner.ts';
 import type { Exit } from '../linux/last-words.ts';
+import type { ProcessEnd } from '../linux/surroundings.ts';
 import type { Birth } from '../node/processes.ts';
 import type { Image } from '../node/realm/image.ts';
 import type { ProcessWatcher } from '../node/sqlite/process.ts';
@@ -22,35 +24,63 @@ export interface Unit {
   readonly isService?: boolean;
   /** For a child process or a worker thread, which has one life. */
   readonly birth?: Birth;
+  /** A platform has started it in the container of a service, and judges its code. */
+  readonly isProbe?: boolean;
+  /** The life that a hook of its platform may have asked to end, without a signal. */
+  stoppedLife?: number;
   /** Its first start waits for other services. */
   isHeld?: boolean;
-  /** The names of its Linux processes that have listened on a socket, in any life. */
+  /** The commands of its Linux processes that have listened on a socket, in any life. */
   servers?: Set<string>;
+  /** Whether it has been a server in any life, so that it must not exit with 0 either. */
+  hasServed?: boolean;
+  /** Of its latest life in Node. A child begins with that of its parent. */
+  intake?: Intake;
   lives: number;
   /** Of its latest life; null while that lasts, or has not begun. */
   exitCode: number | null;
 }
 
-/** Decides which ends of Linux programs a fault explains. */
+/** What is known about the cause of a crash or an exit. */
+export interface Cause {
+  /** The error that its message passes on, or that it is a programming error. A message is no proof of either. */
+  readonly code: string;
+  /** The texts by which a config can name it, with the best one first. */
+  readonly names: readonly string[];
+  /** The first of those has only its program and its code. */
+  readonly isSilent?: boolean;
+  readonly startedUs: Us;
+  /** For an exit on purpose: the injected error since which the process has taken no new input. */
+  readonly follows?: Injected | undefined;
+  /** It is a Node program that is starting, and cannot use another host. */
+  readonly lacksPeer?: boolean;
+}
+
+/** Decides which ends of programs are explained. */
 export interface CrashJudge {
   readonly hasFatalLines: boolean;
+  readonly hasWorkload: boolean;
   isHarmless(line: string): boolean;
   /** Whether a program's command is known to work, so that its exit is no sign of a wrong definition. */
   hasStartedWell(unit: Unit): boolean;
+  /** Whether the code of a child is only its answer to its parent. */
+  isRoutine(end: Pick<ProcessEnd, 'name' | 'code' | 'role' | 'livedUs'>): boolean;
   signalled(host: number): void;
-  /** The errno that a program gives as the reason for its end, or '' if nothing that happened to its host can have caused that. */
-  credible(host: number, code: string, error: string, startedUs: Us): string;
-  /** The same for a Node program, which can give any `code` to an error of its own. */
-  credibleInNode(host: number, code: string, error: string, startedUs: Us): string;
-  /** A file call of a Node program has failed with EIO or ENOSPC. */
+  /** A file call has failed with EIO or ENOSPC. */
   diskFailed(host: number): void;
-  /** What a stream has had since its last newline. */
+  /** Whether the answer that this host gets on a port of its own is an injected error of an outside host. */
+  hasFailedAnswer(host: number, port: number): boolean;
   checkFatal(host: number, line: string): void;
+  /** What a stream has had since its last newline. */
   printedPart(host: number, stream: object, text: string): void;
-  /** A service has exited with an error code, without a crash and without being told to. */
-  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: FindingFacts): void;
-  exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void;
+  /** A process of a service has exited, without a crash and without being told to. */
+  exited(host: number, unit: Unit, exit: Exit, cause: Cause, origin?: FindingFacts): void;
+  exitedInNode(host: number, unit: Unit, exit: Exit, cause: Cause, isAbort: boolean): void;
   exitedOnSignal(host: number, exit: Exit): void;
+}
+
+export function causeOfExit({ excuse, names, isSilent, isPlain }: Exit, startedUs: Us, intake: Intake): Cause {
+  return { code: excuse, names, isSilent, startedUs, follows: isPlain ? intake.lastError : undefined };
 }
 
 /** What a host needs of the run around it, and tells it. */
@@ -76,8 +106,8 @@ export interface RunContext {
   print(host: number, line: string): void;
   /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean;
-  /** What was thrown, its `code`, and where. `place` has further arguments of the finding, such as the function. */
-  crashed(host: number, unit: Unit, error: string, code: string, site: string, place?: FindingFacts): void;
+  /** What was thrown, why, and where. `place` has further arguments of the finding, such as the function. */
+  crashed(host: number, unit: Unit, error: string, cause: Cause, site: string, place?: FindingFacts): void;
   /** A program has ended with a code other than 0, and nobody had told it to stop. */
   failed(host: number, unit: Unit, code: number): void;
   refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;

@@ -47,16 +47,16 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
   const chosen = scenario.variants[variant];
   if (chosen === undefined) throw new Error(`scenario ${scenario.id} has no variant ${variant}`);
   const cluster = clusterOf(scenario);
-  const ofConfig = addedSystems()
-    .find(({ id }) => id === scenario.system)
-    ?.own?.settings(seed, scenario.id);
+  const { own, routineEnds } = addedSystems().find(({ id }) => id === scenario.system) ?? {};
+  const ofConfig = own?.settings(seed, scenario.id);
   return {
     version: PLAN_VERSION,
     system: scenario.system,
     scenario: scenario.id,
     variant,
     seed,
-    startWallMs: addedSystems().find(({ id }) => id === scenario.system)?.own?.startWallMs ?? START_WALL_MS,
+    startWallMs: own?.startWallMs ?? START_WALL_MS,
+    ...(routineEnds && { routineEnds }),
     profile: scenario.profile ?? 'intended',
     cluster,
     ...((chosen.settings ?? scenario.settings ?? ofConfig) && {

@@ -213,6 +213,7 @@ export interface SystemDefinition
   /**
    * A service's line that matches `fatal` fails the run. A line, crash or exit whose message matches `harmless` does not.
    * An exit or panic of a node or Linux service whose message matches `givesUp` is excused within 30 s of a fault that disturbed it.
+   * A silent end has a name such as `store exits with 3`. An exit directly after an injected error needs no pattern.
    * Two seconds after a line that matches `restart`, its host's programs get SIGTERM and start again.
    */
   readonly logLines?: {

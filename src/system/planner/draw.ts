@@ -28,6 +28,8 @@ export interface Baseline {
   readonly fromUs: Us;
   readonly untilUs: Us;
   readonly marks: readonly Reached[];
+  /** The ends of short-lived helpers, as plans have them. */
+  readonly routineEnds?: readonly number[];
   /** Whether a node was seen to lead. */
   readonly hasLeader?: boolean;
   /** The timeouts that the workload names. */

@@ -33,7 +33,7 @@ function lastLineOf({ inbox }: Channel): string {
 
 /** As a child of the unit, the command ends with it. Its output stays out of the host's log. */
 export function runIn(kernel: Kernel, unit: Unit, argv: readonly string[]): Attempt {
-  const calls = kernel.children.callsOf({ isAlive: true, opened: new Set(), enter() {} }, unit);
+  const calls = kernel.children.callsOf({ isAlive: true, opened: new Set(), enter() {} }, { ...unit, isProbe: true });
   const [reports, reporter] = calls.channel();
   const [output, writer] = calls.channel();
   const pid = calls.spawn({

@@ -169,6 +169,7 @@ export class PodContainer {
       if (isLate) machine.stop('crash');
     } else if (stopping.step === 'asked') {
       stopping.step = 'hook';
+      unit.stoppedLife = unit.lives;
       if (this.spec.preStop !== undefined && !isLate)
         stopping.preStop = begin(kernel, unit, this.spec.preStop, 'lifecycle');
     }

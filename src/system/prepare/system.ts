@@ -81,16 +81,19 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
+  const learned = baseline?.routineEnds && { routineEnds: baseline.routineEnds };
   const blank = (seed: number): RunPlan => ({
     ...blankPlan(id, seed, { replicaCount, clientCount }),
     limits: LIMITS,
     startWallMs: startMsOf(definition),
+    ...learned,
   });
   return {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
     draw: blank,
+    ...learned,
     faults: replication?.faults(definition) ?? [],
     hasWorkload: definition.workload !== undefined,
     durationMs: resolved(definition).durationMs,

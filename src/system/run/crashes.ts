@@ -6,15 +6,25 @@ import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import { quoted } from '../../plan/publishing/knowledge.ts';
 import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
+import { FROM_OUTSIDE } from '../../programs/linux/passed-on-errors.ts';
+import { NODE_PROGRAMMING_ERROR } from '../../programs/linux/runtimes.ts';
 import { FROM_FAULTS } from '../../programs/supervisor/boot.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
-import type { CrashJudge, Unit } from '../../programs/supervisor/unit.ts';
+import type { Cause, CrashJudge, Unit } from '../../programs/supervisor/unit.ts';
+import { mixString } from '../../sim/mix.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import { AFTER_SIGNAL, Disturbances, type Lookups } from './disturbances.ts';
+import { allowingLine } from './allowing-line.ts';
+import {
+  AFTER_DISK_ERROR,
+  AFTER_OUTSIDE_FAULT,
+  AFTER_SIGNAL,
+  Disturbances,
+  type Lookups,
+  WITHOUT_PEER,
+} from './disturbances.ts';
 import type { Evidence } from './evidence.ts';
 import type { Excuses } from './excuses.ts';
-import { excuseOfEnd, FROM_DISK, GAVE_UP, givesUpLine } from './exit-cases.ts';
 import { type Absence, type End, type Exits, ON_EXCUSED_NODE } from './exits.ts';
 import { LoggedErrors } from './logged-errors.ts';
 import type { Crash } from './put-off-crashes.ts';
@@ -25,11 +35,15 @@ const COMES_BACK_US = 60 * SECOND;
 const STEADY_US = 500 * MS;
 /** A life that is longer has not failed in its recovery. */
 const RECOVERY_US_MAX = 15 * SECOND;
+/** A helper that takes longer is a part of the service. */
+const HELPER_US_MAX = 2 * SECOND;
 /** This bounds what a result keeps of the excused lines. */
 const EXCUSED_LINES_MAX = 50;
 
 export const IN_RUNBOOK = 'in the incident of a runbook';
 
+/** How SQLite words ENOSPC and EIO. Its drivers, and the libraries above them, give these errors many different codes. */
+const FROM_SQLITE = /database or disk is full|disk I\/O error/;
 const NODE_ACCIDENT = /^(Type|Reference)Error\b/;
 
 export const mannerOfCrash = (code: string, error: string): End['manner'] =>
@@ -45,11 +59,13 @@ export class Crashes implements CrashJudge {
   private readonly exits: Exits;
   /** How long the latest recovery of each service ran before it failed. */
   private readonly recoveryUs = new Map<Unit, Us>();
+  /** The `routineEnds` that the run without faults shows. */
+  readonly learnedEnds = new Set<number>();
   private readonly excusedLines = new Set<string>();
   private logged: LoggedErrors | undefined;
   private readonly engine: Engine;
   private readonly failOnCrash: NonNullable<SystemDefinition['failOnCrash']>;
-  private readonly hasWorkload: boolean;
+  readonly hasWorkload: boolean;
   private readonly excuses: Excuses;
   private readonly absenceOf: (host: number) => Absence | undefined;
 
@@ -89,20 +105,21 @@ export class Crashes implements CrashJudge {
     return firstMatch(this.logLines?.harmless, line) !== undefined;
   }
 
-  credible(host: number, code: string, error: string, startedUs: Us): string {
-    const isOfNetwork = code === 'ECONNRESET' || code === 'ETIMEDOUT';
-    if (isOfNetwork && this.disturbances.explainsNetworkError(host, startedUs, code === 'ETIMEDOUT')) return code;
-    if (code === ACCIDENT || code === 'EIO' || code === 'ENOSPC') return code;
-    return this.codeOfGivingUp(host, error, startedUs);
+  /** A tool such as `grep` answers with its code. Of any other helper, only the run without faults can show that. */
+  isRoutine({ name, code, role, livedUs }: Parameters<CrashJudge['isRoutine']>[0]): boolean {
+    if (role === 'command' || role === 'server') return role === 'command';
+    const { isBaseline, routineEnds = [] } = this.engine.plan;
+    // What a client gets depends on other hosts, and so on the faults.
+    const [ofClient, ofCode] = [mixString(0, name) >>> 0, mixString(0, `${name} ${code}`) >>> 0];
+    const isShort = livedUs <= HELPER_US_MAX;
+    if (isBaseline && isShort && (role === 'client' || code !== 0))
+      this.learnedEnds.add(role === 'client' ? ofClient : ofCode);
+    const known = isBaseline ? [...this.learnedEnds] : routineEnds;
+    return known.includes(ofClient) || (isShort && known.includes(ofCode));
   }
 
-  private isDeclared(error: string): boolean {
-    return firstMatch(this.logLines?.givesUp, error) !== undefined;
-  }
-
-  private codeOfGivingUp(host: number, error: string, startedUs: Us): string {
-    const fact = this.isDeclared(error) ? this.factOfGivingUp(host, startedUs) : '';
-    return fact && GAVE_UP + fact;
+  hasFailedAnswer(host: number, port: number): boolean {
+    return this.disturbances.outside.hasFailedAnswer(host, port);
   }
 
   /** What has happened to a host that would excuse an end whose message the user has named, or ''. */
@@ -110,18 +127,6 @@ export class Crashes implements CrashJudge {
     const { disturbances, engine } = this;
     const isInRunbook = engine.plan.operator !== null && disturbances.wasTouched(host);
     return disturbances.factOfGivingUp(host, startedUs) || (isInRunbook ? IN_RUNBOOK : '');
-  }
-
-  /** A web service may pass on the error of a server on another host, so only a cluster needs the evidence. */
-  credibleInNode(host: number, code: string, error: string, startedUs: Us): string {
-    const { disturbances } = this;
-    if (!this.hasWorkload) return code;
-    const declared = NODE_ACCIDENT.test(error) ? '' : this.codeOfGivingUp(host, error, startedUs);
-    if (declared !== '') return declared;
-    if (code === 'EIO' || code === 'ENOSPC' || FROM_DISK.test(error))
-      return (disturbances.diskErrorUs[host] ?? -1) >= startedUs ? 'EIO' : '';
-    if (code === 'ECONNREFUSED') return disturbances.wasRefused(host, startedUs) ? code : '';
-    return !FROM_FAULTS.test(code) || disturbances.explainsNetworkError(host, startedUs, true) ? code : '';
   }
 
   diskFailed(host: number): void {
@@ -139,19 +144,35 @@ export class Crashes implements CrashJudge {
     return this.failOnCrash !== 'any' && this.disturbances.wasTouched(host);
   }
 
-  /** Why an uncaught error is no failure, in the words of the summary. '' if it is one. */
-  excuseOf(code: string, error: string, unit: Unit): string {
-    const { disturbedUs, world } = this.engine;
-    const calmFromUs = Math.max(disturbedUs, this.disturbances.lastFaultEndsUs);
-    const needsName = this.hasWorkload && unit.isService === true && !this.isDeclared(error);
-    return excuseOfEnd({
-      code,
-      error,
-      failOnCrash: this.failOnCrash,
-      isHarmless: this.isHarmless(error),
-      isWatched: this.isWatched(unit),
-      mayLackPeer: !needsName && world.nowUs < calmFromUs + COMES_BACK_US,
-    });
+  /** Why an end is no failure, in the words of the summary. Only the config or an injected fault excuses it. */
+  excuseOf(host: number, unit: Unit, cause: Cause): string {
+    const { disturbances, engine, failOnCrash } = this;
+    const { code, names, startedUs, follows } = cause;
+    if (names.some((name) => this.isHarmless(name))) return 'by logLines.harmless';
+    if (failOnCrash !== 'unexpected') return failOnCrash === 'none' ? 'by failOnCrash' : '';
+    if (code === ACCIDENT) return '';
+    // A web service may pass on the error of a server on another host, so it needs no evidence.
+    const isTrusted = !this.isWatched(unit);
+    const isNamed = (name: string): boolean =>
+      !NODE_PROGRAMMING_ERROR.test(name) && firstMatch(this.logLines?.givesUp, name) !== undefined;
+    const isDeclared = names.some(isNamed);
+    const fact = isDeclared && !isTrusted ? this.factOfGivingUp(host, startedUs) : '';
+    if (fact !== '') return fact;
+    if (follows !== undefined) return follows === 'disk' ? AFTER_DISK_ERROR : AFTER_OUTSIDE_FAULT;
+    if (
+      code === 'EIO' ||
+      code === 'ENOSPC' ||
+      (unit.image.commands?.argv === undefined && FROM_SQLITE.test(names[0]!))
+    ) {
+      if (isTrusted || (disturbances.diskErrorUs[host] ?? -1) >= startedUs) return AFTER_DISK_ERROR;
+    } else if (FROM_FAULTS.test(code)) {
+      const isTimeout = code.includes('TIME');
+      if (isTrusted || disturbances.explainsNetworkError(host, startedUs, isTimeout)) return 'after a network error';
+    } else if (code === FROM_OUTSIDE && !isTrusted && disturbances.explainsOutsideError(host, startedUs))
+      return AFTER_OUTSIDE_FAULT;
+    const calmUs = engine.world.nowUs - Math.max(engine.disturbedUs, disturbances.lastFaultEndsUs);
+    const needsName = this.hasWorkload && unit.isService === true && !isDeclared;
+    return cause.lacksPeer && !needsName && calmUs < COMES_BACK_US ? WITHOUT_PEER : '';
   }
 
   /** Lets an end pass because of a fact about its own host, which covers nothing else. */
@@ -188,8 +209,8 @@ export class Crashes implements CrashJudge {
   }
 
   checkFatal(host: number, line: string): void {
-    const crash = this.logLines?.fatal && this.fatalLineIn(host, line);
-    if (crash !== undefined) this.exits.addCrash(crash);
+    const crash = this.hasFatalLines && this.engine.subject.servers.includes(host) && this.fatalLineIn(host, line);
+    if (crash) this.exits.addCrash(crash);
   }
 
   printedPart(host: number, stream: object, text: string): void {
@@ -205,10 +226,10 @@ export class Crashes implements CrashJudge {
     return { host, site: `fatal-line: ${pattern.source}`, args: { on, line: error } };
   }
 
-  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: FindingFacts = {}): void {
-    const livedUs = this.engine.world.nowUs - startedUs;
+  exited(host: number, unit: Unit, exit: Exit, cause: Cause, origin: FindingFacts = {}): void {
+    const livedUs = this.engine.world.nowUs - cause.startedUs;
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
-    this.checkExit(host, unit, exit, startedUs, origin);
+    this.checkExit(host, unit, exit, cause, origin);
     const { error, printed } = exit;
     this.exits.note(host, error, {
       ...origin,
@@ -217,18 +238,22 @@ export class Crashes implements CrashJudge {
   }
 
   /** Web services exit to be restarted, so only their aborts count unless the user asks for every crash. */
-  exitedInNode(host: number, unit: Unit, exit: Exit, startedUs: Us, isAbort: boolean): void {
+  exitedInNode(host: number, unit: Unit, exit: Exit, cause: Cause, isAbort: boolean): void {
     if (!(isAbort || this.hasWorkload || this.failOnCrash === 'any') || !this.hasStartedWell(unit)) return;
     // A service that nothing restarts fails the run by staying down. A scenario may start it again.
     if (unit.restart === 'no' && this.absenceOf(host) === undefined && this.engine.plan.alerts === null) return;
-    const excuse = this.excuseOf(exit.excuse, exit.error, unit);
-    if (excuse === '') this.checkExit(host, unit, exit, startedUs, {});
-    else this.excuse(host, excuse, exit.error);
+    this.checkExit(host, unit, exit, cause, {});
   }
 
-  private checkExit(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: FindingFacts): void {
-    const { world } = this.engine;
-    const excuse = this.excuseOfExit(host, unit, exit, startedUs);
+  private checkExit(host: number, unit: Unit, exit: Exit, cause: Cause, origin: FindingFacts): void {
+    const { world, plan } = this.engine;
+    // A hook, or the operator of a web service, may shut a server down through its own protocol.
+    const mayBeAsked = unit.stoppedLife === unit.lives || (!this.hasWorkload && plan.operator !== null);
+    if (exit.code === 0 && mayBeAsked) return;
+    // The summary names a certain absence rather than a fault.
+    const isInDoubt = this.failOnCrash !== 'any' && cause.code !== ACCIDENT && !this.absenceOf(host)?.isTrue();
+    const isInRunbook = isInDoubt && plan.operator !== null && this.isPartOfIncident(host, unit);
+    const excuse = this.excuseOf(host, unit, cause) || (isInRunbook ? IN_RUNBOOK : '');
     const { code, error, printed, program } = exit;
     const site = `fatal-exit: ${program || unit.image.name}`;
     const args: FindingFacts = {
@@ -236,7 +261,7 @@ export class Crashes implements CrashJudge {
       code,
       error,
       exitedUs: world.nowUs,
-      ...this.hintAt(host, exit.excuse, exit.reason ?? error, startedUs),
+      ...this.hintAt(host, cause),
       ...origin,
       ...formerly(() => ({
         now: { site, error },
@@ -248,10 +273,11 @@ export class Crashes implements CrashJudge {
     else if (!this.excuseByAbsence({ host, site, args, manner })) this.exits.addUnexplained(site, args);
   }
 
-  argsOfCrash(host: number, unit: Unit, code: string, error: string, place?: FindingFacts): FindingFacts {
-    const { name, startedUs } = this.engine.world.machines[host]!;
-    const remark = code === 'ENOENT' ? "; a host has only the project's folder, `files` and what programs wrote" : '';
-    const hint = this.isWatched(unit) ? this.hintAt(host, code, error, startedUs) : {};
+  argsOfCrash(host: number, unit: Unit, cause: Cause, error: string, place?: FindingFacts): FindingFacts {
+    const { name } = this.engine.world.machines[host]!;
+    const remark =
+      cause.code === 'ENOENT' ? "; a host has only the project's folder, `files` and what programs wrote" : '';
+    const hint = this.isWatched(unit) ? this.hintAt(host, cause) : {};
     return { on: name, error: error + remark, ...place, ...hint };
   }
 
@@ -260,10 +286,12 @@ export class Crashes implements CrashJudge {
   }
 
   /** Gives the user the line that would have excused a crash or an exit. */
-  private hintAt(host: number, code: string, error: string, startedUs: Us): FindingFacts {
-    if (mannerOfCrash(code, error) === 'accident' || this.failOnCrash === 'any') return {};
-    const fact = this.factOfGivingUp(host, startedUs);
-    return fact === '' ? {} : { hint: `it came ${fact}; if that is intended, set ${givesUpLine(error)}` };
+  private hintAt(host: number, cause: Cause): FindingFacts {
+    const { code, names, startedUs } = cause;
+    if (code === ACCIDENT || NODE_PROGRAMMING_ERROR.test(names[0]!)) return {};
+    const fact = this.failOnCrash === 'any' ? '' : this.factOfGivingUp(host, startedUs);
+    if (fact === '') return { hint: `if that is intended, set ${allowingLine('harmless', cause)}` };
+    return { hint: `it came ${fact}; if that is intended, set ${allowingLine('givesUp', cause)}` };
   }
 
   exitedOnSignal(host: number, { code, error }: Exit): void {
@@ -279,17 +307,5 @@ export class Crashes implements CrashJudge {
   /** A time well past that at which its last recovery failed, or 0 if none has. */
   recoveryBoundUs(unit: Unit): Us {
     return Math.min(2 * (this.recoveryUs.get(unit) ?? 0), Math.floor(this.engine.subject.restUsMax / 2));
-  }
-
-  private excuseOfExit(host: number, unit: Unit, exit: Exit, startedUs: Us): string {
-    const { error, printed, reason = error } = exit;
-    const excuseBy = (line: string): string =>
-      this.excuseOf(this.credible(host, exit.excuse, line, startedUs), line, unit);
-    const excuse = excuseBy(error) || excuseBy(printed) || (this.isDeclared(reason) ? excuseBy(reason) : '');
-    if (excuse !== '') return excuse;
-    // The summary names a certain absence rather than a fault.
-    if (this.absenceOf(host)?.isTrue()) return '';
-    if (this.failOnCrash === 'any' || exit.excuse === ACCIDENT) return '';
-    return this.engine.plan.operator !== null && this.isPartOfIncident(host, unit) ? IN_RUNBOOK : '';
   }
 }

@@ -7,6 +7,7 @@ import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { equipHosts } from '../boot/hardware.ts';
+import type { Baseline } from '../planner/draw.ts';
 import { PodAddresses } from '../pods/addresses.ts';
 import { ContainerNames } from '../pods/names.ts';
 import { API_CALL, obstaclesIn, WITHOUT_API } from '../pods/obstacles.ts';
@@ -51,6 +52,11 @@ export class DeployedSubject extends ProgramsSubject {
       this.unsupported(API_CALL, 'a pod');
     });
     if (this.startup !== undefined) this.startup.kubelets = this.pods.kubelets;
+  }
+
+  override get baseline(): Baseline {
+    const routineEnds = [...this.crashes.learnedEnds];
+    return { ...super.baseline, ...(routineEnds.length > 0 && { routineEnds }) };
   }
 
   override start(): void {

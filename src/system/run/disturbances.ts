@@ -2,16 +2,16 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { FaultTraits } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { CUT_OFF } from '../../plan/requests.ts';
 import type { Packet } from '../../programs/kernel/packet.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { OutsideErrors } from './outside-errors.ts';
 
 /** A timeout may end this long after the trouble. So may a program whose message the user has listed under `givesUp`. */
 const TIMEOUT_US = 30 * SECOND;
 /** A program that dies of a refused or broken connection does so within this time. */
 const BROKEN_US = 5 * SECOND;
-/** Other trouble explains a failed connection only if that follows closely: within a second and four times the duration of the trouble, up to this limit. */
-const AFTERMATH_US_MAX = 10 * SECOND;
 /** A peer that is held up for less than this is only late. */
 const SILENCE_US_MIN = 100 * MS;
 /** For this long after its start, a program may not serve its peers yet. */
@@ -20,6 +20,7 @@ const STARTING_US = 10 * SECOND;
 const FULL_DISK = ['disk.full', 'disk.full-in-call'];
 const LOST_PEER = 'after the loss of a peer';
 export const AFTER_DISK_ERROR = 'after a disk error';
+export const AFTER_OUTSIDE_FAULT = 'after a fault of an outside host';
 export const AFTER_SIGNAL = 'after a signal';
 export const WITHOUT_PEER = 'at a start without a peer';
 
@@ -40,8 +41,8 @@ interface NotedFault extends Period {
 interface Life {
   readonly host: number;
   readonly startedUs: Us;
-  /** How long after a trouble it may have ended. By default that depends on the duration of the trouble. */
-  readonly patienceUs?: Us;
+  /** How long after a trouble it may have ended. */
+  readonly patienceUs: Us;
 }
 
 export interface Lookups {
@@ -66,6 +67,7 @@ export class Disturbances {
   private readonly signalledUs: Us[] = [];
   /** By host: when a file call of a program last failed. */
   readonly diskErrorUs: Us[] = [];
+  readonly outside = new OutsideErrors();
   /** Whether something other than a fault has stopped a program, such as an upgrade or the last restart. */
   wasInterrupted = false;
 
@@ -89,8 +91,10 @@ export class Disturbances {
     });
   }
 
-  notePacket(from: number, to: number, { kind }: Packet): void {
+  notePacket(from: number, to: number, packet: Packet): void {
     const { nowUs } = this.engine.world;
+    const { kind } = packet;
+    this.outside.notePacket(from, to, packet, nowUs);
     if (kind === 'reset' || kind === 'unreachable') this.resetUs[this.pairOf(to, from)] = nowUs;
     else this.contactUs[this.pairOf(from, to)] = nowUs;
     if (kind === 'fin') this.closedUs[this.pairOf(to, from)] = nowUs;
@@ -131,46 +135,46 @@ export class Disturbances {
   explainsNetworkError(host: number, startedUs: Us, isTimeout: boolean): boolean {
     if (this.isCalm && !this.isStarting(startedUs)) return false;
     const life: Life = { host, startedUs, patienceUs: isTimeout ? TIMEOUT_US : BROKEN_US };
+    const wasClosed = (peer: number): boolean => this.follows(life, instant(this.closedUs[this.pairOf(host, peer)]));
     if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return true;
     const contacts = this.contactsOf(life);
-    const wasClosed = (peer: number): boolean => this.follows(life, instant(this.closedUs[this.pairOf(host, peer)]));
     if (contacts.some((peer) => this.hasLost(life, peer) || wasClosed(peer))) return true;
-    return (
-      contacts.length > 0 && (this.factOf({ host, startedUs }) !== '' || (isTimeout && this.lacksPeerAtStart(life)))
-    );
+    // A clock stays wrong for much of a run, and breaks no connection.
+    const kinds: FaultTraits['disturbs'][] = isTimeout ? ['progress', 'clock'] : ['progress'];
+    const isDisturbed = this.faultsBefore(life).some(({ disturbs }) => kinds.includes(disturbs));
+    const isInterrupted = this.follows(life, instant(this.signalledUs[host])) || this.followsOutside(life);
+    return contacts.length > 0 && (isDisturbed || isInterrupted || (isTimeout && this.lacksPeerAtStart(life)));
   }
 
-  /** Whether another host has lately refused a connection of this program. */
-  wasRefused(host: number, startedUs: Us): boolean {
-    const life: Life = { host, startedUs, patienceUs: TIMEOUT_US };
-    return this.engine.world.machines.some(({ id }) =>
-      this.follows(life, instant(this.resetUs[this.pairOf(host, id)])),
-    );
+  explainsOutsideError(host: number, startedUs: Us): boolean {
+    return this.followsOutside({ host, startedUs, patienceUs: BROKEN_US });
   }
 
-  /** What has disturbed the program, in the words of the summary, or ''. */
-  private factOf(life: Life): string {
-    const { host } = life;
-    const own = this.faults.filter((fault) => hits(fault, host));
-    if (own.some((fault) => fault.disturbs === 'progress' && this.follows(life, this.periodOf(fault))))
-      return 'after a pause';
-    if (own.some((fault) => this.followsClock(life, fault))) return 'after a change of the clock';
-    if (this.follows(life, instant(this.signalledUs[host]))) return AFTER_SIGNAL;
-    if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return LOST_PEER;
-    return !this.isCalm && this.peersOf(life).some((peer) => this.hasLost(life, peer)) ? LOST_PEER : '';
-  }
-
-  /** The same for an end that the user has declared as a reaction to faults. Weaker and older facts explain it too. */
+  /** What has disturbed a program whose end the user has declared as a reaction to faults, in the words of the summary, or ''. */
   factOfGivingUp(host: number, startedUs: Us): string {
     const life: Life = { host, startedUs, patienceUs: TIMEOUT_US };
+    const recent = this.faultsBefore(life);
+    const had = (kind: FaultTraits['disturbs']): boolean => recent.some(({ disturbs }) => disturbs === kind);
     if (this.follows(life, instant(this.diskErrorUs[host]))) return AFTER_DISK_ERROR;
-    const fact = this.factOf(life);
-    if (fact !== '') return fact;
-    const recent = this.faults.filter((fault) => hits(fault, host) && this.follows(life, this.periodOf(fault)));
+    if (this.followsOutside(life)) return AFTER_OUTSIDE_FAULT;
+    if (had('progress')) return 'after a pause';
+    if (had('clock')) return 'after a change of the clock';
+    if (this.follows(life, instant(this.signalledUs[host]))) return AFTER_SIGNAL;
+    if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return LOST_PEER;
+    if (!this.isCalm && this.peersOf(life).some((peer) => this.hasLost(life, peer))) return LOST_PEER;
     if (recent.some(({ plan }) => FULL_DISK.includes(plan.kind))) return 'on a full disk';
     // A node whose name the others cannot look up notices only that they stay away.
-    if (recent.some(({ disturbs }) => disturbs === 'names')) return LOST_PEER;
+    if (had('names')) return LOST_PEER;
     return this.lacksPeerAtStart(life) ? WITHOUT_PEER : '';
+  }
+
+  private faultsBefore(life: Life): NotedFault[] {
+    return this.faults.filter((fault) => hits(fault, life.host) && this.follows(life, this.periodOf(fault)));
+  }
+
+  private followsOutside(life: Life): boolean {
+    const wasHit = this.follows(life, instant(this.outside.hitUs[life.host]));
+    return wasHit || this.faultsBefore(life).some(({ plan }) => plan.kind === CUT_OFF);
   }
 
   private lacksPeerAtStart(life: Life): boolean {
@@ -229,18 +233,8 @@ export class Disturbances {
     });
   }
 
-  /** A clock stays wrong for much of a run, so a failed connection must follow the jump itself, or its correction. */
-  private followsClock(life: Life, fault: NotedFault): boolean {
-    if (fault.disturbs !== 'clock') return false;
-    if (life.patienceUs !== undefined) return this.follows(life, this.periodOf(fault));
-    const jumps = [fault.fromUs, fault.untilUs].filter((atUs) => atUs <= this.engine.world.nowUs);
-    return jumps.some((atUs) => this.follows(life, { fromUs: atUs - SECOND, untilUs: atUs }));
-  }
-
   /** Whether the program has lived in this period, and has ended soon enough after it. */
-  private follows({ startedUs, patienceUs }: Life, { fromUs, untilUs }: Period): boolean {
-    if (untilUs < startedUs) return false;
-    const aftermathUs = patienceUs ?? Math.min(AFTERMATH_US_MAX, SECOND + 4 * (untilUs - fromUs));
-    return this.engine.world.nowUs <= untilUs + aftermathUs;
+  private follows({ startedUs, patienceUs }: Life, { untilUs }: Period): boolean {
+    return untilUs >= startedUs && this.engine.world.nowUs <= untilUs + patienceUs;
   }
 }

@@ -19,6 +19,7 @@ import type { OutsideApi, OutsideServer, SystemDefinition } from '../definition/
 import { ENTRY, isEntry, PROGRAM } from '../definition/programs-form.ts';
 import type { Suffering } from '../planner/server-choices.ts';
 import { hosted } from '../programs/hosted.ts';
+import type { Disturbances } from './disturbances.ts';
 
 /** The program that serves a handler. */
 const SERVE = new URL(`../../programs/servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
@@ -93,6 +94,7 @@ interface Subject {
   readonly world: World;
   readonly realServers: { readonly faults: ServerFaults };
   readonly evidence: { abandon(error: UserError): void };
+  readonly crashes: { readonly disturbances: Disturbances };
   readonly bootUs: number;
 }
 
@@ -152,6 +154,7 @@ export class OutsideHosts {
         world.nowUs > (sharedBootOf(engine.plan)?.untilUs ?? -1) &&
         engine.plan.settings?.[SHORT_PAGES.setting] === 1 &&
         this.hosts.some((each) => each.host === host && each.hasShortPages),
+      onHit: (...hit) => subject.crashes.disturbances.outside.noteHit(...hit, world.nowUs),
       reject: (name, problem, remedy) =>
         evidence.abandon(new UserError(`outside ${name}: ${problem} (seed ${world.seed >>> 0})`, remedy)),
     };

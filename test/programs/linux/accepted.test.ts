@@ -84,7 +84,7 @@ describe('a crash is known by its function', () => {
     ['load', 'Traceback (most recent call last):\n  File "a.py", line 9, in main\n  File "a.py", line 3, in load\nGap'],
     ['assert < commit', 'thread 1 panic: no\nstd/debug.zig:4:1: 0x1f in assert (db)\nlog.zig:7:2: 0x2f in commit (db)'],
   ])('which is %s in a printed stack', (name, report) => {
-    expect(crashIn(report.split('\n'), { code: 2, signal: '', diskError: '' })?.inFunction).toBe(name);
+    expect(crashIn(report.split('\n'), { code: 2, signal: '' })?.inFunction).toBe(name);
   });
 });
 

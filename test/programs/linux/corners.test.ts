@@ -70,9 +70,7 @@ it.each([
   ['TimeoutError: timed out', 'ETIMEDOUT'],
   ['RemoteDisconnected: Remote end closed connection without response', 'ECONNRESET'],
 ])('%s is an error of a connection', (error, code) => {
-  expect(crashIn(['Traceback (most recent call last):', error], { code: 1, signal: '', diskError: '' }).code).toBe(
-    code,
-  );
+  expect(crashIn(['Traceback (most recent call last):', error], { code: 1, signal: '' }).code).toBe(code);
 });
 
 it('a crash below a start script fails the run', async () => {

@@ -22,7 +22,7 @@ const root = compiled({
   'libpackaged.so': ['-O0', '-s', '-shared', '-fPIC', '-DLIBRARY', 'packaged.c'],
 });
 const SHORT = { faults: [], durationMs: 1_000, requireWork: false, finalRestart: false };
-const ENDING = { code: 1, signal: '', diskError: '' };
+const ENDING = { code: 1, signal: '' };
 const USAGE = 'Usage:\n  db [flags]\n\nFlags:\n  -h, --help   help for db';
 
 async function failureOf(command: string[]) {

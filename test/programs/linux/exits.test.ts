@@ -180,8 +180,9 @@ it.runIf(needs('/usr/bin/python3')).each([
   ['a programming error of any child', python('len(None)'), 'TypeError'],
   ['any error of a server', python(`${SERVER} int("x")`), 'ValueError'],
   ['an error code of a server', python(`${SERVER} print("bad entry"); raise SystemExit(3)`), 'bad entry'],
-  ['a server that dies of a signal', python(`${SERVER} import os; os.kill(os.getpid(), 14)`), '142'],
-  ['not a server that is told to end', python(`${SERVER} import os; os.kill(os.getpid(), 15)`), ''],
+  ['a server that dies of a signal', python(`${SERVER} import os; os.kill(os.getpid(), 14)`), 'SIGALRM'],
+  ['a server that kills itself', python(`${SERVER} import os; os.kill(os.getpid(), 9)`), 'SIGKILL'],
+  ['not a server that is told to end', `${python(`${SERVER} s.accept()`)} & sleep 0.5; kill $!`, ''],
   ['a fatal line that Python has not flushed', python('import time; print("mismatch"); time.sleep(99)'), 'mismatch'],
   ['a programming error of a child in Node', `node -e 'null.length'`, 'TypeError'],
   ['not the expected error of a client', python('int("x")'), ''],
@@ -189,7 +190,9 @@ it.runIf(needs('/usr/bin/python3')).each([
   ['a programming error that goes through a pipe', `${python('len(None)')} 2>&1 | cat > server.log`, 'TypeError'],
   ['a panic that goes to a file', 'sh -c "echo panic: bad entry >&2; exit 2" 2> server.log', 'panic: bad entry'],
   ['a fatal line that goes to a file', 'echo checksum mismatch > server.log 2>&1', 'checksum mismatch'],
-  ['not the same words in a file of data', 'echo checksum mismatch > words', ''],
+  ['a fatal line in a log of its own', 'echo checksum mismatch > server.log', 'checksum mismatch'],
+  ['a panic in a log of its own', '{ printf "panic: "; echo bad entry; } > server.log', 'panic: bad entry'],
+  ['not the same words in a record of data', 'printf "\\1checksum mismatch\\n" > words', ''],
 ])('under a script that goes on, a run fails for %s', async (_, script, error) => {
   const defined = defineSystem({
     root: scratch(),

@@ -213,14 +213,15 @@ describe('when things go wrong', () => {
       ['b.py:2', 'a.py:9'],
     ],
   ])('the stack of %j is read', (lines, error, frames) => {
-    expect(crashIn(lines, { code: 2, signal: '', diskError: '' })).toEqual({
+    expect(crashIn(lines, { code: 2, signal: '' })).toEqual({
       error,
       code: '',
+      names: [error],
       stackLines: expect.any(Array),
       frames,
       inFunction: expect.any(String),
       functions: expect.any(Array),
     });
-    expect(crashIn(lines, { code: 137, signal: 'SIGKILL', diskError: '' })).toBeUndefined();
+    expect(crashIn(lines, { code: 137, signal: 'SIGKILL' })).toBeUndefined();
   });
 });

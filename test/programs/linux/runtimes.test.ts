@@ -51,7 +51,7 @@ describe.each(RUNTIMES)('%s', (source, build, start, errors) => {
   function crashOf(kind: string, followsDiskError: boolean) {
     const [program, ...args] = start.split(' ');
     const { status, signal, stderr } = spawnSync(program!, [...args, kind], { cwd: root, encoding: 'utf8' });
-    const ending = { code: status ?? 1, signal: signal ?? '', diskError: 'ENOSPC', followsDiskError };
+    const ending = { code: status ?? 1, signal: signal ?? '', followsDiskError };
     return crashIn(stderr.split('\n'), ending);
   }
 
@@ -61,7 +61,7 @@ describe.each(RUNTIMES)('%s', (source, build, start, errors) => {
 
   it('a stop on purpose is excused only if it passes the disk error on', () => {
     const codes = [crashOf('own', true), crashOf('own', false), crashOf('full', false)].map((each) => each?.code);
-    expect(codes).toEqual(['', '', 'ENOSPC']);
+    expect(codes).toEqual(['', '', 'EIO']);
   });
 
   if (errors.includes('wrapped'))
@@ -89,8 +89,8 @@ describe.each(RUNTIMES)('%s', (source, build, start, errors) => {
 });
 
 it.each([
-  ['FATAL failed to create a WAL file: write wal/0.tmp: no space left on device path=wal/0.tmp', 'disk'],
-  ['level=fatal msg="cannot save" err="sync log: input/output error" term=3', 'disk'],
+  ['FATAL failed to create a WAL file: write wal/0.tmp: no space left on device path=wal/0.tmp', 'EIO'],
+  ['level=fatal msg="cannot save" err="sync log: input/output error" term=3', 'EIO'],
   ['10:00:00\tFATAL\tcannot join\t{"peer": "n2", "error": "dial tcp: connect: connection refused"}', 'ECONNRESET'],
   ['failed to match --cluster=n1=http://n1 (lookup n1 on 10.0.0.1:53: i/o timeout))', 'ETIMEDOUT'],
   ['Caused by: java.util.concurrent.TimeoutException: no quorum', 'ETIMEDOUT'],

@@ -17,7 +17,7 @@ import { needs } from './kit.ts';
 // Some cases match the names that earlier releases have stored.
 wantFormerNames();
 
-const ENDING = { code: 1, signal: '', diskError: '' };
+const ENDING = { code: 1, signal: '' };
 
 function placeIn(output: string) {
   const lines = output.split('\n');

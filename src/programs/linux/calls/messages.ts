@@ -11,7 +11,7 @@ import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { destination, socketOf } from './sockets.ts';
-import { offered, whenReady, writeAll } from './transfer.ts';
+import { offered, takenFrom, whenReady, writeAll } from './transfer.ts';
 
 // biome-ignore format: a table
 export const MSG = {
@@ -75,7 +75,8 @@ function recvfrom(
   let bytes = NO_BYTES;
   const outcome = whenReady(caller, socket, waits, socket.readTimeoutNs, () => {
     for (;;) {
-      const message = socket.receive(length - bytes.length, (flags & MSG.PEEK) !== 0);
+      const receive = (): Message | null => socket.receive(length - bytes.length, (flags & MSG.PEEK) !== 0);
+      const message = takenFrom(caller, socket, receive, (taken) => taken.bytes.length);
       if (message === null) return undefined;
       bytes = bytes.length === 0 ? message.bytes : Buffer.concat([bytes, message.bytes]);
       const count = caller.memory.scatter(ranges, bytes.subarray(0, length));

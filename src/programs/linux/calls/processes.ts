@@ -2,7 +2,6 @@
 
 import { fail, ints, SIGNAL, TIMEVAL_NS, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
-import { programOf, serverOf } from '../debugging/crash-scene.ts';
 import { findExisting } from '../files/paths.ts';
 import { long, pointer, struct } from '../struct.ts';
 import { reportExitInHandler } from '../tasks/delivery.ts';
@@ -66,6 +65,7 @@ function wordsAt({ memory }: Caller, listAt: number): Buffer[] {
 
 function execve(caller: Caller, path: string, argvAt: number, envAt: number): number {
   const { host, process, thread } = caller;
+  process.hasTriedExec = true;
   const next = execute(host, process, path, wordsAt(caller, argvAt), wordsAt(caller, envAt));
   next.blocked = thread.blocked;
   next.pending = thread.pending;
@@ -155,9 +155,6 @@ function setsid({ process }: Caller): number {
 
 function exit_group(caller: Caller, code: number): ReturnType<typeof exit> {
   reportExitInHandler(caller.thread);
-  const { process } = caller;
-  const child = process.pid !== process.job.firstPid && process.hasExecuted ? serverOf(process) : undefined;
-  if (code !== 0) process.job.launch.onErrorExit?.(programOf(process), code & 0xff, child, process.executable);
   return exit(caller, code, true);
 }
 

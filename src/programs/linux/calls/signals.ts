@@ -120,22 +120,22 @@ function sigaltstack({ thread, memory }: Caller, at: number, oldAt: number): num
 }
 
 /** Signal 0 only asks whether there is a receiver. */
-function sendTo(receivers: readonly Process[], signal: PendingSignal, thread?: Thread): number {
+function sendTo(sender: Process, receivers: readonly Process[], signal: PendingSignal, thread?: Thread): number {
   checkedSignal(signal.number);
   if (receivers.length === 0) fail('ESRCH');
-  if (signal.number !== 0) for (const receiver of receivers) send(receiver, signal, thread);
+  if (signal.number !== 0) for (const receiver of receivers) send(receiver, signal, thread, sender);
   return 0;
 }
 
 function kill({ host, process }: Caller, pid: number, signal: PendingSignal): number {
   const isMeant = (each: Process): boolean =>
     pid > 0 ? answersTo(each, pid) : pid === -1 ? each !== process : each.group === (-pid || process.group);
-  return sendTo(processesSeenBy(host, process.job).filter(isMeant), signal);
+  return sendTo(process, processesSeenBy(host, process.job).filter(isMeant), signal);
 }
 
 function tkill({ host, process }: Caller, tid: number, number: number): number {
   const thread = host.threads.get(tid) ?? fail('ESRCH');
-  return sendTo([thread.process], signalOf(number, SI.TKILL, process.pid), thread);
+  return sendTo(process, [thread.process], signalOf(number, SI.TKILL, process.pid), thread);
 }
 
 function rt_sigsuspend({ thread }: Caller, maskAt: number): SyscallResult {

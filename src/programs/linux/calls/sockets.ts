@@ -1,9 +1,9 @@
 /** Making, naming and connecting sockets. */
 
 import type { Address } from '../../kernel/calls.ts';
+import { isLoopback } from '../../kernel/packet.ts';
 import { fail, ints, unsupported } from '../abi.ts';
 import { constantName } from '../constant-names.ts';
-import { serverOf } from '../debugging/crash-scene.ts';
 import { makeSpecialFile } from '../files/opening.ts';
 import { find, findExisting } from '../files/paths.ts';
 import { AF, ANYWHERE } from '../net/addresses.ts';
@@ -14,6 +14,7 @@ import { SOCK, Socket } from '../net/socket.ts';
 import { TcpSocket } from '../net/tcp.ts';
 import { UnixSocket } from '../net/unix.ts';
 import { struct, u16 } from '../struct.ts';
+import { commandOf } from '../tasks/process-end.ts';
 import type { SyscallResult } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { whenReady } from './transfer.ts';
@@ -80,6 +81,7 @@ function bind(caller: Caller, fd: number, at: number, length: number): SyscallRe
 function connect(caller: Caller, fd: number, at: number, length: number): SyscallResult {
   const socket = socketOf(caller, fd);
   const disconnects = socket instanceof UdpSocket && caller.memory.get(SOCKADDR, at).sa_family === AF.UNSPEC;
+  caller.process.hasConnected ||= socket instanceof TcpSocket;
   if (!disconnects) return socket.connect(destination(caller, socket, at, length));
   socket.disconnect();
   return 0;
@@ -88,7 +90,7 @@ function connect(caller: Caller, fd: number, at: number, length: number): Syscal
 function listen(caller: Caller, fd: number): number {
   socketOf(caller, fd).listen();
   caller.process.hasListened = true;
-  caller.process.job.launch.onListen?.(serverOf(caller.process));
+  caller.process.job.launch.onListen?.(commandOf(caller.process));
   return 0;
 }
 
@@ -99,6 +101,10 @@ function accept4(caller: Caller, fd: number, at: number, lengthAt: number, flags
     if (caller.descriptors.isFull) fail('EMFILE');
     const socket = (listener.backlog ?? fail('EINVAL')).shift();
     if (socket === undefined) return undefined;
+    const { process, thread } = caller;
+    process.hasAccepted = true;
+    process.intake.takes(thread);
+    if (socket instanceof TcpSocket && !isLoopback(socket.remote?.address ?? '')) process.job.launch.onServed?.();
     caller.memory.writeSized(at, lengthAt, socket.encode(socket.remote ?? ANYWHERE));
     return caller.descriptors.add(socket, flags);
   });

@@ -7,12 +7,17 @@ import { DiskFile } from '../files/disk-file.ts';
 import { Epoll } from '../files/epoll.ts';
 import { FLAG, type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { PipeEnd } from '../files/pipe.ts';
+import { Socket } from '../net/socket.ts';
+import { TcpSocket } from '../net/tcp.ts';
+import { UnixSocket } from '../net/unix.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type SyscallResult, then, type Wait } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { tryRestOfCopy, withinFileSize } from './limits.ts';
 
+/** What these write has been printed before. */
+const COPIES_TEXT = /\/(tee|cat|cp|tail|head|grep)$/;
 const COPY_BYTES = 1 << 20;
 const REUSED_BYTES_MIN = 64 << 10;
 const REUSED_BYTES_MAX = 4 << 20;
@@ -95,6 +100,20 @@ function deliver({ host, memory }: Caller, file: OpenFile, ranges: readonly Rang
   return count;
 }
 
+/** Reads, and notes whether that is new input. With a single byte through a local channel, a process only wakes itself. */
+export function takenFrom<Taken>(
+  { process: { intake }, thread }: Caller,
+  file: OpenFile,
+  take: () => Taken | null,
+  sizeOf: (taken: Taken) => number,
+): Taken | null {
+  const isError = file instanceof TcpSocket && intake.meetsError(file.local.port, thread);
+  const taken = take();
+  const least = file instanceof PipeEnd || file instanceof UnixSocket ? 2 : file instanceof Socket ? 1 : Infinity;
+  if (!isError && taken !== null && sizeOf(taken) >= least) intake.takes(thread);
+  return taken;
+}
+
 /** An offset of -1 is the file's own position. */
 export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): SyscallResult {
   if (offset !== -1) seekable(caller.descriptors.get(fd));
@@ -104,7 +123,12 @@ export function read(caller: Caller, fd: number, ranges: readonly Range[], offse
   checkBuffers(file, ranges);
   if (offset !== -1) return deliver(caller, file, ranges, seekable(file).readAt(checkedOffset(offset), length));
   return whenReady(caller, file, file.isBlocking, file.readTimeoutNs, () => {
-    const bytes = file.read(length);
+    const bytes = takenFrom(
+      caller,
+      file,
+      () => file.read(length),
+      (taken) => taken.length,
+    );
     return bytes === null ? undefined : deliver(caller, file, ranges, bytes);
   });
 }
@@ -121,6 +145,8 @@ function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Sysc
   if (!file.isWritable) fail('EBADF');
   if (fd <= 2 && (file instanceof DiskFile || file instanceof PipeEnd) && file === caller.descriptors.find(2))
     caller.process.job.launch.onRedirected?.(bytes);
+  else if (file instanceof DiskFile && !COPIES_TEXT.test(caller.process.executable))
+    caller.process.job.launch.onFileWritten?.(file.inode, bytes);
   return file instanceof SeekableFile
     ? writeToFile(caller, file, bytes, offset)
     : writeAll(caller, file, bytes, (rest) => file.write(rest) as number);

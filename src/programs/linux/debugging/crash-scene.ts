@@ -28,9 +28,6 @@ function isPartOfScript({ executable, code }: Process): boolean {
 /** The name under which a process was started, or '' if it is part of a script. */
 export const programOf = (process: Process): string => (isPartOfScript(process) ? '' : process.startedAs);
 
-/** The same for a process that may be a server. An interpreter is told from others by its script. */
-export const serverOf = (process: Process): string => programOf(process) || process.argv.slice(0, 2).join(' ');
-
 function fileOf(process: Process, { code: { path } }: StackFrame): string {
   return path === process.executable ? programOf(process) : posix.basename(path).replace(/(?<=\.so\.\d+)\.[.\d]+$/, '');
 }

@@ -4,7 +4,7 @@ import type { Files } from '../../kernel/files.ts';
 import type { Owner } from '../../kernel/owner.ts';
 import { checked, LimitReached } from '../abi.ts';
 import type { Steps } from '../steps.ts';
-import type { Launch, Surroundings } from '../surroundings.ts';
+import type { Surroundings } from '../surroundings.ts';
 import { type SyscallResult, WaitQueue } from '../waiting.ts';
 import type { Copies } from './copies.ts';
 import type { Watches } from './inotify.ts';
@@ -22,7 +22,7 @@ export class Storage {
   /** Notified when a lock of the host may have become free. */
   readonly unlocked: WaitQueue;
   private readonly watches: Watches;
-  private readonly owner: Owner & { readonly steps: Steps | undefined; readonly launch: Launch };
+  private readonly owner: Owner & { readonly steps: Steps | undefined; noteDiskError(): void };
 
   constructor(
     host: Surroundings,
@@ -76,13 +76,11 @@ export class Storage {
     const formerPath = typeof file === 'string' ? undefined : this.files.descriptors.get(file)?.formerPath;
     const noteSuccess = owner.steps?.changes(call, path, formerPath, host.machine.disk);
     if (name === 'write' || name === 'fsync' || name === 'rename') host.sockets.passes({ type: 'file', call: name });
+    const isShort = (result: unknown): boolean =>
+      call[0] === 'write' && typeof result === 'number' && result < call[2].length;
     const onDone = (result: unknown): void => {
       answer = { result };
-      // A disk that fills up cuts a write short, and some programs give up on that without asking for the errno.
-      if (call[0] === 'write' && typeof result === 'number' && result < call[2].length) {
-        owner.launch.onDiskError?.('ENOSPC');
-        owner.steps?.writesShort(path, call[2].length, result);
-      }
+      if (isShort(result)) owner.steps?.writesShort(path, (call[2] as Uint8Array).length, result as number);
       if (result === undefined || (name === 'open' && typeof result === 'number')) noteSuccess?.();
       if (typeof result !== 'string') this.watches.used(call, path);
       done.notify();
@@ -94,6 +92,8 @@ export class Storage {
       if (answer === undefined) return undefined;
       host.conditions.calls.passes(host.machine.id, 'after', name, path);
       visit?.('after');
+      // A disk that fills up cuts a write short, and some programs give up on that without asking for the errno.
+      if (isShort(answer.result)) owner.noteDiskError();
       return owner.isAlive ? finish(this.checked(call, answer.result) as number) : 0;
     };
     return retry() ?? { on: [done], retry, signals: 'wait' };
@@ -102,7 +102,7 @@ export class Storage {
   /** Fails the system call if the result is an error. */
   checked([name, file]: FileCall, result: unknown): unknown {
     if (result === 'EIO' || result === 'ENOSPC') {
-      this.owner.launch.onDiskError?.(result);
+      this.owner.noteDiskError();
       this.owner.steps?.fails(name, typeof file === 'string' ? file : this.pathOf(file), result);
     }
     return checked(result);

@@ -84,5 +84,5 @@ export function isInFaultHandler({ isHandlingFault, blocked }: Thread): boolean 
 
 /** A process that exits from that handler has crashed. */
 export function reportExitInHandler(thread: Thread): void {
-  if (isInFaultHandler(thread)) thread.process.job.launch.onChildKilled?.('SIGSEGV');
+  if (isInFaultHandler(thread)) thread.process.job.launch.onExitInHandler?.();
 }

@@ -1,5 +1,6 @@
 import type { CodeStack } from '../../../sim/events.ts';
 import type { Closable } from '../../kernel/calls.ts';
+import type { Intake } from '../../kernel/intake.ts';
 import { Overlay } from '../../kernel/overlay.ts';
 import { Container } from '../container/container.ts';
 import type { Copies } from '../files/copies.ts';
@@ -22,6 +23,7 @@ interface Shared {
   readonly runningStack: () => CodeStack;
   readonly isInBackground: boolean;
   readonly watches: Watches;
+  readonly running: { readonly process: { readonly job: Job; readonly intake: Intake } } | undefined;
 }
 
 /** One start of a program, with all the processes that descend from it. As in a container, they end with the first. */
@@ -46,10 +48,12 @@ export class Job implements SocketOwner {
   firstPid = 0;
   /** The process that its container takes for pid 1, or 0. */
   initPid = 0;
+  private readonly shared: Shared;
 
   constructor(shared: Shared, launch: Launch, tree: Tree, cores: number) {
     const { surroundings } = shared;
     this.surroundings = surroundings;
+    this.shared = shared;
     this.launch = launch;
     this.tree = tree;
     this.container = tree instanceof Container ? tree : undefined;
@@ -81,6 +85,13 @@ export class Job implements SocketOwner {
 
   seen(stored: string): string {
     return this.container?.options.pod?.view.seen(stored) ?? stored;
+  }
+
+  /** A call of the running thread has got EIO or ENOSPC. */
+  noteDiskError(): void {
+    const { running } = this.shared;
+    if (running?.process.job === this) running.process.intake.fails('disk', running);
+    this.launch.onDiskError?.();
   }
 
   /** The shared kernel's callbacks only fill buffers and wake threads. No code of the program runs in them. */

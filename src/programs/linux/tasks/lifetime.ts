@@ -3,7 +3,8 @@ import { LimitReached, SIGNAL } from '../abi.ts';
 import type { LinuxHost } from '../host.ts';
 import type { Tracee } from '../tracing/tracee.ts';
 import type { Job } from './job.ts';
-import { ACTION, IGNORE_HANDLER, SI, send, signalName, signalOf, tellParent } from './signals.ts';
+import { endOf } from './process-end.ts';
+import { ACTION, IGNORE_HANDLER, SI, send, signalOf, tellParent } from './signals.ts';
 import { INIT_PID, Process, Thread } from './tasks.ts';
 
 const THREADS_MAX = 1_000;
@@ -70,22 +71,16 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
   host.strace.endProcess(process, status);
   if (status !== 0 && host.running?.process === process) host.onTrouble?.(host.running, signal, status >> 8);
   if (signal !== 0) job.fatalSignals.add(signal);
-  if (process.pid === job.firstPid) {
-    const code = signal === 0 ? status >> 8 : 128 + signal;
+  const end = endOf(process, status, host.clock.nowNs);
+  job.launch.onProcessEnd?.(end, host.running?.process === process);
+  if (end.isFirst) {
     const leavesOthers = processesOf(host, job).some((each) => each !== process && !each.hasEnded);
     killJob(host, job);
     closeJob(host, job);
-    job.launch.onEnd({
-      code,
-      signal: signal === 0 ? '' : signalName(signal),
-      signalOfChild: job.fatalSignals.has(code - 128) ? signalName(code - 128) : '',
-      leavesOthers,
-    });
+    job.launch.onEnd({ ...end, leavesOthers });
     return;
   }
-  if (signal !== 0) job.launch.onChildKilled?.(signalName(signal));
-  if (status !== 0 && process.hasListened && !process.wasAskedToEnd)
-    job.launch.onServerDied?.(signal === 0 ? status >> 8 : 128 + signal);
+  if (status !== 0) parent?.intake.inherit(process.intake);
   stopRunning(host, process);
   cancelRequests(process);
   process.descriptors.closeAll();

@@ -26,7 +26,7 @@ const FIRST_QUEUED = 32;
 const IGNORED: readonly number[] = [SIGNAL.SIGCHLD, SIGNAL.SIGCONT, SIGNAL.SIGURG, SIGNAL.SIGWINCH];
 /** Pid 1 ignores the signals for which it has no handler. Linux would let it crash in another way after the last two. */
 const ENDING_INIT: readonly number[] = [SIGNAL.SIGKILL, SIGNAL.SIGABRT, SIGNAL.SIGSEGV];
-const ASKING_TO_END: readonly number[] = [SIGNAL.SIGTERM, SIGNAL.SIGINT, SIGNAL.SIGQUIT, SIGNAL.SIGHUP, SIGNAL.SIGKILL];
+const ASKING_TO_END: readonly number[] = [SIGNAL.SIGTERM, SIGNAL.SIGINT, SIGNAL.SIGQUIT, SIGNAL.SIGKILL];
 export const STOPPING: readonly number[] = [SIGNAL.SIGSTOP, SIGNAL.SIGTSTP, SIGNAL.SIGTTIN, SIGNAL.SIGTTOU];
 
 export const checkedSignal = (number: number): number => (number < 0 || number > SIGRTMAX ? fail('EINVAL') : number);
@@ -67,10 +67,12 @@ export function discard(process: Process, numbers: readonly number[]): void {
 }
 
 /** Sends a signal to a process, or to one of its threads. */
-export function send(process: Process, signal: PendingSignal, thread?: Thread): void {
+export function send(process: Process, signal: PendingSignal, thread?: Thread, sender?: Process): void {
   const { number } = signal;
   if (process.hasEnded) return;
-  if (ASKING_TO_END.includes(number)) process.wasAskedToEnd = true;
+  // A server with a handler for SIGHUP reloads its settings, and goes on.
+  const hangsUp = number === SIGNAL.SIGHUP && !process.actions.get(number)?.handler;
+  if (sender !== process && (hangsUp || ASKING_TO_END.includes(number))) process.wasAskedToEnd = true;
   if (number === SIGNAL.SIGCONT || number === SIGNAL.SIGKILL) proceed(process, number === SIGNAL.SIGCONT);
   const taker = (thread ? [thread] : [...process.threads]).find(({ blocked }) => !(blocked & bitOf(number)));
   if (taker !== undefined && isIgnored(process, number)) return;

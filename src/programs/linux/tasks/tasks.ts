@@ -1,6 +1,7 @@
 /** The state of processes and threads. All of it is simulated, and real Linux knows only their memory and registers. */
 
 import type { Closable } from '../../kernel/calls.ts';
+import { Intake } from '../../kernel/intake.ts';
 import type { IntervalTimer } from '../clock.ts';
 import { Descriptors } from '../files/descriptors.ts';
 import type { OpenFile } from '../files/open-file.ts';
@@ -99,8 +100,12 @@ export class Process {
   unreported: number | null = null;
   isStopped = false;
   hasExecuted = false;
+  hasTriedExec = false;
   hasListened = false;
-  /** It has been sent one of the signals with which a process is told to end. */
+  hasAccepted = false;
+  hasConnected = false;
+  readonly intake: Intake;
+  /** Another process has sent it one of the signals with which a process is told to end. */
   wasAskedToEnd = false;
   hasEnded = false;
   /** The simulated time that its system calls have taken. It stands in for processor time. */
@@ -111,6 +116,7 @@ export class Process {
     this.job = job;
     this.parent = parent;
     this.startedNs = nowNs;
+    this.intake = new Intake(job.surroundings);
     this.group = parent?.group ?? pid;
     this.session = parent?.session ?? pid;
     this.folder = parent?.folder ?? job.launch.folder;

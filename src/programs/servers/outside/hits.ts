@@ -18,6 +18,8 @@ export interface AroundOutside {
   isBooting(): boolean;
   /** Whether the lists of this host may get short pages now. */
   shortensPages(host: number): boolean;
+  /** A fault hits a request. It `isError` if the sender gets a failing status or a broken connection. */
+  onHit?(sender: number, server: number, isError: boolean): void;
   /** Ends the run with an error of the user's. */
   reject(host: string, problem: string, remedy: string): void;
 }
@@ -94,6 +96,8 @@ export class Hits {
     if (fault === undefined) return undefined;
     this.underWay.set(fault.label, (this.underWay.get(fault.label) ?? 0) + 1);
     this.noteHit(fault.kind, kind.what);
+    const { status, connection = 'silent' } = this.instructionOf(fault);
+    this.around.onHit?.(sender, this.machine.id, status !== undefined || connection !== 'silent');
     return fault;
   }
 

@@ -45,7 +45,7 @@ export class LastWords {
   /** Without an ending the program was killed, and only a crash before that counts. Undefined after a good end. */
   at(real: Ending | undefined): End | undefined {
     const { watch } = this;
-    const ending = real && { ...real, signalOfChild: '', leavesOthers: false };
+    const ending = real && { ...real, signalOfChild: '' };
     const crash = watch.crashAt(ending);
     const end = crash ? this.endOf(crash) : ending?.code ? this.exitAt(ending) : undefined;
     watch.forget();
