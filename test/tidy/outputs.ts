@@ -67,6 +67,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   ],
   'encrypted under a key that follows from their inputs': ['system/prepare/encrypted-cache.ts'],
   'our own example, as the input of a benchmark': ['cli/bench/waits-project.ts'],
+  "a model's answers and errors, which only connection.ts reads": ['replicated/own/module.ts'],
   'programs that run on simulated hosts': ['commands/assembly/bench/buyer.ts', 'replicated/adapters/'],
 };
 
