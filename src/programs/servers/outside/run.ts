@@ -97,6 +97,7 @@ export class OutsideRun {
     const upload = new URL(url).searchParams.get('uploadId');
     if (upload !== null && this.lostUploads.has(upload) && kind.operation !== 'AbortMultipartUpload') {
       this.note(exchange, '404, because its upload has had a 409', { isOver: true });
+      this.around.onHit?.(sender, this.machine.id, true);
       return { ...withErrorBody({ status: 404 }, this.protocol), id };
     }
     exchange.behind = this.holds.join(exchange);
