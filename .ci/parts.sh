@@ -28,7 +28,7 @@ narrow_parts() {
     printf 'storage:%s\n' logs "${STORAGE_GROUPS[@]}"
     printf 'steps:%s\n' "${STEP_INITIALS[@]}"
     printf 'verdicts:%s\n' run "${VERDICT_COMMANDS[@]}"
-    printf '%s\n' edits emulated
+    printf '%s\n' release edits emulated
     node scripts/check/examples.mjs --list | sed 's/^/example:/'
     basename -s .md docs/guides/*.md | sed 's/^/guides:/'
     for each in controls without-faults without-resolve; do numbered "$each" "$SCENARIO_SHARDS"; done
@@ -79,7 +79,7 @@ part_emulated() {
 }
 
 part_example() { test_inputs && node scripts/check/examples.mjs "$1"; }
-part_guides() { packed && node scripts/check/guides.mjs ${1:+"docs/guides/$1.md"}; }
+part_guides() { packed && { [ "$1" != your-binary ] || released; } && node scripts/check/guides.mjs ${1:+"docs/guides/$1.md"}; }
 part_machines() { node scripts/compare/machines.mjs --stores c,go,jvm; }
 part_start() { npm start --silent; }
 part_lint() { npm run --silent lint; }
@@ -112,6 +112,23 @@ pack_into() { mkdir "$1" && npm pack --silent --ignore-scripts --pack-destinatio
 packed() {
   local folder=
   tools=$work kept folder package pack_into && export FIREDRILL_PACKAGE=$(echo "$folder"/*.tgz)
+}
+
+release_into() { npm exec --call 'node scripts/release/build.mjs' && cp -r reports/release "$1"; }
+
+# The archive of the present build. `npm run release` would first remove that build, which other parts are using.
+released() {
+  local folder=
+  tools=$work kept folder release release_into && export FIREDRILL_RELEASE=$(echo "$folder"/*.tar.gz)
+}
+
+part_release() {
+  local lint=
+  command -v micromamba || return "$EXIT_SKIPPED"
+  released && installed && kept lint actionlint conda_forge actionlint || return 1
+  "$lint/bin/actionlint" .github/workflows/*.yml &&
+    PATH=$lint/bin:$PATH vitest run test/web/init/matrix.test.ts &&
+    scripts/check/release.sh "$FIREDRILL_RELEASE" "$work/orders/node_modules/.bin/firedrill"
 }
 
 install_orders() (

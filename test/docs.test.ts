@@ -101,8 +101,8 @@ async function lineMistake(line: string): Promise<string> {
   const [program, ...words] = (line.match(/"[^"]*"|'[^']*'|\S+/g) ?? []) as string[];
   if (program === 'npm') return npmMistake(words);
   if (program === 'node') return existsSync(join(ROOT, words[0] ?? '-')) ? '' : `${line}: there is no such script`;
-  const argv = words.slice(1);
-  if (program !== 'npx' || words[0] !== 'firedrill') return `${line}: neither npm nor npx firedrill`;
+  const [name, ...argv] = program === 'npx' ? words : [program!, ...words];
+  if (name !== 'firedrill') return `${line}: neither npm nor firedrill`;
   const read: CommandLine = await readCommandLine(argv, '0');
   return read.kind === 'command' ? '' : `${line}: ${read.kind === 'usage' ? read.message : 'prints help'}`;
 }

@@ -5,7 +5,7 @@ import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSyn
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { bundlePackages, withBundledPackages } from './bundle-packages.mjs';
+import { bundlePackages, noticesOf, withBundledPackages } from './bundle-packages.mjs';
 import { withYoungClosures } from './young-closures.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -54,6 +54,7 @@ const page = await build({
   bundle: true,
   minify: true,
   write: false,
+  metafile: true,
   format: 'iife',
   target: ['chrome109', 'firefox115', 'safari16.4'],
   jsx: 'automatic',
@@ -75,3 +76,4 @@ const parts = {
 };
 mkdirSync(`${root}dist/report/page`, { recursive: true });
 writeFileSync(`${root}dist/report/page/parts.json`, JSON.stringify(parts));
+writeFileSync(`${root}dist/report/page/LICENSES.txt`, noticesOf(root, Object.keys(page.metafile.inputs)));

@@ -41,9 +41,16 @@ async function bundle(root, name) {
 
 export async function bundlePackages(root) {
   const inputs = (await Promise.all(PACKAGES.map((name) => bundle(root, name)))).flat();
-  const folders = new Set(inputs.map((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)[0]));
-  const notices = [...folders].sort().map((folder) => noticeOf(join(root, folder)));
-  writeFileSync(join(root, FOLDER, 'LICENSES.txt'), notices.join('\n\n'));
+  writeFileSync(join(root, FOLDER, 'LICENSES.txt'), noticesOf(root, inputs));
+}
+
+/** The licences of the packages that the inputs of a bundle belong to. */
+export function noticesOf(root, inputs) {
+  const folders = new Set(inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
+  return [...folders]
+    .sort()
+    .map((folder) => noticeOf(join(root, folder)))
+    .join('\n\n');
 }
 
 /** With DEV=true, which users may set for their own programs, ink would look for files that the bundle lacks. */
@@ -53,10 +60,13 @@ function withoutDevtools(bundler) {
   }));
 }
 
-function noticeOf(folder) {
+export function noticeOf(folder) {
   const read = (name) => readFileSync(join(folder, name), 'utf8');
   const { name, version, license, author } = JSON.parse(read('package.json'));
-  const texts = globSync('{LICENSE,license,NOTICE}*', { cwd: folder }).map(read);
-  if (texts.length === 0) texts.push(`Copyright (c) ${author}. The package has no licence file of its own.`);
+  const texts = globSync('{LICEN[SC]E,[Ll]icense,COPYING,NOTICE}*', { cwd: folder }).map(read);
+  if (texts.length === 0)
+    texts.push(
+      `${author ? `Copyright (c) ${author.name ?? author}. ` : ''}The package has no licence file of its own.`,
+    );
   return [`== ${name} ${version} (${license})`, ...texts].join('\n\n');
 }

@@ -10,6 +10,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -49,7 +50,7 @@ const REPETITIONS = [
   'runbooks',
 ].map((name) => `docs/guides/${name}.md`);
 
-/** This page installs the package of FIREDRILL_PACKAGE, or a fresh one, and builds a store in Go. That takes minutes. */
+/** This page unpacks the archive of FIREDRILL_RELEASE, or that of `npm run release`, and builds a store in Go. That takes minutes. */
 const FROM_TARBALL = 'docs/guides/your-binary.md';
 
 export function guides() {
@@ -75,10 +76,18 @@ function freshFolder() {
 
 function folderWithTarball() {
   const folder = mkdtempSync(join(tmpdir(), 'firedrill-guide-'));
-  const packed = process.env.FIREDRILL_PACKAGE;
-  if (packed) cpSync(packed, join(folder, basename(packed)));
-  else execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder], { cwd: root });
+  const archive = process.env.FIREDRILL_RELEASE ?? globSync(join(root, 'reports/release/*.tar.gz'))[0];
+  if (archive === undefined) throw new Error(`${FROM_TARBALL} needs the archive of npm run release`);
+  for (const path of [archive, `${archive}.sha256`]) cpSync(path, join(folder, basename(path)));
   return folder;
+}
+
+/** The page unpacks the release into the home folder. Go keeps the caches that it has. */
+function otherHome(folder) {
+  const ofGo = JSON.parse(execFileSync('go', ['env', '-json', 'GOCACHE', 'GOMODCACHE', 'GOENV']));
+  const HOME = `${folder}-home`;
+  mkdirSync(HOME);
+  return { ...ofGo, HOME };
 }
 
 /** The terminal view gets a terminal, on which `q` is pressed until it quits. */
@@ -87,7 +96,7 @@ const inTerminal = (line) =>
 
 function checked(line) {
   const code = /# exits with (\d+)/.exec(line)?.[1] ?? '0';
-  const typed = line.startsWith('npx firedrill tui') ? inTerminal(line) : line;
+  const typed = /^(npx )?firedrill tui/.test(line) ? inTerminal(line) : line;
   return `echo ${quoted(`$ ${line}`)}\n${typed}\ncode=$?; [ $code = ${code} ] || { echo "exit code $code, not ${code}"; exit 1; }`;
 }
 
@@ -115,7 +124,7 @@ function isChecked(path) {
 function passes(path) {
   const text = read(path);
   const commands = commandsOf(text);
-  const named = /the\s+folder\s+`([\w/-]+)`\s+of\s+a\s+clone/.exec(text)?.[1] ?? '.';
+  const named = /the\s+folder\s+`([\w/-]+)`\s+of\s+(?:a\s+clone|firedrill)/.exec(text)?.[1] ?? '.';
   // The fresh folder would hide this, because firedrill is installed there.
   if (named !== '.' && existsSync(join(root, named, 'package.json')))
     throw new Error(
@@ -125,10 +134,11 @@ function passes(path) {
   // Job control gives each background command a process group, as in the reader's terminal.
   const script = ['exec 2>&1', 'set -m', "trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT", ...commands];
   // The guides show an engineer's own terminal.
-  const env = { ...process.env, CI: 'false', PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
+  const PATH = [dirname(process.execPath), join(folder, 'node_modules/.bin'), process.env.PATH].join(':');
+  const env = { ...process.env, CI: 'false', PATH, ...(path === FROM_TARBALL && otherHome(folder)) };
   const options = { cwd: join(folder, named), env, encoding: 'utf8', maxBuffer: 2 ** 28, timeout: 1_200_000 };
   const { status, stdout } = spawnSync('bash', ['-c', script.join('\n')], options);
-  rmSync(folder, { recursive: true, force: true });
+  for (const each of [folder, `${folder}-home`]) rmSync(each, { recursive: true, force: true });
   if (status !== 0) console.log(stdout.slice(stdout.lastIndexOf('\n$ ') + 1));
   console.log(`${status === 0 ? 'passed' : 'FAILED'}  ${path} (${commands.length} commands in ${named})`);
   return status === 0;

@@ -7,7 +7,14 @@ import { attempt } from '../plan/attempt.ts';
 import { UserError } from '../plan/user-error.ts';
 import { asBuilt } from './as-built.ts';
 
-const ENTRY = /^firedrill(?:\/(node|probes))?$/;
+/** The `exports` of package.json. */
+const EXPORTS = new Map([
+  ['firedrill', '../library/firedrill.ts'],
+  ['firedrill/node', '../library/node.ts'],
+  ['firedrill/probes', '../library/probes.ts'],
+  ['firedrill/package.json', '../../package.json'],
+  ['firedrill/scenarios/scenario.schema.json', '../../scenarios/scenario.schema.json'],
+]);
 
 export class OtherVersion extends UserError {}
 
@@ -27,11 +34,10 @@ function requireSameVersion(url: string): void {
 export function resolveFiredrill(usesInstalled: boolean): ModuleHooks {
   return registerHooks({
     resolve(specifier, context, next) {
-      const [isEntry, name = 'firedrill'] = ENTRY.exec(specifier) ?? [];
-      if (isEntry === undefined) return next(specifier, context);
+      const own = EXPORTS.get(specifier);
+      if (own === undefined) return next(specifier, context);
       const installed = usesInstalled ? attempt(() => next(specifier, context), undefined) : undefined;
-      if (installed === undefined)
-        return { url: asBuilt(new URL(`../library/${name}.ts`, import.meta.url)).href, shortCircuit: true };
+      if (installed === undefined) return { url: asBuilt(new URL(own, import.meta.url)).href, shortCircuit: true };
       requireSameVersion(installed.url);
       return installed;
     },

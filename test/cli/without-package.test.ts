@@ -25,7 +25,9 @@ it.each([
     'firedrill.config.ts': `export { default } from './b.ts';`,
     'b.ts': `import 'firedrill';\nimport 'firedrill/probes';\nimport { defineSystem } from 'firedrill/node';\nexport default ${SYSTEM};`,
   },
-  { 'firedrill.config.cjs': `const { defineSystem } = require('firedrill/node');\nmodule.exports = ${SYSTEM};` },
+  {
+    'firedrill.config.cjs': `require('firedrill/package.json');\nconst { defineSystem } = require('firedrill/node');\nmodule.exports = ${SYSTEM};`,
+  },
 ] as Record<string, string>[])('a config gets the firedrill that reads it: %#', (files) => {
   expect(readIn(files)).toBe('a\n');
 });

@@ -192,7 +192,7 @@ describe('when things go wrong', () => {
   });
 
   it('another platform is bad input', () => {
-    expect(() => requireLinux('darwin')).toThrow(/need Linux, and this is darwin.*examples\/dev-container/s);
+    expect(() => requireLinux('darwin')).toThrow(/need Linux, and this is darwin.*guides\/emulation/s);
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { execSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -41,6 +41,9 @@ it(
   REPETITION,
   () => {
     const project = initialised('github');
+    const lint = spawnSync('sh', ['-c', 'git init -q && actionlint'], { cwd: project, encoding: 'utf8' });
+    // CI has it where it tries the real release.
+    if (process.env['FIREDRILL_RELEASE'] || lint.status !== 127) expect(lint.status, lint.stdout).toBe(0);
     const release = new CiRunner(project, { SKIPS: '0', GITHUB_SHA: 'abc' });
     expect(release.github('.github/workflows/deploy.yml'), release.log).toEqual([]);
     expect(release.log).toMatch(/gate PASSED.*\ndeployed/s);

@@ -43,7 +43,9 @@ int clock_gettime(clockid_t id, struct timespec *to) {
   return 0;
 }
 
-int gettimeofday(struct timeval *to, void *zone) {
+/* The declaration of gettimeofday differs between versions of glibc, so ours has another name in C. */
+int time_of_day(struct timeval *to, void *zone) __asm__("gettimeofday");
+int time_of_day(struct timeval *to, void *zone) {
   (void)zone;
   struct timespec now;
   clock_gettime(CLOCK_REALTIME, &now);

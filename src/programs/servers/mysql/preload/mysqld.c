@@ -125,7 +125,9 @@ int clock_gettime(clockid_t id, struct timespec *to) {
   return 0;
 }
 
-int gettimeofday(struct timeval *to, UNUSED void *zone) {
+/* The declaration of gettimeofday differs between versions of glibc, so ours has another name in C. */
+int time_of_day(struct timeval *to, UNUSED void *zone) __asm__("gettimeofday");
+int time_of_day(struct timeval *to, UNUSED void *zone) {
   struct timespec now;
   clock_gettime(CLOCK_REALTIME, &now);
   *to = (struct timeval){now.tv_sec, now.tv_nsec / 1000};

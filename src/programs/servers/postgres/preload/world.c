@@ -48,7 +48,9 @@ int clock_gettime(clockid_t clock, struct timespec *to) {
   return 0;
 }
 
-int gettimeofday(struct timeval *to, void *zone) {
+/* The declaration of gettimeofday differs between versions of glibc, so ours has another name in C. */
+int time_of_day(struct timeval *to, void *zone) __asm__("gettimeofday");
+int time_of_day(struct timeval *to, void *zone) {
   (void)zone;
   int64_t us = now_us(CLOCK_REALTIME);
   *to = (struct timeval){us / 1000000, us % 1000000};
