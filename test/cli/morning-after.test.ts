@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrill as commandWith, variablesOf } from '../../src/campaign/project.ts';
+import { declareSecret } from '../../src/plan/secrets/masking.ts';
 import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -84,18 +85,19 @@ it('the reports of a night that an error has stopped have that error', async () 
   expect(await report('junit')).toMatch(/<error message="an error has stopped the search.*a promise/);
 });
 
-it('a printed command has the variables of the config and its own files, but no secret and no other variable', () => {
+it('a printed command has the variables of the config and its own files, but no declared secret and no other variable', () => {
   const folder = userProject({
     'firedrill.config.mjs':
       "import './more.js'; const env = { ...process.env, OTHER: process.env.SIZE + process.env.PATH };",
     'more.ts': "setting('MODE'); const { DB_PASSWORD, PEER: peer } = process.env;",
   });
-  const set = { SIZE: '3', MODE: "it's", OTHER: 'x', DB_PASSWORD: 'q', PEER: 'amqp://app:guest@n2' };
+  declareSecret('DB_PASSWORD', 'madeUp123');
+  const set = { SIZE: '3', MODE: "it's", OTHER: 'x', DB_PASSWORD: 'madeUp123', PEER: 'amqp://app:guest@n2' };
   for (const [name, value] of Object.entries(set)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(commandWith(variablesOf(join(folder, 'firedrill.config.mjs')))).toBe(
-    `DB_PASSWORD="\${DB_PASSWORD:?}" MODE='it'\\''s' PEER="\${PEER:?}" SIZE=3 npx firedrill`,
+    `DB_PASSWORD="\${DB_PASSWORD:?}" MODE='it'\\''s' PEER=amqp://app:guest@n2 SIZE=3 npx firedrill`,
   );
   // An earlier release has stored this value.
-  expect(commandWith({ CRED: 'opensesame', BUG: 'no-fsync' })).toBe(`CRED="\${CRED:?}" BUG=no-fsync npx firedrill`);
+  expect(commandWith({ CRED: 'madeUp123', BUG: 'no-fsync' })).toBe(`CRED="\${CRED:?}" BUG=no-fsync npx firedrill`);
 });
