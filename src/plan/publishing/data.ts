@@ -1,4 +1,3 @@
-/** The published form of plain data, and of whole documents. */
 import { attempt } from '../attempt.ts';
 import { MASK, masked, maskedExcept } from '../secrets/masking.ts';
 import { type FieldKind, isPlan, kindOfField } from './fields.ts';
@@ -29,7 +28,7 @@ function visitTexts(
 }
 
 /** The signal or the class of an error, with which a message may begin, is no text of the program's own. */
-function headOf(message: string): string {
+export function headOf(message: string): string {
   const [head = '', word = ''] = /^(SIG[A-Z]+|[A-Za-z]*(?:Error|Exception))\b:? ?/.exec(message) ?? [];
   return word !== '' && isOwnWord(word) ? head : '';
 }

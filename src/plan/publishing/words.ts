@@ -19,7 +19,9 @@ const HASH = /^[\da-f]{8,}$/;
 const HASH_DIGITS = 8;
 /** How our sentences set off a quote. */
 const BEFORE_QUOTE = /(["'(`]|: |=)[^\p{L}\p{N}\s]*$/u;
-const AFTER_QUOTE = /^[^\p{L}\p{N}\s]*(["')`;,]|$|\n|\. )/u;
+const AFTER_QUOTE = /^[^\p{L}\p{N}\s]*(["')`;,]|$|\n|\. | {2})/u;
+/** A shorter line, such as a small number, is in our sentences by chance. */
+const QUOTE_LENGTH_MIN = 4;
 
 export function wordsOf(text: string): Word[] {
   const words: Word[] = [];
@@ -54,9 +56,10 @@ function readAll(): void {
 
 const isQuote = (phrase: string): boolean => known.phrases.quotes.has(phrase) && !known.phrases.names.has(phrase);
 
-/** A short line of a program counts only where it is set off as a quote. */
+/** A short line of a program counts only at the end of a clause, and a plain word only where it is set off as a quote. */
 function isSetOff(text: string, from: number, to: number): boolean {
-  return BEFORE_QUOTE.test(text.slice(Math.max(0, from - 8), from)) && AFTER_QUOTE.test(text.slice(to, to + 8));
+  if (to - from < QUOTE_LENGTH_MIN || !AFTER_QUOTE.test(text.slice(to, to + 8))) return false;
+  return /\s|\d{4}/.test(text.slice(from, to)) || BEFORE_QUOTE.test(text.slice(Math.max(0, from - 8), from));
 }
 
 /** For each word, whether it is part of a text that `quoted` has noted. */
