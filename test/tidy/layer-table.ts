@@ -147,7 +147,7 @@ export const LAYERS: readonly Row[] = [
 
   row('system', SYSTEM),
   row('runbooks/oncall', [
-    ...[...FOR_PROGRAMS, 'faults', 'platform/host', 'platform/shell', 'engine', 'system'],
+    ...[...FOR_PROGRAMS, 'faults', 'platform/host', 'engine', 'system'],
     ...['programs/containers', 'programs/node', 'programs/supervisor', 'programs/servers'],
   ]),
   row('runbooks', [...SYSTEM, 'runbooks/oncall']),

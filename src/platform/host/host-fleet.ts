@@ -39,8 +39,6 @@ export interface HttpAnswer {
   /** Beside type and length, as `Name: value`. */
   readonly headers?: readonly string[];
   readonly body: string;
-  /** The size of a body that may have more than ASCII. */
-  readonly bodyBytes?: number;
 }
 
 /** An answer, or the waits that lead to one; null after them: the server has closed the connection without a word. */

@@ -1,7 +1,7 @@
 /** HTTP/1.1 for curl and Prometheus. Node's own client needs promises and real sockets, so it cannot serve here. */
 import type { HttpAnswer, HttpRequest } from '../../platform/host/host-fleet.ts';
 import type { Steps } from '../../platform/host/tool.ts';
-import { toBytes, toText } from '../../platform/shell/text/bytes.ts';
+import { toBytes, toText } from '../../sim/byte-strings.ts';
 import type { Us } from '../../sim/time.ts';
 import { headerOf } from '../../system/http/messages.ts';
 import { TLS_HELLO, undecodedIn } from '../../system/http/wire.ts';
@@ -33,8 +33,7 @@ function answerIn(text: string, method: string, isOver: boolean): HttpAnswer | n
   if (answer === undefined) return null;
   const headers = answer.fields.split('\r\n').filter((line) => !/^(content-(type|length):|$)/i.test(line));
   const contentType = headerOf(answer.headers, 'content-type') ?? '';
-  const body = toText(answer.bytes.toString('latin1'));
-  return { code: answer.status, contentType, headers, body, bodyBytes: answer.bytes.length };
+  return { code: answer.status, contentType, headers, body: toText(answer.bytes.toString('latin1')) };
 }
 
 /** Sends one request and closes the connection. Null when no whole answer has come by `endUs`. */

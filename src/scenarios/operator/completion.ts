@@ -1,8 +1,8 @@
 import { pathsMatching } from '../../platform/shell/language/globbing.ts';
 import type { Shell } from '../../platform/shell/language/shell.ts';
-import { compareText } from '../../platform/shell/text/bytes.ts';
 import { escapeForPattern } from '../../platform/shell/text/patterns.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
+import { compareText } from '../../sim/byte-strings.ts';
 import type { Shells } from './shells.ts';
 
 /** What the last word of a line may become, and that word: a command, a subcommand, a flag, a host or a path. */

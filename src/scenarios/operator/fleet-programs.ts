@@ -14,7 +14,7 @@ import { keepsErrors, mayDiffer } from '../../platform/shell/language/notices.ts
 import { complain, runProgram } from '../../platform/shell/language/programs.ts';
 import type { Command, Shell, ShellHost } from '../../platform/shell/language/shell.ts';
 import { runOnHost } from '../../platform/shell/run-script.ts';
-import { toBytes, toText } from '../../platform/shell/text/bytes.ts';
+import { toBytes, toText } from '../../sim/byte-strings.ts';
 import type { Us } from '../../sim/time.ts';
 import { crontab } from './crontab.ts';
 import { ACTIVITY } from './linux/activity.ts';

@@ -6,7 +6,7 @@ import { absolutePath } from '../../platform/shell/kernel/file-tree.ts';
 import type { Steps } from '../../platform/shell/kernel/process.ts';
 import { notModelled, WrongUse } from '../../platform/shell/language/leave.ts';
 import type { Shell, ShellHost } from '../../platform/shell/language/shell.ts';
-import { compareText, toBytes, toText } from '../../platform/shell/text/bytes.ts';
+import { compareText, toBytes, toText } from '../../sim/byte-strings.ts';
 import { waitFor } from './fleet-programs.ts';
 
 interface Mount {

@@ -2,7 +2,7 @@
 
 import { beginningText } from '../../plan/count-text.ts';
 import type { OperatorStep } from '../../plan/plan.ts';
-import { toText } from '../../platform/shell/text/bytes.ts';
+import { toText } from '../../sim/byte-strings.ts';
 import { lineOf } from './judge-step.ts';
 import type { ScriptResult } from './shells.ts';
 

@@ -4,7 +4,7 @@ import { BulkFile, type FileNode, FolderNode, type TreeNode } from '../../platfo
 import { FileProblem } from '../../platform/shell/kernel/file-problem.ts';
 import { notModelled } from '../../platform/shell/language/leave.ts';
 import type { ShellHost } from '../../platform/shell/language/shell.ts';
-import { compareText } from '../../platform/shell/text/bytes.ts';
+import { compareText } from '../../sim/byte-strings.ts';
 
 function check(problem: string, path: string): void {
   if (problem !== '') throw new FileProblem(problem, path);

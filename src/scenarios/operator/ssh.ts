@@ -8,7 +8,7 @@ import { ScriptInput } from '../../platform/shell/language/script-input.ts';
 import type { Command, Shell, ShellHost } from '../../platform/shell/language/shell.ts';
 import { readArguments, type ToolSpec, tool } from '../../platform/shell/programs/tool.ts';
 import { startOnHost } from '../../platform/shell/run-script.ts';
-import { toText } from '../../platform/shell/text/bytes.ts';
+import { toText } from '../../sim/byte-strings.ts';
 import { SECOND } from '../../sim/time.ts';
 import { Connection, isCut } from './connection.ts';
 import { openSessions } from './sessions.ts';

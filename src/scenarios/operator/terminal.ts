@@ -5,7 +5,7 @@ import { ExitShell, Refused } from '../../platform/shell/language/leave.ts';
 import { finish } from '../../platform/shell/language/processes.ts';
 import type { Shell } from '../../platform/shell/language/shell.ts';
 import { parseScript } from '../../platform/shell/syntax/parse.ts';
-import { toText } from '../../platform/shell/text/bytes.ts';
+import { toText } from '../../sim/byte-strings.ts';
 import { isCut } from './connection.ts';
 import type { Print, Shells } from './shells.ts';
 

@@ -2,7 +2,7 @@
 import type { HostFleet } from '../../platform/host/host-fleet.ts';
 import type { Complaint, Shell } from '../../platform/shell/language/shell.ts';
 import { parseScript } from '../../platform/shell/syntax/parse.ts';
-import { toBytes } from '../../platform/shell/text/bytes.ts';
+import { toBytes } from '../../sim/byte-strings.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { Terminal } from '../operator/terminal.ts';
 import type { Visit } from '../running/visit.ts';

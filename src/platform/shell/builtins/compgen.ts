@@ -1,3 +1,4 @@
+import { compareText } from '../../../sim/byte-strings.ts';
 import type { Steps } from '../kernel/process.ts';
 import { expandList, expandText } from '../language/expand.ts';
 import { FieldBuilder } from '../language/fields.ts';
@@ -9,7 +10,6 @@ import type { Shell } from '../language/shell.ts';
 import { hashOrder } from '../language/variables.ts';
 import { type Options, tool } from '../programs/tool.ts';
 import { parseAssignment, parseQuoted } from '../syntax/parse.ts';
-import { compareText } from '../text/bytes.ts';
 import { escapeForPattern } from '../text/patterns.ts';
 import { singleQuoted } from '../text/quote.ts';
 import { KEYWORDS } from './names.ts';

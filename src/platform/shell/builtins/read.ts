@@ -1,3 +1,4 @@
+import { toBytes, toText } from '../../../sim/byte-strings.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import type { Steps } from '../kernel/process.ts';
 import { assign, assignTo, finished } from '../language/assign.ts';
@@ -6,7 +7,6 @@ import { mayDiffer } from '../language/notices.ts';
 import { parameter } from '../language/parameters.ts';
 import type { Shell } from '../language/shell.ts';
 import type { ReadRecord } from '../language/state.ts';
-import { toBytes, toText } from '../text/bytes.ts';
 
 interface ReadOptions {
   raw: boolean;

@@ -1,5 +1,5 @@
+import { compareText } from '../../../sim/byte-strings.ts';
 import { notModelled } from '../language/leave.ts';
-import { compareText } from '../text/bytes.ts';
 import type { OpenFile, Pipe } from './open-file.ts';
 
 interface Attributes {

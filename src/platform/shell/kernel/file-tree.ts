@@ -1,5 +1,5 @@
+import { toBytes } from '../../../sim/byte-strings.ts';
 import { notModelled } from '../language/leave.ts';
-import { toBytes } from '../text/bytes.ts';
 import { type FileNode, FolderNode, PlainFile, type TreeNode } from './file-nodes.ts';
 import { FileProblem } from './file-problem.ts';
 

@@ -1,8 +1,8 @@
+import { compareText } from '../../../sim/byte-strings.ts';
 import type { Steps } from '../kernel/process.ts';
 import { parseAssignment } from '../syntax/parse.ts';
 import { functionText } from '../syntax/print.ts';
 import type { ListItem } from '../syntax/tree.ts';
-import { compareText } from '../text/bytes.ts';
 import { quotedIfNeeded } from '../text/quote.ts';
 import { assign, demandIndex, evaluate, finished, keyOf, toList } from './assign.ts';
 import type { ExpandedItem } from './expand.ts';

@@ -1,8 +1,8 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { Pipe } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { ListItem, Statement, Word, WordPart } from '../syntax/tree.ts';
 import { word } from '../syntax/tree.ts';
-import { toText } from '../text/bytes.ts';
 import type { Integer } from '../text/integers.ts';
 import { escapeForRegExp } from '../text/patterns.ts';
 import { evaluate } from './assign.ts';

@@ -1,6 +1,6 @@
+import { compareText } from '../../../sim/byte-strings.ts';
 import type { FolderNode } from '../kernel/file-nodes.ts';
 import type { Word } from '../syntax/tree.ts';
-import { compareText } from '../text/bytes.ts';
 import { globSource } from '../text/patterns.ts';
 import { posixRegExp } from '../text/regex.ts';
 import { noticeLocale } from './notices.ts';

@@ -1,7 +1,7 @@
+import { isAscii } from '../../../sim/byte-strings.ts';
 import { FileHandle } from '../kernel/file-handle.ts';
 import { Outlet, PipeEnd } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
-import { isAscii } from '../text/bytes.ts';
 import { isSpecial } from './options.ts';
 import type { Shell } from './shell.ts';
 

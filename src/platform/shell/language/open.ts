@@ -1,9 +1,9 @@
+import { toBytes, toText } from '../../../sim/byte-strings.ts';
 import { FileHandle } from '../kernel/file-handle.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import type { OpenFile } from '../kernel/open-file.ts';
 import { TextInput } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
-import { toBytes, toText } from '../text/bytes.ts';
 import { Failure, notModelled } from './leave.ts';
 import { OWN_PROCESS } from './own-process.ts';
 import type { Shell } from './shell.ts';

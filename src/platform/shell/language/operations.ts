@@ -1,4 +1,4 @@
-import { isAscii } from '../text/bytes.ts';
+import { isAscii } from '../../../sim/byte-strings.ts';
 import { unescapeAnsi } from '../text/escapes.ts';
 import type { Memo } from '../text/memo.ts';
 import { globSource } from '../text/patterns.ts';

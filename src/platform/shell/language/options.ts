@@ -1,4 +1,4 @@
-import { compareText } from '../text/bytes.ts';
+import { compareText } from '../../../sim/byte-strings.ts';
 import { notModelled } from './leave.ts';
 
 const words = (text: string): readonly string[] => text.split(/\s+/);

@@ -1,9 +1,9 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { ProgramFile } from '../kernel/file-nodes.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { SIGPIPE, Signalled } from '../kernel/signals.ts';
-import { toText } from '../text/bytes.ts';
 import { Failure, gapOf, notModelled, WrongUse } from './leave.ts';
 import { mayDiffer, noticePosix, printError } from './notices.ts';
 import { freshShell } from './parameters.ts';

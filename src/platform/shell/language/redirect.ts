@@ -1,7 +1,7 @@
+import { toBytes } from '../../../sim/byte-strings.ts';
 import { type OpenFile, PipeEnd, TextInput } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { Redirection } from '../syntax/tree.ts';
-import { toBytes } from '../text/bytes.ts';
 import { assign } from './assign.ts';
 import { expandTarget, expandText } from './expand.ts';
 import { AbandonLine, Failure, isExit } from './leave.ts';

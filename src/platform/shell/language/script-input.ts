@@ -1,5 +1,5 @@
+import { linesOf, toBytes } from '../../../sim/byte-strings.ts';
 import { OpenFile } from '../kernel/open-file.ts';
-import { linesOf, toBytes } from '../text/bytes.ts';
 
 /**
  * The input of a shell that reads its script from there: a command that reads, `ssh` above all, takes the lines behind it,

@@ -1,3 +1,4 @@
+import { toBytes } from '../../../sim/byte-strings.ts';
 import type { Gap } from '../../options/gap.ts';
 import type { TreeNode } from '../kernel/file-nodes.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
@@ -7,7 +8,6 @@ import type { OpenFile } from '../kernel/open-file.ts';
 import type { Process, Steps, Watched } from '../kernel/process.ts';
 import { SIGKILL, SIGPIPE, Signalled } from '../kernel/signals.ts';
 import type { Command as CommandNode, Statement } from '../syntax/tree.ts';
-import { toBytes } from '../text/bytes.ts';
 import type { Memo } from '../text/memo.ts';
 import { type ComplaintKind, Failure, notModelled } from './leave.ts';
 import type { Frame, Inherited, Numbering, ReadRecord, ShellFunction, Tables } from './state.ts';

@@ -1,6 +1,6 @@
+import { toBytes } from '../../../sim/byte-strings.ts';
 import type { Steps } from '../kernel/process.ts';
 import { parseQuoted } from '../syntax/parse.ts';
-import { toBytes } from '../text/bytes.ts';
 import { expandText } from './expand.ts';
 import type { Shell } from './shell.ts';
 

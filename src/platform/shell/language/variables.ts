@@ -1,4 +1,4 @@
-import { toBytes } from '../text/bytes.ts';
+import { toBytes } from '../../../sim/byte-strings.ts';
 
 /** A variable as `declare` knows it: text, a list with gaps, or a map. */
 export interface Variable {

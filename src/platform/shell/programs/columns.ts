@@ -1,5 +1,5 @@
+import { linesOf, toBytes, toText, widthOf } from '../../../sim/byte-strings.ts';
 import { Failure, notModelled } from '../language/leave.ts';
-import { linesOf, toBytes, toText, widthOf } from '../text/bytes.ts';
 import { eachInput, readLine } from './inputs.ts';
 import { tool } from './tool.ts';
 

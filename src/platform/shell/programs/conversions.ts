@@ -1,5 +1,5 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { Failure, notModelled } from '../language/leave.ts';
-import { toText } from '../text/bytes.ts';
 import { floatText } from '../text/printf.ts';
 import { eachInput } from './inputs.ts';
 import { type Options, tool } from './tool.ts';

@@ -1,9 +1,9 @@
+import { compareText, toText } from '../../../sim/byte-strings.ts';
 import type { FolderNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
-import { compareText, toText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
 import { readPathOr } from './inputs.ts';
 import { type Options, tool } from './tool.ts';

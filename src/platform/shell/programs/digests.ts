@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
+import { toBytes, toText } from '../../../sim/byte-strings.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
-import { toBytes, toText } from '../text/bytes.ts';
 import { eachInput, readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 

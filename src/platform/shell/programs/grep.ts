@@ -1,10 +1,10 @@
+import { isAscii, linesOf, toText } from '../../../sim/byte-strings.ts';
 import type { TreeNode } from '../kernel/file-nodes.ts';
 import { TextInput } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, noticeLocale, printError } from '../language/notices.ts';
 import type { Command, Shell } from '../language/shell.ts';
-import { isAscii, linesOf, toText } from '../text/bytes.ts';
 import { basicToExtended, escapeForRegExp, extendedSource, globSource, withoutClasses } from '../text/patterns.ts';
 import { posixRegExp } from '../text/regex.ts';
 import { plainBytes } from './archives/gzip.ts';

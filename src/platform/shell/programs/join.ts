@@ -1,5 +1,5 @@
+import { compareText, linesOf } from '../../../sim/byte-strings.ts';
 import { Failure, notModelled } from '../language/leave.ts';
-import { compareText, linesOf } from '../text/bytes.ts';
 import { readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 

@@ -1,9 +1,9 @@
+import { linesOf, toText, widthOf } from '../../../sim/byte-strings.ts';
 import { FileHandle } from '../kernel/file-handle.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { keepsErrors, mayDiffer } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
-import { linesOf, toText, widthOf } from '../text/bytes.ts';
 import { eachInput, loseBlock, readLine, readSize } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 

@@ -1,9 +1,9 @@
+import { compareText } from '../../../sim/byte-strings.ts';
 import { type FolderNode, PlainFile, type TreeNode, timeOf } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
-import { compareText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
 import { unescapeFormat } from '../text/escapes.ts';
 import { modeText } from './modes.ts';

@@ -1,8 +1,8 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { printError } from '../language/notices.ts';
 import type { Command } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
-import { toText } from '../text/bytes.ts';
 import { calculate, ExpressionProblem, type Integer, isZero } from '../text/integers.ts';
 import { formatText } from '../text/printf.ts';
 import { Calculator } from './calculator.ts';

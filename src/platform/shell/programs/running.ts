@@ -1,3 +1,4 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { takeOptions } from '../builtins/settings.ts';
 import type { Steps } from '../kernel/process.ts';
 import { SIGHUP, SIGKILL, SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
@@ -11,7 +12,6 @@ import type { Command, Inner, Shell } from '../language/shell.ts';
 import { bashismOf, foreseen } from '../language/unoffered.ts';
 import { LOGIN_ENVIRONMENT } from '../run-script.ts';
 import { parseScript } from '../syntax/parse.ts';
-import { toText } from '../text/bytes.ts';
 import { readDuration, readPath } from './inputs.ts';
 import { tool } from './tool.ts';
 import { demandUser } from './users.ts';

@@ -1,8 +1,8 @@
+import { compareText, linesOf, toBytes } from '../../../sim/byte-strings.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
-import { compareText, linesOf, toBytes } from '../text/bytes.ts';
 import { eachInput, readLine, readPath, writePath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 

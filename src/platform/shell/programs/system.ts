@@ -1,10 +1,10 @@
+import { toBytes, toText } from '../../../sim/byte-strings.ts';
 import { pathOf } from '../builtins/names.ts';
 import { timeOf } from '../kernel/file-nodes.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import { demandUtc } from '../language/parameters.ts';
 import type { Command, Shell } from '../language/shell.ts';
-import { toBytes, toText } from '../text/bytes.ts';
 import { demandDate, formatTime } from '../text/dates.ts';
 import { baseName } from './files.ts';
 import { readDuration } from './inputs.ts';

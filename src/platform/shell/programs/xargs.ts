@@ -1,3 +1,4 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { pathOf } from '../builtins/names.ts';
 import { Device } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
@@ -6,7 +7,6 @@ import { mayDiffer } from '../language/notices.ts';
 import { spawn } from '../language/processes.ts';
 import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
-import { toText } from '../text/bytes.ts';
 import { unescapeFormat } from '../text/escapes.ts';
 import { toolQuoted } from '../text/quote.ts';
 import { readLine, readPath } from './inputs.ts';

@@ -1,5 +1,5 @@
+import { toText } from '../../../sim/byte-strings.ts';
 import { notModelled } from '../language/leave.ts';
-import { toText } from '../text/bytes.ts';
 import { eachInput } from './inputs.ts';
 import { library } from './libraries.ts';
 import { tool } from './tool.ts';

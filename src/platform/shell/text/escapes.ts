@@ -1,4 +1,4 @@
-import { byteText, toBytes, toText } from './bytes.ts';
+import { byteText, toBytes, toText } from '../../../sim/byte-strings.ts';
 
 const LETTERS: ReadonlyMap<string, string> = new Map([
   ['n', '\n'],

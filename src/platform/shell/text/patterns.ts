@@ -1,5 +1,5 @@
+import { toBytes } from '../../../sim/byte-strings.ts';
 import { notModelled } from '../language/leave.ts';
-import { toBytes } from './bytes.ts';
 import { unescapeAnsi } from './escapes.ts';
 
 /** Members of `[[:class:]]` in ASCII. By their `\u` regex.ts tells them from ranges that a script wrote. */

@@ -1,5 +1,5 @@
+import { toBytes, toText } from '../../../sim/byte-strings.ts';
 import { notModelled } from '../language/leave.ts';
-import { toBytes, toText } from './bytes.ts';
 import { strftime } from './dates.ts';
 import { unescapeEcho, unescapeFormat } from './escapes.ts';
 import { calculate, ExpressionProblem, type Integer, readInteger } from './integers.ts';

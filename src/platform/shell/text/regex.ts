@@ -1,4 +1,4 @@
-import { isAscii } from './bytes.ts';
+import { isAscii } from '../../../sim/byte-strings.ts';
 
 const WORD = '[\\p{Alphabetic}\\d_]';
 const EDGE = `(?:(?<=${WORD})(?!${WORD})|(?<!${WORD})(?=${WORD}))`;

@@ -17,7 +17,7 @@ import { journalText } from '../../../platform/host/tools/services/journal.ts';
 import { FolderNode, PlainFile, type TreeNode } from '../../../platform/shell/kernel/file-nodes.ts';
 import { notModelled } from '../../../platform/shell/language/leave.ts';
 import type { ShellHost } from '../../../platform/shell/language/shell.ts';
-import { toBytes } from '../../../platform/shell/text/bytes.ts';
+import { toBytes } from '../../../sim/byte-strings.ts';
 import { SECOND } from '../../../sim/time.ts';
 
 /** The defaults of Debian 12 for the parameters that runbooks ask about. They have no effect on a simulated host. */

@@ -1,3 +1,4 @@
+import { toBytes } from '../../../../sim/byte-strings.ts';
 import { SECOND, type Us } from '../../../../sim/time.ts';
 import type { Arguments } from '../../arguments.ts';
 import { readingInput } from '../../command.ts';
@@ -110,8 +111,8 @@ function* attempt(call: Call, first: string): Steps<Attempt> {
 const bodyOf = (args: Arguments, { code, answer }: Transfer): string =>
   args.has('-I') || (code !== 0 && args.has('-f')) ? '' : (answer?.body ?? '');
 
-function headText({ code, contentType, headers = [], body, bodyBytes = body.length }: HttpAnswer): string {
-  const fields = [`content-type: ${contentType}`, ...headers, `content-length: ${bodyBytes}`];
+function headText({ code, contentType, headers = [], body }: HttpAnswer): string {
+  const fields = [`content-type: ${contentType}`, ...headers, `content-length: ${toBytes(body).length}`];
   return `HTTP/1.1 ${code} ${REASONS.get(code) ?? ''}\r\n${fields.join('\r\n')}\r\n\r\n`;
 }
 
@@ -119,7 +120,6 @@ function writeOut(call: Call, url: string, done: Attempt, totalUs: Us): string {
   const { args } = call;
   const seconds = (us: Us): string => (us / SECOND).toFixed(6);
   const status = String((done.answer ?? done.redirects.at(-1))?.code ?? '000');
-  const body = bodyOf(args, done);
   const variables = new Map([
     ['http_code', status],
     ['response_code', status],
@@ -131,7 +131,7 @@ function writeOut(call: Call, url: string, done: Attempt, totalUs: Us): string {
     ['redirect_url', locationOf(done.url, done.answer)],
     ['num_redirects', String(done.redirects.length)],
     ['content_type', done.answer?.contentType ?? ''],
-    ['size_download', String(body === '' ? 0 : (done.answer?.bodyBytes ?? body.length))],
+    ['size_download', String(toBytes(bodyOf(args, done)).length)],
     ['time_namelookup', seconds(0)],
     ['time_appconnect', seconds(done.url.startsWith('https:') ? 2 * done.connectUs : 0)],
     ['time_redirect', seconds(0)],

@@ -1,9 +1,9 @@
 import { crc32, gunzipSync } from 'node:zlib';
+import { toBytes, toText } from '../../../../sim/byte-strings.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
 import { noticeWording, printError } from '../../language/notices.ts';
 import type { Command, Shell } from '../../language/shell.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
 import { baseName, everything } from '../files.ts';
 import { eachInput, readPath } from '../inputs.ts';
 import { library } from '../libraries.ts';

@@ -1,8 +1,8 @@
+import { toBytes, toText } from '../../../../sim/byte-strings.ts';
 import type { TreeNode } from '../../kernel/file-nodes.ts';
 import { LinkNode } from '../../kernel/file-nodes.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
 
 export const RECORD_BYTES = 512;
 /** tar writes twenty records at a time. */

@@ -1,3 +1,4 @@
+import { toBytes, toText } from '../../../../sim/byte-strings.ts';
 import type { TreeNode } from '../../kernel/file-nodes.ts';
 import { FileProblem } from '../../kernel/file-problem.ts';
 import { absolutePath } from '../../kernel/file-tree.ts';
@@ -5,7 +6,6 @@ import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
 import { mayDiffer, printError } from '../../language/notices.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
 import { formatTime } from '../../text/dates.ts';
 import { escapeForRegExp, globSource } from '../../text/patterns.ts';
 import { readPath, writePath } from '../inputs.ts';

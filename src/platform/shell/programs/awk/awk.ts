@@ -1,7 +1,7 @@
+import { toBytes, toText } from '../../../../sim/byte-strings.ts';
 import { FileProblem } from '../../kernel/file-problem.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
 import { foreseen } from '../../language/unoffered.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
 import { readPathOr } from '../inputs.ts';
 import { AwkMachine } from './machine.ts';
 import { compileAwk } from './program.ts';

@@ -1,9 +1,9 @@
+import { toBytes } from '../../../../sim/byte-strings.ts';
 import { unixMsOf } from '../../../../sim/calendar.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
 import { mayDiffer } from '../../language/notices.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toBytes } from '../../text/bytes.ts';
 import { extendedSource } from '../../text/patterns.ts';
 import { ByteRegExp, splitAt } from '../../text/regex.ts';
 import type { Key } from './array.ts';

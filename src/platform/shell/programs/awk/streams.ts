@@ -1,3 +1,4 @@
+import { toText } from '../../../../sim/byte-strings.ts';
 import { type OpenFile, Pipe } from '../../kernel/open-file.ts';
 import type { Process, Steps } from '../../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
@@ -5,7 +6,6 @@ import { openPath } from '../../language/open.ts';
 import { ended, spawn } from '../../language/processes.ts';
 import { runShell } from '../../language/programs.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toText } from '../../text/bytes.ts';
 import { splitAt } from '../../text/regex.ts';
 import type { Machine } from './code.ts';
 import { unescapeAwk } from './tokens.ts';

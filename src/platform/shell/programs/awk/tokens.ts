@@ -1,5 +1,5 @@
+import { toBytes } from '../../../../sim/byte-strings.ts';
 import { Failure } from '../../language/leave.ts';
-import { toBytes } from '../../text/bytes.ts';
 import { unescapeFormat } from '../../text/escapes.ts';
 
 export interface Token {

@@ -1,9 +1,9 @@
+import { linesOf, toBytes, toText } from '../../../../sim/byte-strings.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
 import { keepsErrors, mayDiffer, printError } from '../../language/notices.ts';
 import type { Shell } from '../../language/shell.ts';
 import { foreseen } from '../../language/unoffered.ts';
-import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import { readPath, readPathOr } from '../inputs.ts';
 import { FilterEvaluator } from './evaluate.ts';
 import { JqError, type Json, type JsonObject, jsonText, type Style } from './json.ts';

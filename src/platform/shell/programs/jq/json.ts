@@ -1,4 +1,4 @@
-import { compareText } from '../../text/bytes.ts';
+import { compareText } from '../../../../sim/byte-strings.ts';
 
 /** A value of JSON. Objects are maps: those of JavaScript would put keys that look like numbers first. */
 export type Json = null | boolean | number | string | Json[] | JsonObject;

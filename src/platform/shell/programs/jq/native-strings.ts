@@ -1,5 +1,5 @@
+import { isAscii, toBytes } from '../../../../sim/byte-strings.ts';
 import { notModelled } from '../../language/leave.ts';
-import { isAscii, toBytes } from '../../text/bytes.ts';
 import { splitAt } from '../../text/regex.ts';
 import { perlSource } from '../grep.ts';
 import { isObject, JqError, type Json, type JsonObject, jsonText } from './json.ts';

@@ -1,4 +1,4 @@
-import { toBytes, toText } from '../../text/bytes.ts';
+import { toBytes, toText } from '../../../../sim/byte-strings.ts';
 import { JqError, type Json, jsonText, typeOf } from './json.ts';
 
 /** Strings as they are, everything else as JSON. */

@@ -1,8 +1,8 @@
+import { compareText } from '../../../../sim/byte-strings.ts';
 import type { TreeNode } from '../../kernel/file-nodes.ts';
 import { absolutePath } from '../../kernel/file-tree.ts';
 import { notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
-import { compareText } from '../../text/bytes.ts';
 import { globSource } from '../../text/patterns.ts';
 import { readSize } from '../inputs.ts';
 import type { Options } from '../tool.ts';

@@ -1,8 +1,8 @@
+import { toText } from '../../../../sim/byte-strings.ts';
 import { Device, TextInput } from '../../kernel/open-file.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toText } from '../../text/bytes.ts';
 import { plainBytes } from '../archives/gzip.ts';
 import { expressionOf } from '../grep.ts';
 import { captured, eachInput, readPath } from '../inputs.ts';

@@ -1,7 +1,7 @@
+import { linesOf, toBytes, toText } from '../../../../sim/byte-strings.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
-import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import { readLine } from '../inputs.ts';
 import type { Options } from '../tool.ts';
 import { message, Tally } from './tally.ts';

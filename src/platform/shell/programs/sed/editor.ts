@@ -1,9 +1,9 @@
+import { linesOf, toBytes, toText } from '../../../../sim/byte-strings.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
 import { noticeLocale } from '../../language/notices.ts';
 import { openPath } from '../../language/open.ts';
 import type { Shell } from '../../language/shell.ts';
-import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import type { SedInput } from './input.ts';
 import { substitute } from './replace.ts';
 import type { Address, SedCommand } from './script.ts';

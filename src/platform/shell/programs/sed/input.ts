@@ -1,10 +1,10 @@
+import { toText } from '../../../../sim/byte-strings.ts';
 import type { OpenFile } from '../../kernel/open-file.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, WrongUse } from '../../language/leave.ts';
 import { printError } from '../../language/notices.ts';
 import { FolderHandle, openPath } from '../../language/open.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toText } from '../../text/bytes.ts';
 
 /** The lines of several files, one after the other, with a look at whether another follows. */
 export class SedInput {

@@ -1,9 +1,9 @@
+import { toBytes, toText } from '../../../../sim/byte-strings.ts';
 import { FolderNode, PlainFile } from '../../kernel/file-nodes.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure } from '../../language/leave.ts';
 import { mayDiffer } from '../../language/notices.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
 import { loseBlock, readPathOr } from '../inputs.ts';
 import { type Options, tool } from '../tool.ts';
 import { Editor } from './editor.ts';

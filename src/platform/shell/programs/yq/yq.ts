@@ -1,5 +1,5 @@
+import { linesOf, toBytes, toText } from '../../../../sim/byte-strings.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
-import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import { captured, readPath } from '../inputs.ts';
 import { type Options, tool } from '../tool.ts';
 import { FORMATS } from './formats.ts';
