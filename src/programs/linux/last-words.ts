@@ -58,6 +58,8 @@ export interface Exit {
   readonly names: readonly string[];
   /** The first of those has only its program and its code. */
   readonly isSilent: boolean;
+  /** Its last error, even if it has taken input since, as a server may while it stops in order. */
+  readonly reason?: string;
   /** The lines that give its reason. */
   readonly message: readonly string[];
   /** As the `code` of a {@link Crash}. */
@@ -214,6 +216,7 @@ export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
     error: error || signal,
     names: [...(isSilent ? [silentEnd(ending)] : []), ...(hasWords ? [reason] : []), error, printed],
     isSilent,
+    reason,
     message: hasWords ? message : [],
     excuse: isAccident ? ACCIDENT : passedOn,
     isFatal: fatal !== undefined,

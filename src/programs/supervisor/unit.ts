@@ -42,13 +42,11 @@ export interface Unit {
 }
 
 /** What is known about the cause of a crash or an exit. */
-export interface Cause {
+export interface Cause extends Pick<Exit, 'names'>, Partial<Pick<Exit, 'isSilent'>> {
+  /** As in an exit. Only `givesUp` may name it. */
+  readonly reason?: string | undefined;
   /** The error that its message passes on, or that it is a programming error. A message is no proof of either. */
   readonly code: string;
-  /** The texts by which a config can name it, with the best one first. */
-  readonly names: readonly string[];
-  /** The first of those has only its program and its code. */
-  readonly isSilent?: boolean;
   readonly startedUs: Us;
   /** For an exit on purpose: the injected error since which the process has taken no new input. */
   readonly follows?: Injected | undefined;
@@ -79,8 +77,8 @@ export interface CrashJudge {
   exitedOnSignal(host: number, exit: Exit): void;
 }
 
-export function causeOfExit({ excuse, names, isSilent, isPlain }: Exit, startedUs: Us, intake: Intake): Cause {
-  return { code: excuse, names, isSilent, startedUs, follows: isPlain ? intake.lastError : undefined };
+export function causeOfExit({ excuse, names, reason, isSilent, isPlain }: Exit, startedUs: Us, intake: Intake): Cause {
+  return { code: excuse, names, reason, isSilent, startedUs, follows: isPlain ? intake.lastError : undefined };
 }
 
 /** What a host needs of the run around it, and tells it. */

@@ -151,28 +151,32 @@ export class Crashes implements CrashJudge {
     if (names.some((name) => this.isHarmless(name))) return 'by logLines.harmless';
     if (failOnCrash !== 'unexpected') return failOnCrash === 'none' ? 'by failOnCrash' : '';
     if (code === ACCIDENT) return '';
-    // A web service may pass on the error of a server on another host, so it needs no evidence.
-    const isTrusted = !this.isWatched(unit);
     const isNamed = (name: string): boolean =>
       !NODE_PROGRAMMING_ERROR.test(name) && firstMatch(this.logLines?.givesUp, name) !== undefined;
-    const isDeclared = names.some(isNamed);
-    const fact = isDeclared && !isTrusted ? this.factOfGivingUp(host, startedUs) : '';
+    const isDeclared = [...names, cause.reason ?? names[0]!].some(isNamed);
+    const fact = isDeclared && this.isWatched(unit) ? this.factOfGivingUp(host, startedUs) : '';
     if (fact !== '') return fact;
     if (follows !== undefined) return follows === 'disk' ? AFTER_DISK_ERROR : AFTER_OUTSIDE_FAULT;
-    if (
-      code === 'EIO' ||
-      code === 'ENOSPC' ||
-      (unit.image.commands?.argv === undefined && FROM_SQLITE.test(names[0]!))
-    ) {
-      if (isTrusted || (disturbances.diskErrorUs[host] ?? -1) >= startedUs) return AFTER_DISK_ERROR;
-    } else if (FROM_FAULTS.test(code)) {
-      const isTimeout = code.includes('TIME');
-      if (isTrusted || disturbances.explainsNetworkError(host, startedUs, isTimeout)) return 'after a network error';
-    } else if (code === FROM_OUTSIDE && !isTrusted && disturbances.explainsOutsideError(host, startedUs))
-      return AFTER_OUTSIDE_FAULT;
+    const passedOn = this.passedOn(host, unit, cause);
+    if (passedOn !== '') return passedOn;
     const calmUs = engine.world.nowUs - Math.max(engine.disturbedUs, disturbances.lastFaultEndsUs);
     const needsName = this.hasWorkload && unit.isService === true && !isDeclared;
     return cause.lacksPeer && !needsName && calmUs < COMES_BACK_US ? WITHOUT_PEER : '';
+  }
+
+  /** The error that an end passes on, if the run shows that it can have got it. A web service needs no such evidence. */
+  private passedOn(host: number, unit: Unit, { code, names, startedUs }: Cause): string {
+    const { disturbances } = this;
+    const isTrusted = !this.isWatched(unit);
+    const isOfSqlite = unit.image.commands?.argv === undefined && FROM_SQLITE.test(names[0]!);
+    if (code === 'EIO' || code === 'ENOSPC' || isOfSqlite)
+      return isTrusted || (disturbances.diskErrorUs[host] ?? -1) >= startedUs ? AFTER_DISK_ERROR : '';
+    if (code === FROM_OUTSIDE)
+      return !isTrusted && disturbances.explainsOutsideError(host, startedUs) ? AFTER_OUTSIDE_FAULT : '';
+    if (!FROM_FAULTS.test(code)) return '';
+    return isTrusted || disturbances.explainsNetworkError(host, startedUs, code.includes('TIME'))
+      ? 'after a network error'
+      : '';
   }
 
   /** Lets an end pass because of a fact about its own host, which covers nothing else. */

@@ -179,6 +179,7 @@ describe('after a disk error', () => {
     ],
     ['echo ERROR cannot save; echo INFO closing the log; exit 1', PASSED],
     ['echo panic: gap; exit 2', failedWith('givesUp: [/panic: gap/]')],
+    ['echo ERROR cannot save; sleep 0.1; request=$(echo next); echo INFO closed the log; exit 1', PASSED],
     ['echo FATAL cannot save; exit 1', PASSED],
     ['sleep 9; echo panic: no space left on device; exit 2', PASSED],
     ['sleep 9; echo panic: gap; exit 2', failedWith('gap')],
