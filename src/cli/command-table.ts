@@ -164,6 +164,8 @@ const RUN: CommandRow = {
     flag('bundle', 'write a bundle for every failure, not only for unexpected ones'),
     value('reports', 'folder of the reports; bundles go into its subfolder runs (default: reports)'),
     value('html', 'write a page with the faults, alerts, commands and recovery of the runs to this file'),
+    flag('logs', "show the nodes' output with the faults between the lines, also of runs that pass"),
+    value('keep-logs', 'write that output into this folder, with a file for each run and node'),
     value('history', 'write the client operations of a single run to this file, for check-history'),
     VERBOSE_FLAG,
     JSON_FLAG,
@@ -213,6 +215,8 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     ...(isSet(values, 'controls') && { controls: true }),
     reports: text(values, 'reports') ?? 'reports',
     html: text(values, 'html'),
+    ...(isSet(values, 'logs') && { logs: true }),
+    keepLogs: text(values, 'keep-logs'),
     ...historyOption(values),
   };
 }

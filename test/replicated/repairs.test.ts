@@ -30,7 +30,7 @@ const SERVER = `import fs from 'node:fs';
     if (op === 'add' && isStuck) return response.writeHead(503).end('the applier is stuck');
     if (op === 'add') fs.writeSync(journal, ' ' + value + ';'), fs.fsyncSync(journal), values.push(value);
     response.end(JSON.stringify(op === 'list' ? values : null));
-  }).listen(80);`;
+  }).listen(80, () => console.log('listening with ' + values.length));`;
 
 const ADAPTER = `const call = async ({ node, signal }, path) => (await fetch('http://' + node + '/' + path, { signal })).json();
   export const add = (request) => call(request, 'add/' + request.value);
@@ -132,6 +132,7 @@ describe('in a project', () => {
       // The node is still down when the operator begins, and comes back without any help.
       ...scenario('needless', crash(', for: 2s'), repair().replace('curl -fsS n1/repair', 'echo done')),
       ...scenario('noisy', crash(), 'operator: {start: 3s}', 'diagnose: [{id: look, run: seq 9000; curl -fsS n1:9}]'),
+      'noisy.yaml': 'version: 1\nname: x\nscenarios: {names: [noisy], seeds: 1}\n',
       'needed.yaml': 'version: 1\nname: x\nscenarios: {names: [needed], seeds: 1}\n',
       'needless.yaml': 'version: 1\nname: x\nscenarios: {names: [needless], seeds: 1}\n',
     });
@@ -150,6 +151,19 @@ describe('in a project', () => {
   it('a failed step shows the end of its output', async () => {
     const { out } = await inProcess(project(), 'run', 'noisy', '--seed', '1', '--jobs', '1');
     expect(out.replace(/\s+/g, ' ')).toContain('its output ends with: 9000 \u21b5 curl: (7)');
+  });
+
+  it('a gate gives its verdict before it explains a failure', async () => {
+    const { err } = await gate('noisy.yaml');
+    expect(err).toContain('gate: the verdict is FAILED, because 1 run failed');
+  });
+
+  it("a run that passes shows and keeps the nodes' logs", async () => {
+    const folder = project();
+    const { code, out } = await inProcess(folder, ...'run needed --seed 1 --jobs 1 --logs --keep-logs logs'.split(' '));
+    const course = /n1 +\| listening with 0\n.*process\.crash.*n1 +\| listening with [1-9]/s;
+    expect([code, out]).toEqual([0, expect.stringMatching(course)]);
+    expect(readFileSync(join(folder, 'logs/needed-safe-intended-1/n1.log'), 'utf8')).toMatch(course);
   });
 
   it("init writes the project's scenarios and its upgrade into the policy", async () => {

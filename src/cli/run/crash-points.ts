@@ -13,6 +13,8 @@ interface Options extends Selection, Pick<FuzzOptions, 'jobs' | 'json' | 'report
   readonly checkDeterminism: boolean;
   readonly history?: string;
   readonly html?: string | undefined;
+  readonly logs?: boolean;
+  readonly keepLogs?: string | undefined;
 }
 
 /** Undefined if the command names something else, which includes a user's own scenario of that name. */
@@ -42,7 +44,8 @@ export async function crashPointCampaign(options: Options, engine: Engine): Prom
   };
 }
 
-function rejectOthers({ scenarios, variant, profiles, without, checkDeterminism, history, html }: Options): void {
+function rejectOthers(options: Options): void {
+  const { scenarios, variant, profiles, without, checkDeterminism, history, html, logs, keepLogs } = options;
   const given = {
     'another scenario': scenarios.length > 1,
     '--variant': variant !== null,
@@ -51,6 +54,8 @@ function rejectOthers({ scenarios, variant, profiles, without, checkDeterminism,
     '--check-determinism': checkDeterminism,
     '--history': history !== undefined,
     '--html': html !== undefined,
+    '--logs': logs,
+    '--keep-logs': keepLogs !== undefined,
   };
   const [other] = Object.entries(given).find(([, isGiven]) => isGiven) ?? [];
   if (other !== undefined)

@@ -61,6 +61,9 @@ export interface RunCommandOptions extends Selection {
   readonly reports: string;
   /** Of a single run: writes what its clients called and were answered to this file. */
   readonly history?: string;
+  /** Prints the nodes' logs, and writes them into this folder. */
+  readonly logs?: boolean;
+  readonly keepLogs?: string | undefined;
   /** Writes the HTML report of the runs to this file. */
   readonly html?: string | undefined;
   /** Prints the whole table, however many scenarios run. */
@@ -107,6 +110,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     progress?.end();
   }
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
+  const areRepeated = await withLogs(runs, options, out, engine);
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
   // The block of a single failure says all that its course would.
   const isOnlyBlock = judged.length === 1 && hasBlock(judged[0]!) && !options.table && !out.isVerbose;
@@ -126,9 +130,20 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     out.stderr(`${line}\n`);
   const explanations = await addAccounts(judged, options.json, engine, out);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
-  const exitCode = exitOf(judged, divergences ?? [], problem !== null);
+  const exitCode = exitOf(judged, areRepeated && !divergences?.length, problem !== null);
   if (!options.json) out.stdout(runEnding(judged, explanations, { exitCode, isOnlyBlock }, out), 'painted');
   return exitCode;
+}
+
+async function withLogs(
+  runs: readonly PoolRun[],
+  options: RunCommandOptions,
+  out: CommandOutput,
+  engine: Engine,
+): Promise<boolean> {
+  if (!options.logs && options.keepLogs === undefined) return true;
+  const results = runs.map(({ result }) => result);
+  return (await import('./logs.ts')).showLogs(results, options, out, engine);
 }
 
 async function writePage(
@@ -329,12 +344,12 @@ function report(
   if (divergences !== null) out.stdout(`${divergenceLines(divergences, judged.length).join('\n')}\n`);
 }
 
-function exitOf(judged: readonly JudgedRun[], divergences: readonly Divergence[], refused: boolean): number {
+function exitOf(judged: readonly JudgedRun[], areRepeated: boolean, refused: boolean): number {
   const codes = judged.map(({ result: { verdict, reason }, expected }) => {
     if (reason === 'crashed' || reason === 'hung') return EXIT.internal;
     if (expected) return EXIT.expected;
     return verdict === 'inconclusive' ? EXIT.inconclusive : EXIT.unexpected;
   });
   if (lackingOf(judged).length > 0) codes.push(EXIT.inconclusive);
-  return worstExit([...codes, ...divergences.map(() => EXIT.nondeterminism), ...(refused ? [EXIT.usage] : [])]);
+  return worstExit([...codes, ...(areRepeated ? [] : [EXIT.nondeterminism]), ...(refused ? [EXIT.usage] : [])]);
 }

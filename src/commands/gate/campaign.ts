@@ -128,6 +128,10 @@ export class GateCampaign {
       huntCanaries({ work, stream, records, passes, searches }),
     ]);
     await Promise.all([others, retestCorpus(work, stream, records, others, () => this.estimate?.endRetest())]);
+    if (stream.failures > 0 && records.shard.count === 1)
+      this.say(
+        `the verdict is FAILED, because ${countText(stream.failures, 'run')} failed; each new failure now runs again, to be explained`,
+      );
     await stream.confirmed();
     const further = searches.reduce((sum, each) => sum + each.further, 0);
     if (further > 0)
