@@ -34,6 +34,12 @@ export function installTools() {
   } catch (cause) {
     throw new Error('the release needs micromamba in PATH, which fetches its compilers from conda-forge', { cause });
   }
+  // The compiler would make each binary look for libraries in its folder, where another machine may have anything.
+  const [specs] = globSync(join(TOOLS, 'lib/gcc/*/*/specs'));
+  const text = readFileSync(specs, 'utf8').replace(/%\{!static:-rpath [^}]*}/, '');
+  // The file may be a hard link into micromamba's cache.
+  rmSync(specs);
+  writeFileSync(specs, text);
   writeFileSync(done, PACKAGES.join());
 }
 
