@@ -115,7 +115,7 @@ export class LinuxProgram implements Running {
         (this.unit.servers ??= new Set()).add(server);
         noteServerStart(this.host.machine);
       },
-      onServed: () => void (this.unit.hasServed = true),
+      onServed: () => void (this.unit.servedUs = this.host.world.nowUs),
       onProcessEnd: (end, isRunning) => this.processEnds(end, isRunning),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
@@ -228,7 +228,9 @@ export class LinuxProgram implements Running {
     const wasAsked = isAskedWithin || this.wasSignalled || (end.isFirst && end.signal === this.lastSignal);
     if (!this.isWatched || this.host.around.crashes.isRoutine({ ...end, role })) return false;
     if (wasAsked) return role === 'server' && end.signal === 'SIGPIPE';
-    return end.code !== 0 || (unit.hasServed === true && (isMain || end.hasListened));
+    // A process that listens and then leaves the work to a daemon has not served.
+    const sinceUs = isMain ? 0 : end.hasListened ? this.host.world.nowUs - end.livedUs : Infinity;
+    return end.code !== 0 || (unit.servedUs ?? -1) >= sinceUs;
   }
 
   /** A master or a script may start the server again, so that the service itself never exits. */

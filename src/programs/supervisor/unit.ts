@@ -32,8 +32,8 @@ export interface Unit {
   isHeld?: boolean;
   /** The commands of its Linux processes that have listened on a socket, in any life. */
   servers?: Set<string>;
-  /** Whether it has been a server in any life, so that it must not exit with 0 either. */
-  hasServed?: boolean;
+  /** When it last accepted a connection of another host, in any life. */
+  servedUs?: Us;
   /** Of its latest life in Node. A child begins with that of its parent. */
   intake?: Intake;
   lives: number;
