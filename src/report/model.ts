@@ -6,6 +6,7 @@ import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
 import type { Incident } from './incident-model.ts';
 import type { MutantFate } from './mutant-table.ts';
+import type { Nights } from './nights.ts';
 import type { ReportRow } from './report-row.ts';
 import type { PageLiteral, ScenarioPage } from './scenario-page.ts';
 import type { OutputLine, TraceModel } from './trace-model.ts';
@@ -70,6 +71,8 @@ export interface ReportModel {
   readonly conclusion?: Conclusion;
   /** The stored campaigns of the same system, the oldest first. */
   readonly trend?: readonly TrendRow[];
+  /** Of a campaign that has earlier ones. */
+  readonly nights?: Nights;
   /** What could not be had, in words; a reader must see them. */
   readonly problems: readonly string[];
   /** Those of a campaign's problems that keep it from passing. */

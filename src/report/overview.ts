@@ -2,6 +2,7 @@
 import type { BriefStep, Step } from './explanation.ts';
 import type { FailureDocument } from './failure.ts';
 import type { ReportModel } from './model.ts';
+import type { NightWords } from './nights.ts';
 import type { RoundRow } from './round-table.ts';
 
 export interface Verdict {
@@ -26,6 +27,7 @@ export interface PageModel extends ReportModel {
   readonly verdict: Verdict | null;
   /** One for each signature, in their order. */
   readonly failures: readonly ListedFailure[];
+  readonly nightWords?: NightWords;
   /** What the runs have exercised, in short and at length. */
   readonly tested: readonly string[];
   readonly counts: readonly string[];

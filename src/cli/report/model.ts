@@ -19,13 +19,14 @@ export async function reportModel(
   context: ReportContext | SavedRun,
   otherBuild?: string,
 ): Promise<ReportModel> {
-  const { what, campaign, rerun = false } = options;
+  const { what, campaign, sinceMs, rerun = false } = options;
   const mutants = options.mutants === null ? [] : readMutants(options.mutants);
-  if (campaign !== null && context instanceof SavedRun) refuseCampaign(what);
+  const ofDatabase = campaign !== null ? '--campaign' : sinceMs !== undefined && '--since';
+  if (ofDatabase && context instanceof SavedRun) refuseOption(what, ofDatabase);
   if (context instanceof SavedRun) return recordedModel(context, what, mutants, otherBuild);
-  if (isDatabase(what)) return campaignModel({ db: what, campaign, mutants, rerun }, context);
+  if (isDatabase(what)) return campaignModel({ db: what, campaign, mutants, rerun, sinceMs }, context);
   const source = readReportSource(what);
-  if (campaign !== null) refuseCampaign(what);
+  if (ofDatabase) refuseOption(what, ofDatabase);
   switch (source.kind) {
     case 'report':
       return maskedData(source.model);
@@ -49,8 +50,8 @@ export async function reportModel(
   }
 }
 
-function refuseCampaign(what: string): never {
-  throw new UserError(`${what} is not a database`, 'leave out --campaign');
+function refuseOption(what: string, option: string): never {
+  throw new UserError(`${what} is not a database`, `leave out ${option}`);
 }
 
 /** A file that cannot be read is reported by whoever reads it next. */

@@ -11,6 +11,8 @@ export interface ReportOptions {
   readonly rerun?: boolean;
   /** Of a database; null: the newest. */
   readonly campaign: number | null;
+  /** Of a database: the start of the span of nights, in ms since 1970. */
+  readonly sinceMs?: number;
   /** File with a kill table to show beside; null: none. */
   readonly mutants: string | null;
   readonly reports: string;

@@ -40,6 +40,7 @@ import type { Reason } from '../verdict/rules.ts';
 import { ReportAssembly } from './assemble.ts';
 import { coverageOf, marksOf } from './campaign-coverage.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
+import { nightsOf } from './nights/nights.ts';
 import { otherBuildOf } from './other-build.ts';
 import { reportRun } from './run.ts';
 import { trendOf } from './trend.ts';
@@ -53,6 +54,8 @@ export interface CampaignReportOptions {
   readonly mutants: readonly MutantFate[];
   /** Runs each failure that is shown, and checks its headline in full. Otherwise the report takes what is stored. */
   readonly rerun: boolean;
+  /** The nights that began from then on are reported with it. */
+  readonly sinceMs?: number | undefined;
 }
 
 /** Reads a campaign, and writes the bundles of the first failures of its worst signatures. */
@@ -101,6 +104,7 @@ async function modelOf(
   const signatures = triaged(model.signatures, store, record, accepted, notes);
   const binaries = store.binariesOf(record.id);
   const races = store.racesOf(record.id);
+  const nights = record.spec.shard === undefined && nightsOf(store, record, options.sinceMs);
   return {
     ...model,
     made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
@@ -110,6 +114,7 @@ async function modelOf(
     ...restsOn,
     conclusion: { exitCode, reasons: texts, caveat: withoutClientText([findSystem(record.spec.system)]) },
     trend: trendOf(store, record.spec.system, record.id),
+    ...(nights && { nights }),
     ...(races.length > 0 && { races }),
     ...(binaries.length > 0 && { binaries }),
   };

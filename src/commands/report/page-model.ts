@@ -5,6 +5,7 @@ import { countText } from '../../report/explain/words.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf, scenarioWords, unexplained } from '../../report/failure.ts';
 import type { ReportModel, ReportSignature } from '../../report/model.ts';
+import { nightWords } from '../../report/night-words.ts';
 import type { ListedFailure, PageModel, Verdict } from '../../report/overview.ts';
 import { plainTexts } from '../../report/plain-text.ts';
 import { roundRows } from '../../report/round-table.ts';
@@ -23,6 +24,7 @@ export function pageModel(model: ReportModel): PageModel {
     ...model,
     verdict: gateVerdict(model) ?? campaignVerdict(model, failures),
     failures,
+    ...(model.nights && { nightWords: nightWords(model.nights) }),
     tested: testedLines(model),
     counts: model.exercised === undefined ? [] : countLines(model.exercised),
     roundRows: model.exercised?.rounds === undefined ? [] : roundRows(model.exercised.rounds),

@@ -1,15 +1,18 @@
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { TrendRow } from '../../report/trend.ts';
 
 /** A month of nights. */
-const ROWS_MAX = 30;
+export const ROWS_MAX = 30;
 
 /** The campaigns of a system up to `lastId`, the oldest first. Shards are left out, because their merge has their runs. */
+export function campaignsUpTo(store: CampaignStore, system: string, lastId: number): CampaignRecord[] {
+  return store.campaigns().filter(({ id, spec }) => id <= lastId && spec.system === system && spec.shard === undefined);
+}
+
 export function trendOf(store: CampaignStore, system: string, lastId = Infinity): TrendRow[] {
-  const records = store
-    .campaigns()
-    .filter(({ id, spec }) => id <= lastId && spec.system === system && spec.shard === undefined);
+  const records = campaignsUpTo(store, system, lastId);
   const seen = new Set<string>();
   const counted = records.map((record) => {
     const [before, signatures] = [seen.size, store.signatures(record.id)];

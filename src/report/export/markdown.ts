@@ -8,6 +8,8 @@ import { errorLines } from '../first-run.ts';
 import { headlineWithNode } from '../headline.ts';
 import { logsAroundLines } from '../logs-around.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
+import { nightWords } from '../night-words.ts';
+import type { WordTable } from '../nights.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 import { testedLines } from '../rows.ts';
 import { shortfallOf } from '../shortfall.ts';
@@ -17,6 +19,8 @@ import { bugReportOf, commitSentences, problemsOf, REPLAY_WORDS } from './bug-re
 export const MARKDOWN_BYTES_MAX = 1024 * 1024;
 const EXPLAINED_MAX = 5;
 const ROWS_MAX = 200;
+/** The page has all nights of the span, and the charts. */
+const NIGHTS_MAX = 7;
 const CELL_CHARACTERS_MAX = 300;
 
 /** A report as GitHub-flavoured Markdown, below 1 MiB: what is left out is counted. All text is escaped. */
@@ -62,6 +66,7 @@ function summaryParts(model: ReportModel): string[] {
     headPart(model),
     gatePart(model),
     problemsPart(model),
+    nightsPart(model),
     ...entries
       .filter(([first], place) => first!.unexpected || place === 0)
       .slice(0, EXPLAINED_MAX)
@@ -139,6 +144,22 @@ function gatePart({ gate }: ReportModel): string {
 function problemsPart(model: ReportModel): string {
   const problems = problemsOf(model);
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${escaped(each)}`)].join('\n');
+}
+
+function nightsPart(model: ReportModel): string {
+  if (model.nights === undefined) return '';
+  const { title, outlook, failures, nights, terms } = nightWords(model.nights);
+  const tableOf = ({ heads, rows }: WordTable, name: string): string =>
+    rows.length === 0
+      ? ''
+      : table(
+          `### ${name}`,
+          heads,
+          rows.map((cells) => row(cells.map(escaped))),
+        );
+  const latest = tableOf({ ...nights, rows: nights.rows.slice(-NIGHTS_MAX) }, 'The latest nights');
+  const failed = tableOf(failures, 'Their failures') || 'No run of these nights has failed.';
+  return [`## ${title}`, `**${escaped(outlook)}**`, failed, latest, escaped(terms)].join('\n\n');
 }
 
 function linesPart(title: string, lines: readonly string[] | undefined): string {

@@ -7,7 +7,7 @@ import { countOf, durationOf } from './words.ts';
 const WIDEST = 640;
 
 /** A chart that the library makes, as wide as there is room, put into the page when the page is there. */
-function Chart({ make, label }: { make: (width: number) => Element; label: string }) {
+export function Chart({ make, label }: { make: (width: number) => Element; label: string }) {
   const place = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const draw = () => {
@@ -24,7 +24,7 @@ function Chart({ make, label }: { make: (width: number) => Element; label: strin
 const BINS = 30;
 
 /** Runs are counted in whole numbers; ticks between them stay blank. */
-function wholeOnly(count: number): string {
+export function wholeOnly(count: number): string {
   return Number.isInteger(count) ? String(count) : '';
 }
 

@@ -3,6 +3,7 @@ import type { PageModel } from '../overview.ts';
 import { ExercisedDetails, Lines, LinesPart, Logged, Tested } from './exercised.tsx';
 import { FirstFailures } from './failures.tsx';
 import { useKept } from './kept.ts';
+import { NightsPart } from './nights.tsx';
 import { Figures, Folded, Search, Section, ShellLine, Table } from './parts.tsx';
 import { Rounds, UntestedPairs } from './rounds.tsx';
 import { addressOf } from './route.ts';
@@ -28,11 +29,12 @@ export function Overview({ model }: { model: PageModel }) {
       <FirstFailures model={model} />
       {hasFailed && why}
       <Problems problems={model.problems.filter((problem) => !reasons.some(({ text }) => text === problem))} />
+      {model.nights && model.nightWords && <NightsPart nights={model.nights} words={model.nightWords} />}
       {rounds && <Rounds count={rounds} rows={model.roundRows} />}
       <Tested model={model} />
       <LinesPart title="The upgrade" lines={model.upgrade} />
       <LinesPart title="The search for races" lines={model.races} />
-      <Trend rows={model.trend ?? []} />
+      {model.nights ? null : <Trend rows={model.trend ?? []} />}
       {rounds && <UntestedPairs count={rounds} />}
       <Logged lines={model.exercised?.loggedErrors} />
       {model.exercised && <ExercisedDetails exercised={model.exercised} />}
