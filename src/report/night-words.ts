@@ -33,7 +33,7 @@ function outlookText({ answer, nights, runs, targets, code, failures, allTargets
 function rateText({ failed, runs }: FailureHistory['rate']): string {
   if (runs === 0) return 'no longer stored';
   const percent = (100 * failed) / runs;
-  return `${failed} of ${countText(runs, 'run')} (${Number(percent.toPrecision(2))} %)`;
+  return `${Number(percent.toPrecision(2))} % (${failed} of ${countText(runs, 'run')})`;
 }
 
 const isOtherCommit = (one: NightName, other: NightName): boolean =>
@@ -62,7 +62,7 @@ const letterOf = (place: number): string => (place < 26 ? String.fromCharCode(65
 /** The cells under `FAILURE_HEADS`. */
 function failureCells(failure: FailureHistory, place: number): string[] {
   const { signature, function: name, isAccepted, first, last, rate } = failure;
-  const title = `${letterOf(place)}: ${signature}${name ? `, in ${name}` : ''}${isAccepted ? ' (accepted)' : ''}`;
+  const title = `${letterOf(place)}: ${signature}${name && !signature.includes(name) ? `, in ${name}` : ''}${isAccepted ? ' (accepted)' : ''}`;
   return [title, nightText(first), nightText(last), rateText(rate), `${beginningText(failure)} ${endText(failure)}`];
 }
 

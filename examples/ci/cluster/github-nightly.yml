@@ -31,7 +31,7 @@ jobs:
     if: ${{ !cancelled() && needs.build.result == 'success' }} # The reports matter most when a shard has failed.
     runs-on: ubuntu-24.04
     container: {image: '${{ needs.build.outputs.image }}', options: --security-opt seccomp=unconfined --init}
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/firedrill
@@ -52,6 +52,8 @@ jobs:
           firedrill report reports/campaigns.db --format github
           firedrill report reports/campaigns.db --format junit --out reports/junit.xml
           firedrill report reports/campaigns.db --format json --out reports/report.json
+      - if: ${{ !cancelled() }} # Looks for each fixed bug near its place and near the changed code.
+        run: test ! -d corpus || firedrill corpus run --nearby --config firedrill.config.ts
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -61,6 +63,7 @@ jobs:
             reports/runs/
             reports/excused/
             reports/logged/
+            reports/corpus/
             reports/campaigns.db*
             reports/junit.xml
             reports/report.json

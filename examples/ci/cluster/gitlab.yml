@@ -103,6 +103,7 @@ firedrill-nightly-race:
 firedrill-nightly:
   extends: .firedrill
   needs: [firedrill-build, firedrill-nightly-shard]
+  timeout: 3h
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
       # The verdict and the reports matter most when a shard has failed.
@@ -116,6 +117,8 @@ firedrill-nightly:
   script:
     - touch reports/began
     - firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --merge reports/shards
+    # Looks for each fixed bug near its place and near the changed code.
+    - test ! -d corpus || firedrill corpus run --nearby --config firedrill.config.ts
   after_script:
     # If the merge has refused the shards, the database has only earlier nights, which must not pass for this one.
     - test -e reports/began && test reports/campaigns.db -nt reports/began || exit 0
@@ -131,6 +134,7 @@ firedrill-nightly:
       - reports/runs/
       - reports/excused/
       - reports/logged/
+      - reports/corpus/
       - reports/campaigns.db*
       - reports/summary.md
       - reports/report.json

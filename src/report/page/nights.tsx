@@ -21,6 +21,7 @@ export function NightsPart({ nights, words }: { nights: Nights; words: NightWord
       {nights.failures.length === 0 ? <p>No run of these nights has failed.</p> : <Rows {...words.failures} />}
       <Growth nights={nights} what="targets" />
       <Growth nights={nights} what="code" />
+      <h3>Each night</h3>
       <Rows {...words.nights} />
       <p class="quiet">{words.terms} Earlier nights do not decide the verdict above.</p>
     </Section>
