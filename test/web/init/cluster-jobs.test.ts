@@ -263,7 +263,8 @@ it('the jobs keep what the build has made, also in a subfolder', ({ skip }) => {
 
 it.each(['github', 'gitlab'] as const)('on %s, only the jobs of a web service run the corpus after the gate', (ci) => {
   enter({});
-  expect(jobs(ci).join()).not.toMatch(/corpus run(?! --quick)|failures that were kept/);
+  expect(jobs(ci).join()).not.toMatch(/corpus run(?! --quick| --nearby)|failures that were kept/);
+  expect(jobs(ci).join()).toMatch(/--merge reports\/shards\n.*corpus run --nearby/s);
   expect(ciFiles({ ci, tooling: toolingOf('npm') }).join()).toContain('corpus run');
 });
 
