@@ -174,6 +174,7 @@ export class LinuxProgram implements Running {
     const target = this.unit.birth === undefined ? 'log' : this.unit.birth.stdio[fd];
     this.fold(RECORD.log, digestBytes(bytes));
     if (target !== 'log') {
+      if (fd === 2) this.checkRedirected(bytes);
       if (bytes.length > 0) target?.send({ bytes });
       return;
     }
