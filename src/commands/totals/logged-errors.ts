@@ -7,7 +7,7 @@ import { countText } from '../../plan/count-text.ts';
 import type { LoggedKind } from '../../plan/facts/facts.ts';
 import { loggedOf } from '../../plan/facts/facts.ts';
 import { nameOfFact } from '../../plan/facts/names.ts';
-import { kindOfLine } from '../../plan/line-kinds.ts';
+import { fileNameOf } from '../../plan/publishing/text.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunRecord } from '../../plan/run-record.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
@@ -85,7 +85,7 @@ export class LoggedErrorSum {
     reports: string,
     write: (path: string, result: RunResult) => void,
   ): string | null {
-    const words = kindOfLine(line).toLowerCase().replaceAll(' ', '-').slice(0, 40);
+    const words = fileNameOf(line).slice(0, 40);
     const path = join(reports, 'logged', `${words}-${hash('sha256', key).slice(0, 8)}.json`);
     const first = this.firsts.get(key);
     return unlessUserError(() => {

@@ -1,8 +1,5 @@
-/**
- * Any string may hold the text of a program, so the writers of published output accept only `Published`. This file and
- * data.ts alone make that type. They keep what is known to be firedrill's own or a name, and withhold all else.
- */
 import { constants } from 'node:os';
+import { kindOfLine } from '../line-kinds.ts';
 import { tagOf } from '../message-digest.ts';
 import { messageOf } from '../messages.ts';
 import { masked } from '../secrets/masking.ts';
@@ -22,6 +19,9 @@ const BETWEEN_VALUES = /[\s"'`<>()[\]{},;|=]/;
 const BETWEEN_MESSAGES = /\n| {2}|\|/;
 
 const SYSTEM_NAMES = new Set([...Object.keys(constants.errno), ...Object.keys(constants.signals)]);
+/** A failed call keeps the name of its error, and an exception that of its class. */
+const namesError = (word: string): boolean =>
+  SYSTEM_NAMES.has(word) || /^([A-Z][a-z]+){1,4}(Error|Exception)$/.test(word);
 
 /** Withholding spreads over the rest of a value, and over the short gaps in a message. */
 function spread(text: string, words: readonly Word[], given: readonly boolean[]): boolean[] {
@@ -36,8 +36,7 @@ function spread(text: string, words: readonly Word[], given: readonly boolean[])
     if (isNear && !BETWEEN_MESSAGES.test(text.slice(words[last]!.to, from))) found.fill(true, last, at);
     last = at;
   }
-  // A failed call keeps the name of its error.
-  return found.map((isFound, at) => isFound && !SYSTEM_NAMES.has(words[at]!.text));
+  return found.map((isFound, at) => isFound && !namesError(words[at]!.text));
 }
 
 function spansOf(text: string, words: readonly Word[], found: readonly boolean[]): Word[] {
@@ -79,6 +78,12 @@ export function publishedText(text: string): Published {
 
 /** For a text that is printed, or laid out for that. */
 export const terminalText = (text: string): string => (IS_CI ? publishedText(text) : masked(text));
+
+/** For the name of a published file that is about a program's line. */
+export function fileNameOf(line: string): string {
+  const words = kindOfLine(line) || 'no message';
+  return withholdsText() ? tagOf(words) : words.toLowerCase().replaceAll(' ', '-');
+}
 
 /** Takes the place of a message that tells failures apart. Its 16 bits leave out all words with digits. */
 export const withheldMessage = (message: string): string => `[withheld:${tagOf(messageOf(message))}]`;

@@ -19,7 +19,7 @@ const HASH = /^[\da-f]{8,}$/;
 const HASH_DIGITS = 8;
 /** How our sentences set off a quote. */
 const BEFORE_QUOTE = /(["'(`]|: |=)[^\p{L}\p{N}\s]*$/u;
-const AFTER_QUOTE = /^[^\p{L}\p{N}\s]*(["')`;,]|$|\n|\. | {2})/u;
+const AFTER_QUOTE = /^[^\p{L}\p{N}\s]*(["')\]`;,]|\.{3}|$|\n|\. | {2})/u;
 /** A shorter line, such as a small number, is in our sentences by chance. */
 const QUOTE_LENGTH_MIN = 4;
 
@@ -32,7 +32,10 @@ export function wordsOf(text: string): Word[] {
 
 /** Quoting and wrapping change only white space and backslashes. */
 const phraseAt = (text: string, words: readonly Word[], first: number, count: number): string =>
-  text.slice(words[first]!.from, words[first + count - 1]!.to).replace(/[\s\\]+/g, ' ');
+  text
+    .slice(words[first]!.from, words[first + count - 1]!.to)
+    .replaceAll('\\', '')
+    .replace(/\s+/g, ' ');
 
 /** Every run of `PHRASE_WORDS` words, or else the whole of a shorter text. */
 function phrasesOf(text: string, words: readonly Word[]): string[] {
@@ -56,10 +59,12 @@ function readAll(): void {
 
 const isQuote = (phrase: string): boolean => known.phrases.quotes.has(phrase) && !known.phrases.names.has(phrase);
 
-/** A short line of a program counts only at the end of a clause, and a plain word only where it is set off as a quote. */
+/** The less a short line of a program says, the more clearly it must be set off as a quote. */
 function isSetOff(text: string, from: number, to: number): boolean {
-  if (to - from < QUOTE_LENGTH_MIN || !AFTER_QUOTE.test(text.slice(to, to + 8))) return false;
-  return /\s|\d{4}/.test(text.slice(from, to)) || BEFORE_QUOTE.test(text.slice(Math.max(0, from - 8), from));
+  const part = text.slice(from, to);
+  if (/\s.*\s|\d{6}/.test(part)) return true;
+  if (part.length < QUOTE_LENGTH_MIN || !AFTER_QUOTE.test(text.slice(to, to + 8))) return false;
+  return /\s|\d{4}/.test(part) || BEFORE_QUOTE.test(text.slice(Math.max(0, from - 8), from));
 }
 
 /** For each word, whether it is part of a text that `quoted` has noted. */

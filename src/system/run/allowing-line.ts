@@ -17,5 +17,5 @@ function lastingPart(message: string): string {
 /** The line of a config that names this end. */
 export function allowingLine(list: 'givesUp' | 'harmless', { names: [name = ''], isSilent }: Cause): string {
   const pattern = isSilent ? `${escaped(name)}$` : quoted(escaped(lastingPart(name)));
-  return `logLines: { ${list}: [/${pattern || '^$'}/] }`;
+  return `logLines: { ${list}: [/${quoted(pattern) || '^$'}/] }`;
 }
