@@ -4,7 +4,7 @@ import { flag, isSet, type Row, SCENARIOS_OPTION, text, value } from '../row.ts'
 import type { ReportFormat, ReportOptions } from './options.ts';
 
 /** Formats of a report; those that draw a single run need a bundle. */
-const REPORT_FORMATS = [
+export const REPORT_FORMATS = [
   'html',
   'junit',
   'markdown',
