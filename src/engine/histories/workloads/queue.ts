@@ -102,7 +102,7 @@ export function resurrectedMessage(
  * When a queue must keep a delivered message hidden. Most forget at a restart what they have delivered, and a clock that
  * jumps ends their timers. Some forget it at an election or a broken connection too.
  */
-export type Exclusion = 'always' | 'in an epoch' | 'in a calm';
+type Exclusion = 'always' | 'in an epoch' | 'in a calm';
 
 const shareCalm = (one: Attempt, other: Attempt): boolean => isCalm(one) && one.calmSinceUs === other.calmSinceUs;
 const shareEpoch = (one: Attempt, other: Attempt): boolean => one.epoch !== undefined && one.epoch === other.epoch;
