@@ -52,9 +52,9 @@ export function quotesInData(value: unknown): string[] {
   return [...new Set([...sentences].flatMap(quotesIn))];
 }
 
-/** For what was published earlier, and has come back without its private form. */
+/** For data that has no text of a program, such as what was published earlier. */
 export function declarePublished(value: unknown): void {
-  visitTexts(value, (text) => declareNames(text));
+  visitTexts(value, (text) => declareNames(text), '', 'name');
 }
 
 function publishedLine(line: string): string {

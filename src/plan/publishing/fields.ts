@@ -11,7 +11,7 @@ const NAMES = setOf(
   'plan planJson scenario scenarios.id variant profile system derived tested.faults plannedAs reached mark',
   // Hashes and versions.
   'hash traceHash planHash sha256 policySha256 checksum digest digests commit firedrill node versions identity',
-  '.code places config accepted cause.symptom builds baselineId',
+  'hashes mergedFrom .code places config accepted cause.symptom builds baselineId',
   // Real files.
   'environment files filesRead fileUses configFiles hiddenVariables binaries file',
   // What tells failures apart.

@@ -10,12 +10,11 @@ import { upgraded } from '../../../plan/older-files/documents.ts';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
 import { learnFrom } from '../../../plan/publishing/data.ts';
-import { declareNames } from '../../../plan/publishing/knowledge.ts';
 import { warnOfSecrets } from '../../../plan/secrets/leaving.ts';
 import { hadTriedRaces, SIGNATURE_TEXT, upgradedMemory } from './older-rows.ts';
 import { openDatabase, openToRead } from './open.ts';
 import { pruneCampaign } from './prune.ts';
-import { packedCell, unpackedCell } from './published-cells.ts';
+import { ofSearch, packedCell, unpackedCell } from './published-cells.ts';
 import type {
   CampaignRecord,
   CampaignSpec,
@@ -184,13 +183,12 @@ export class CampaignStore {
   beginMemory(id: number, digest: string, none: string): string {
     const [known] = this.all<{ json: string }>(SELECT_MEMORY, { id, digest });
     const json = known === undefined ? none : upgradedMemory(known.json);
-    declareNames(digest);
-    this.run('INSERT OR IGNORE INTO memory VALUES (?, ?, ?, ?)', id, digest, json, json);
+    this.run('INSERT OR IGNORE INTO memory VALUES (?, ?, ?, ?)', id, ...ofSearch(digest, json, json));
     return json;
   }
 
   endMemory(id: number, json: string): void {
-    this.run('UPDATE memory SET at_end = ? WHERE campaign = ?', json, id);
+    this.run('UPDATE memory SET at_end = ? WHERE campaign = ?', ...ofSearch(json), id);
   }
 
   memoryOf(id: number): MemoryRow | undefined {
@@ -201,8 +199,7 @@ export class CampaignStore {
   }
 
   setMemory(id: number, { digest, atStart, atEnd }: MemoryRow): void {
-    declareNames(digest);
-    this.run('INSERT OR REPLACE INTO memory VALUES (?, ?, ?, ?)', id, digest, atStart, atEnd);
+    this.run('INSERT OR REPLACE INTO memory VALUES (?, ?, ?, ?)', id, ...ofSearch(digest, atStart, atEnd));
   }
 
   /** The coverage of the campaign's latest session with `--coverage`. */

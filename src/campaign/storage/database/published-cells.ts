@@ -2,6 +2,7 @@
 
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
+import { attempt } from '../../../plan/attempt.ts';
 import {
   declarePublished,
   learnFrom,
@@ -28,6 +29,12 @@ function wholeRow(row: unknown, path: string): unknown {
   for (const [name, value] of Object.entries(row))
     if (typeof value === 'string') Reflect.set(row, name, restored(value, path));
   return row;
+}
+
+/** The memory of a search has only plans and the names of targets, and the next campaign needs them as they are. */
+export function ofSearch(...cells: string[]): string[] {
+  if (withholdsText()) declarePublished(cells.map((cell) => attempt(() => JSON.parse(cell), cell)));
+  return cells;
 }
 
 export function packedCell(value: object): Buffer {
