@@ -86,6 +86,9 @@ const FORMS = {
   files: LINES,
   /** The keys of the failure, as JSON with digests in the place of its messages. They outlast its publication. */
   keyDigests: TEXT,
+  /** What has happened around the failure, as `writeSign` words it, and the same with digests for a program's texts. */
+  signs: LINES,
+  signDigests: LINES,
 
   /** The site that earlier releases gave to a race. */
   formerSite: TEXT,

@@ -31,12 +31,25 @@ export const outcomeWords = (outcome: Outcome): string => WORDS[outcome];
 /** The outcomes of which a command or a policy may allow some. */
 export type Allowable = 'vacuous' | 'undecided' | 'excused' | 'out-of-budget' | 'out-of-model' | 'unfinished';
 
+export interface FailureRate {
+  readonly failed: number;
+  readonly runs: number;
+}
+
+/** An accepted failure that has a witness, with the rate that `accept` has measured. */
+export interface KnownFailure {
+  readonly reason: string;
+  readonly rate: FailureRate;
+}
+
 /** What the accepted failures make of a run. */
 export interface Acceptance {
   /** It has failed, and each of its failures matches one of them. Such failures are not listed as new. */
   readonly isAccepted: boolean;
   /** They also identify each of its bugs. Without this, the run is not judged. */
   readonly isIdentified?: boolean | undefined;
+  /** Those of its failures that only a witness identifies. Such a run counts for nothing that a pass requires. */
+  readonly known?: readonly KnownFailure[] | undefined;
   /** Why it has no verdict, in words. */
   readonly why?: string | undefined;
 }

@@ -41,9 +41,11 @@ const UNSHOWN_ORIGIN: readonly string[] = [
   'lastWords',
 ];
 
+const NEVER_SHOWN: readonly string[] = ['keyDigests', 'signs', 'signDigests'];
+
 export function shownArgs(args: Args): [name: string, value: number | string][] {
   const unshown = 'circumstance' in args || 'earlierEvents' in args ? UNSHOWN_ARGS : UNSHOWN_ORIGIN;
-  return Object.entries(args).filter(([name]) => ![...unshown, 'keyDigests'].includes(name) && !isFormerArg(name));
+  return Object.entries(args).filter(([name]) => ![...unshown, ...NEVER_SHOWN].includes(name) && !isFormerArg(name));
 }
 
 /** Why a run proved nothing. */

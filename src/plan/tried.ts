@@ -2,8 +2,9 @@
 
 import type { WithFacts } from './facts/facts.ts';
 import { readBackOf } from './facts/facts.ts';
+import type { Acceptance } from './outcome.ts';
 
-export interface JudgedFacts extends WithFacts {
+export interface JudgedFacts extends WithFacts, Pick<Acceptance, 'known'> {
   readonly verdict?: string;
   readonly reason?: string;
   /** The run has failed, and all of its failures are accepted. */
@@ -14,8 +15,8 @@ export interface JudgedFacts extends WithFacts {
  * The crash points, overlaps and members of a run count only if its data was read back after them, or if they have led
  * to a failure that is not accepted. A system without a workload reads its data back in the checks at the end of a run.
  */
-export function countsAsTried({ facts, verdict, isAccepted = false }: JudgedFacts): boolean {
-  if (verdict === 'inconclusive') return false;
+export function countsAsTried({ facts, verdict, isAccepted = false, known }: JudgedFacts): boolean {
+  if (verdict === 'inconclusive' || known !== undefined) return false;
   if (verdict === 'failed' && !isAccepted) return true;
   const readBack = readBackOf({ facts });
   if (readBack === undefined) return !isAccepted || facts?.hasFinishedAtEnd === true;

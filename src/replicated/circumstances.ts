@@ -10,6 +10,7 @@ import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { Conditions } from './conditions.ts';
+import { Signs } from './signs.ts';
 
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
@@ -41,13 +42,16 @@ export const spanOf = ({ attempts, course }: Anomaly): { fromUs: Us; untilUs: Us
 
 export class Circumstances {
   areFaultsOver = false;
+  readonly signs: Signs;
   private readonly endings: ({ readonly atUs: Us; readonly losesPower: boolean } & Partial<Interrupted>)[] = [];
   private readonly conditions: Conditions;
   /** The time of a last restart that is only a kill. Earlier versions called that a power loss. */
   private lastKillUs: Us = -1;
 
-  constructor({ engine, definition }: ClusterRun, nodes: readonly Machine[], latest: () => Action | undefined) {
+  constructor(run: ClusterRun, nodes: readonly Machine[], latest: () => Action | undefined) {
+    const { engine, definition } = run;
     const { world, nemesis } = engine;
+    this.signs = new Signs(run, nodes);
     this.conditions = new Conditions(engine, nodes);
     const endsWithPowerLoss = definition.faults.includes('host.power-loss');
     const actionOn = (hosts: readonly number[]): Interrupted | undefined => {

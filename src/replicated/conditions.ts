@@ -16,7 +16,7 @@ import { kindOfFile } from '../system/faults/crash-points/sites.ts';
 import { type UnsyncedWrite, UnsyncedWrites } from '../system/faults/crash-points/unsynced-writes.ts';
 
 /** The outer callers of a site change with edits that have nothing to do with it. */
-const CALLERS_KEPT = 3;
+export const CALLERS_KEPT = 3;
 
 interface Loss {
   readonly atUs: Us;

@@ -31,7 +31,7 @@ const shown = (line: string): string => cut(quoted(readableLine(line)), LENGTH_M
 export class FindingDetails {
   private readonly evidence: Pick<Evidence, 'logs'>;
   private readonly nodes: readonly Machine[];
-  private readonly circumstances: Pick<Circumstances, 'ofInvariant'>;
+  private readonly circumstances: Pick<Circumstances, 'ofInvariant' | 'signs'>;
   /** The kinds of lines that the nodes had printed when they first served. */
   private routine: ReadonlySet<string> | undefined;
 
@@ -51,10 +51,14 @@ export class FindingDetails {
   }
 
   readonly of: NonNullable<Engine['detailsOf']> = (property, site, args) => {
-    if (property === INVARIANT) return this.circumstances.ofInvariant();
+    const { signs } = this.circumstances;
+    if (property === INVARIANT) return { ...this.circumstances.ofInvariant(), ...signs.ofMoment() };
+    if (property === 'INV-WORKLOAD') return args.signs === undefined ? signs.ofMoment() : {};
     // A service that has ended is known by its last words.
     const hasEnded = site === 'service-stays-down' || args.lastWords !== undefined;
-    return STALLS.includes(property) && !hasEnded ? this.ofStall(args) : {};
+    if (!STALLS.includes(property) || hasEnded) return {};
+    const hasWaited = [args.waitedUs, args.pending, args.last].some((each) => each !== undefined);
+    return { ...this.ofStall(args), ...(hasWaited ? signs.ofStall(args.waitedUs) : signs.ofMoment()) };
   };
 
   private ofStall({ on, printed }: FindingFacts): FindingFacts {

@@ -95,7 +95,7 @@ export class HistoryChecks {
   }
 
   private enter(found: Anomaly, isFurther: boolean): void {
-    const args = this.circumstances.of(found);
+    const args = { ...this.circumstances.of(found), ...this.circumstances.signs.ofAnomaly(found) };
     const kind = JSON.stringify([found.name, Object.entries(args).filter(([name]) => !isFormerArg(name))]);
     if (isFurther && this.reported.has(kind)) return;
     this.reported.add(kind);

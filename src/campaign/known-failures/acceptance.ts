@@ -1,10 +1,10 @@
 /** The one rule for what accepted failures make of a failed run. */
 import type { Acceptance } from '../../plan/outcome.ts';
-import { accepts, type FailureKey, type Matched } from './failure-key.ts';
+import { accepts, type FailureKey, type Matched, type StoredEntry } from './failure-key.ts';
 import { lacksCallers, ONLY_A_SYMPTOM, sortOf, symptomRemedy } from './identity/sort.ts';
 import type { Signature } from './signature.ts';
 
-type Entry = FailureKey & Signature;
+type Entry = FailureKey & Signature & Partial<Pick<StoredEntry, 'rate' | 'reason'>>;
 
 export const NOT_ACCEPTED: Acceptance = { isAccepted: false };
 
@@ -31,7 +31,9 @@ export function acceptanceOf(acceptedFailures: readonly Entry[], failures: reado
   const matching = failures.map((failure) => acceptedFailures.filter((entry) => accepts(entry, failure)));
   if (failures.length === 0 || matching.some(({ length }) => length === 0)) return NOT_ACCEPTED;
   const weak = matching.find((entries, at) => !entries.some((entry) => identifies(entry, failures[at]!)));
-  return weak === undefined
-    ? { isAccepted: true, isIdentified: true }
-    : { isAccepted: true, why: doubtAbout(weak[0]!) };
+  if (weak !== undefined) return { isAccepted: true, why: doubtAbout(weak[0]!) };
+  const known = [...new Set(matching.flat())]
+    .filter((entry) => sortOf(entry) === 'witness')
+    .map(({ reason = '', rate }) => ({ reason, rate: rate! }));
+  return { isAccepted: true, isIdentified: true, ...(known.length > 0 && { known }) };
 }

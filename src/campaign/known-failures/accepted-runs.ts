@@ -27,14 +27,15 @@ export function failuresOfRow(row: RunRow): KeyedFailure[] {
 }
 
 /** A resumed search must learn the same from a run again, although the file of accepted failures may have changed. */
-export function withAcceptance(row: RunRow, wasIdentified = false): RunRow {
-  return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true, wasIdentified }) };
+export function withAcceptance(row: RunRow, wasIdentified = false, known?: Acceptance['known']): RunRow {
+  return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true, wasIdentified, known }) };
 }
 
 /** For a report without the config, which has no entries to match. */
 export function storedAcceptance(row: RunRow): Acceptance {
   if (!wasAccepted(row)) return NOT_ACCEPTED;
-  if (JSON.parse(row.detail).wasIdentified === true) return { isAccepted: true, isIdentified: true };
+  const { wasIdentified, known } = JSON.parse(row.detail);
+  if (wasIdentified === true) return { isAccepted: true, isIdentified: true, known };
   return { isAccepted: true, why: 'the campaign does not record that an accepted failure identifies its bug' };
 }
 

@@ -18,6 +18,7 @@ import { withholdsText } from '../../plan/publishing/mode.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { masked, withPlainMasks } from '../../plan/secrets/masking.ts';
 import { isSameLine } from '../../plan/secrets/source-lines.ts';
+import { digestedSign, isOfStall, readSign } from '../../plan/signs.ts';
 import { isUnderFunctionsOf } from '../../plan/site-words.ts';
 import { withoutBuildFolders } from './identity/build-folders.ts';
 import { areSameCalls, callsOf, codeAt, nativeCodeAt, SOURCE_PLACE } from './identity/code.ts';
@@ -65,6 +66,16 @@ export const ACCEPTED_FAILURE = z.strictObject({
     .describe('only a failure across such a restart, or with this error in a log'),
   needs: z.array(WORDS).optional().describe('only a failure across all of these losses and crashes'),
   files: z.array(WORDS).optional().describe('the files that a run must be spared to pass'),
+  witness: z
+    .array(WORDS.refine((sign) => readSign(sign).kind !== undefined, 'is not a sign: let `accept --witness` write it'))
+    .min(1)
+    .optional()
+    .describe('only a failure with all of these signs'),
+  rate: z
+    .strictObject({ failed: z.int().min(0), runs: z.int().min(1) })
+    .refine(({ failed, runs }) => failed <= runs, 'has more failed runs than runs')
+    .optional()
+    .describe('how many measured runs had the failure with its witness'),
   owner: WORDS.optional(),
   reason: WORDS,
   expires: DAY.optional(),
@@ -85,7 +96,7 @@ export function withSignatureRead<Key extends FailureKey>(key: Key): Key & Signa
 }
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
-export const FAILURE_KEY = ACCEPTED_FAILURE.omit({ owner: true, reason: true, expires: true });
+export const FAILURE_KEY = ACCEPTED_FAILURE.omit({ rate: true, owner: true, reason: true, expires: true });
 export type FailureKey = z.output<typeof FAILURE_KEY>;
 
 /** A failure of a run. `exact` is its signature with line numbers, as reports show it. */
@@ -95,6 +106,8 @@ export interface KeyedFailure {
   readonly former?: FormerNames<KeyedFailure>;
   /** The losses and crashes between the operations that contradict each other. */
   readonly conditions?: readonly string[];
+  /** The digests of its signs. */
+  readonly signs?: readonly string[] | undefined;
   readonly origin?: Origin;
   readonly step?: StepName;
   /** The sources of a binary may be missing where it is tested. */
@@ -117,7 +130,14 @@ export function matchedOf(key: FailureKey): Matched {
   };
   const { entered = [], sentIn, diskError = false } = key;
   const step = { entered, alsoEntered: entered, sentIn, diskError };
-  return { key, exact: key.signature, conditions: key.needs ?? [], origin, step };
+  return {
+    key,
+    exact: key.signature,
+    conditions: key.needs ?? [],
+    signs: key.witness?.map(digestedSign),
+    origin,
+    step,
+  };
 }
 
 /** A failed run, or what a campaign has stored of one. */
@@ -145,7 +165,7 @@ export function failuresOf(system: KeyedSystem, { plan, property, findings }: Fa
     const failure = isOurs
       ? { key: { scenario: plan.scenario, signature: exact }, exact, finding, isOfModel: true }
       : { ...publishableFailure(system, plan, finding), spared: listIn(plan.settings?.[SPARES]) };
-    const name = JSON.stringify([failure.key, readFacts(finding.args).conditions]);
+    const name = JSON.stringify([failure.key, readFacts(finding.args).conditions, readFacts(finding.args).signDigests]);
     if (!failures.has(name)) failures.set(name, failure);
   }
   return [...failures.values()];
@@ -218,6 +238,7 @@ function keyedFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     key,
     exact,
     finding,
+    signs: readFacts(args).signDigests,
     origin,
     step,
     former: { ...formerNamesOf(finding, naming), detail },
@@ -271,7 +292,8 @@ export function keyText(key: FailureKey): string {
 /** Two accepted failures of one scenario are equal if these texts are. */
 export function entryText(key: FailureKey): string {
   const text = key.calls?.length ? `${keyText(key)}, called at ${key.calls.join(' and ')}` : keyText(key);
-  return key.needs?.length ? `${text}, with ${key.needs.join(' and ')}` : text;
+  const needed = key.needs?.length ? `${text}, with ${key.needs.join(' and ')}` : text;
+  return key.witness ? `${needed}, where ${key.witness.join(' and ')}` : needed;
 }
 
 /** An accepted failure stands for one signature in one scenario, never for a property alone. */
@@ -291,7 +313,10 @@ function matches(entry: FailureKey, failure: Matched & Identity): boolean {
     entry.scenario === key.scenario &&
     ([...circumstances, key.function].some((each) => covers(signature, narrowed(exact, each))) ||
       covers(signature, key.signature) ||
-      aliases.includes(signature)) &&
+      aliases.includes(signature) ||
+      // It is a matter of chance which check notices a stall first.
+      entry.witness?.some(isOfStall) === true) &&
+    (entry.witness ?? []).every((sign) => failure.signs?.includes(digestedSign(sign))) &&
     (entry.circumstance === undefined || circumstances.some((each) => isSameCircumstance(entry.circumstance!, each))) &&
     (entry.function === undefined || entry.function === key.function) &&
     (entry.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&

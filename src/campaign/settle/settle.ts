@@ -98,8 +98,8 @@ export function confirmedEnd(confirmed: Omit<ConfirmedRun, 'isAccepted'>): {
 /** A settled run as a tally takes it. */
 export function endedRun(confirmed: ConfirmedRun): EndedRun {
   const { judged, end } = confirmedEnd(confirmed);
-  const { isAccepted, isIdentified, why = judged.pending } = confirmed;
-  return { ...end, isAccepted, isIdentified, derived: judged.plan.derived, why };
+  const { isAccepted, isIdentified, known, why = judged.pending } = confirmed;
+  return { ...end, isAccepted, isIdentified, known, derived: judged.plan.derived, why };
 }
 
 /** The run by which a settled plan counts, where only one can. That is the first with the worst outcome. */

@@ -13,7 +13,7 @@ import type { RunRow } from './database/rows.ts';
 import { rowOf } from './run-row.ts';
 
 export function settledRow(slot: Slot, strategy: string, settled: Settled): RunRow {
-  const { run, result, second, isAccepted, isIdentified } = decidingRun(settled);
+  const { run, result, second, isAccepted, isIdentified, known } = decidingRun(settled);
   const makers = result.plan.derived?.startsWith(SPARED)
     ? { source: SPARED, strategy: '' }
     : makersOf(slot, strategy, result.plan.system);
@@ -24,7 +24,7 @@ export function settledRow(slot: Slot, strategy: string, settled: Settled): RunR
   // A run that went on after the accepted crash has checked the same faults.
   const checked = settled.find((each) => countsAsTried({ ...each.result, isAccepted: each.isAccepted }));
   const { reached, facts } = checked?.result ?? row;
-  return withAcceptance({ ...row, reached, facts }, isIdentified);
+  return withAcceptance({ ...row, reached, facts }, isIdentified, known);
 }
 
 function makersOf(

@@ -1,7 +1,7 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { addAcceptedFailure } from '../../campaign/known-failures/accepted-file.ts';
-import { entryText, isDay, withSignatureRead } from '../../campaign/known-failures/failure-key.ts';
+import { accepts, entryText, isDay, withSignatureRead } from '../../campaign/known-failures/failure-key.ts';
 import { withDigests } from '../../campaign/known-failures/identity/digests.ts';
 import { sortOf } from '../../campaign/known-failures/identity/sort.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
@@ -13,8 +13,9 @@ import type { CommandOutput } from '../terminal/output.ts';
 import { coverageLines, sortLines } from './coverage.ts';
 import { failureIn } from './failure.ts';
 import { compare, comparisonLines } from './others.ts';
+import { type WitnessOptions, witnessFor, witnessLines } from './witness.ts';
 
-export interface AcceptOptions {
+export interface AcceptOptions extends WitnessOptions {
   readonly bundle: string;
   readonly reason: string;
   readonly owner: string | undefined;
@@ -38,14 +39,23 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
     throw new UserError(`--expires ${expires} is not today or a later day`, 'write it as YYYY-MM-DD');
   const accepted = await Accepted.read(activeConfig()?.file);
   const { file } = accepted;
-  const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, engine);
+  const chosen = await failureIn(bundle, accepted, engine);
+  const { failure, others, faults = 0, hasNeedlessHits } = chosen;
+  const ownSort = failure.isOfModel ? 'rule' : sortOf(withSignatureRead(failure.key));
+  const found = await witnessFor(chosen, ownSort === 'symptom', options, out, engine);
+  const witnessed = found !== undefined && 'key' in found ? found : undefined;
+  const described = witnessed?.key ?? failure.key;
   // An older bundle names its failure with its messages.
-  const key = withholdsText() ? withDigests(failure.key) : failure.key;
+  const key = withholdsText() ? withDigests(described) : described;
   const comparison = await compare(key, failure, bundle, db);
-  const asRead = withSignatureRead(key);
-  const sort = failure.isOfModel ? 'rule' : sortOf(asRead);
-  const isWide = comparison.alsoCovered.length > 0;
-  const covers = [...coverageLines(failure.former?.withText?.key ?? key), ...sortLines(sort, asRead)];
+  const sort = witnessed === undefined ? ownSort : 'witness';
+  // Failures that share a witness count as one, although their other lines differ.
+  const isWide = witnessed === undefined && comparison.alsoCovered.length > 0;
+  const covers = [
+    ...coverageLines(witnessed?.key ?? failure.former?.withText?.key ?? key),
+    ...(found === undefined ? [] : witnessLines(found)),
+    ...sortLines(sort, withSignatureRead(key)),
+  ];
   const shown = `${[...covers, ...(hasNeedlessHits ? [NEEDLESS] : []), ...comparisonLines(comparison)].join('\n')}\n`;
   if (json) out.stderr(shown);
   else out.stdout(shown);
@@ -54,7 +64,13 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
       `the description of the failure is not specific, and was not written: it covers ${OTHERS}`,
       'give these failures different messages or functions; or add --force to accept all of that',
     );
-  const entry = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
+  const entry = {
+    ...key,
+    ...(witnessed && { rate: witnessed.rate }),
+    reason,
+    ...(owner && { owner }),
+    ...(expires && { expires }),
+  };
   const added = addAcceptedFailure(file, entry);
   const document = { version: 1, file, added, waiver: entry, sort, covers, comparison, wide: isWide ? OTHERS : null };
   if (json) out.stdout(`${JSON.stringify(document, null, 2)}\n`);
@@ -63,6 +79,11 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   if (faults > FEW_FAULTS && key.needs !== undefined && key.files === undefined)
     out.stderr(
       `This run has ${countText(faults, 'fault')}, so its description may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,
+    );
+  const hasOlder = accepted.entries.some((each) => sortOf(each) === 'symptom' && accepts(each, failure));
+  if (witnessed !== undefined && hasOlder)
+    out.stderr(
+      `${file} also has this failure without a witness. Remove that entry, so that other bugs count as new.\n`,
     );
   if (others > 0)
     out.stderr(`This run has ${countText(others, 'further failure')}. Each \`accept\` of its bundle adds one.\n`);

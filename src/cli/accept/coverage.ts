@@ -4,6 +4,7 @@ import type { FailureKey } from '../../campaign/known-failures/failure-key.ts';
 import { ONLY_A_SYMPTOM, type Sort, symptomRemedy } from '../../campaign/known-failures/identity/sort.ts';
 import type { Signature } from '../../campaign/known-failures/signature.ts';
 import { fileOfOffset } from '../../plan/own-code.ts';
+import { isOfStall } from '../../plan/signs.ts';
 
 /** What a failure must have to match, a line for each key. */
 export function coverageLines(key: FailureKey): string[] {
@@ -20,10 +21,11 @@ export function coverageLines(key: FailureKey): string[] {
     ...lines.map((line) => `comes with the line "${line}"`),
     key.circumstance && `comes ${key.circumstance}`,
     ...needs.map((need) => `comes with ${need}`),
+    ...(key.witness ?? []).map((sign) => `has the sign "${sign}"`),
   ].filter((each) => typeof each === 'string');
   const stripped = fileOfOffset(stack ?? '');
   return [
-    `The entry covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
+    `The entry covers every ${key.witness?.some(isOfStall) ? 'stall' : `failure ${signature}`} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
     ...conditions.map((each) => `  ${each}`),
     ...(stripped ? [`Its offsets hold only for this build of ${stripped}, which has no symbols for them.`] : []),
     ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),
@@ -34,6 +36,7 @@ const KNOWN_BY = {
   crash: 'a crash by its stack',
   rule: 'a broken rule by its function',
   loss: 'a loss by the run that spares it',
+  witness: 'a symptom by its witness',
 };
 
 export function sortLines(sort: Sort, signature: Signature): string[] {

@@ -20,10 +20,13 @@ import { withoutNeedlessHits } from '../../commands/investigate/causes/needed-hi
 import { withKnownRuns } from '../../commands/runner/beside-bundle.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { refusePlanted } from '../../plan/planted.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 
-interface Chosen {
+export interface Chosen {
   readonly failure: Matched;
+  /** The run and its failure, if it has been made again. */
+  readonly replayed?: { readonly result: RunResult; readonly failure: KeyedFailure };
   /** How many further failures of the run are not accepted. */
   readonly others: number;
   /** How many faults have taken effect, if the run has been made again. */
@@ -85,5 +88,11 @@ async function chosenIn(
   const finding = await withoutNeedlessHits(result, withFiles, run);
   const [failure = meant] = finding === meant.finding ? [] : failuresOf(system, { ...result, findings: [finding] });
   const others = open.filter((each) => !accepts(failure.key, each)).length;
-  return { failure, others, faults: result.faultsFired.length, hasNeedlessHits: finding !== withFiles };
+  return {
+    failure,
+    replayed: { result, failure },
+    others,
+    faults: result.faultsFired.length,
+    hasNeedlessHits: finding !== withFiles,
+  };
 }

@@ -7,6 +7,7 @@ import { commandFor } from '../../campaign/target-words.ts';
 import { shrinkOptions } from '../../commands/fuzz/failures.ts';
 import { type FuzzReport, listedFailures, type ReportedSignature } from '../../commands/fuzz/report.ts';
 import type { FurtherWork } from '../../commands/investigate/investigation.ts';
+import { knownText } from '../../commands/verdict/known.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -182,6 +183,10 @@ function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdi
   if (exitCode === EXIT.nondeterminism) return bad('fuzz FAILED: a run ended differently when it ran again');
   const crash = lost.length > 0 ? ', and a run crashed or hung its process' : '';
   if (counts.length > 0) return bad(`fuzz FAILED: ${listText(counts)}${when}${crash}`);
+  if (report.reasons.some(({ rule }) => rule === 'known-too-frequent'))
+    return bad('fuzz FAILED: a known failure has become far more frequent');
+  if (report.reasons.some(({ rule }) => rule === 'waiver-expired'))
+    return bad('fuzz FAILED: the entry of a known failure has expired');
   if (exitCode === EXIT.unexpected) return bad('fuzz FAILED: not all runs ended as expected');
   if (lost.length > 0) return bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
   if (exitCode !== EXIT.expected)
@@ -194,9 +199,10 @@ function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdi
     summary.passed === 0 && summary.accepted
       ? ', but no run passed, so an accepted failure may hide others'
       : withoutClientText([findSystem(campaign.system)]);
+  const known = knownText(report.accepted.counts.filter(({ witness }) => witness !== undefined));
   return {
     tone: caveat === '' ? 'good' : 'doubtful',
-    text: `fuzz PASSED: no unexpected failure${when}${caveat}`,
-    plain: `fuzz PASSED: ${noFailureText(summary)}${when}${caveat}`,
+    text: `fuzz PASSED: no unexpected failure${when}${caveat}${known}`,
+    plain: `fuzz PASSED: ${noFailureText(summary)}${when}${caveat}${known}`,
   };
 }

@@ -3,6 +3,7 @@
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import type { Attested } from '../../commands/gate/attestation.ts';
+import { knownText } from '../../commands/verdict/known.ts';
 import type { Reason } from '../../commands/verdict/rules.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -69,13 +70,14 @@ function verdictOf(attestation: Attested, failures: number, problems: number): V
   const what = commit === UNKNOWN_COMMIT ? 'this build' : `commit ${commit}`;
   if (verdict === 'passed') {
     const caveat = withoutClientText(Object.keys(runsBySystem).map(findSystem));
+    const known = knownText(attestation.waived.filter(({ witness }) => witness !== undefined));
     return caveat === ''
       ? {
           tone: 'good',
-          text: `gate PASSED: ${what} meets the policy "${policy.name}"`,
-          plain: `gate PASSED: ${what} meets the requirements in ${policy.file}`,
+          text: `gate PASSED: ${what} meets the policy "${policy.name}"${known}`,
+          plain: `gate PASSED: ${what} meets the requirements in ${policy.file}${known}`,
         }
-      : { tone: 'doubtful', text: `gate PASSED${caveat}` };
+      : { tone: 'doubtful', text: `gate PASSED${caveat}${known}` };
   }
   if (exitCode === EXIT.internal) return { tone: 'bad', text: 'gate INCONCLUSIVE: a run crashed or hung its process' };
   const counts = listText([

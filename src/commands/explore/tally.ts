@@ -16,9 +16,14 @@ import { conditionsOf } from '../verdict/work.ts';
 
 function namedRun(result: RunResult, acceptance: Acceptance, name: string): CountedRun {
   const { scenario, variant, seed, derived } = result.plan;
-  const { isAccepted, isIdentified, why = result.verdict === 'inconclusive' ? explanation(result) : '' } = acceptance;
+  const {
+    isAccepted,
+    isIdentified,
+    known,
+    why = result.verdict === 'inconclusive' ? explanation(result) : '',
+  } = acceptance;
   const named = { scenario, variant, seed, derived, signature: result.property, name };
-  return { ...recordOf(result), ...named, isAccepted, isIdentified, why };
+  return { ...recordOf(result), ...named, isAccepted, isIdentified, known, why };
 }
 
 interface Ending extends Partial<Pick<Tested, 'isPart' | 'gaps'>> {

@@ -107,6 +107,8 @@ export interface Attestation {
     /** Absent in attestations of 0.2.0 and earlier. */
     readonly reason?: string;
     readonly runs: number;
+    /** The signs by which the failure is known, if it has a witness. */
+    readonly witness?: string[];
   }[];
   /** Entries of `firedrill.accepted.yaml` that no run had. */
   readonly acceptedButAbsent?: readonly string[];

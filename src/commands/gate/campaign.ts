@@ -1,6 +1,7 @@
 /** Runs everything that a policy asks of one shard, side by side, and records it. Nothing is judged here. */
 
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
+import { variationOf } from '../../campaign/reduce/retest/variations.ts';
 import { widerWindow } from '../../campaign/search/window.ts';
 import { TIMER_MS_MAX } from '../../campaign/time-limit.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
@@ -20,6 +21,7 @@ import type { Builds } from './builds.ts';
 import { huntCanaries } from './canaries.ts';
 import { plannedRetests, retestCorpus } from './corpus.ts';
 import { Estimate } from './estimate.ts';
+import { FURTHER_PER_SEED_MAX } from './further-seeds.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
 import { controlledPlaces, type RepairControl } from './repair-controls.ts';
 import { type GateSearch, searchesOf, sizeOfShard, TIMED_SEEDS_MIN } from './searches.ts';
@@ -158,8 +160,14 @@ export class GateCampaign {
   }
 
   private async passOf(plan: RunPlan, place: number): Promise<RunPlan | null> {
-    const { result } = await this.stream.settle(plan, place);
-    return this.count(result).verdict === 'passed' ? result.plan : null;
+    let { result, known } = await this.stream.settle(plan, place);
+    this.count(result);
+    // A run with a known failure does not count for its scenario, so a variation takes its place.
+    for (let at = 0; known !== undefined && !plan.isBaseline && at < FURTHER_PER_SEED_MAX; at++) {
+      const further = FIRST_PLACE.furtherScenarios + place * FURTHER_PER_SEED_MAX + at;
+      ({ result, known } = await this.stream.settle(variationOf(plan, at + 1), further));
+    }
+    return result.verdict === 'passed' ? result.plan : null;
   }
 
   private async runTwins(): Promise<void> {

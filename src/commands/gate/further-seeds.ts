@@ -1,7 +1,7 @@
 /** A seed that an accepted failure has cut short may hide another bug, so it does not count among the seeds of a policy. */
 
 /** With the default of `waived_max`, a gate that needs more has failed anyway. */
-const FURTHER_PER_SEED_MAX = 3;
+export const FURTHER_PER_SEED_MAX = 3;
 
 export interface SeedTally {
   /** The seeds that the policy demands. All of them have run. */

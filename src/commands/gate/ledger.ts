@@ -15,6 +15,7 @@ import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUnreliable, recordOf } from '../../plan/run-record.ts';
 import { withoutSourceLine } from '../../plan/secrets/source-lines.ts';
+import { digestedSign } from '../../plan/signs.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
 import { noWorkText } from '../../report/first-run.ts';
 import { incidentOf } from '../../report/incident.ts';
@@ -227,8 +228,9 @@ export class GateLedger {
     const runsOf = (entry: AcceptedFailure): number =>
       this.runs.filter((run) => !run.expected && appliesTo(entry, run)).length;
     const waived = this.acceptedFailures.flatMap((entry) => {
-      const { scenario, signature, owner = '', reason } = entry;
-      return runsOf(entry) === 0 ? [] : [{ scenario, signature, owner, reason, runs: runsOf(entry) }];
+      const { scenario, signature, owner = '', reason, witness } = entry;
+      const known = witness && { witness: witness.map(digestedSign) };
+      return runsOf(entry) === 0 ? [] : [{ scenario, signature, owner, reason, runs: runsOf(entry), ...known }];
     });
     const absent = this.accepted.filter(
       (entry) => runsOf(entry) === 0 && this.runs.some(({ scenario }) => scenario === entry.scenario),

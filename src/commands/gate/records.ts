@@ -66,7 +66,13 @@ export interface GateRecords {
 }
 
 /** The first places of the kinds of runs. Scenarios begin at 0, and the searches follow them. */
-export const FIRST_PLACE = { races: -(2 ** 40), furtherSeeds: 2 ** 40, probes: 2 ** 41, retests: 2 ** 42 } as const;
+export const FIRST_PLACE = {
+  races: -(2 ** 40),
+  furtherSeeds: 2 ** 40,
+  furtherScenarios: 2 ** 40 + 2 ** 39,
+  probes: 2 ** 41,
+  retests: 2 ** 42,
+} as const;
 
 export function emptyRecords(shard: Shard, startedAt: string, dirty: boolean): GateRecords {
   const lists = { places: [], twins: [], retests: [], hunts: [], mutants: [], races: [], code: [], builds: [] };

@@ -94,6 +94,8 @@ export class GateSearch {
   private change = Promise.withResolvers<void>();
   private hasEnded = false;
   private cutShort = 0;
+  /** The runs of any source, and those of them that have ended in a known failure. */
+  private readonly counted = { runs: 0, known: 0 };
 
   constructor(setting: SearchSetting, system: System, strategy: string, placeOf: (index: number) => number) {
     this.setting = setting;
@@ -131,6 +133,8 @@ export class GateSearch {
     const { result, isAccepted } = ended;
     this.search.report(slot, { ...result, isAccepted });
     if (slot.derived === undefined && isCutShort(ended)) this.cutShort++;
+    this.counted.runs++;
+    if (ended.known !== undefined) this.counted.known++;
     if (slot.derived === undefined || work.policy.random!.runs !== undefined) onCounted(result);
     if (slot.index >= RUNS_PER_PASS_MAX * (work.policy.canaries?.seeds_max ?? 0)) return;
     this.passes[slot.index] = result.verdict === 'passed' ? result.plan : null;
@@ -138,29 +142,33 @@ export class GateSearch {
     this.change = Promise.withResolvers();
   }
 
-  /** Only a policy with a number of seeds has such a number to keep up. */
+  /** Only a policy with a number of seeds or runs has such a number to keep up. */
   private async replaceCutShort(): Promise<void> {
     const { stream, work, shard } = this.setting;
-    if (work.policy.random!.seeds === undefined || isBuiltIn(this.system.id)) return;
+    const { seeds, runs } = work.policy.random!;
+    if ((seeds ?? runs) === undefined || isBuiltIn(this.system.id)) return;
+    const isOfSeeds = seeds !== undefined;
+    const isLacking = isOfSeeds ? isCutShort : ({ known }: Ended): boolean => known !== undefined;
     const settleSeed = (at: number): Promise<Ended> => {
       const seed = (work.from + at * shard.count + shard.index) % SEED_MAX;
       return stream.settle(this.planOf(seed), FIRST_PLACE.furtherSeeds + this.placeOf(at));
     };
     const tally = {
-      seeds: this.search.seeds,
-      cutShort: this.cutShort,
+      seeds: isOfSeeds ? this.search.seeds : this.counted.runs,
+      cutShort: isOfSeeds ? this.cutShort : this.counted.known,
       acceptedMax: work.policy.waived_max,
       isShard: shard.count > 1,
     };
     this.further = await runFurtherSeeds(
       tally,
-      async (places) => (await Promise.all(places.map(settleSeed))).filter(isCutShort).length,
+      async (places) => (await Promise.all(places.map(settleSeed))).filter(isLacking).length,
     );
   }
 }
 
-/** Whether an accepted failure has ended the run before its data was read back. */
-const isCutShort = ({ result, isAccepted }: Ended): boolean => isAccepted && !countsAsTried({ ...result, isAccepted });
+/** Whether an accepted failure has ended the run before its data was read back, or is known only by a witness. */
+const isCutShort = ({ result, isAccepted, known }: Ended): boolean =>
+  isAccepted && !countsAsTried({ ...result, isAccepted, known });
 
 export function searchesOf(setting: SearchSetting): GateSearch[] {
   const { work, shard } = setting;

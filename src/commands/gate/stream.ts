@@ -1,5 +1,7 @@
 /** Every run of a gate goes through this stream, so a free worker gets the next one of whatever kind. */
+
 import { randomUUID } from 'node:crypto';
+import { NOT_ACCEPTED } from '../../campaign/known-failures/acceptance.ts';
 import type { AcceptedFailure } from '../../campaign/known-failures/failure-key.ts';
 import { SecondRuns, secondRun } from '../../campaign/settle/second-run.ts';
 import { type FirstRun, settle } from '../../campaign/settle/settle.ts';
@@ -9,6 +11,7 @@ import { hashOf } from '../../campaign/workers/expand.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isExpected } from '../../plan/expected.ts';
+import type { Acceptance } from '../../plan/outcome.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ExplainRequests } from '../runner/explain-requests.ts';
@@ -42,15 +45,15 @@ interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
 }
 
 /** The first run of a settled plan. */
-export type Ended = Pick<FirstRun, 'result' | 'isAccepted'>;
+export type Ended = Pick<FirstRun, 'result' | 'isAccepted' | 'known'>;
 
 export class RunStream {
   private readonly setting: StreamSetting;
   /** A gate trusts no result that an earlier one has left in a queue. */
   private readonly name = `gate-${randomUUID()}`;
   private readonly seconds = new SecondRuns();
-  /** By the hash of a plan: whether its run has ended in an accepted failure. */
-  private readonly settling = new Map<string, Promise<boolean>>();
+  /** By the hash of a plan: what the accepted failures make of its run. */
+  private readonly settling = new Map<string, Promise<Acceptance>>();
   private readonly ahead = new Map<string, Promise<PoolRun>>();
   private readonly waiting: (() => void)[] = [];
   /** The plans with a new failure. Nobody waits for their second runs before the end. */
@@ -108,8 +111,8 @@ export class RunStream {
     const hash = hashOf(plan);
     records.places.push([place, hash]);
     if (!this.settling.has(hash)) this.settling.set(hash, this.settleOrFail(plan, place, hash));
-    const isAccepted = await this.settling.get(hash)!;
-    return { result: unpackRuns(records.settled[hash]!)[0]!.result, isAccepted };
+    const { isAccepted, known } = await this.settling.get(hash)!;
+    return { result: unpackRuns(records.settled[hash]!)[0]!.result, isAccepted, known };
   }
 
   /** Records a run that this process has made itself. */
@@ -131,16 +134,16 @@ export class RunStream {
   }
 
   /** Returns as soon as the first run has failed unexpectedly, because explaining that can take several times as long. */
-  private settleOrFail(plan: RunPlan, place: number, hash: string): Promise<boolean> {
-    const failed = Promise.withResolvers<boolean>();
-    const settling: Promise<boolean> = this.settleNew(plan, place, hash, () => {
+  private settleOrFail(plan: RunPlan, place: number, hash: string): Promise<Acceptance> {
+    const failed = Promise.withResolvers<Acceptance>();
+    const settling: Promise<Acceptance> = this.settleNew(plan, place, hash, () => {
       this.confirming.push(settling);
-      failed.resolve(false);
+      failed.resolve(NOT_ACCEPTED);
     });
     return Promise.race([settling, failed.promise]);
   }
 
-  private async settleNew(plan: RunPlan, place: number, hash: string, goOn: () => void): Promise<boolean> {
+  private async settleNew(plan: RunPlan, place: number, hash: string, goOn: () => void): Promise<Acceptance> {
     const { acceptedFailures, records, onFailure } = this.setting;
     let isBehindAccepted = false;
     const settled = await settle(plan, {
@@ -168,7 +171,8 @@ export class RunStream {
       .map(gatedRun)
       .map((each) => ({ ...each, run: { ...each.run, ...(isFurtherOfShard && { isFurtherOfShard }) } }));
     records.settled[hash] = packRuns(runs);
-    return settled[0].isAccepted;
+    const { isAccepted, known } = settled[0];
+    return { isAccepted, known };
   }
 
   private async again({ run, result }: FirstRun, isNew: boolean, canWait: boolean): Promise<PoolRun> {

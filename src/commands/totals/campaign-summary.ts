@@ -65,7 +65,7 @@ export function* countedRuns(
 ): Generator<RunRow & CountedRun> {
   const hasRaces = store.racesOf(id).length > 0;
   for (const row of store.allRuns(id)) {
-    const { isAccepted, isIdentified, why = '' } = accepts(row);
+    const { isAccepted, isIdentified, known, why = '' } = accepts(row);
     const isRaceFinding = hasRaces && row.index < 0 && row.source !== SPARED;
     const { pending, leftOpen } = JSON.parse(((isAccepted || row.verdict === 'inconclusive') && row.detail) || '{}');
     const run = { ...row, derived: derivedName(row), isRaceFinding };
@@ -80,7 +80,14 @@ export function* countedRuns(
         why: leftOpen.pending,
       };
     else
-      yield { ...run, expected: row.expected || isAccepted, isAccepted, isIdentified, why: isAccepted ? why : pending };
+      yield {
+        ...run,
+        expected: row.expected || isAccepted,
+        isAccepted,
+        isIdentified,
+        known,
+        why: isAccepted ? why : pending,
+      };
   }
 }
 

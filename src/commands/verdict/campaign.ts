@@ -2,6 +2,7 @@
 
 import { type Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { hasExpired } from '../../campaign/known-failures/failure-key.ts';
+import { longAbsent } from '../../campaign/known-failures/long-absent.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { countText } from '../../plan/count-text.ts';
@@ -9,8 +10,9 @@ import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import type { ReportRow } from '../../report/report-row.ts';
 import { boundOf, type RowItems, type RowSource, rowsOf } from '../../report/rows.ts';
 import type { CampaignSummary, CampaignTotals } from '../totals/campaign-summary.ts';
+import { expiredWitnesses } from './known.ts';
 import { FUZZ, type Preset, UNRESTRICTED } from './presets.ts';
-import { type Verdict, verdictOf } from './rules.ts';
+import { reason, type Verdict, verdictOf } from './rules.ts';
 
 export const presetOfCampaign = ({ unrestricted }: { readonly unrestricted: boolean }): Preset =>
   unrestricted ? UNRESTRICTED : FUZZ;
@@ -91,10 +93,13 @@ export function judgeCampaign(
         tested.isPart && !hasFailed && 'only fuzz --merge demands that each check ran and each condition held',
         ...(beside.own?.Caveats ?? []),
         !!unrepeated && `${countText(unrepeated, 'failed run was', 'failed runs were')} not repeated`,
+        ...(beside.accepted && !tested.isPart ? longAbsent(store, id, beside.accepted) : []),
         !!expired && `the acceptance of ${countText(expired, 'failure')} has expired`,
         boundOf(summary)?.text,
       ],
     },
   );
-  return { ...verdictOf(tested, presetOfCampaign(spec)), summary, rows };
+  const entries = beside.accepted?.counts(spec.scenarios) ?? [];
+  const overdue = expiredWitnesses(entries, todayInUtc()).map((text) => reason('waiver-expired', text));
+  return { ...verdictOf(tested, presetOfCampaign(spec), overdue), summary, rows };
 }

@@ -1,6 +1,7 @@
 /** The one table of rules by which `explore`, `fuzz` and the gate are judged. They differ only in their preset. */
 
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
+import { tooFrequent } from './known.ts';
 import { differingRuns, lostRuns, overLimits, refusedRuns, unexpectedFailures, unexpectedPasses } from './outcomes.ts';
 import type { Preset } from './presets.ts';
 import type { Objection, Tested } from './tested.ts';
@@ -35,6 +36,7 @@ const RULES = {
   'waiver-expired': { exitCode: EXIT.unexpected },
   'waiver-unused': { exitCode: EXIT.unexpected },
   'too-many-waived': { exitCode: EXIT.unexpected },
+  'known-too-frequent': { exitCode: EXIT.unexpected, check: tooFrequent },
   'verdict-not-allowed': { exitCode: EXIT.inconclusive, check: refusedRuns },
   'too-many-inconclusive': { exitCode: EXIT.inconclusive, check: overLimits },
   'recovery-too-slow': { exitCode: EXIT.unexpected },

@@ -58,6 +58,7 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
   backgroundSteps: joined('work:background-step ', ['place']),
   stepFaults: joined('work:step-fault ', ['outcome', 'reaction', 'place']),
   overlaps: joined('work:overlap ', ['activity', 'kind', 'role'], ' ', 'first'),
+  signs: joined('work:sign ', ['signDigest']),
   avoided: joined('work:avoided ', ['failure', 'what'], '\n', 'first'),
   risks: joined('work:risk ', ['moment', 'file']),
   rounds: ofLevels('work:round '),

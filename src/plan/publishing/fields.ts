@@ -28,7 +28,7 @@ const NAMES = setOf(
 /** These have nothing but a program's text. */
 const MESSAGES = setOf(
   'args.error args.line args.printed args.formerPrinted args.lastWords args.linesAround args.nearbyLine',
-  'args.causedBy args.output args.adapterError logged.line loggedErrors.line excusedLines.line',
+  'args.causedBy args.output args.adapterError args.signs logged.line loggedErrors.line excusedLines.line',
 );
 /** The same for texts that tell nothing apart, and so need no digest. */
 const OUTPUT = setOf('commands.stdout commands.stderr statements.text');

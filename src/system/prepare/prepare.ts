@@ -3,6 +3,7 @@ import { asPlanned } from '../../plan/avoided.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
 import { ONLY_RESTART, PLANTED, plantedIn } from '../../plan/planted.ts';
 import { SHORT_PAGES } from '../../plan/requests.ts';
+import { LISTS_SIGNS } from '../../plan/signs.ts';
 import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
 import { saveRemembered } from '../../programs/node/loading/remembered.ts';
 import { saveScripts } from '../../programs/node/realm/cached-scripts.ts';
@@ -170,6 +171,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         ...usualPodSettings(definition),
         [TWO_CORES]: -1,
         [SPARES_CRASH]: 0,
+        [LISTS_SIGNS]: 0,
         [PLANTED]: '',
         ...(outside && { [SHORT_PAGES.setting]: 0 }),
         episodes: 1,

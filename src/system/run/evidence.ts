@@ -31,6 +31,11 @@ const AT_END_MS = 15_000;
 const LAST_LINES = 5;
 const LINE_LENGTH_MAX = 240;
 
+export interface TimedLine {
+  readonly atUs: number;
+  readonly text: string;
+}
+
 /** What a run leaves for the user's checks, and the way from those to findings. */
 export class Evidence {
   /** By host whose disk was restored from a saved one: the files that the definition itself had put there. */
@@ -49,7 +54,7 @@ export class Evidence {
   mistake: UserError | null = null;
   onPrint?: (host: number, line: string) => void;
   private readonly engine: Engine;
-  private readonly lines: string[][] = [];
+  private readonly lines: TimedLine[][] = [];
   /** By host and by the number of starts of its programs: the place of the first line that followed. */
   private readonly firstLines: Map<number, number>[] = [];
   private readonly shown = new Map<Attempt<unknown>, Operation<unknown, unknown>>();
@@ -63,7 +68,7 @@ export class Evidence {
   }
 
   print(host: number, line: string, starts = 0): void {
-    const count = (this.lines[host] ??= []).push(line);
+    const count = (this.lines[host] ??= []).push({ atUs: this.engine.world.nowUs, text: line });
     quoted(line);
     const firstLines = (this.firstLines[host] ??= new Map());
     if (!firstLines.has(starts)) firstLines.set(starts, count - 1);
@@ -72,7 +77,11 @@ export class Evidence {
   }
 
   logs(host: number): string[] {
-    return [...(this.lines[host] ?? [])];
+    return this.timedLogs(host).map(({ text }) => text);
+  }
+
+  timedLogs(host: number): readonly TimedLine[] {
+    return this.lines[host] ?? [];
   }
 
   /** Why a service is not at work. Its latest start may not have failed yet, so the one before counts too, but no older one. */

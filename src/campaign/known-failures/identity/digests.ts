@@ -2,6 +2,7 @@
  * Keys are published, so they have digests in the place of messages and of lines of code. A published finding lacks the
  * texts from which its key follows. It therefore carries that key, for merges and resumed campaigns.
  */
+
 import { readPrinted, writePrinted } from '../../../plan/circumstance.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { identitiesOf } from '../../../plan/former-names/identities.ts';
@@ -9,6 +10,7 @@ import { messageDigest } from '../../../plan/message-digest.ts';
 import { hasWithheld } from '../../../plan/publishing/text.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { withoutSourceLine } from '../../../plan/secrets/source-lines.ts';
+import { digestedSign } from '../../../plan/signs.ts';
 import type { Origin } from './origin.ts';
 
 /** The parts of a key that quote a program. */
@@ -18,6 +20,7 @@ interface Quoting {
   readonly message?: string | undefined;
   readonly lines?: readonly string[] | undefined;
   readonly circumstance?: string | undefined;
+  readonly witness?: readonly string[] | undefined;
 }
 
 interface Named<Key> {
@@ -33,13 +36,14 @@ export function digestedCircumstance(circumstance: string): string {
 }
 
 export function withDigests<Key extends Quoting>(key: Key): Key {
-  const { detail, message, lines, circumstance } = key;
+  const { detail, message, lines, circumstance, witness } = key;
   return {
     ...withoutSourceLine(key),
     ...(detail && { detail: messageDigest(detail) }),
     ...(message && { message: messageDigest(message) }),
     ...(lines && { lines: lines.map(messageDigest) }),
     ...(circumstance && { circumstance: digestedCircumstance(circumstance) }),
+    ...(witness && { witness: witness.map(digestedSign) }),
   };
 }
 

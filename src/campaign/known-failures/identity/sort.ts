@@ -1,12 +1,12 @@
 /** What an accepted failure knows its bug by. Any number of bugs may share a symptom, so a symptom covers no run. */
 
 import { hasNeeds, INVARIANT } from '../../../plan/losses.ts';
-import type { FailureKey } from '../failure-key.ts';
+import type { FailureKey, StoredEntry } from '../failure-key.ts';
 import type { Signature } from '../signature.ts';
 import { isAssertionPlace } from './needs.ts';
 import { BAD_ACCESS, LIKE_HELPER } from './origin.ts';
 
-export type Sort = 'crash' | 'rule' | 'loss' | 'symptom';
+export type Sort = 'crash' | 'rule' | 'loss' | 'witness' | 'symptom';
 
 const CRASH = 'INV-NO-EXCEPTION';
 /** The signatures of these name the handlers of a web service, and each of their trials stands alone. */
@@ -25,13 +25,14 @@ export function lacksCallers(entry: FailureKey, crash: FailureKey): boolean {
   return !hasCaller && named.length < functionsOf(crash).length;
 }
 
-export function sortOf(key: FailureKey & Signature): Sort {
+export function sortOf(key: FailureKey & Signature & Pick<StoredEntry, 'rate'>): Sort {
   const { property } = key;
   if (property === CRASH && (namesFunction(key) || (key.code && key.stack))) return 'crash';
   if (hasNeeds(property) && key.files?.length) return 'loss';
   if (property === INVARIANT && (namesFunction(key) || key.entered?.length || key.needs?.some(isAssertionPlace)))
     return 'rule';
-  return OF_HANDLERS.includes(property) ? 'rule' : 'symptom';
+  if (OF_HANDLERS.includes(property)) return 'rule';
+  return key.witness !== undefined && key.rate !== undefined ? 'witness' : 'symptom';
 }
 
 export const ONLY_A_SYMPTOM = 'names only a symptom, which another bug may share';
@@ -43,5 +44,6 @@ export function symptomRemedy({ property, site }: Signature): string {
   if (property === CRASH)
     return 'fix the bug, or accept it again so that the entry has its callers (a binary needs -g for that)';
   const crash = 'let the program crash where the bug is, and accept that crash';
-  return `fix the bug, or ${hasNeeds(property) ? 'accept a bundle whose failure needs a lost write, or ' : ''}${crash}`;
+  const ways = hasNeeds(property) ? 'accept a bundle whose failure needs a lost write, or ' : '';
+  return `fix the bug, or accept it with a witness (a workload is needed for that), or ${ways}${crash}`;
 }

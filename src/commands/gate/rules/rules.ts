@@ -10,6 +10,7 @@ import type { CrashPointCount } from '../../../plan/crash-point-sum.ts';
 import { shardText } from '../../../plan/shard.ts';
 import { medianUs } from '../../../report/service-times.ts';
 import { NamedOutcomes } from '../../totals/named-outcomes.ts';
+import { expiredWitnesses } from '../../verdict/known.ts';
 import { nameOf, percent, whyOf } from '../../verdict/outcomes.ts';
 import { presetOfPolicy } from '../../verdict/presets.ts';
 import { type Reason, reason, type Verdict, verdictOf } from '../../verdict/rules.ts';
@@ -31,7 +32,7 @@ export function gateVerdict(
   const tested = { outcomes, systems: isPart ? [] : (evidence.systems ?? []), isPart };
   const ofWhole = (): Reason[] => [
     ...readBackReasons(policy, evidence),
-    ...missingRuns(evidence),
+    ...missingRuns(evidence, (run) => acceptanceIn(acceptedFailures, run).known !== undefined),
     ...survivingCanaries(evidence),
     ...entryReasons(policy, evidence),
     ...mostlyAccepted(policy, evidence),
@@ -61,13 +62,22 @@ function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEv
 }
 
 /** A required variant must have been judged at least once; what proved nothing proves nothing here either. */
-function missingRuns({ required, runs, systems = [] }: GateEvidence): Reason[] {
+function missingRuns({ required, runs, systems = [] }: GateEvidence, isKnown: (run: GateRun) => boolean): Reason[] {
   const isExplained = systems.some(({ noWork }) => noWork !== '');
   if (required.length === 0 && runs.length === 0 && !isExplained)
     return [reason('required-run-missing', 'nothing ran')];
   return required.flatMap(({ scenario, variant, profile }) => {
     const own = runs.filter((run) => run.scenario === scenario && run.variant === variant && run.profile === profile);
-    if (own.some(({ verdict }) => verdict !== 'inconclusive')) return [];
+    if (own.some((run) => run.verdict !== 'inconclusive' && !isKnown(run))) return [];
+    const known = own.find(isKnown);
+    if (known !== undefined)
+      return [
+        reason(
+          'required-run-missing',
+          `${scenario} ${variant} ${profile}: no run got past a known failure`,
+          known.again,
+        ),
+      ];
     const why =
       own.length === 0
         ? 'did not run'
@@ -95,7 +105,11 @@ function survivingCanaries({ canaries }: GateEvidence): Reason[] {
 function entryReasons(policy: GatePolicy, { runs, today, acceptedFile = [] }: GateEvidence): Reason[] {
   // The seeds change with the commit, so a rare accepted failure comes and goes. That must not shut the gate.
   const occurring = acceptedFile.filter((entry) => runs.some((run) => !run.expected && appliesTo(entry, run)));
-  return [...policy.waivers, ...occurring].flatMap((entry) => {
+  const absent = acceptedFile.filter(
+    (entry) => !occurring.includes(entry) && runs.some((run) => run.scenario === entry.scenario),
+  );
+  const overdue = expiredWitnesses(absent, today).map((text) => reason('waiver-expired', text));
+  const ofEntries = [...policy.waivers, ...occurring].flatMap((entry) => {
     const { scenario, signature, owner, expires } = entry;
     const what = `${scenario}: ${signature} (${owner === undefined ? '' : `owner ${owner}, `}expires ${expires})`;
     const reasons: Reason[] = [];
@@ -108,6 +122,7 @@ function entryReasons(policy: GatePolicy, { runs, today, acceptedFile = [] }: Ga
     reasons.push(reason('waiver-unused', `${what}: ${why}; remove the waiver`));
     return reasons;
   });
+  return [...ofEntries, ...overdue];
 }
 
 /** A run ends at its first failure, so an accepted run shows little. Derived runs count, but must not make up for accepted seeds. */
