@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { matchedOf, withSignatureRead } from '../../src/campaign/known-failures/failure-key.ts';
 import { swarmPlan } from '../../src/cluster/kimberlite/random/swarm.ts';
 import { configJsonSchema, productRefusals, readConfig, withConfig } from '../../src/commands/gate/policy/config.ts';
 import type { GatePolicy } from '../../src/commands/gate/policy/policy.ts';
@@ -46,6 +47,15 @@ function run(changes: Partial<GateRun> = {}): GateRun {
     ...changes,
   };
 }
+
+const RARE = withSignatureRead({
+  scenario: 'scn1',
+  signature: 'INV-RECOVERS @ no-progress',
+  witness: ['a node keeps printing: again'],
+  rate: { failed: 1, runs: 100 },
+  reason: 'a loop',
+});
+const known = run({ verdict: 'failed', expected: false, signature: RARE.signature, failures: [matchedOf(RARE)] });
 
 const failure = run({
   verdict: 'failed',
@@ -151,6 +161,11 @@ describe('policies that keep it shut, each rule once', () => {
     ['waiver-expired', policy(`${WAIVER}2026-11-20}\n`), evidence([run(), failure])],
     ['waiver-unused', policy(`${WAIVER}2026-12-31}\n`), evidence()],
     ['too-many-waived', policy(`${WAIVER}2026-12-31}\n`), evidence([run(), failure, failure, failure, failure])],
+    [
+      'known-too-frequent',
+      policy('waived_max: 100%\n'),
+      evidence([run(), known, known, known], { acceptedFile: [RARE] }),
+    ],
     ['verdict-not-allowed', policy('allow: [vacuous]\ninconclusive_max: 50%\n'), evidence([run(), vague('excused')])],
     [
       'too-many-inconclusive',
@@ -323,4 +338,9 @@ it('a derived run that misses its aim neither counts as inconclusive nor makes u
   const rules = (...runs) =>
     gateReasons(policy('inconclusive_max: 10%\n'), evidence([run(), ...missed, ...runs])).map(({ rule }) => rule);
   expect([rules(), rules(vague('vacuous'))]).toEqual([[], ['too-many-inconclusive']]);
+});
+
+it('a run with a known failure is not the run that a gate requires of a scenario', () => {
+  const reasons = gateReasons(policy('waived_max: 100%\n'), evidence([known], { acceptedFile: [RARE] }));
+  expect(reasons).toMatchObject([{ rule: 'required-run-missing', text: expect.stringContaining('known failure') }]);
 });

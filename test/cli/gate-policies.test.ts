@@ -149,6 +149,7 @@ describe('policies that keep it shut, each rule once', () => {
   it('are one for each rule', () => {
     // These apply only to users' systems, whose tests have their cases.
     const ofUsers = [
+      'known-too-frequent',
       'incomplete',
       'no-verdict',
       'not-checked',

@@ -113,7 +113,7 @@ const otherOf = (bug: Bug): Bug => ({
 });
 
 const acceptedOf = (bug: Bug) =>
-  filesOfFailure(otherOf(bug), ['accept', '--reason', 'known'], 'firedrill.accepted.yaml');
+  filesOfFailure(otherOf(bug), ['accept', '--reason', 'known', '--quick'], 'firedrill.accepted.yaml');
 
 /** Each gives the files that it changes. The bug's own file is added last, and one edit lets the command pass before that. */
 const EDITS: Record<string, (bug: Bug) => Promise<Record<string, string>> | Record<string, string>> = {

@@ -12,6 +12,9 @@ const CRASH = 'INV-NO-EXCEPTION';
 /** The signatures of these name the handlers of a web service, and each of their trials stands alone. */
 const OF_HANDLERS = ['INV-NO-RACE', 'INV-ALL-OR-NOTHING'];
 
+/** In a system with a workload, these failures have signs. */
+const WITNESSED = ['INV-WORKLOAD', INVARIANT, 'INV-RECOVERS', 'INV-QUORUM-SERVES'];
+
 const functionsOf = ({ stack, function: name }: FailureKey): string[] => (stack ?? name)?.split(' < ') ?? [];
 
 function namesFunction(key: FailureKey): boolean {
@@ -44,6 +47,6 @@ export function symptomRemedy({ property, site }: Signature): string {
   if (property === CRASH)
     return 'fix the bug, or accept it again so that the entry has its callers (a binary needs -g for that)';
   const crash = 'let the program crash where the bug is, and accept that crash';
-  const ways = hasNeeds(property) ? 'accept a bundle whose failure needs a lost write, or ' : '';
-  return `fix the bug, or accept it with a witness (a workload is needed for that), or ${ways}${crash}`;
+  if (!WITNESSED.includes(property)) return `fix the bug, or ${crash}`;
+  return 'fix the bug, or accept it with a witness, such as a line that a node of your cluster logs where the bug is';
 }

@@ -26,7 +26,7 @@ const ranked = (signs: readonly string[]): string[][] =>
 /** A role only narrows a witness, and is none by itself. */
 export const candidatesAmong = (signs: readonly string[]): string[] => ranked(signs).flat();
 
-export const isClose = (witness: readonly string[]): boolean => ranked(witness)[0]!.length > 0;
+export const isOfFaults = (witness: readonly string[]): boolean => witness.some((sign) => isOf(sign, RANKS.at(-1)!));
 
 export function runsWith(witness: readonly string[], runs: readonly RunSigns[]): number {
   const digests = witness.map(digestedSign);

@@ -1,4 +1,5 @@
 /** The runs from which a witness is chosen: variations of the failure, and a short search. */
+
 import type { System } from '../../../engine/system.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
@@ -13,6 +14,7 @@ import { runSearch } from '../../search/loop.ts';
 import { Search } from '../../search/search.ts';
 import { windowFor } from '../../search/window.ts';
 import { DEFAULT_STRATEGY, strategyOf } from '../../strategy.ts';
+import { PASSING_MIN } from './choice.ts';
 
 const VARIATIONS = 8;
 /** With the run of the bundle, so many runs rarely share a sign by chance. */
@@ -63,23 +65,22 @@ export async function failingVariations(
   return [...Map.groupBy(failing, ({ plan }) => plan.seed).values()].map(([first]) => first!);
 }
 
-/** The runs of a search like a gate's. Each of them lists its signs. */
-export async function searchedRuns(
-  system: System,
-  runsMax: number,
-  { runner, endsAtMs }: Sampling,
-): Promise<RunResult[]> {
+/** The runs of a search like a gate's, each of which lists its signs. It goes on for a while if too few have passed. */
+export async function searchedRuns(system: System, runs: number, { runner, endsAtMs }: Sampling): Promise<RunResult[]> {
+  const runsMax = 2 * runs;
   const planOf = strategyOf(DEFAULT_STRATEGY, { system });
   const order = new CampaignOrder([{ scenario: planOf(1).scenario, variant: 'swarm' }], 1, runsMax);
-  const limits = { window: windowFor(runsMax), runsMax, goesAround: false };
+  const limits = { window: windowFor(runs), runsMax, goesAround: false };
   const search = new Search(order, planOf, system.derivers?.() ?? [], limits);
   const results: RunResult[] = [];
-  const isHopeless = (): boolean =>
-    results.length >= HOPELESS_RUNS && results.every(({ verdict }) => verdict !== 'passed');
+  const isEnough = (): boolean => {
+    const { length: passed } = results.filter(({ verdict }) => verdict === 'passed');
+    return passed === 0 ? results.length >= HOPELESS_RUNS : results.length >= runs && passed >= PASSING_MIN;
+  };
   await runSearch(search, {
     width: () => 1,
     batch: () => runner.width,
-    isOver: () => Date.now() >= endsAtMs || isHopeless(),
+    isOver: () => Date.now() >= endsAtMs || isEnough(),
     async run(slots) {
       const withSigns = (slot: (typeof slots)[number]): RunPlan => listingSigns(search.planOf(slot));
       for await (const [slot, result] of resultsOf(slots, withSigns, runner, endsAtMs)) {

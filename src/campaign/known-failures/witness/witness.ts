@@ -13,7 +13,7 @@ import { accepts, type FailureKey, failuresOf, type KeyedFailure } from '../fail
 import {
   candidatesAmong,
   chosenWitness,
-  isClose,
+  isOfFaults,
   NAMED_SHARE_MAX,
   namedWitness,
   PASSING_MIN,
@@ -50,9 +50,9 @@ const hasFailure = (key: FailureKey, result: RunResult): boolean =>
 
 const symptomOf = ({ scenario, signature }: FailureKey): FailureKey => ({ scenario, signature });
 
-/** A close witness replaces what told bugs apart without it, which often differs between the runs of one bug. */
+/** A line replaces the circumstances, which often differ between the runs of one bug. A fault alone says too little for that. */
 const keyWith = (key: FailureKey, witness: string[]): FailureKey => ({
-  ...(isClose(witness) ? symptomOf(key) : key),
+  ...(isOfFaults(witness) ? key : symptomOf(key)),
   witness,
 });
 
