@@ -130,7 +130,10 @@ describe('a stall is known by', () => {
   function stallAfter(lines: readonly string[], args: FindingFacts = {}) {
     const log = ['WARN no config file'];
     const nodes = [{ id: 0, name: 'n1' } as Machine];
-    const details = new FindingDetails({ logs: () => log }, nodes, { ofInvariant: () => ({}) });
+    const details = new FindingDetails({ logs: () => log }, nodes, {
+      ofInvariant: () => ({}),
+      signs: { ofMoment: () => ({}), ofStall: () => ({}) } as never,
+    });
     details.onAcknowledgement();
     log.push(...lines);
     return failureOf(

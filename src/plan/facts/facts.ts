@@ -96,7 +96,7 @@ export interface Fact {
   /** A round has waited for this place. One that has `met` its fault is also `open` until it has passed its check. */
   stepFaults: { readonly outcome: 'missed' | 'met' | 'open'; readonly reaction: string; readonly place: string };
   overlaps: { readonly activity: string; readonly kind: string; readonly role: string };
-  /** A run with the setting `LISTS_SIGNS` has had this sign. */
+  /** A sign that a run has had. Only the runs that `accept` compares with a failure list them. */
   signs: { readonly signDigest: string };
   /** What the run has left out, so as not to repeat a known failure. */
   avoided: { readonly failure: string; readonly what: string };
