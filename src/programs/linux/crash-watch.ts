@@ -34,6 +34,8 @@ const REPORT_WITHOUT_STACK = /\bpanicked at |:\d+: runtime error: /;
 
 type End = Ending & Partial<Pick<ProcessEnd, 'name' | 'servedUs'>>;
 
+const namesIn = (stack: CodeStack): string[] => stack.map(({ name }) => name);
+
 function originArgs(functions: readonly string[], lines: readonly string[], error: string): FindingFacts {
   const nearbyLine = lacksReason(error) ? lines.find((line) => !lacksReason(line)) : undefined;
   return nonEmpty({ nearbyLine, crashStack: functions.slice(0, FUNCTIONS_MAX), linesAround: lines });
@@ -83,7 +85,7 @@ export class CrashWatch {
   /** The running thread may be crashing. The first stack counts, because a handler often raises its signal again. */
   keepStack(pid?: number): void {
     const hasReport = this.recentLines.some((line) => REPORT.test(line));
-    if (this.recentStack.length === 0) {
+    if (this.recentFrames.length === 0) {
       this.stack = { atUs: this.nowUs, frames: this.runningStack(), ...(!hasReport && pid && { unreportedPid: pid }) };
       this.reporterStack = undefined;
     } else if (hasReport && pid && (this.stack!.unreportedPid ?? pid) !== pid)
@@ -92,26 +94,25 @@ export class CrashWatch {
 
   /** As with stacks, the first counts. A JVM handles many signals in its generated code, and those have no functions. */
   keepScene(read: () => CrashScene): void {
-    if (!this.recentScene?.functions.length) this.scene = { ...read(), atUs: this.nowUs };
+    if (!this.recent(this.scene)?.functions.length) this.scene = { ...read(), atUs: this.nowUs };
   }
 
   /** The executable whose exit code a start script passes on, or that has exited itself. '' if there is none. */
   private programBehind(code = this.errorExit.code): string {
-    const { errorExit } = this;
-    return errorExit.code === code && errorExit.atUs >= this.crashedUs - RECENT_US ? errorExit.program : '';
+    return this.recent(this.errorExit)?.code === code ? this.errorExit.program : '';
   }
 
   /** Earlier versions read all stacks of a report as one, and users have stored that place too. */
   placesOf(crash: Crash): [present: Place, former: Place] {
-    const own = this.recentStack.length > 0 ? this.stack!.frames : [];
-    const whole = ownPlaceOf(crash, own, this.recentScene, CRASH_SIGNALS.test(crash.error) ? '' : this.programBehind());
+    const program = CRASH_SIGNALS.test(crash.error) ? '' : this.programBehind();
+    const whole = ownPlaceOf(crash, this.recentFrames, this.recent(this.scene), program);
     return [(whole.frames.length > 0 && thrownPlaceOf(crash, this.recentLines)) || whole, whole];
   }
 
   /** The running thread exits with an error code. A script that has started it may then do so too, without a stack. */
   keepExit(program: string, code: number): void {
     if (program !== '') this.errorExit = { atUs: this.nowUs, program, code };
-    const names = this.runningStack().map(({ name }) => name);
+    const names = namesIn(this.runningStack());
     if (names.length > 0) this.exitStack = { atUs: this.nowUs, names };
   }
 
@@ -119,21 +120,20 @@ export class CrashWatch {
   originOfCrash({ code, error }: Crash, place: Omit<Place, 'site'>): FindingFacts {
     const { frames, functions, inFunction, causedBy } = place;
     const { printed, crashedUs } = this;
-    const report = printed.findIndex(({ atUs, line }) => atUs >= crashedUs - RECENT_US && REPORT.test(line));
+    const report = printed.findIndex((each) => this.recent(each) && REPORT.test(each.line));
     const start = report >= 0 ? report : printed.findLastIndex(({ line }) => TRACEBACK.test(line));
     // Nothing announces an accident, so the lines before it are there by chance.
     const lines = code === ACCIDENT ? [] : linesAround(printed, start < 0 ? printed.length : start, crashedUs, true);
-    const isUnwound = inFunction !== '' && inFunction === crashedFunction(this.recentStack);
-    const crashLine = isUnwound && frames.length === 0 ? this.stack!.frames[0]!.source : '';
-    const sources = isUnwound && frames.length === 0 ? this.stack!.frames.map(({ source }) => source) : frames;
-    const reporter = isUnwound ? ownFunctions((this.reporterStack ?? []).map(({ name }) => name)) : [];
+    const isUnwound = inFunction !== '' && inFunction === crashedFunction(namesIn(this.recentFrames));
+    const unwound = isUnwound && frames.length === 0 ? this.recentFrames.map(({ source }) => source) : undefined;
+    const reporter = isUnwound ? ownFunctions(namesIn(this.reporterStack ?? [])) : [];
     return {
       ...nonEmpty({ function: inFunction }),
       ...originArgs(functions, lines, error),
       ...(causedBy && nonEmpty({ causedBy, linesAround: [`first error: ${causedBy}`, ...lines] })),
       ...nonEmpty({
-        crashLine,
-        callLines: sources.slice(1, FUNCTIONS_MAX),
+        crashLine: unwound?.[0],
+        callLines: (unwound ?? frames).slice(1, FUNCTIONS_MAX),
         reporterStack: reporter.slice(0, FUNCTIONS_MAX),
       }),
     };
@@ -173,8 +173,9 @@ export class CrashWatch {
   }
 
   private momentOf(end: End): LastMoment {
-    const { followsDiskError, recentStack: stack } = this;
-    return { ...end, followsDiskError, stack, lastLines: this.linesSince(end.servedUs ?? -1) };
+    const [signal, stack] = [end.signal || end.signalOfChild, namesIn(this.recentFrames)];
+    const lastLines = this.linesSince(end.servedUs ?? -1);
+    return { ...end, signal, stack, lastLines, followsDiskError: this.followsDiskError };
   }
 
   /** The crash with which the program ends. Without an ending, it is being killed. */
@@ -195,7 +196,7 @@ export class CrashWatch {
   blamed(crash: Crash | undefined): { readonly what: string; readonly complaint: string } | undefined {
     if (this.followsDiskError) return undefined;
     const isBare = crash !== undefined && CRASH_SIGNALS.test(crash.error);
-    const recent = [...this.refusals].filter(([, { atUs }]) => atUs >= this.crashedUs - RECENT_US);
+    const recent = [...this.refusals].filter(([, refusal]) => this.recent(refusal));
     const likely = recent.filter(([, { isProbe }]) => !isProbe);
     const lines = isBare ? this.linesSince(this.crashedUs - ABORT_US) : this.recentLines;
     for (const [what] of (likely.length > 0 ? likely : recent).reverse()) {
@@ -221,14 +222,12 @@ export class CrashWatch {
     return this.open?.atUs ?? this.nowUs;
   }
 
-  private get recentStack(): readonly string[] {
-    return this.stack !== undefined && this.stack.atUs >= this.crashedUs - RECENT_US
-      ? this.stack.frames.map(({ name }) => name)
-      : [];
+  private recent<Kept extends { readonly atUs: Us }>(kept: Kept | undefined): Kept | undefined {
+    return kept !== undefined && kept.atUs >= this.crashedUs - RECENT_US ? kept : undefined;
   }
 
-  private get recentScene(): CrashScene | undefined {
-    return this.scene !== undefined && this.scene.atUs >= this.crashedUs - RECENT_US ? this.scene : undefined;
+  private get recentFrames(): CodeStack {
+    return this.recent(this.stack)?.frames ?? [];
   }
 
   private get followsDiskError(): boolean {

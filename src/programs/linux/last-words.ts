@@ -21,6 +21,8 @@ export const CRASH_SIGNALS = /^SIG(SEGV|BUS|ILL|FPE|ABRT|TRAP)$/;
 export const STOP_SIGNALS = /^SIG(TERM|INT|QUIT|KILL)$/;
 /** The `code` of a crash that no fault excuses, because no program stops in that way on purpose. */
 export const ACCIDENT = 'accident';
+/** The exit code after an `abort()`. */
+export const ABORTED = 134;
 
 /** What a server's own handler prints before it turns a segmentation fault into an exit. */
 const CAUGHT_SEGFAULT = /\b(got|caught|received|fatal|by) (signal:? 11|(signal:? )?SIGSEGV)\b|segmentation fault/i;
@@ -37,7 +39,9 @@ const FAREWELL =
 export const FRAMES_SHOWN = 4;
 const LAST_LINES = 10;
 
-export interface LastMoment extends Pick<Ending, 'code' | 'signal'>, Partial<Pick<Ending, 'signalOfChild'>> {
+export interface LastMoment extends Pick<Ending, 'code'> {
+  /** The signal that has killed it, or that its exit code passes on. Otherwise ''. */
+  readonly signal: string;
   readonly name?: string;
   /** Whether the program has stopped soon after an error of the disk. */
   readonly followsDiskError?: boolean;
@@ -127,8 +131,8 @@ const isLastWord = (line: string, { lastLines }: LastMoment): boolean =>
   FATAL.test(line) || (lastLines?.some((each) => each === line || FAREWELL.test(each)) ?? true);
 
 /** Names an end that has no last words. */
-const silentEnd = ({ name = 'the program', code, signal, signalOfChild }: LastMoment): string =>
-  signal || signalOfChild ? `${name} dies of ${signal || signalOfChild}` : `${name} exits with ${code}`;
+const silentEnd = ({ name = 'the program', code, signal }: LastMoment): string =>
+  signal ? `${name} dies of ${signal}` : `${name} exits with ${code}`;
 
 function errorOf(report: readonly string[], signal: string, isPython: boolean): string {
   const [first = signal, second = ''] = report;
@@ -144,7 +148,7 @@ export function placeOf(stack: readonly string[], { stack: unwound = [] }: Pick<
 }
 
 export function crashIn(lines: readonly string[], ending: LastMoment): Crash | undefined {
-  const signal = ending.signal || (ending.signalOfChild ?? '');
+  const { signal } = ending;
   const start = reportStart(lines);
   const report = reportIn(lines, start);
   if (signal === '' ? ending.code === 0 || report.length === 0 : !CRASH_SIGNALS.test(signal)) return undefined;
@@ -179,25 +183,13 @@ function hasCaughtAccident(lines: readonly string[], reason: string): boolean {
 }
 
 export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
-  const { code } = ending;
-  const signal = ending.signal || (ending.signalOfChild ?? '');
+  const { code, signal } = ending;
+  const sudden = (error: string) => ({ code, printed: error, error, message: [], isFatal: true, isPlain: false });
   const segfault = lines.find((line) => CAUGHT_SEGFAULT.test(line));
+  if (segfault !== undefined) return { ...sudden(segfault), names: [segfault], isSilent: false, excuse: ACCIDENT };
   // A signal such as SIGPIPE comes by surprise, so no line announces it.
-  if (segfault !== undefined || (signal !== '' && !STOP_SIGNALS.test(signal))) {
-    const [error, excuse] = segfault === undefined ? [signal, ''] : [segfault, ACCIDENT];
-    const names = [segfault ?? silentEnd(ending)];
-    return {
-      code,
-      printed: error,
-      error,
-      names,
-      isSilent: segfault === undefined,
-      message: [],
-      excuse,
-      isFatal: true,
-      isPlain: false,
-    };
-  }
+  if (signal !== '' && !STOP_SIGNALS.test(signal))
+    return { ...sudden(signal), names: [silentEnd(ending)], isSilent: true, excuse: '' };
   const last = lines.filter((line) => /^\S/.test(line)).slice(-LAST_LINES);
   const uncaught = NODE_TRAILER.test(last.at(-1) ?? '') ? last.findLast((line) => /^\w*Error\b/.test(line)) : undefined;
   const fatal = uncaught ?? last.findLast((line) => FATAL.test(line));

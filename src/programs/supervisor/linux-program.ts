@@ -106,7 +106,7 @@ export class LinuxProgram implements Running {
       onIgnored: (sentence) => factsIn(this.host.world).note('caveats', { sentence: `Not simulated: ${sentence}` }),
       onDiskError: () => {
         this.watch.onDiskError();
-        this.host.around.crashes.diskFailed(this.host.machine.id);
+        this.host.around.crashes.disturbances.noteDiskError(this.host.machine.id);
       },
       onExitInHandler: () => this.watch.onChildKilled('SIGSEGV'),
       onCrashSignal: (pid) => this.watch.keepStack(pid),
@@ -144,7 +144,8 @@ export class LinuxProgram implements Running {
     this.wasSignalled ||= STOP_SIGNALS.test(name);
     this.lastSignal = name;
     // Neither a child's signal nor the SIGKILL for a program that has already ended reaches the service.
-    if (this.isAlive && this.unit.birth === undefined) this.host.around.crashes.signalled(this.host.machine.id);
+    if (this.isAlive && this.unit.birth === undefined)
+      this.host.around.crashes.disturbances.noteSignal(this.host.machine.id);
     this.note(`gets ${name}`, '', { type: 'signal' });
     if (this.isAlive) this.started?.signal(name);
   }
@@ -258,13 +259,8 @@ export class LinuxProgram implements Running {
   private judge(exit: Exit, { intake }: ProcessEnd): void {
     const { around, machine, world } = this.host;
     this.judged = { atUs: world.nowUs, error: exit.error };
-    around.crashes.exited(
-      machine.id,
-      this.unit,
-      exit,
-      causeOfExit(exit, this.startedUs, intake),
-      this.watch.originOfExit(exit),
-    );
+    const cause = causeOfExit(exit, this.startedUs, intake);
+    around.crashes.exited(machine.id, this.unit, exit, cause, this.watch.originOfExit(exit));
   }
 
   private end(ending: ProcessEnd & { readonly leavesOthers: boolean }): void {

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Intake } from '../kernel/intake.ts';
-import { ACCIDENT, exitIn, STOP_SIGNALS } from '../linux/last-words.ts';
+import { ABORTED, ACCIDENT, exitIn, STOP_SIGNALS } from '../linux/last-words.ts';
 import { errorBehind } from '../linux/passed-on-errors.ts';
 import { NODE_PROGRAMMING_ERROR } from '../linux/runtimes.ts';
 import { CLUSTER_ID } from '../node/processes.ts';
@@ -11,8 +11,6 @@ import { type Boot, FROM_FAULTS } from './boot.ts';
 import { type Facilities, isOfNode } from './facilities.ts';
 import { causeOfExit, type Unit } from './unit.ts';
 
-/** The exit code of `process.abort()`. */
-const ABORTED = 134;
 const RECENT = { lines: 50, us: SECOND };
 
 export class NodeExit {
@@ -92,13 +90,7 @@ export class NodeExit {
       isPlain: read.isPlain && code <= 128,
     };
     if (this.wasAsked && !exit.isFatal) return;
-    around.crashes.exitedInNode(
-      machine.id,
-      unit,
-      exit,
-      { ...causeOfExit(exit, startedUs, intake), lacksPeer },
-      isAbort,
-    );
+    around.crashes.exitedInNode(machine.id, unit, exit, { ...causeOfExit(exit, startedUs, intake), lacksPeer });
   }
 
   /** The children of a web service are for their parent to handle, and a parent may replace its workers. */

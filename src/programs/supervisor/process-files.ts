@@ -45,7 +45,7 @@ export class ProcessFiles {
     this.overlay = overlay;
     this.onDiskError = () => {
       owner.intake?.fails('disk');
-      around.crashes.diskFailed(machine.id);
+      around.crashes.disturbances.noteDiskError(machine.id);
     };
     const texts: Lines[] = [];
     this.onWritten = (fd, bytes) => {

@@ -56,6 +56,11 @@ export interface Cause extends Pick<Exit, 'names'>, Partial<Pick<Exit, 'isSilent
 
 /** Decides which ends of programs are explained. */
 export interface CrashJudge {
+  readonly disturbances: {
+    noteSignal(host: number): void;
+    /** A file call has failed with EIO or ENOSPC. */
+    noteDiskError(host: number): void;
+  };
   readonly hasFatalLines: boolean;
   readonly hasWorkload: boolean;
   isHarmless(line: string): boolean;
@@ -63,9 +68,6 @@ export interface CrashJudge {
   hasStartedWell(unit: Unit): boolean;
   /** Whether the code of a child is only its answer to its parent. */
   isRoutine(end: Pick<ProcessEnd, 'name' | 'code' | 'role' | 'livedUs'>): boolean;
-  signalled(host: number): void;
-  /** A file call has failed with EIO or ENOSPC. */
-  diskFailed(host: number): void;
   /** Whether the answer that this host gets on a port of its own is an injected error of an outside host. */
   hasFailedAnswer(host: number, port: number): boolean;
   checkFatal(host: number, line: string): void;
@@ -73,7 +75,7 @@ export interface CrashJudge {
   printedPart(host: number, stream: object, text: string): void;
   /** A process of a service has exited, without a crash and without being told to. */
   exited(host: number, unit: Unit, exit: Exit, cause: Cause, origin?: FindingFacts): void;
-  exitedInNode(host: number, unit: Unit, exit: Exit, cause: Cause, isAbort: boolean): void;
+  exitedInNode(host: number, unit: Unit, exit: Exit, cause: Cause): void;
   exitedOnSignal(host: number, exit: Exit): void;
 }
 

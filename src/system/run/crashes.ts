@@ -5,7 +5,7 @@ import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { formerly } from '../../plan/former-names/findings.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import { quoted } from '../../plan/publishing/knowledge.ts';
-import { ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
+import { ABORTED, ACCIDENT, type Exit } from '../../programs/linux/last-words.ts';
 import { FROM_OUTSIDE } from '../../programs/linux/passed-on-errors.ts';
 import { NODE_PROGRAMMING_ERROR } from '../../programs/linux/runtimes.ts';
 import { FROM_FAULTS } from '../../programs/supervisor/boot.ts';
@@ -15,14 +15,7 @@ import { mixString } from '../../sim/mix.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { allowingLine } from './allowing-line.ts';
-import {
-  AFTER_DISK_ERROR,
-  AFTER_OUTSIDE_FAULT,
-  AFTER_SIGNAL,
-  Disturbances,
-  type Lookups,
-  WITHOUT_PEER,
-} from './disturbances.ts';
+import { AFTER_DISK_ERROR, AFTER_OUTSIDE_FAULT, AFTER_SIGNAL, Disturbances, WITHOUT_PEER } from './disturbances.ts';
 import type { Evidence } from './evidence.ts';
 import type { Excuses } from './excuses.ts';
 import { type Absence, type End, type Exits, ON_EXCUSED_NODE } from './exits.ts';
@@ -52,6 +45,10 @@ export const mannerOfCrash = (code: string, error: string): End['manner'] =>
 const firstMatch = (patterns: readonly RegExp[] | undefined, line: string): RegExp | undefined =>
   patterns?.find((pattern) => line.search(pattern) >= 0);
 
+/** A pattern may be written for a line as it is printed, or as firedrill shows it. */
+const matchInLog = (patterns: readonly RegExp[] | undefined, line: string): RegExp | undefined =>
+  patterns && (firstMatch(patterns, withoutColours(line)) ?? firstMatch(patterns, readableLine(line)));
+
 /** Decides which crashes, exits and log lines of programs fail the run, and counts those that are excused. */
 export class Crashes implements CrashJudge {
   private readonly logLines: SystemDefinition['logLines'];
@@ -72,7 +69,7 @@ export class Crashes implements CrashJudge {
   constructor(
     engine: Engine,
     definition: SystemDefinition,
-    lookups: Lookups,
+    failedLookupUs: readonly Us[],
     { exits, excuses }: Evidence,
     absenceOf: Crashes['absenceOf'],
   ) {
@@ -83,11 +80,7 @@ export class Crashes implements CrashJudge {
     this.hasWorkload = definition.workload !== undefined;
     this.excuses = excuses;
     this.absenceOf = absenceOf;
-    this.disturbances = new Disturbances(engine, lookups);
-  }
-
-  signalled(host: number): void {
-    this.disturbances.noteSignal(host);
+    this.disturbances = new Disturbances(engine, failedLookupUs);
   }
 
   hasStartedWell({ isService }: Unit): boolean {
@@ -129,10 +122,6 @@ export class Crashes implements CrashJudge {
     return disturbances.factOfGivingUp(host, startedUs) || (isInRunbook ? IN_RUNBOOK : '');
   }
 
-  diskFailed(host: number): void {
-    this.disturbances.diskErrorUs[host] = this.engine.world.nowUs;
-  }
-
   /**
    * Whether the incident or the operator may have broken this program, as a bad release or a wrong setting does.
    * A cluster must survive its incidents, so its nodes get no such benefit of the doubt.
@@ -166,17 +155,12 @@ export class Crashes implements CrashJudge {
 
   /** The error that an end passes on, if the run shows that it can have got it. A web service needs no such evidence. */
   private passedOn(host: number, unit: Unit, { code, names, startedUs }: Cause): string {
-    const { disturbances } = this;
-    const isTrusted = !this.isWatched(unit);
     const isOfSqlite = unit.image.commands?.argv === undefined && FROM_SQLITE.test(names[0]!);
-    if (code === 'EIO' || code === 'ENOSPC' || isOfSqlite)
-      return isTrusted || (disturbances.diskErrorUs[host] ?? -1) >= startedUs ? AFTER_DISK_ERROR : '';
-    if (code === FROM_OUTSIDE)
-      return !isTrusted && disturbances.explainsOutsideError(host, startedUs) ? AFTER_OUTSIDE_FAULT : '';
-    if (!FROM_FAULTS.test(code)) return '';
-    return isTrusted || disturbances.explainsNetworkError(host, startedUs, code.includes('TIME'))
-      ? 'after a network error'
-      : '';
+    const error = code === 'ENOSPC' || isOfSqlite ? 'EIO' : code;
+    const canHaveGot = (): boolean => this.disturbances.canHaveGot(error, host, startedUs);
+    if (error === FROM_OUTSIDE) return this.isWatched(unit) && canHaveGot() ? AFTER_OUTSIDE_FAULT : '';
+    if (!FROM_FAULTS.test(error) || (this.isWatched(unit) && !canHaveGot())) return '';
+    return error === 'EIO' ? AFTER_DISK_ERROR : 'after a network error';
   }
 
   /** Lets an end pass because of a fact about its own host, which covers nothing else. */
@@ -205,29 +189,25 @@ export class Crashes implements CrashJudge {
   printed(host: number, line: string, kernel: Kernel | undefined): void {
     this.logged ??= new LoggedErrors(factsIn(this.engine.world));
     this.logged.hear(host, line, (text) => this.isHarmless(text));
-    if (this.logLines === undefined) return;
-    const [plain, error] = [withoutColours(line), readableLine(line)];
-    if (firstMatch(this.logLines.restart, plain) ?? firstMatch(this.logLines.restart, error))
-      kernel?.restartSoon(() => this.excuse(host, 'by logLines.restart', error));
+    if (matchInLog(this.logLines?.restart, line))
+      kernel?.restartSoon(() => this.excuse(host, 'by logLines.restart', readableLine(line)));
     this.checkFatal(host, line);
   }
 
   checkFatal(host: number, line: string): void {
-    const crash = this.hasFatalLines && this.engine.subject.servers.includes(host) && this.fatalLineIn(host, line);
-    if (crash) this.exits.addCrash(crash);
+    const crash = this.fatalLineIn(host, line);
+    if (crash !== undefined) this.exits.addCrash(crash);
   }
 
   printedPart(host: number, stream: object, text: string): void {
-    if (this.logLines?.fatal === undefined || !this.engine.subject.servers.includes(host)) return;
     this.exits.setUnfinished(stream, text === '' ? undefined : this.fatalLineIn(host, text));
   }
 
   private fatalLineIn(host: number, line: string): Crash | undefined {
-    const [plain, error] = [withoutColours(line), readableLine(line)];
-    const pattern = firstMatch(this.logLines?.fatal, plain) ?? firstMatch(this.logLines?.fatal, error);
-    if (pattern === undefined || this.isHarmless(plain) || this.isHarmless(error)) return undefined;
+    const pattern = this.engine.subject.servers.includes(host) && matchInLog(this.logLines?.fatal, line);
+    if (!pattern || matchInLog(this.logLines?.harmless, line)) return undefined;
     const on = this.engine.world.machines[host]!.name;
-    return { host, site: `fatal-line: ${pattern.source}`, args: { on, line: error } };
+    return { host, site: `fatal-line: ${pattern.source}`, args: { on, line: readableLine(line) } };
   }
 
   exited(host: number, unit: Unit, exit: Exit, cause: Cause, origin: FindingFacts = {}): void {
@@ -242,8 +222,9 @@ export class Crashes implements CrashJudge {
   }
 
   /** Web services exit to be restarted, so only their aborts count unless the user asks for every crash. */
-  exitedInNode(host: number, unit: Unit, exit: Exit, cause: Cause, isAbort: boolean): void {
-    if (!(isAbort || this.hasWorkload || this.failOnCrash === 'any') || !this.hasStartedWell(unit)) return;
+  exitedInNode(host: number, unit: Unit, exit: Exit, cause: Cause): void {
+    if (!(exit.code === ABORTED || this.hasWorkload || this.failOnCrash === 'any') || !this.hasStartedWell(unit))
+      return;
     // A service that nothing restarts fails the run by staying down. A scenario may start it again.
     if (unit.restart === 'no' && this.absenceOf(host) === undefined && this.engine.plan.alerts === null) return;
     this.checkExit(host, unit, exit, cause, {});

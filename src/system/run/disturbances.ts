@@ -4,6 +4,7 @@ import type { FaultTraits } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { CUT_OFF } from '../../plan/requests.ts';
 import type { Packet } from '../../programs/kernel/packet.ts';
+import { FROM_OUTSIDE } from '../../programs/linux/passed-on-errors.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { OutsideErrors } from './outside-errors.ts';
@@ -24,17 +25,14 @@ export const AFTER_OUTSIDE_FAULT = 'after a fault of an outside host';
 export const AFTER_SIGNAL = 'after a signal';
 export const WITHOUT_PEER = 'at a start without a peer';
 
-interface Period {
-  readonly fromUs: Us;
-  untilUs: Us;
-}
-
-interface NotedFault extends Period {
+interface NotedFault {
   readonly plan: FaultPlan;
   readonly disturbs: FaultTraits['disturbs'];
   readonly hosts: readonly number[];
   /** For a partition: by the number of a pair of hosts, whether it has separated them. */
   readonly cuts: readonly boolean[] | undefined;
+  readonly fromUs: Us;
+  untilUs: Us;
 }
 
 /** One life of a program that has just ended. */
@@ -45,17 +43,12 @@ interface Life {
   readonly patienceUs: Us;
 }
 
-export interface Lookups {
-  /** By host: when its latest failing lookup of a name ends. */
-  readonly failedLookupUs: readonly Us[];
-}
-
-const instant = (atUs: Us = -Infinity): Period => ({ fromUs: atUs, untilUs: atUs });
 const hits = ({ hosts }: NotedFault, host: number): boolean => hosts.length === 0 || hosts.includes(host);
 
 export class Disturbances {
   private readonly engine: Engine;
-  private readonly lookups: Lookups;
+  /** By host: when its latest failing lookup of a name ends. */
+  private readonly failedLookupUs: readonly Us[];
   private readonly faults: NotedFault[] = [];
   /** By the number of a pair of hosts: when the first one last had business with the second. */
   private readonly contactUs: Us[] = [];
@@ -66,13 +59,13 @@ export class Disturbances {
   private readonly stoppedUs: Us[] = [];
   private readonly signalledUs: Us[] = [];
   /** By host: when a file call of a program last failed. */
-  readonly diskErrorUs: Us[] = [];
+  private readonly diskErrorUs: Us[] = [];
   readonly outside = new OutsideErrors();
   /** Whether something other than a fault has stopped a program, such as an upgrade or the last restart. */
   wasInterrupted = false;
 
-  constructor(engine: Engine, lookups: Lookups) {
-    this.lookups = lookups;
+  constructor(engine: Engine, failedLookupUs: readonly Us[]) {
+    this.failedLookupUs = failedLookupUs;
     this.engine = engine;
   }
 
@@ -112,6 +105,10 @@ export class Disturbances {
     this.signalledUs[host] = this.engine.world.nowUs;
   }
 
+  noteDiskError(host: number): void {
+    this.diskErrorUs[host] = this.engine.world.nowUs;
+  }
+
   get lastFaultEndsUs(): Us {
     return Math.max(...this.faults.map(({ untilUs }) => untilUs));
   }
@@ -131,23 +128,23 @@ export class Disturbances {
     return wasStarted || this.signalledUs[host] !== undefined || this.faults.some((fault) => hits(fault, host));
   }
 
-  /** Whether a connection of this program, to a client too, can have failed or timed out. */
-  explainsNetworkError(host: number, startedUs: Us, isTimeout: boolean): boolean {
-    if (this.isCalm && !this.isStarting(startedUs)) return false;
+  /** Whether a program can have got the error that its end passes on, which has the `code` of a cause. */
+  canHaveGot(code: string, host: number, startedUs: Us): boolean {
+    if (code === 'EIO') return (this.diskErrorUs[host] ?? -1) >= startedUs;
+    const isTimeout = code.includes('TIME');
     const life: Life = { host, startedUs, patienceUs: isTimeout ? TIMEOUT_US : BROKEN_US };
-    const wasClosed = (peer: number): boolean => this.follows(life, instant(this.closedUs[this.pairOf(host, peer)]));
-    if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return true;
+    if (code === FROM_OUTSIDE) return this.followsOutside(life);
+    // It is an error of the network. A connection to a client counts too.
+    if (this.isCalm && !this.isStarting(startedUs)) return false;
+    const wasClosed = (peer: number): boolean => this.follows(life, this.closedUs[this.pairOf(host, peer)]);
+    if (this.follows(life, this.failedLookupUs[host])) return true;
     const contacts = this.contactsOf(life);
     if (contacts.some((peer) => this.hasLost(life, peer) || wasClosed(peer))) return true;
     // A clock stays wrong for much of a run, and breaks no connection.
     const kinds: FaultTraits['disturbs'][] = isTimeout ? ['progress', 'clock'] : ['progress'];
     const isDisturbed = this.faultsBefore(life).some(({ disturbs }) => kinds.includes(disturbs));
-    const isInterrupted = this.follows(life, instant(this.signalledUs[host])) || this.followsOutside(life);
+    const isInterrupted = this.follows(life, this.signalledUs[host]) || this.followsOutside(life);
     return contacts.length > 0 && (isDisturbed || isInterrupted || (isTimeout && this.lacksPeerAtStart(life)));
-  }
-
-  explainsOutsideError(host: number, startedUs: Us): boolean {
-    return this.followsOutside({ host, startedUs, patienceUs: BROKEN_US });
   }
 
   /** What has disturbed a program whose end the user has declared as a reaction to faults, in the words of the summary, or ''. */
@@ -155,12 +152,12 @@ export class Disturbances {
     const life: Life = { host, startedUs, patienceUs: TIMEOUT_US };
     const recent = this.faultsBefore(life);
     const had = (kind: FaultTraits['disturbs']): boolean => recent.some(({ disturbs }) => disturbs === kind);
-    if (this.follows(life, instant(this.diskErrorUs[host]))) return AFTER_DISK_ERROR;
+    if (this.follows(life, this.diskErrorUs[host])) return AFTER_DISK_ERROR;
     if (this.followsOutside(life)) return AFTER_OUTSIDE_FAULT;
     if (had('progress')) return 'after a pause';
     if (had('clock')) return 'after a change of the clock';
-    if (this.follows(life, instant(this.signalledUs[host]))) return AFTER_SIGNAL;
-    if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return LOST_PEER;
+    if (this.follows(life, this.signalledUs[host])) return AFTER_SIGNAL;
+    if (this.follows(life, this.failedLookupUs[host])) return LOST_PEER;
     if (!this.isCalm && this.peersOf(life).some((peer) => this.hasLost(life, peer))) return LOST_PEER;
     if (recent.some(({ plan }) => FULL_DISK.includes(plan.kind))) return 'on a full disk';
     // A node whose name the others cannot look up notices only that they stay away.
@@ -169,11 +166,11 @@ export class Disturbances {
   }
 
   private faultsBefore(life: Life): NotedFault[] {
-    return this.faults.filter((fault) => hits(fault, life.host) && this.follows(life, this.periodOf(fault)));
+    return this.faults.filter((fault) => hits(fault, life.host) && this.follows(life, this.endOf(fault)));
   }
 
   private followsOutside(life: Life): boolean {
-    const wasHit = this.follows(life, instant(this.outside.hitUs[life.host]));
+    const wasHit = this.follows(life, this.outside.hitUs[life.host]);
     return wasHit || this.faultsBefore(life).some(({ plan }) => plan.kind === CUT_OFF);
   }
 
@@ -211,30 +208,28 @@ export class Disturbances {
   }
 
   /** A fault without a duration may last until it is repaired. */
-  private periodOf({ plan, fromUs, untilUs }: NotedFault): Period {
+  private endOf({ plan, untilUs }: NotedFault): Us {
     const { nemesis, world } = this.engine;
     const isInForce = [...nemesis.inForce].some(({ fault }) => fault.label === plan.label);
-    return { fromUs, untilUs: isInForce ? world.nowUs : Math.min(untilUs, world.nowUs) };
+    return isInForce ? world.nowUs : Math.min(untilUs, world.nowUs);
   }
 
   private hasLost(life: Life, peer: number): boolean {
-    const { world } = this.engine;
-    const { isUp, startedUs } = world.machines[peer]!;
+    const { isUp, startedUs } = this.engine.world.machines[peer]!;
     const pair = this.pairOf(life.host, peer);
     const stoppedUs = peer === life.host ? undefined : this.stoppedUs[peer];
-    if (!isUp || this.follows(life, instant(this.resetUs[pair]))) return true;
-    if (stoppedUs !== undefined && this.follows(life, { fromUs: stoppedUs, untilUs: Math.max(stoppedUs, startedUs) }))
-      return true;
+    if (!isUp || this.follows(life, this.resetUs[pair])) return true;
+    if (stoppedUs !== undefined && this.follows(life, Math.max(stoppedUs, startedUs))) return true;
     return this.faults.some((fault) => {
-      const period = this.periodOf(fault);
-      if (!this.follows(life, period)) return false;
-      if (fault.disturbs === 'progress') return hits(fault, peer) && period.untilUs - period.fromUs >= SILENCE_US_MIN;
+      const endedUs = this.endOf(fault);
+      if (!this.follows(life, endedUs)) return false;
+      if (fault.disturbs === 'progress') return hits(fault, peer) && endedUs - fault.fromUs >= SILENCE_US_MIN;
       return fault.disturbs === 'network' && (fault.cuts?.[pair] ?? (hits(fault, life.host) || hits(fault, peer)));
     });
   }
 
-  /** Whether the program has lived in this period, and has ended soon enough after it. */
-  private follows({ startedUs, patienceUs }: Life, { untilUs }: Period): boolean {
+  /** Whether the program was alive during a trouble that lasted until this time, and has ended soon enough after it. */
+  private follows({ startedUs, patienceUs }: Life, untilUs: Us = -Infinity): boolean {
     return untilUs >= startedUs && this.engine.world.nowUs <= untilUs + patienceUs;
   }
 }
