@@ -27,7 +27,8 @@ began=$(date +%s)
 chmod -R a-w firedrill-linux-x64 && mkdir bin && ln -s ../firedrill-linux-x64/bin/firedrill bin && PATH=~/bin:$PATH
 cd ~/ledger
 ends 0 firedrill boot
-echo "From the archive to a passed boot: $(($(date +%s) - began)) s, with $(times | tail -n 1) of CPU time"
+times >~/times
+echo "From the archive to a passed boot: $(($(date +%s) - began)) s, with $(tail -n 1 ~/times) of CPU time"
 
 # The release's own binutils give the source lines.
 cd ~/c
