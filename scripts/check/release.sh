@@ -35,23 +35,22 @@ with_package() {
   [ "$code" = "$2" ] || { cat "$work/out"; echo "the package's ${*:3} exits with $code, not $2"; exit 1; }
 }
 
-BUG=post-expired with_package "$given/projects/ledger" 1 fuzz --runs 4 --seed 1 --fail-fast --jobs 1 --reports "$given/ledger"
-BUG=no-fsync with_package "$given/projects/log" 1 run torn-writes --seed 1 --jobs 1 --reports "$given/log"
-
 echo '== Debian'
 mmdebstrap --quiet --variant=extract --aptopt='Acquire::Languages "none"' \
   --include=base-files,dash,coreutils,findutils,grep,sed,tar,gzip,iproute2 trixie "$work/debian"
-as_user "$work/debian" all
+as_user "$work/debian" debian
 
 echo '== the package'
 for each in ledger:post-expired log:no-fsync; do
   BUG=${each#*:} with_package "$work/debian/home/user/${each%:*}" 1 replay --no-pack "$(cat "$work/debian/home/user/${each%:*}.bundle")"
   grep 'exactly reproduced' "$work/out"
 done
+BUG=post-expired with_package "$given/projects/ledger" 1 fuzz --runs 4 --seed 1 --fail-fast --jobs 1 --reports "$given/ledger"
+BUG=no-fsync with_package "$given/projects/log" 1 run torn-writes --seed 1 --jobs 1 --reports "$given/log"
 
 echo '== the oldest glibc'
 sysroot=$(node -e 'console.log((await import("./scripts/release/tools.mjs")).TOOLS)')/x86_64-conda-linux-gnu/sysroot
 mkdir -p "$work/old/bin" && cp -r "$sysroot/lib64" "$work/old" && cp "$(command -v busybox)" "$work/old/bin"
 for name in $(busybox --list | grep -vx busybox); do ln -s busybox "$work/old/bin/$name"; done
-as_user "$work/old" few
+as_user "$work/old" oldest
 echo 'The release has passed.'
