@@ -43,6 +43,10 @@ export const LAST_RESTART = 'the last restart';
 /** This and `LAST_RESTART` are counted as checks of the kind `recovery`. */
 export const LAST_POWER_LOSS = 'the last power loss';
 
+/** The checks of the kind `errors`: for an error whose outcome is unknown, and for one that the adapter reports as not done. */
+export const OF_ERRORS = ['unexplained error', 'unexplained refusal'] as const;
+export const isOfErrors = (site: string): boolean => OF_ERRORS.some((name) => name === site);
+
 interface OfCheck {
   readonly kind: CheckKind;
   readonly name: string;

@@ -4,8 +4,8 @@
  */
 
 import { keysOf, type Origin, originOf } from '../../campaign/known-failures/identity/origin.ts';
-import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import { type Circumstance, readCircumstance } from '../../plan/circumstance.ts';
+import { isOfErrors } from '../../plan/facts/facts.ts';
 import { type FindingFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { areOneMessage, messageDigest, tagOf } from '../../plan/message-digest.ts';
 import { failureAt } from '../../plan/same-failure.ts';

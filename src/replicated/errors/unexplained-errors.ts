@@ -4,10 +4,11 @@
  * finds out by itself that a restart has broken its connection.
  */
 
-import { allows, OF_ERRORS } from '../../engine/histories/workloads/allowances.ts';
+import { allows } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, isOfWatch, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { inputText } from '../../engine/histories/workloads/words.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
+import { OF_ERRORS } from '../../plan/facts/facts.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { digestOf } from '../../plan/secrets/source-lines.ts';
@@ -53,7 +54,7 @@ export class UnexplainedErrors {
   private readonly run: ClusterRun;
   private readonly clients: WorkloadClients;
   private readonly answers: Answer[] = [];
-  /** By place and client: the first success, and that of each kind. */
+  /** By place: the first success of each client, of each kind, and of each pair of those. */
   private readonly proofs = new Map<string, Attempt>();
 
   constructor(run: ClusterRun, cluster: Watched, clients: WorkloadClients) {
@@ -75,12 +76,17 @@ export class UnexplainedErrors {
     if (windowUs === undefined || isOfWatch(attempt.input)) return;
     if (error !== undefined && hasLostConflict(attempt, history, atUs, workload.timeoutMs * MS)) return;
     const place = `${windowUs} ${node.name}`;
-    const keys = [`${place} ${attempt.client} ${kindOf(attempt)}`];
-    if (this.takesAnyProof(node, windowUs)) keys.push(`${place} ${attempt.client}`);
-    const proof = keys.map((key) => this.proofs.get(key)).find((each) => each && each.returnSeq < attempt.callSeq);
+    const [ofClient, ofKind] = [`${place} ${attempt.client}`, `${place} ${kindOf(attempt)}`];
+    const ofBoth = `${ofClient} ${kindOf(attempt)}`;
+    const before = (key: string): Attempt | undefined => {
+      const success = this.proofs.get(key);
+      return success && success.returnSeq < attempt.callSeq ? success : undefined;
+    };
+    // Without faults no connection is stale, so any success shows that a client reaches its node.
+    const takesAny = this.windows.isUntouched && (before(ofKind) !== undefined || this.isReady(node, windowUs));
+    const proof = before(ofBoth) ?? (takesAny ? before(ofClient) : undefined);
     if (showsService(attempt))
-      for (const key of [keys[0]!, `${place} ${attempt.client}`])
-        if (!this.proofs.has(key)) this.proofs.set(key, attempt);
+      for (const key of [ofClient, ofKind, ofBoth]) if (!this.proofs.has(key)) this.proofs.set(key, attempt);
     this.answers.push({ attempt, atUs, error, place, proof, mayHaveHiddenCause: this.windows.mayHideCause });
   }
 
@@ -108,14 +114,10 @@ export class UnexplainedErrors {
       this.report(first!);
   }
 
-  /**
-   * Without faults no connection is stale. So once a node takes writes, any success shows that a client reaches it, and
-   * another client may show that it serves this kind.
-   */
-  private takesAnyProof(node: Machine, windowUs: Us): boolean {
-    const { isUntouched, seesElections } = this.windows;
+  /** A node that takes writes, under a leader that stays, owes each kind that it serves at any time in the window. */
+  private isReady(node: Machine, windowUs: Us): boolean {
     const isOwn = (write: Attempt): boolean => write.node === node.name && write.callUs > windowUs;
-    return isUntouched && seesElections && this.clients.writes.some(isOwn);
+    return this.windows.seesElections && this.clients.writes.some(isOwn);
   }
 
   /** `group` has the answers of one node to one kind of operation in one window. */

@@ -1,9 +1,9 @@
 /** What power losses have undone. Most of it is harmless, so the files that a program then looked for come first. */
 
 import { posix } from 'node:path';
-import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isOfType, type Placed } from '../../engine/recorded-events.ts';
+import { isOfErrors } from '../../plan/facts/facts.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import { HOME } from '../../programs/kernel/calls.ts';

@@ -1,7 +1,7 @@
 /** What the run without faults has shown. Faults are aimed at the work of that run, so its errors concern every later one. */
 
 import type { FirstRun } from '../../engine/first-run.ts';
-import { isOfErrors } from '../../engine/histories/workloads/allowances.ts';
+import { isOfErrors } from '../../plan/facts/facts.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { isInQuestion, outcomeOf } from '../../plan/outcome.ts';

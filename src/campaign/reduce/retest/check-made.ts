@@ -1,9 +1,15 @@
 /** Whether the runs of a retest have made the check that had failed. Without a count for it they prove no fix. */
 
-import { isOfErrors } from '../../../engine/histories/workloads/allowances.ts';
 import { readCircumstance } from '../../../plan/circumstance.ts';
 import { FactLog } from '../../../plan/facts/fact-log.ts';
-import { AT_END, type CheckKind, LAST_RESTART, NO_CRASH, WRITES_NEED_QUORUM } from '../../../plan/facts/facts.ts';
+import {
+  AT_END,
+  type CheckKind,
+  isOfErrors,
+  LAST_RESTART,
+  NO_CRASH,
+  WRITES_NEED_QUORUM,
+} from '../../../plan/facts/facts.ts';
 import { lackingIn } from '../../../plan/facts/lacking.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { isWithoutRestart, type Sought } from './sought.ts';

@@ -1,4 +1,5 @@
 /** The behaviours that fail a run although some correct designs have them. A workload names those of its system under `allow`. */
+import { OF_ERRORS } from '../../../plan/facts/facts.ts';
 import type { Anomaly, Attempt } from './attempt.ts';
 
 export const OF_DUMPS = [
@@ -8,9 +9,6 @@ export const OF_DUMPS = [
   'duplicated in a dump',
   'reordered in a dump',
 ] as const;
-
-/** An error in a calm window, whose outcome is unknown, and one that the adapter reports as not done. */
-export const OF_ERRORS = ['unexplained error', 'unexplained refusal'] as const;
 
 export const ALLOWANCES = [
   'read goes back',
@@ -41,8 +39,6 @@ export interface Allowing {
 }
 
 export const allows = ({ allow }: Allowing, name: Allowance): boolean => allow?.includes(name) === true;
-
-export const isOfErrors = (site: string): boolean => OF_ERRORS.some((name) => name === site);
 
 export const isAllowance = (name: string): name is Allowance => ALLOWANCES.includes(name as Allowance);
 
