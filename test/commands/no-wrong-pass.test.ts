@@ -2,12 +2,14 @@
  * A store prints a line whenever it has misbehaved. Its bugs are crossed with edits that repair nothing, and the commands
  * take turns. None may exit with 0 after that line.
  */
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Evidence } from '../../src/system/run/evidence.ts';
+import { compiled } from '../programs/linux/kit.ts';
+import { kvStore } from '../programs/linux/kv-store.ts';
 import { inProcess } from '../support/in-process.ts';
-import { everyNth } from '../support/sweep.ts';
+import { everyNth, REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const FIXTURE = join(import.meta.dirname, '../fixtures/misbehaving');
@@ -31,6 +33,29 @@ const PLACES = [
   { members: ['n3'], isAfterRestart: true },
 ];
 
+/**
+ * Bugs whose every act a client can see, for each kind of workload. They also run as rare bugs, which hit only one in
+ * `ONE_IN` requests of a kind.
+ */
+const OF_EACH_KIND = {
+  log: ['throws', 'loses appends'],
+  'key-value': ['throws at reads', 'invents a value'],
+  register: ['sheds load', 'reads old values'],
+  set: ['throws', 'loses adds', 'lists a new value'],
+  lock: ['throws', 'grants a held lock'],
+  transactions: ['throws', 'invents an element', 'loses transactions'],
+  queue: ['throws', 'loses messages', 'invents a message'],
+  own: ['throws instead of refusing', 'miscounts'],
+};
+const ONE_IN = 25;
+const OPTIONS: Readonly<Record<string, object>> = {
+  'key-value': { cas: false },
+  register: { cas: false },
+  lock: { leaseMs: 400 },
+  transactions: { isolation: 'serializable' },
+  queue: { redeliveryMs: 400 },
+};
+
 /** A member that never serves an operation is no bug, because many followers do not. */
 const bugs = Object.entries(BUGS).flatMap(([kind, names]) =>
   names.flatMap((bug, at) =>
@@ -44,13 +69,13 @@ const bugs = Object.entries(BUGS).flatMap(([kind, names]) =>
 );
 type Bug = (typeof bugs)[number];
 
-function configOf(kind: string, { hasOptions = true, durationMs = 1_200 } = {}): string {
+function configOf(kind: string, { hasOptions = true, durationMs = 1_200, everyMs = 200 } = {}): string {
   const options = { dump: true, ...(kind === 'log' && { commit: true }) };
   const workload = {
     kind,
     burstMax: 2,
-    everyMs: 200,
-    ...(kind !== 'log' && { cas: false }),
+    everyMs,
+    ...OPTIONS[kind],
     ...(hasOptions && options),
   };
   const times = { durationMs, faultMsMax: 300, timeoutMs: 6_000, episodes: 1, ready: 'first-write' };
@@ -79,6 +104,7 @@ const COMMANDS = {
   retest: ['corpus', 'run'],
 };
 type Command = keyof typeof COMMANDS;
+const SEARCHES = [COMMANDS.run, COMMANDS.fuzz, COMMANDS.explore, COMMANDS.gate];
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -150,7 +176,7 @@ it('run does not pass if only its run without faults has met the bug', async () 
 
 it.each(everyNth(2, Object.keys(BUGS)))('the correct %s store passes each search', async (kind) => {
   const cwd = projectOf(kind);
-  for (const words of [COMMANDS.run, COMMANDS.fuzz, COMMANDS.explore, COMMANDS.gate]) {
+  for (const words of SEARCHES) {
     const { code, hasMisbehaved, screen } = await observed(cwd, ...words);
     expect([code, hasMisbehaved], screen).toEqual([0, false]);
   }
@@ -178,4 +204,55 @@ describe(`of ${cells.length} cells`, () => {
       await annotate(hasMisbehaved ? 'misbehaved' : 'behaved');
     },
   );
+});
+
+async function expectNoPass(cwd: string, words: readonly string[]): Promise<void> {
+  const { code, hasMisbehaved, screen } = await observed(cwd, ...words);
+  expect(hasMisbehaved, screen).toBe(true);
+  expect([1, 2], screen).toContain(code);
+}
+
+const kindCells = Object.entries(OF_EACH_KIND)
+  .flatMap(([kind, names]) => names.flatMap((bug) => [ONE_IN, 1].map((oneIn) => ({ kind, bug, oneIn }))))
+  // An operation that never works is an error of the config.
+  .filter(({ bug, oneIn }) => oneIn > 1 || !/^(throws|throws at reads|sheds load)$/.test(bug))
+  .map((cell, at) => ({ ...cell, words: SEARCHES[at % SEARCHES.length]! }));
+
+describe(`of ${kindCells.length} cells with each kind of workload`, () => {
+  it.for(everyNth(19, kindCells))('$words.0: a $kind $bug, at one in $oneIn requests', async (cell) => {
+    const { kind, bug, oneIn, words } = cell;
+    // Clients wait while they hold a lock, and few of the stock's writes are refused.
+    const durationMs = oneIn > 1 && (kind === 'lock' || kind === 'own') ? 4_000 : 1_200;
+    const config = configOf(kind, { everyMs: oneIn > 1 ? 15 : 200, durationMs });
+    const file = JSON.stringify({ bug, oneIn, members: ALL });
+    await expectNoPass(projectOf(kind, { 'firedrill.config.mjs': config, 'a.bug.json': file }), words);
+  });
+});
+
+const linuxCells = ['invents a value', 'reads old values', 'hangs up', 'ignores a request', 'aborts', 'exits']
+  .flatMap((bug) => [ONE_IN, 3].map((oneIn) => ({ bug, oneIn })))
+  .map((cell, at) => ({ ...cell, words: SEARCHES[at % SEARCHES.length]! }));
+
+describe(`of ${linuxCells.length} cells with Linux programs`, () => {
+  const builds = compiled({ adapter: ['kv-adapter.c'], kv: ['-DSKIPS=0', 'kv-misbehaving.c'] });
+
+  function linuxProject(bug: string, oneIn: number): string {
+    const { workload, ...rest } = kvStore('.', 'kv');
+    const services = { n1: { command: ['./kv'], env: { BUG: bug, ONE_IN: String(oneIn) } } };
+    const definition = { ...rest, services, workload: { ...workload, everyMs: 20 }, faultMsMax: 100, episodes: 1 };
+    const config = `import { defineSystem } from 'firedrill/node';
+      export default defineSystem(${JSON.stringify(definition)});`;
+    const cwd = projectOf('key-value', { 'firedrill.config.mjs': config });
+    for (const name of ['kv', 'adapter']) copyFileSync(join(builds, name), join(cwd, name));
+    return cwd;
+  }
+
+  it('the correct store passes', REPETITION, async () => {
+    const { code, hasMisbehaved, screen } = await observed(linuxProject('none', 1), ...COMMANDS.run);
+    expect([code, hasMisbehaved], screen).toEqual([0, false]);
+  });
+
+  it.for(everyNth(12, linuxCells))('$words.0: the store $bug, at one in $oneIn requests', async (cell) => {
+    await expectNoPass(linuxProject(cell.bug, cell.oneIn), cell.words);
+  });
 });
