@@ -43,6 +43,9 @@ it.each([
   ['12 200 34 7 99', 'n1 prints 12 200 34 7 99', 'n1 prints [withheld]'],
   ['483920', 'n1 prints 483920', 'n1 prints [withheld]'],
   ['open: the key file ENOENT', 'n1: "open: the key file ENOENT"', 'n1: "[withheld] ENOENT"'],
+  ['7', 'n1 prints 7', 'n1 prints [withheld]'],
+  ['a', '0.1 s n1 | a\n', '0.1 s n1 | [withheld]\n'],
+  ['7', 'n1 leads in term 7', 'n1 leads in term 7'],
   ['leader', 'n1 becomes leader', 'n1 becomes leader'],
 ])('after a program has printed %j, %j becomes %j', (line, text, shown) => {
   expect(publishedText(text)).toBe(text);

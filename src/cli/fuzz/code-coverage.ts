@@ -8,6 +8,7 @@ import type { Counts } from '../../campaign/code-coverage/collector.ts';
 import type { System } from '../../engine/system.ts';
 import { writeInReports, writeWhole } from '../../plan/input/write-file.ts';
 import type { BinaryCoverage } from '../../plan/own-code.ts';
+import { declareNames } from '../../plan/publishing/knowledge.ts';
 import { binaryCoverageLines } from '../../report/binary-coverage.ts';
 
 export interface CodeCoverage {
@@ -54,6 +55,8 @@ export class CoverageFolder {
     ]);
     const tallies = this.binaries.read();
     const text = `${[...records, ...tallies.flatMap((each) => each.lcov())].join('\n')}\n`;
+    // It has only the names of files and functions.
+    declareNames(text);
     writeInReports(lcov, () => writeWhole(lcov, text));
     const lines = files.flatMap((each) => each.lines);
     const handlers = files.flatMap(({ file, probes }) =>

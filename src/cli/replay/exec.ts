@@ -1,6 +1,8 @@
 /** `replay --exec` runs a command of the user on one host, in the middle of a repeated run. */
+
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { quoted } from '../../plan/publishing/knowledge.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -81,7 +83,7 @@ class Command {
   }
 
   textOf(fd: 1 | 2): string {
-    return masked(Buffer.concat(this.output[fd]).toString());
+    return masked(Buffer.concat(this.output[fd]).toString()).replace(/.+/g, quoted);
   }
 
   kill(): void {

@@ -1,7 +1,7 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { withQuotedData } from '../../report/recording/calls.ts';
+import { shownCall } from '../../report/recording/calls.ts';
 
 interface Part {
   readonly fromUs: number | null;
@@ -22,6 +22,6 @@ export function collectCalls(
   if (systemOf(plan.system).environment === undefined)
     throw new UserError(`--strace: ${plan.system} has no Linux program`, 'use --raw to see the records of its trace');
   return (line, atUs, host) => {
-    if (isWithin(part, atUs, host)) lines.push(withQuotedData(line));
+    if (isWithin(part, atUs, host)) lines.push(shownCall(line));
   };
 }

@@ -5,6 +5,7 @@ import type { Drill } from '../../plan/drilled.ts';
 import { isRecord, parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
 import { upgradedReport } from '../../plan/older-files/documents.ts';
+import { restored } from '../../plan/publishing/private.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { REPORT_VERSION } from '../../report/model.ts';
@@ -83,5 +84,5 @@ export function readMutants(path: string): readonly MutantFate[] {
 }
 
 function readJson(path: string, what: string): unknown {
-  return parseJson(readText(path, what), path).value;
+  return parseJson(restored(readText(path, what)), path).value;
 }

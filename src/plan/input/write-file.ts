@@ -3,7 +3,9 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { attempt, succeeds } from '../attempt.ts';
 import { published, withSecretsMasked } from '../publishing/data.ts';
 import { IS_CI } from '../publishing/mode.ts';
+import { keepWhole } from '../publishing/private.ts';
 import type { Published } from '../publishing/text.ts';
+import { hasWithheld } from '../publishing/text.ts';
 import { warnOfSecrets } from '../secrets/leaving.ts';
 import { isUserError, systemReason, UserError } from '../user-error.ts';
 
@@ -26,8 +28,12 @@ export function writeInReports(path: string, write: () => void): void {
   });
 }
 
-/** Writes a file in one step, without the text of programs. */
-export const writeWhole = (path: string, text: string): void => writePublished(path, published(text));
+/** Writes a file in one step, without the text of programs. A reader of JSON on this machine gets that back through `restored`. */
+export function writeWhole(path: string, text: string): void {
+  const shown = published(text);
+  if (text.startsWith('{') && hasWithheld(shown) && !IS_CI) keepWhole(shown, withSecretsMasked(text));
+  writePublished(path, shown);
+}
 
 export function writePublished(path: string, text: Published): void {
   warnOfSecrets(path, text);

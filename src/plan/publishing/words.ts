@@ -20,6 +20,9 @@ const HASH_DIGITS = 8;
 /** How our sentences set off a quote. */
 const BEFORE_QUOTE = /(["'(`]|: |=)[^\p{L}\p{N}\s]*$/u;
 const AFTER_QUOTE = /^[^\p{L}\p{N}\s]*(["')\]`;,]|\.{3}|$|\n|\. | {2})/u;
+/** How logs, traces and steps show a whole line, which may be one letter of a secret. */
+const BEFORE_LINE = /(\n|\bprints\s|\s\|\s|\]:\s|:\s")[^\p{L}\p{N}\s]*$/u;
+const AFTER_LINE = /^[^\p{L}\p{N}\s]*($|\n|\s{2}\[)/u;
 /** A shorter line, such as a small number, is in our sentences by chance. */
 const QUOTE_LENGTH_MIN = 4;
 
@@ -62,9 +65,10 @@ const isQuote = (phrase: string): boolean => known.phrases.quotes.has(phrase) &&
 /** The less a short line of a program says, the more clearly it must be set off as a quote. */
 function isSetOff(text: string, from: number, to: number): boolean {
   const part = text.slice(from, to);
-  if (/\s.*\s|\d{6}/.test(part)) return true;
-  if (part.length < QUOTE_LENGTH_MIN || !AFTER_QUOTE.test(text.slice(to, to + 8))) return false;
-  return /\s|\d{4}/.test(part) || BEFORE_QUOTE.test(text.slice(Math.max(0, from - 8), from));
+  const [before, after] = [text.slice(Math.max(0, from - 12), from), text.slice(to, to + 8)];
+  if (/\s.*\s|\d{6}/.test(part) || (BEFORE_LINE.test(before) && AFTER_LINE.test(after))) return true;
+  if (part.length < QUOTE_LENGTH_MIN || !AFTER_QUOTE.test(after)) return false;
+  return /\s|\d{4}/.test(part) || BEFORE_QUOTE.test(before);
 }
 
 /** For each word, whether it is part of a text that `quoted` has noted. */

@@ -1,8 +1,10 @@
 /** The result of `confirm` beside its bundle, for reports. */
+
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { attempt } from '../../plan/attempt.ts';
 import { writeWhole } from '../../plan/input/write-file.ts';
+import { restored } from '../../plan/publishing/private.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { summaryLines, type Verdict } from './verdict.ts';
 
@@ -34,7 +36,7 @@ export function saveVerdict(bundle: string, traceHash: string, verdict: Verdict,
 }
 
 function confirmationLines(bundle: string, traceHash: string, command: string): string[] {
-  const saved = attempt(() => SAVED.parse(JSON.parse(readFileSync(savedPath(bundle), 'utf8'))), undefined);
+  const saved = attempt(() => SAVED.parse(JSON.parse(restored(readFileSync(savedPath(bundle), 'utf8')))), undefined);
   const offer = `  ${command} --out FOLDER`;
   // The file may be that of another run with the same name.
   if (saved?.traceHash !== traceHash)

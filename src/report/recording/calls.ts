@@ -1,6 +1,6 @@
 import { PART_BYTES_MAX } from '../../campaign/storage/bundles/recording-file.ts';
 import type { Part } from '../../campaign/storage/bundles/recording-form.ts';
-import { quoted } from '../../plan/publishing/knowledge.ts';
+import { IS_CI, withholdsText } from '../../plan/publishing/mode.ts';
 
 const WITH_DATA =
   /^[^(]* (p?read(64)?|p?write(64)?|send\w*|recv\w*|getrandom|setsockopt|IORING_OP_(READ|WRITE|SEND|RECV)\w*)\(/;
@@ -13,9 +13,8 @@ const DATA = /(\(|, )(?:".*"(?:\.{3})?|0x[\da-f]+(?=, [^"]*$))/s;
  */
 export const withoutData = (line: string): string => (WITH_DATA.test(line) ? line.replace(DATA, '$1""...') : line);
 
-/** The line of a call with its data, which is noted as a program's text. */
-export const withQuotedData = (line: string): string =>
-  WITH_DATA.test(line) ? line.replace(/(?<=").*(?=")/s, quoted) : line;
+/** The line of a call for the terminal. */
+export const shownCall = (line: string): string => (IS_CI && withholdsText() ? withoutData(line) : line);
 
 /** The system calls of a run. Of more than a recording can hold, it keeps the last. */
 export class CallList {
