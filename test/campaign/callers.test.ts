@@ -54,11 +54,11 @@ describe('an accepted crash in a helper covers only its own call', () => {
   describe('in a binary', () => {
     const root = compiled({ checks: ['-g', 'two-checks.c'] });
 
-    it('whose sources are beside the config', async () => {
+    it.each(['abort', 'exit'])('whose sources are beside the config, and which calls %s', async (way) => {
       onTestFinished(() => setActiveConfig(undefined));
       setActiveConfig({ file: join(import.meta.dirname, '../fixtures/linux/c/firedrill.config.mjs') } as never);
       const failures = [];
-      for (const bug of ['first', 'second']) failures.push(await failureOf(root, { command: ['./checks', bug] }));
+      for (const bug of ['first', 'second']) failures.push(await failureOf(root, { command: ['./checks', bug, way] }));
       expect(coverage(failures)).toEqual([[0], [1]]);
     });
   });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { variablesChange, variablesOf } from '../../campaign/project.ts';
@@ -17,7 +17,7 @@ import { masked } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { nativePart } from '../../programs/toolchain/compile.ts';
 import { isCheckable } from '../../replicated/confirm/expected.ts';
-import { writeReproduction } from '../../replicated/confirm/folder/write.ts';
+import { type Origin, writeReproduction } from '../../replicated/confirm/folder/write.ts';
 import { requireOwnNode } from '../../replicated/confirm/machine/own-node.ts';
 import type { DiskKind } from '../../replicated/confirm/outcome.ts';
 import { checkMachine, type Machine, requirePlatform } from '../../replicated/confirm/preflight.ts';
@@ -27,6 +27,7 @@ import type { Schedule } from '../../replicated/confirm/schedule.ts';
 import { DEFAULTS, playSeries, type Run } from '../../replicated/confirm/series.ts';
 import { exitCodeOf, runLine, summaryLines, verdictOf } from '../../replicated/confirm/verdict.ts';
 import { cut } from '../../report/explain/words.ts';
+import { isChoice } from '../../system/definition/settings.ts';
 import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
@@ -82,12 +83,19 @@ export async function confirm(options: ConfirmOptions, out: CommandOutput, engin
     const schedule = (await simplest(path, replayed, definition, engine)).schedule();
     const folder = resolve(options.out ?? join(work, 'reproduction'));
     checkFolder(folder);
-    await writeReproduction(folder, schedule, variablesOf());
+    await writeReproduction(folder, schedule, choicesAmong(variablesOf()));
     const traceHash = isOtherRun ? undefined : bundle.expected.hash;
     return await playAndTell({ path, traceHash, folder, schedule, machine }, options, out);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }
+}
+
+/** A reproduction is sent to others, so it has only those values of variables that choose a mode or a file. */
+function choicesAmong(variables: Origin['variables']): Origin['variables'] {
+  const kept = (value: string | null): string | null =>
+    value !== null && (isChoice(value) || existsSync(value)) ? value : null;
+  return Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, kept(value)]));
 }
 
 function tellUnchecked(bundle: string, { expected }: Schedule, { json }: ConfirmOptions, out: CommandOutput): number {

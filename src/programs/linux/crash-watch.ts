@@ -56,7 +56,7 @@ export class CrashWatch {
   private reporterStack: CodeStack | undefined;
   private scene: (CrashScene & { readonly atUs: Us }) | undefined;
   private errorExit = { atUs: -Infinity, program: '', code: 0 };
-  private exitStack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
+  private exitStack: { readonly atUs: Us; readonly frames: CodeStack } | undefined;
   /** A crash whose report may not be complete. */
   private open: { readonly atUs: Us; signal: string; end?: End | undefined; isHarmful?: boolean } | undefined;
 
@@ -112,8 +112,8 @@ export class CrashWatch {
   /** The running thread exits with an error code. A script that has started it may then do so too, without a stack. */
   keepExit(program: string, code: number): void {
     if (program !== '') this.errorExit = { atUs: this.nowUs, program, code };
-    const names = namesIn(this.runningStack());
-    if (names.length > 0) this.exitStack = { atUs: this.nowUs, names };
+    const frames = this.runningStack();
+    if (frames.length > 0) this.exitStack = { atUs: this.nowUs, frames };
   }
 
   /** The arguments of a finding that tell this crash from others in the same function, or in a shared helper. */
@@ -238,9 +238,11 @@ export class CrashWatch {
     const { exitStack, nowUs } = this;
     const at = printed.findLastIndex(({ line }) => line === error);
     const logged = at < 0 ? [] : printedFunctions(printed.slice(at + 1).map(({ line }) => line));
-    const unwound = exitStack !== undefined && exitStack.atUs >= nowUs - RECENT_US ? exitStack.names : [];
+    const unwound = exitStack !== undefined && exitStack.atUs >= nowUs - RECENT_US ? exitStack.frames : [];
     const lines = at < 0 ? [] : linesAround(printed, at, nowUs, false);
-    return originArgs(ownFunctions(logged.length > 0 ? logged : unwound), lines, error);
+    if (logged.length > 0) return originArgs(ownFunctions(logged), lines, error);
+    const callLines = unwound.slice(1, FUNCTIONS_MAX).map(({ source }) => source);
+    return { ...originArgs(ownFunctions(namesIn(unwound)), lines, error), ...nonEmpty({ callLines }) };
   }
 
   private linesSince(fromUs: Us): string[] {

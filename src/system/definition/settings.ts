@@ -20,7 +20,7 @@ const digestOf = (value: string | number): string => hash('sha256', `${value}`).
 const listsOf = (definition: object): Record<string, Values> => Reflect.get(definition, 'settings') ?? {};
 
 /** A round number with its unit, or up to three usual words such as `read-index`. */
-const isChoice = (value: string): boolean =>
+export const isChoice = (value: string): boolean =>
   /^(\d{1,5}0*[a-z]{0,3})?$/i.test(value) ||
   (/^[a-z\d]+([-_.][a-z\d]+){0,2}$/i.test(value) &&
     value.split(/[-_.]/).every((word) => !/\d{4}/.test(word) && isOwnWord(word)));

@@ -27,7 +27,10 @@ const FAILS = { codes: [1] };
 const REFUSES = { codes: [64] };
 /** It leaves the bundle, the pack and the database that the other lines read. */
 const FUZZ: Line = ['fuzz --seeds 1 --jobs 1 --keep night', FAILS];
-const CONFIRM: Line = ['confirm BUNDLE --runs 1 --controls 1 --jobs 1 --disk model --out reports/repeat', FAILS];
+const CONFIRM: Line = [
+  'confirm BUNDLE --runs 1 --controls 1 --jobs 1 --disk model --out reports/repeat',
+  { ...FAILS, isLocal: true },
+];
 
 /** The lines of a group depend on each other. CI gives each group to one of the failures, and a whole sweep to all. */
 const GROUPS: readonly (readonly Line[])[] = [
@@ -177,7 +180,7 @@ describe('published output', { timeout: 1_800_000 }, () => {
     needsNamespaces();
 
     it.for(FAILURES.slice(0, sweep(1, FAILURES.length)))('has none after a $fails of a $runtime program', (failure) =>
-      new Job(failure).check([FUZZ, CONFIRM]),
+      new Job(failure).check([FUZZ, CONFIRM, ['confirm BUNDLE --runs 1 --controls 1 --jobs 1 --disk model --json']]),
     );
   });
 
