@@ -64,9 +64,9 @@ function withMasksAsWords({ args, ...finding }: RealFinding): RealFinding {
 const lettersOf = (text: string): string => text.replace(/\P{L}/gu, '');
 
 /** A reproduction may be published. Of a text with masks, it has the length and the digest of each part between them. */
-function digestOf(text: string): string {
-  const parts = text.split(ANY_TEXT).map(lettersOf);
-  return parts.length === 1 ? messageDigest(text) : parts.map((part) => part.length + tagOf(part)).join(ANY_TEXT);
+function digestOf(expected: string): string {
+  const parts = expected.split(ANY_TEXT).map(lettersOf);
+  return parts.length === 1 ? messageDigest(expected) : parts.map((part) => part.length + tagOf(part)).join(ANY_TEXT);
 }
 
 /** Whether the letters begin with the first of these parts and end with the last, and have the others between them. */
