@@ -7,9 +7,18 @@ import { endings } from './runs.ts';
 
 const HANDLER = "process.on('uncaughtException', (error) => (console.error(error), process.exit(1)));";
 
+const REFUSED = "connect(9, 'n1').on('error', ({ message }) => (console.error(message), process.exit(1)))";
+const TIMES_OUT = `createServer((socket) => socket.resume().on('end', () => {
+  console.error('FATAL waiting for the lock: timed out');
+  process.exit(1);
+})).listen(7, () => connect(7, 'n1').end());`;
+const helper = (code: string): string =>
+  `spawn(process.execPath, ['-e', ${JSON.stringify(code)}], { stdio: 'inherit' })`;
+
 /** The service ends once, after the first writes. The adapter keeps the set itself. */
 function ending(code: string, more: object = {}) {
   const entry = program(`
+    import { spawn } from 'node:child_process';
     import fs from 'node:fs';
     import { connect, createServer } from 'node:net';
     import { Worker } from 'node:worker_threads';
@@ -38,18 +47,32 @@ it.each([
   `${HANDLER} undefined.compact()`,
   "console.error('connect ECONNREFUSED'); process.exit(1)",
   "connect(9, 'n1').on('error', ({ message }) => (console.error(message), console.error('bad index'), process.exit(1)))",
+  REFUSED,
+  TIMES_OUT,
+  "process.on('SIGTERM', () => process.exit(1)); process.kill(process.pid, 'SIGTERM')",
+  helper(
+    "try { undefined.all } catch (error) { console.error('FATAL cannot compact'); console.error(error); process.exit(1) }",
+  ),
 ])('a node in Node fails the run with `%s`, if no fault explains that', async (code) => {
   expect(await endings(ending(code), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
 });
 
 it.each([
-  ["connect(9, 'n1').on('error', ({ message }) => (console.error(message), process.exit(1)))", {}],
+  [REFUSED, { strikes: [{ fault: 'process.pause', host: 'n1', atMs: 1_000, forMs: 200 }] }],
+  [helper("console.error('nothing to compact'); process.exit(1)"), {}],
   ["console.error('reloading'); process.exit(1)", { logLines: { harmless: [/reloading/] } }],
   ['process.abort()', { failOnCrash: 'none' }],
 ])('`%s` is allowed with %o', async (code, more) => {
   expect(await endings(ending(code, more), 1)).toEqual(['passed']);
 });
 
+it('a connection that is closed explains no timeout, also after a fault', async () => {
+  const strikes = [{ fault: 'disk.full', host: 'n1', atMs: 500, forMs: 100 }];
+  expect(await endings(ending(TIMES_OUT, { strikes }), 1)).toEqual([expect.stringMatching(/^fatal-exit/)]);
+});
+
+const worker = (code: string): string => `new Worker(${JSON.stringify(code)}, { eval: true })`;
+const POSTS = "require('node:worker_threads').parentPort.postMessage('next');";
 const FAILED_WRITE =
   "await new Promise((done) => setTimeout(done, 200)); try { fs.writeFileSync('wal', Buffer.alloc(9000)); } catch {}";
 const TAKES_INPUT = `await new Promise((done) => {
@@ -60,6 +83,8 @@ const TAKES_INPUT = `await new Promise((done) => {
 it.each([
   ["console.error('the journal is gone'); process.exit(1)", /^passed/],
   [`${TAKES_INPUT} console.error('the journal is gone'); process.exit(1)`, /^fatal-exit/],
+  [`${worker(`${POSTS} setInterval(() => {}, 1000)`)}.on('message', () => process.exit(1))`, /^fatal-exit/],
+  [`${worker(`${POSTS} process.exit()`)}.on('message', () => process.exit(1))`, /^passed/],
   ["throw new Error('the journal is gone')", /^crash at/],
   ["throw new Error('cannot append (ENOSPC)')", /^passed/],
   ['process.abort()', /^fatal-exit/],

@@ -54,7 +54,10 @@ export class End implements Channel {
 
   private announce(): void {
     this.later(() => {
-      if (!this.isClosed && this.wake !== null && this.inbox.length > 0) this.owner?.enter(this.wake);
+      if (this.isClosed || this.wake === null || this.inbox.length === 0) return;
+      // What a program has sent before its end is its last words, and no new input.
+      if (!this.peer.isClosed && this.peer.owner?.isAlive) this.owner?.intake?.takes();
+      this.owner?.enter(this.wake);
     });
   }
 }

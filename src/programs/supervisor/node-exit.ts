@@ -15,6 +15,8 @@ const RECENT = { lines: 50, us: SECOND };
 
 export class NodeExit {
   hasListened = false;
+  /** The signal that it has sent to itself. That reports an error, and asks nothing. */
+  raised = '';
   /** The program has crashed, which is reported by itself. */
   private isCrash = false;
   private wasAsked = false;
@@ -43,8 +45,10 @@ export class NodeExit {
 
   /** A program that survives any other signal goes on. */
   signal(name: string, deliver: () => void): void {
-    const wasAsked = this.wasAsked || STOP_SIGNALS.test(name);
-    this.wasAsked = true;
+    const isRequest = name !== this.raised;
+    const wasAsked = this.wasAsked || (isRequest && STOP_SIGNALS.test(name));
+    this.raised = '';
+    this.wasAsked ||= isRequest;
     deliver();
     this.wasAsked = wasAsked;
   }
@@ -68,7 +72,7 @@ export class NodeExit {
     const { around, machine, world } = this.host;
     if (code !== 0) this.ofParent?.inherit(intake);
     const name = posix.basename(unit.birth?.argv[0] ?? unit.image.name);
-    if (this.isCrash || !unit.isService || !this.counts(name, code)) return;
+    if (this.isCrash || !unit.isService || !this.mayCount(code)) return;
     const linesSince = (fromUs: Us): string[] =>
       this.printed.filter(({ atUs }) => atUs >= fromUs).map(({ line }) => line);
     const moment = { code, signal: '', name, lastLines: linesSince(intake.inputUs) };
@@ -78,7 +82,9 @@ export class NodeExit {
       .split(/\W+/)
       .findLast((word) => FROM_FAULTS.test(word));
     const isAbort = code === ABORTED;
-    const isAccident = NODE_PROGRAMMING_ERROR.test(read.error);
+    const lastWords = this.wasAsked ? [read.error] : [read.error, ...moment.lastLines];
+    const isAccident = lastWords.some((line) => NODE_PROGRAMMING_ERROR.test(line));
+    if (!isAccident && this.isRoutine(name, code)) return;
     const error = read.error || (isAbort ? 'process.abort()' : '');
     const exit = {
       ...read,
@@ -94,12 +100,16 @@ export class NodeExit {
   }
 
   /** The children of a web service are for their parent to handle, and a parent may replace its workers. */
-  private counts(name: string, code: number): boolean {
+  private mayCount(code: number): boolean {
+    const { host, unit } = this;
+    if (unit.birth !== undefined) return code !== 0 && isOfNode(host, unit);
+    return code !== 0 || (this.hasListened && host.around.crashes.hasWorkload);
+  }
+
+  private isRoutine(name: string, code: number): boolean {
     const { around, world } = this.host;
     const { birth } = this.unit;
-    if (birth === undefined) return code !== 0 || (this.hasListened && around.crashes.hasWorkload);
-    const isWorker = this.hasListened || birth.ipc !== undefined || birth.thread !== undefined;
-    const end = { name, code, role: isWorker ? 'server' : 'helper', livedUs: world.nowUs - this.startedUs } as const;
-    return isOfNode(this.host, this.unit) && code !== 0 && !around.crashes.isRoutine(end);
+    const isHelper = birth !== undefined && !this.hasListened && birth.ipc === undefined && birth.thread === undefined;
+    return isHelper && around.crashes.isRoutine({ name, code, role: 'helper', livedUs: world.nowUs - this.startedUs });
   }
 }

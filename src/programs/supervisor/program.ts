@@ -307,6 +307,7 @@ export class Program implements Syscalls, Owner {
   }
 
   kill(pid: number, signal: string): boolean {
+    if (pid === this.pid && signal !== '') this.ending.raised = signal;
     return this.isAlive && this.host.kill(pid, signal);
   }
 

@@ -136,7 +136,12 @@ export class Disturbances {
     if (code === FROM_OUTSIDE) return this.followsOutside(life);
     // It is an error of the network. A connection to a client counts too.
     if (this.isCalm && !this.isStarting(startedUs)) return false;
-    const wasClosed = (peer: number): boolean => this.follows(life, this.closedUs[this.pairOf(host, peer)]);
+    // Without a fault only the start explains it. Once clients have been served, only a late peer does.
+    if (this.isCalm && this.engine.acknowledged > 0)
+      return !isTimeout && this.peersOf(life).some((peer) => this.hasLost(life, peer));
+    // Connections are closed all the time, and nobody waits for one that is.
+    const wasClosed = (peer: number): boolean =>
+      !isTimeout && this.follows(life, this.closedUs[this.pairOf(host, peer)]);
     if (this.follows(life, this.failedLookupUs[host])) return true;
     const contacts = this.contactsOf(life);
     if (contacts.some((peer) => this.hasLost(life, peer) || wasClosed(peer))) return true;

@@ -1,16 +1,20 @@
 /** The ends of all processes of a service are judged, and not only that of its first one. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
+import { layerOf, workFolder, writeLayout } from '../containers/kit.ts';
 import { program } from '../node/programs.ts';
 import { compiled } from './kit.ts';
 
-const root = compiled({ ends: ['ends.c'] });
+const root = compiled({ ends: ['ends.c'], plain: ['-static', '-s', 'ends.c'], own: ['-static', '-g', 'ends.c'] });
+const images = workFolder();
 
 const CALLS = `import { connect } from 'node:net';
   setInterval(() => connect(7, 'db').on('error', () => {}).resume().end('request'), 100);`;
 
-function run(script: string, more: object = {}) {
-  const services = { db: { command: ['sh', '-c', script] }, caller: program(CALLS) };
+function run(script: string, more: object = {}, db: object = { command: ['sh', '-c', script] }) {
+  const services = { db, caller: program(CALLS) };
   return replay(
     defineSystem({ root, services, faults: [], durationMs: 1_500, requireWork: false, finalRestart: false, ...more }),
     1,
@@ -46,6 +50,17 @@ it.each([
 ])('the end of %s', async (_, script, more, expected) => {
   const { verdict, reason } = await run(script, more);
   expect([verdict, reason]).toEqual([expected ? 'failed' : 'passed', expect.stringContaining(expected)]);
+});
+
+it.each([
+  ["a tool of the user's", 'own', 'checks-again', KILLED, 'failed'],
+  ['a tool of the distribution', 'plain', 'checks-again', KILLED, 'passed'],
+])('the error code of %s in /usr/bin', async (_, binary, mode, more, expected) => {
+  const layers = [layerOf({ 'usr/bin/ends': readFileSync(join(root, binary)) })];
+  const config = { Entrypoint: ['/usr/bin/ends', mode], WorkingDir: '/data' };
+  const image = writeLayout(join(images, `${binary}-${mode}`), { layers, config });
+  const { verdict, reason } = await run('', more, { image });
+  expect([verdict, reason.includes('ends exits with 3')], reason).toEqual([expected, expected === 'failed']);
 });
 
 const HANDLER = "export default () => new Response('done');";

@@ -16,14 +16,17 @@ const OF_SCRIPTS =
 /** Every abort passes through these, and a bad pointer that they get is their caller's bug. */
 const RUNTIME = /^(lib(c|pthread|stdc\+\+|c\+\+(abi)?|gcc_s|[atl]san|ubsan)|ld)[.-]/;
 
-/** A user's own program may have such a name too. Those of a distribution are outside the project, and have no debug information. */
-function isPartOfScript({ executable, code }: Process): boolean {
-  if (!OF_SCRIPTS.test(posix.basename(executable))) return false;
+/** The programs of a distribution are outside the project, and have no debug information. */
+export function isOfDistribution({ executable, code }: Process): boolean {
   const mapping = code.find(({ path }) => path === executable);
   const binary = mapping && binaryAt(mapping.real);
   if (binary === undefined || binary.launcher !== undefined) return true;
   return !executable.startsWith(`${HOME}/`) && !binary.isGo && !binary.elf.sections.has('.debug_info');
 }
+
+/** A user's own program may have such a name too. */
+const isPartOfScript = (process: Process): boolean =>
+  OF_SCRIPTS.test(posix.basename(process.executable)) && isOfDistribution(process);
 
 /** The name under which a process was started, or '' if it is part of a script. */
 export const programOf = (process: Process): string => (isPartOfScript(process) ? '' : process.startedAs);

@@ -1,7 +1,7 @@
 /** What the kernel knows about a process that ends. */
 import { posix } from 'node:path';
 import { OTHER_THREADS_US } from '../../kernel/intake.ts';
-import { programOf } from '../debugging/crash-scene.ts';
+import { isOfDistribution, programOf } from '../debugging/crash-scene.ts';
 import type { ProcessEnd } from '../surroundings.ts';
 import { signalName } from './signals.ts';
 import type { Process } from './tasks.ts';
@@ -18,7 +18,7 @@ export const commandOf = (process: Process): string => `${nameOf(process)} ${pro
 function roleOf(process: Process): ProcessEnd['role'] {
   const { executable, parent } = process;
   if (process.hasListened || process.hasAccepted) return 'server';
-  const isCommand = OF_SYSTEM.test(executable) || programOf(process) === '';
+  const isCommand = (OF_SYSTEM.test(executable) && isOfDistribution(process)) || programOf(process) === '';
   if (isCommand && !INTERPRETER.test(posix.basename(executable))) return 'command';
   // A worker is a fork of its program, or gets its work from the server that has started it.
   const isFed = parent?.hasListened === true && process.intake.inputUs >= 0 && !process.hasConnected;
