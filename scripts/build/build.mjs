@@ -43,7 +43,7 @@ if (existsSync(main)) chmodSync(main, 0o755);
 (await import(`${new URL('../../dist/', import.meta.url)}scenarios/selection/prebuilt.js`)).prebuild();
 await (await import(`${new URL('../../dist/', import.meta.url)}programs/node/realm/guest-script.js`)).prebuildGuest();
 const { OWN_WORDS_FILE, readOwnWords } = await import(
-  new URL('../../dist/plan/publishing/own-words.js', import.meta.url)
+  `${new URL('../../dist/', import.meta.url)}plan/publishing/own-words.js`
 );
 writeFileSync(OWN_WORDS_FILE, [...readOwnWords()].sort().join('\n'));
 

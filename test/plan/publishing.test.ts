@@ -55,7 +55,9 @@ it.each([
 
 it('knows the settings of a definition, and its names', () => {
   declareTextsOf('store', { services: { zqhost: { command: ['./zqd', 'open table'], env: { ZQPIN: '483920' } } } });
-  expect(publishedText('zqhost: ZQPIN=483920 ./zqd "open table"')).toBe('zqhost: ZQPIN=[withheld] ./zqd "[withheld]"');
+  expect(publishedText('zqhost: ZQPIN=483920\n./zqd "open table"')).toBe(
+    'zqhost: ZQPIN=[withheld]\n./zqd "[withheld]"',
+  );
 });
 
 it('keeps plans and stacks, drops logs, and tells messages apart by a digest', () => {

@@ -21,7 +21,8 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
-      /^src\/plan\/input\/(text|write-file|packed-json|outer-values)/,
+      /^src\/plan\/input\/(text|write-file|packed-json)/,
+      /^src\/plan\/(cache-folder|publishing\/(own-words|private|text|words))/,
     ],
   },
   // Checksums and gzip are pure functions of their bytes.
@@ -32,10 +33,6 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   },
   { name: /^smol-toml$/, from: [/^src\/commands\/init\/own-tests/] },
   { name: /^node:module$/, from: [/^src\/platform\/shell\/programs\/libraries/] },
-  {
-    name: /^(node:module|dotenv|fast-xml-parser|ini|jsonc-parser|smol-toml|yaml)$/,
-    from: [/^src\/plan\/secrets\/parsed-settings/],
-  },
   { name: /^node:(module|url)$/, from: [/^src\/cluster\/registry\/registry/] },
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
