@@ -73,6 +73,7 @@ export interface ProcessEnd extends Ending {
   /** A `command` is a shell or a tool of the system, such as `grep`. A `client` has opened a connection. */
   readonly role: 'server' | 'command' | 'client' | 'helper';
   readonly hasListened: boolean;
+  readonly hasAccepted: boolean;
   readonly wasAsked: boolean;
   readonly livedUs: Us;
   readonly intake: Intake;

@@ -23,6 +23,7 @@ function run(script: string, more: object = {}, db: object = { command: ['sh', '
 
 const loop = (mode: string): string => `while :; do ./ends ${mode}; sleep 0.1; done`;
 const FULL = { strikes: [{ fault: 'disk.full', host: 'db', atMs: 250, forMs: 100 }] };
+const PAUSED = { strikes: [{ fault: 'process.pause', host: 'db', atMs: 250, forMs: 100 }] };
 const KILLED = { strikes: [{ fault: 'process.crash', host: 'db', atMs: 500, forMs: 100 }] };
 
 it.each([
@@ -34,6 +35,8 @@ it.each([
     '',
   ],
   ['a worker that is replaced routinely', 'exec ./ends worker-retires', {}, ''],
+  ['a worker that its master kills', 'exec ./ends master-kills', {}, 'ends dies of SIGKILL'],
+  ['a worker that its master kills after a pause', 'exec ./ends master-kills', PAUSED, ''],
   ['a fork that never serves', 'exec ./ends fork-fails', {}, 'ends exits with 3'],
   ['a server that exits with 0 under a script', loop('retires'), {}, 'ends exits with 0'],
   ['a worker that stops at a failed write', 'exec ./ends worker-stops', FULL, ''],

@@ -42,6 +42,7 @@ export function endOf(process: Process, status: number, nowNs: number): ProcessE
     executable: posix.basename(process.executable),
     role: roleOf(process),
     hasListened: process.hasListened,
+    hasAccepted: process.hasAccepted,
     wasAsked: process.wasAskedToEnd,
     livedUs: (nowNs - process.startedNs) / 1_000,
     intake,
