@@ -31,6 +31,8 @@ interface Reading {
   readonly askedUs: Us;
 }
 
+const directionOf = (from: number, to: number, { connection }: Packet): string => `${from} ${to} ${connection}`;
+
 export class CalmWindows {
   private readonly run: ClusterRun;
   private readonly cluster: Watched;
@@ -48,6 +50,8 @@ export class CalmWindows {
   /** The processes that have got an injected error or a signal, and may react to it at any later time. */
   private readonly ailing = new Map<Machine, number | undefined>();
   private readonly openedUs = new Map<string, Us>();
+  /** By direction of a connection: since when it has had data of which nothing has arrived. */
+  private readonly sentUs = new Map<string, Us>();
 
   constructor(run: ClusterRun, cluster: Watched) {
     const { nemesis, world, subject } = run.engine;
@@ -59,7 +63,12 @@ export class CalmWindows {
       if (this.disturbs(fault)) this.harm();
     });
     if (cluster.states) cluster.states.onShown = (node, life, state) => this.onState(node, life, state);
-    world.network.taps.push({ onSend: (from, to, message) => this.onPacket(from, to, message), onDeliver() {} });
+    world.network.taps.push({
+      onSend: (from, to, message) => this.onPacket(from, to, message),
+      onDeliver: (from, to, message) => {
+        if (this.sentUs.size > 0) this.sentUs.delete(directionOf(from, to, message as Packet));
+      },
+    });
   }
 
   /** Whether a new leader shows in the states. Those of a cluster do not tell who leads a partition or another group. */
@@ -135,10 +144,19 @@ export class CalmWindows {
   /** A pool learns that a fault has broken one of its connections only when it next uses that one. */
   private onPacket(from: number, to: number, message: Message): void {
     const { kind, connection } = message as Packet;
+    if (this.harmedUs >= 0 && connection !== undefined)
+      this.followLosses(directionOf(from, to, message as Packet), kind);
     if (kind !== 'syn' && kind !== 'reset') return;
     const key = `${Math.min(from, to)} ${Math.max(from, to)} ${connection}`;
     if (kind === 'syn') this.openedUs.set(key, this.nowUs);
     else if ((this.openedUs.get(key) ?? Infinity) <= this.harmedUs) this.withdraw(this.nowUs - RESET_US);
+  }
+
+  /** TCP waits twice as long after each loss. So a connection may stay silent for as long again as a fault has lasted. */
+  private followLosses(direction: string, kind: Packet['kind']): void {
+    const sentUs = this.sentUs.get(direction);
+    if (sentUs === undefined && (kind === 'data' || kind === 'syn')) this.sentUs.set(direction, this.nowUs);
+    else if (sentUs !== undefined && sentUs < this.harmedUs && this.nowUs - sentUs > RESET_US) this.withdraw(sentUs);
   }
 
   /** A round also holds messages, puts threads to sleep and shortens the clients' timeouts, without faults of their own. */

@@ -5,7 +5,7 @@
  */
 
 import { allows } from '../../engine/histories/workloads/allowances.ts';
-import { type Attempt, isOfWatch, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOfWatch, isOk, itemsOf, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { inputText } from '../../engine/histories/workloads/words.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { OF_ERRORS } from '../../plan/facts/facts.ts';
@@ -56,6 +56,8 @@ export class UnexplainedErrors {
   private readonly answers: Answer[] = [];
   /** By place: the first success of each client, of each kind, and of each pair of those. */
   private readonly proofs = new Map<string, Attempt>();
+  /** By window and name: whether a watch that was opened in that window has delivered anything. */
+  private readonly watches = new Map<string, boolean>();
 
   constructor(run: ClusterRun, cluster: Watched, clients: WorkloadClients) {
     this.run = run;
@@ -68,12 +70,11 @@ export class UnexplainedErrors {
     };
   }
 
-  /** The adapter may complete the operations of a watch by itself, and a watch may break at any time. */
   private onOutcome(attempt: Attempt, node: Machine, error: string | undefined): void {
     const { history, workload } = this.clients;
     const atUs = this.run.engine.world.nowUs;
     const windowUs = this.windows.windowOf(attempt, node);
-    if (windowUs === undefined || isOfWatch(attempt.input)) return;
+    if (windowUs === undefined || (isOfWatch(attempt.input) && !this.mustGoOn(attempt, windowUs))) return;
     if (error !== undefined && hasLostConflict(attempt, history, atUs, workload.timeoutMs * MS)) return;
     const place = `${windowUs} ${node.name}`;
     const [ofClient, ofKind] = [`${place} ${attempt.client}`, `${place} ${kindOf(attempt)}`];
@@ -88,6 +89,18 @@ export class UnexplainedErrors {
     if (showsService(attempt))
       for (const key of [ofClient, ofKind, ofBoth]) if (!this.proofs.has(key)) this.proofs.set(key, attempt);
     this.answers.push({ attempt, atUs, error, place, proof, mayHaveHiddenCause: this.windows.mayHideCause });
+  }
+
+  /**
+   * The adapter may open a watch and answer its polls by itself, and hears late that a fault has broken an older one.
+   * So a watch must go on once it has been opened and has delivered something in this window.
+   */
+  private mustGoOn(attempt: Attempt, windowUs: Us): boolean {
+    const watch = `${windowUs} ${Reflect.get(attempt.input, 'watcher')}`;
+    if (attempt.input.op === 'watch') this.watches.set(watch, false);
+    if (attempt.input.op !== 'poll' || !this.watches.has(watch)) return false;
+    if (itemsOf(attempt).length > 0) this.watches.set(watch, true);
+    return this.watches.get(watch) === true;
   }
 
   /** To be called when the run is over, so that an error hides no graver finding. */

@@ -193,6 +193,11 @@ describe('a watch', () => {
   const whole = [...writes, poll('w1', 1, 1, 2, 3, 4)];
   check({ kind: 'key-value', leaseMs: 1, revisions: true, watch: true }, [
     ['delivers a lease', 'nothing', whole],
+    [
+      'ends a lease that lives',
+      'ended lease is back',
+      [...writes.slice(0, 2), poll('w1', 1, 1, 2, 3), [{ op: 'get', key: 'lease1' }, 'v102']],
+    ],
     ['skips its end', 'watch skips a lease', [...writes, poll('w1', 1, 1, 2, 4)]],
     ['skips it on one node', 'watch skips a lease', [...whole, poll('w2', 1, 1, 4)]],
     ['delivers its end twice', 'watch goes back', [...writes, poll('w1', 1, 1, 2, 3, 3, 4)]],
@@ -219,10 +224,15 @@ describe('a queue', () => {
   const gets = (value: string, times: object): Step => [{ op: 'receive' }, { value }, times];
   const nothing = (times: object): Step => [{ op: 'receive' }, null, times];
   const acknowledge = (ms: number): Step => [{ op: 'acknowledge', message: 'v1' }, null, at(ms)];
+  const refusal = (times: object): Step => [{ op: 'acknowledge', message: 'v1' }, false, times];
   const taken = [enqueue('v1'), gets('v1', at(10))];
   const [early, late] = [acknowledge(20), acknowledge(600)].map((step) => [...taken, step, gets('v1', at(700))]);
   const sqs = { ...QUEUE, allow: ['outdated receipt'] } as const;
   check(QUEUE, [
+    ['refuses a current receipt', 'acknowledgement refused', [...taken, refusal(at(20))]],
+    ['or an old one', 'nothing', [...taken, refusal(at(600))]],
+    ['or one from before a fault', 'nothing', [...taken, refusal(at(20, 15))]],
+    ['or a second acknowledgement', 'nothing', [...taken, acknowledge(15), refusal(at(20))]],
     ['delivers twice', 'duplicated', [...taken, gets('v1', at(20))]],
     ['a little early', 'nothing', [...taken, gets('v1', at(500))]],
     ['under a fault', 'duplicated', [...taken, gets('v1', at(20, null))]],

@@ -140,6 +140,7 @@ export const ROWS: readonly Row[] = [
   allowable('lease ends late', 'has long timers', LEASES, LONG),
   allowable('lock expires late', 'has long timers', LOCK, LONG),
   allowable('late delivery', 'has long timers', QUEUE, LONG),
+  allowable('acknowledgement refused', 'refuses acknowledgements', QUEUE),
   allowable('outdated receipt', 'ignores old receipts', { ...QUEUE, everyMs: 50 }),
   allowable('duplicated under faults', { bug: 'has short timers without a peer', members: ['n1'] }, { ...QUEUE, everyMs: 100 }, UNDER_PARTITION),
   allowable('watch skips a lease', 'hides the ends of leases', { ...WATCHED, ...LEASES }),

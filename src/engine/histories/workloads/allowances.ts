@@ -22,6 +22,7 @@ export const ALLOWANCES = [
   'lock expires late',
   'resurrected message',
   'outdated receipt',
+  'acknowledgement refused',
   'duplicated under faults',
   'late delivery',
   'watch skips a lease',

@@ -19,6 +19,7 @@ import {
   checkQueue,
   duplicatedMessage,
   lateDelivery,
+  refusedAcknowledgement,
   reorderedMessage,
   resurrectedMessage,
 } from './queue.ts';
@@ -91,6 +92,7 @@ function keyValue(workload: OfKind<'key-value' | 'register'>): Kind {
     check: (history) => checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, leaseMs ?? 0),
     checkWatches: (history) =>
       (revisions || watch ? (checkChanges(history) ?? wrongLeaseEvent(history)) : null) ??
+      (watch && leaseMs ? checkLeases(history, leaseMs) : null) ??
       (allows(workload, LEASE_NOT_WATCHED) ? null : skippedLease(history)),
     allowable: {
       'renewal refused': (history) => refusedRenewal(history, leaseMs),
@@ -208,6 +210,7 @@ function queue(workload: OfKind<'queue'>): Kind {
     allowable: {
       'resurrected message': (history) => resurrectedMessage(history, redeliveryMs, 'current'),
       ...(!allows(workload, 'resurrected message') && { 'outdated receipt': outdated }),
+      'acknowledgement refused': (history) => refusedAcknowledgement(history, redeliveryMs),
       'late delivery': (history) => lateDelivery(history, redeliveryMs),
     },
     occasions: { 'late delivery': calmRedeliveries, ...(exclusive === undefined && { duplicated: calmDeliveries }) },

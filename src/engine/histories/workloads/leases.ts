@@ -1,4 +1,15 @@
-import { type Anomaly, type Attempt, anomaly, answersOf, type InputOf, isOk, only, unwritten } from './attempt.ts';
+import {
+  type Anomaly,
+  type Attempt,
+  anomaly,
+  answersOf,
+  type InputOf,
+  isOk,
+  itemsOf,
+  only,
+  unwritten,
+  type WatchEvent,
+} from './attempt.ts';
 import { isCalm, msBetween, overdue } from './overdue.ts';
 
 type Lease = Attempt<InputOf<'lease'>>;
@@ -6,16 +17,27 @@ type Lease = Attempt<InputOf<'lease'>>;
 /** Checks keys with a lease. Each lives for at least `leaseMs` from the request that granted or renewed it, and then ends for good. */
 export function checkLeases(history: readonly Attempt[], leaseMs: number): Anomaly | null {
   const usesByKey = Map.groupBy(only(history, 'get', 'renew'), ({ input }) => input.key);
+  const watchedEnds = watchedEndsIn(history);
   for (const [key, leases] of Map.groupBy(only(history, 'lease'), ({ input }) => input.key)) {
     const uses = usesByKey.get(key) ?? [];
     // An imported history may have tried a key several times.
     for (const lease of leases.length > 1 ? leases.filter(isOk) : leases) {
       const own = leases.length > 1 ? uses.filter(({ callSeq }) => callSeq > lease.returnSeq) : uses;
-      const found = ungranted(lease, own) ?? wrongEnd(lease, own, leaseMs) ?? missingEnd(lease, own, leaseMs);
+      const polls = leases.length > 1 ? [] : (watchedEnds.get(key) ?? []);
+      const found = ungranted(lease, own) ?? wrongEnd(lease, own, polls, leaseMs) ?? missingEnd(lease, own, leaseMs);
       if (found !== null) return found;
     }
   }
   return null;
+}
+
+/** By key: the polls that have delivered its deletion. */
+function watchedEndsIn(history: readonly Attempt[]): Map<string, Attempt[]> {
+  const ends = new Map<string, Attempt[]>();
+  for (const poll of only(history, 'poll'))
+    for (const { key, value } of itemsOf<WatchEvent>(poll))
+      if (value === null) ends.set(key, [...(ends.get(key) ?? []), poll]);
+  return ends;
 }
 
 const findsKey = (use: Attempt): boolean => isOk(use) && use.output !== null && use.output !== false;
@@ -39,12 +61,13 @@ function ageText(read: Attempt, renewal: Attempt, leaseMs: number): string {
   return `${ageMs} ms after its lease of ${leaseMs} ms was ${renewal.input.op === 'lease' ? 'granted' : 'renewed'}`;
 }
 
-function wrongEnd(lease: Lease, uses: readonly Attempt[], leaseMs: number): Anomaly | null {
+function wrongEnd(lease: Lease, uses: readonly Attempt[], polls: readonly Attempt[], leaseMs: number): Anomaly | null {
   const { key } = lease.input;
   const [start] = answersOf([lease, ...uses.filter(findsKey)]);
   if (start === undefined) return null;
-  // Only a read shows the end. A server may refuse a renewal before it has removed the key.
-  const end = answersOf(uses).find(({ output, callSeq }) => output === null && callSeq > start.returnSeq);
+  // Only a read or a watch shows the end. A server may refuse a renewal before it has removed the key.
+  const reads = uses.filter(({ output, callSeq }) => output === null && callSeq > start.returnSeq);
+  const [end] = answersOf([...reads, ...polls]);
   if (end === undefined) return null;
   const later = uses.find((use) => use.callSeq > end.returnSeq && findsKey(use));
   if (later !== undefined) {

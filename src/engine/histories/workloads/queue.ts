@@ -67,12 +67,17 @@ function lost(lives: readonly Life[], drain: Attempt): Anomaly | null {
   return { ...found, edit: 'let the adapter give back each message that is not acknowledged within redeliveryMs' };
 }
 
-/** Whether the message may have been due again, or have gone to another consumer, when this acknowledgement came. */
-function isOutdated(acknowledgement: Attempt, { deliveries }: Life, redeliveryMs: number): boolean {
-  const { client, input, callSeq, returnSeq, returnUs } = acknowledgement;
+/** The delivery whose receipt an acknowledgement has. */
+function deliveryOf({ client, input, callSeq }: Attempt, { deliveries }: Life): Attempt | undefined {
   const hasReceipt = ({ output }: Attempt): boolean =>
     JSON.stringify((output as Delivery).receipt) === JSON.stringify(Reflect.get(input, 'receipt'));
-  const own = deliveries.findLast((each) => each.client === client && each.returnSeq < callSeq && hasReceipt(each));
+  return deliveries.findLast((each) => each.client === client && each.returnSeq < callSeq && hasReceipt(each));
+}
+
+/** Whether the message may have been due again, or have gone to another consumer, when this acknowledgement came. */
+function isOutdated(acknowledgement: Attempt, life: Life, redeliveryMs: number): boolean {
+  const { returnSeq, returnUs } = acknowledgement;
+  const [own, { deliveries }] = [deliveryOf(acknowledgement, life), life];
   if (own === undefined) return false;
   const isReplaced = deliveries.some(
     (each) => each !== own && each.returnSeq > own.callSeq && each.callSeq < returnSeq,
@@ -106,6 +111,21 @@ type Exclusion = 'always' | 'in an epoch' | 'in a calm';
 
 const shareCalm = (one: Attempt, other: Attempt): boolean => isCalm(one) && one.calmSinceUs === other.calmSinceUs;
 const shareEpoch = (one: Attempt, other: Attempt): boolean => one.epoch !== undefined && one.epoch === other.epoch;
+
+/** The answer false says that a receipt is no longer valid. In a calm, only time or another acknowledgement ends one. */
+export function refusedAcknowledgement(history: readonly Attempt[], redeliveryMs: number): Anomaly | null {
+  const refusals = answersOf(only(history, 'acknowledge')).filter(({ output }) => output === false);
+  const lives = new Map(livesIn(history).map((life) => [life.value, life]));
+  for (const refusal of refusals) {
+    const life = lives.get(Reflect.get(refusal.input, 'message'));
+    const delivery = life && deliveryOf(refusal, life);
+    if (!life || !delivery || !shareCalm(delivery, refusal) || isOutdated(refusal, life, redeliveryMs)) continue;
+    if (life.acknowledgements.some(({ callSeq }) => callSeq < refusal.returnSeq)) continue;
+    const text = `the acknowledgement of ${life.value} was refused ${msBetween(delivery, refusal)} ms after its delivery, although redeliveryMs is ${redeliveryMs}`;
+    return anomaly('acknowledgement refused', text, delivery, refusal);
+  }
+  return null;
+}
 
 function editForDuplicate(earlier: Attempt, later: Attempt, exclusion: Exclusion): string {
   if (shareCalm(earlier, later)) return 'set exclusive: false in the workload';
