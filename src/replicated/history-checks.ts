@@ -95,11 +95,15 @@ export class HistoryChecks {
   }
 
   private enter(found: Anomaly, isFurther: boolean): void {
-    const args = { ...this.circumstances.of(found), ...this.circumstances.signs.ofAnomaly(found) };
+    const args = this.circumstances.of(found);
+    const signs = this.circumstances.signs.ofAnomaly(found);
     const kind = JSON.stringify([found.name, Object.entries(args).filter(([name]) => !isFormerArg(name))]);
-    if (isFurther && this.reported.has(kind)) return;
-    this.reported.add(kind);
-    noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
+    // An anomaly with other signs may be another bug's, although an explanation has nothing new to say about it.
+    const signed = JSON.stringify([kind, signs.signDigests]);
+    if (isFurther && this.reported.has(signed)) return;
+    const isTold = isFurther && this.reported.has(kind);
+    this.reported.add(kind).add(signed);
+    if (!isTold) noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
     const edit = editFor(found);
     const hint = edit === undefined ? {} : switchHint(edit);
     const { former } = found;
@@ -108,6 +112,7 @@ export class HistoryChecks {
       problem: found.text,
       ...(found.replies && { got: found.replies.got, want: found.replies.want }),
       ...args,
+      ...signs,
       ...hint,
       ...(former && formerly(() => ({ now: namesOf(found), beforeFirst: namesOf(former) }))),
     });

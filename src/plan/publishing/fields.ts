@@ -16,7 +16,7 @@ const NAMES = setOf(
   'environment files filesRead fileUses configFiles hiddenVariables binaries file',
   // What tells failures apart.
   'property signature site formerSite wrapperSite circumstance formerCircumstance needs conditions earlierEvents',
-  'args.causes args.on args.acts args.access args.earlierAccess bundle.failure .failure',
+  'args.causes args.on args.acts args.access args.earlierAccess waived.witness bundle.failure .failure',
   // Functions, and places in the source.
   'function wrapperFunction stack crashStack reporterStack hookStack messageStack accessStack earlierStack thrownStack',
   'crashLine args.at args.place args.binary entered alsoEntered sentIn',

@@ -60,6 +60,6 @@ export function keyDigestsOf(failure: Named<Quoting>): string {
 
 /** Empty for a finding that has all its texts. */
 export function namesCarriedBy<Key>({ args }: Finding): Named<Key>[] {
-  const { keyDigests, ...facts } = readFacts(args);
+  const { keyDigests, signDigests: _, ...facts } = readFacts(args);
   return keyDigests !== undefined && hasWithheld(JSON.stringify(facts)) ? JSON.parse(keyDigests) : [];
 }

@@ -121,7 +121,8 @@ export async function witnessOf(
   if (text === undefined && variations < FAILING_MIN) return none('too few variations of the run have its failure');
   if (candidatesAmong(signs).length === 0) return none('its failing variations have no sign in common');
   const { passing, measured } = await measuredRuns(failed, { runner, endsAtMs });
-  if (measured.length === 0) return none('the time ended before its rate was measured', signs);
+  if (Date.now() >= endsAtMs && (measured.length === 0 || passing.length < PASSING_MIN))
+    return none('the time ended before enough runs had passed, so raise --for', signs);
   if (passing.length < PASSING_MIN)
     return none(
       `the search had ${countText(passing.length, 'passing run')}, and a comparison needs ${PASSING_MIN}`,

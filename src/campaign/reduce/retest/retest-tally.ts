@@ -23,8 +23,8 @@ export interface Tallied {
 
 /** Whether accepted failures have kept all these runs from showing the stored one. */
 export function isHidden(settled: Settled): boolean {
-  const { result, isAccepted } = settled.at(-1)!;
-  return isAccepted && !countsAsTried({ ...result, isAccepted });
+  const { result, isAccepted, known } = settled.at(-1)!;
+  return isAccepted && !countsAsTried({ ...result, isAccepted, known });
 }
 
 export const standsAgainstPass = (settled: Settled): boolean => isInQuestion(outcomeOf(endedRun(decidingRun(settled))));
