@@ -80,5 +80,5 @@ it('in CI no command writes a value of Compose or Kubernetes', { timeout: 900_00
   const report = firedrillIn(cwd, 'report', '--format', 'text').out;
   const all = [out, err, report, ...written].join('\n');
   expect([...new Set(all.match(PLANTED))]).toEqual([]);
-  expect(report).toContain('[withheld');
+  expect(report).toContain('Command lines, as the config gives them');
 });
