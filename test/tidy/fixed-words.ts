@@ -13,6 +13,7 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   [/system\/faults\/planted-syncs|servers\/redis\/store|linux\/last-words/, ['sync at ', 'before a command', 'system call ']],
   [/web\/record\//, ['a text of unknown format', '-- The tables of a MySQL database.', '-- The tables of a SQLite database.']],
   // What users' programs and their runtimes print.
+  [/node\/loading\/translate/, ['missing ']],
   [/linux\/(crash-place|crash-watch|last-words|runtimes)/, [
     'Fatal Python error: ', ': runtime error: ', 'runtime error: ', 'fatal error: ', ' not supported', 'index out of bounds',
     'not valid', 'most recent', 'attempt to ', 'hutting down',

@@ -11,10 +11,10 @@ import { plainText } from '../../report/plain-text.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { outputOf } from '../../system/explain/output.ts';
+import { logLines, logsWithin } from '../terminal/logs.ts';
 import { checkCoreFile, coreLines, dumpCore, dumpRunning, type WrittenCore } from './core.ts';
 import { type Executed, execLines, execute, executeNow } from './exec.ts';
 import { type Exported, exportFiles, exportNow, requireNewPlace } from './export-files.ts';
-import { logLines, logsWithin } from './logs.ts';
 
 export interface InspectOptions {
   /** Virtual times, both included; null: no bound. */

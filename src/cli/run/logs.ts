@@ -8,7 +8,7 @@ import { runWords } from '../../report/failure.ts';
 import { painter } from '../../report/paint.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { outputOf } from '../../system/explain/output.ts';
-import { logLines, logsWithin } from '../replay/logs.ts';
+import { logLines, logsWithin } from '../terminal/logs.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 interface LogOptions {

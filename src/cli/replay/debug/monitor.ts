@@ -6,7 +6,7 @@ import { faultTurn } from '../../../report/explain/fault-moments.ts';
 import { painter } from '../../../report/paint.ts';
 import { outputOf } from '../../../system/explain/output.ts';
 import { readTimeUs } from '../../argument-values.ts';
-import { logLines, logsWithin } from '../logs.ts';
+import { logLines, logsWithin } from '../../terminal/logs.ts';
 import { type Destination, type Failure, timeText, toStep, toTime } from './failure.ts';
 
 const USUAL_LINES = 20;
