@@ -50,7 +50,7 @@ ends 0 firedrill run quorum-loss clock-skew torn-writes disk-full --seed 1 --job
 ends 1 env BUG=post-expired firedrill fuzz --runs 4 --seed 1 --fail-fast --jobs 1
 bundle=$(first_bundle reports) && echo "$bundle" >~/ledger.bundle
 replays post-expired "$bundle"
-ends 0 env BUG=post-expired firedrill accept "$bundle" --reason 'a trial'
+ends 0 env BUG=post-expired firedrill accept "$bundle" --reason 'a trial' --quick
 rm firedrill.accepted.yaml
 ends 0 firedrill report reports/campaigns.db --out reports/report.html
 ends 0 firedrill gate --commit abc1234 --jobs 1
