@@ -110,6 +110,7 @@ const STORES: Record<string, (bug: string) => Functions> = { 'key-value': keyVal
 
 /** Two nodes in front of one store. */
 export function richSystem(kind: WorkloadKind, bug = '', more: object = {}) {
+  const breaksWatches = 'watch' in kind && kind.watch;
   let store: Functions;
   const node = (host: Host) => {
     store = STORES[kind.kind]!(bug);
@@ -117,7 +118,12 @@ export function richSystem(kind: WorkloadKind, bug = '', more: object = {}) {
   };
   return defineProtocol({
     services: { a: node, b: node },
-    workload: { ...kind, adapter, timeoutMs: 300 },
+    workload: {
+      ...kind,
+      ...(breaksWatches && { allow: [...(kind.allow ?? []), 'unexplained refusal'] }),
+      adapter,
+      timeoutMs: 300,
+    },
     // A pause may stop the clock of one node, and the store's leases read both.
     faults: ['net.partition', 'net.degrade', 'net.clog'],
     faultMsMax: 1_000,
