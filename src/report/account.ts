@@ -1,4 +1,6 @@
 import { accountForm } from '../plan/account-form.ts';
+import { IS_CI } from '../plan/publishing/mode.ts';
+import { hasWithheld } from '../plan/publishing/text.ts';
 import { type Explanation, faultsInSteps } from './explanation.ts';
 import type { ReportListing } from './model.ts';
 
@@ -16,6 +18,10 @@ export interface Account {
 }
 
 export const isAccount = (value: unknown): value is Account => accountForm.safeParse(value).success;
+
+/** An account from CI lacks the text of the programs. On the user's own machine, a run can tell more than it does. */
+export const isWholeAccount = (value: unknown): value is Account =>
+  isAccount(value) && (IS_CI || !hasWithheld(JSON.stringify(value.explanation)));
 
 /** The labels of the plan's faults that are among the steps of a bundle's account. */
 export const faultsInAccount = (account: unknown): string[] =>

@@ -62,7 +62,10 @@ it('an entry for the larger anomaly still covers the failure, with the circumsta
   const findings: never[] = [];
   const checks = Object.assign(Object.create(HistoryChecks.prototype), {
     reported: new Set(),
-    circumstances: { of: ({ attempts }: Anomaly) => ({ circumstance: `among ${attempts.length}` }) },
+    circumstances: {
+      of: ({ attempts }: Anomaly) => ({ circumstance: `among ${attempts.length}` }),
+      signs: { ofAnomaly: () => ({}) },
+    },
     engine: {
       world: { trace: {} },
       report: (property: string, site: string, args: object) => findings.push({ property, site, args } as never),

@@ -9,7 +9,7 @@ import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { isAccount } from '../../report/account.ts';
+import { isAccount, isWholeAccount } from '../../report/account.ts';
 import { windowText } from '../../report/determinism.ts';
 import { instantText } from '../../report/duration.ts';
 import { withCommands } from '../../report/explain/commands.ts';
@@ -133,7 +133,7 @@ export async function showStopped(replayed: StoppedReplay, out: CommandOutput, e
   const trace = partOf(withCommands(result, records).map(traceLine), options, result, null);
   const { window, code, text } = endingOf(replayed);
   if (options.json) {
-    const explanation = isAccount(bundle.account) && !isChanged ? bundle.account.explanation : null;
+    const explanation = isWholeAccount(bundle.account) && !isChanged ? bundle.account.explanation : null;
     const document = {
       ...documentOf(
         bundle,

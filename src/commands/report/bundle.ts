@@ -14,7 +14,7 @@ import { isExpected } from '../../plan/expected.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
-import { isAccount } from '../../report/account.ts';
+import { isAccount, isWholeAccount } from '../../report/account.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
@@ -145,6 +145,7 @@ export async function keptModel(
   const isAlone = cannotRun(path);
   const bundle = isAlone ? (readIntact(path).content as unknown as BundleContent) : readBundle(path);
   if (!isAccount(bundle.account) || (!isAlone && savedOdds(path, bundle.expected.hash) !== undefined)) return undefined;
+  if (!isAlone && showsTrace && !isWholeAccount(bundle.account)) return undefined;
   const replay = commandFor('replay', path, withProject(present, bundle.project).firedrill);
   const lack = `The bundle has no recording beside it, so this report has no trace. This command adds one: ${replay} --record`;
   const problems = isAlone ? [NOT_RUN] : showsTrace ? [lack] : [];

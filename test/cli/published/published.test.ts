@@ -108,6 +108,8 @@ const FAILURES = [
 class Job {
   private readonly project: Project;
   private readonly env: NodeJS.ProcessEnv;
+  /** What the latest command has printed. */
+  output = '';
   private readonly searched = new Map<string, number>();
 
   constructor({ fails, runtime }: (typeof FAILURES)[number], more = '') {
@@ -133,6 +135,7 @@ class Job {
         if (words.startsWith('debug') && `${bytes}`.includes('127.0.0.1')) child.kill('SIGINT');
       });
     const code = (await once(child, 'close'))[0] ?? (child.killed && INTERRUPTED);
+    this.output = output;
     expect.soft(codes, `${words}\n${output}`).toContain(code);
     const found = this.newFiles().map((name) => [name, search([name, ...textsOfFile(join(cwd, name))])] as const);
     const all = [...found, ...(isLocal ? [] : [['output', search(textsOfOutput(output))] as const])];
@@ -172,6 +175,11 @@ describe('published output', { timeout: 1_800_000 }, () => {
   it.for(FAILURES)('has no setting of a $runtime program that ends in a $fails', async (failure) => {
     const job = new Job(failure);
     await job.check([FUZZ]);
+    if (failure === FAILURES[0]) {
+      // The bundle from CI has no text, so the user's own machine must get it from the run.
+      await job.check([['replay BUNDLE', { isLocal: true, ...FAILS }]]);
+      expect(job.output).not.toContain('[withheld');
+    }
     const groups = GROUPS.filter((_, at) => sweep(FAILURES[at % FAILURES.length] === failure, true));
     for (const group of groups) await job.check(group);
   });

@@ -11,7 +11,7 @@ import type { Engine } from '../../../commands/runner/engine.ts';
 import { EXIT } from '../../../plan/exit-codes.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { UserError } from '../../../plan/user-error.ts';
-import { isAccount } from '../../../report/account.ts';
+import { isWholeAccount } from '../../../report/account.ts';
 import { explainRun, type Recorded } from '../../../report/explain/explain.ts';
 import { NEAR_NO_RETURN_US } from '../../../report/explain/no-return.ts';
 import type { BriefStep } from '../../../report/explanation.ts';
@@ -116,7 +116,7 @@ async function runWithoutDebugger(
 function stepsOf(recorded: Recorded, saved?: { path: string; bundle: BundleContent }): readonly BriefStep[] {
   const { plan, traceHash } = recorded.result;
   const account = saved && (recordingBeside(saved.path)?.summary.account ?? saved.bundle.account);
-  const explanation = isAccount(account) ? account.explanation : explainRun(systemOf(plan.system), recorded);
+  const explanation = isWholeAccount(account) ? account.explanation : explainRun(systemOf(plan.system), recorded);
   return explanation ? failureOf({ ...plan, traceHash }, explanation).steps : [];
 }
 
