@@ -69,7 +69,7 @@ it.each<[WorkloadKind, string, string]>([
   [SET, 'evicts', 'lost'],
   [SET, 'garbage', 'invented'],
   [QUEUE, 'drops', 'lost'],
-  [QUEUE, 'never again', 'lost'],
+  [{ ...QUEUE, allow: ['acknowledgement refused'] }, 'never again', 'lost'],
   [QUEUE, 'garbage', 'invented'],
   [QUEUE, 'keeps', 'resurrected message'],
   [QUEUE, 'hasty', 'duplicated'],
