@@ -48,12 +48,12 @@ describe('an adapter that is a Linux program', () => {
   });
 
   it.each([
-    [`say '"error":"lost","notDone":false'`, 'passed'],
+    [`say '"error":"lost","notDone":false'`, 'unexplained error'],
     [`say '"error":"refused","notDone":true'`, 'rejected write'],
     [`say '"error":"the reply is for another key","wrong":true'`, 'wrong answer'],
     [`all=; say '"result":null,"error":null'`, 'read goes back'],
-    // The answer comes after its timeout and after later answers, so it does not count.
-    [`(sleep 0.6; say '"error":"late","notDone":true') & true`, 'passed'],
+    // The answer comes after its timeout and after later answers, so only the timeout counts.
+    [`(sleep 0.6; say '"error":"late","notDone":true') & true`, 'unexplained error'],
   ])('with %s ends with %s', async (third, ending) => {
     expect(await endings(withAdapter(inBash(third), { durationMs: 2_500 }), 1)).toEqual([ending]);
   });
@@ -181,6 +181,7 @@ describe('a JavaScript adapter', () => {
         services: { n1: { entry, restart: 'always' } },
         state: 'adapter',
         strikes,
+        logLines: { harmless: [/exits with 0/] },
         http: 'portable',
       });
     };

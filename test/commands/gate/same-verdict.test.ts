@@ -8,7 +8,7 @@ import { LocalEngine } from '../../../src/campaign/workers/engine-local.ts';
 import { type GateOptions, gate } from '../../../src/cli/gate/gate.ts';
 import { readAttestation } from '../../../src/commands/gate/attestation.ts';
 import { Builds } from '../../../src/commands/gate/builds.ts';
-import { emptyRecords } from '../../../src/commands/gate/records.ts';
+import { emptyRecords, packRuns } from '../../../src/commands/gate/records.ts';
 import { readShards, writeShard } from '../../../src/commands/gate/shard-file.ts';
 import type { Deriver } from '../../../src/engine/deriver.ts';
 import { register, systemOf } from '../../../src/engine/systems/known.ts';
@@ -183,7 +183,7 @@ it('a shard has no verdict, and a merge takes only the whole set of one gate', a
 
 it('a shard with many runs is never one string', async () => {
   const records = emptyRecords({ index: 0, count: 1 }, '', false);
-  for (let at = 0; at < 3_500; at++) records.settled[`plan ${at}`] = 'x'.repeat(100);
+  for (let at = 0; at < 3_500; at++) records.settled[`plan ${at}`] = packRuns([]);
   const path = writeShard(scratch(), {}, records);
   const lines = String(gunzipSync(readFileSync(path))).split('\n');
   expect(lines).toHaveLength(5);
