@@ -8,7 +8,7 @@ const SIGNAL = /^SIG(SEGV|BUS|FPE|ABRT|ILL|TRAP|PIPE|KILL)\b ?/;
 export const tagOf = (text: string): string =>
   [...digestOf(text)].map((digit) => 'abcdefghijklmnop'[Number.parseInt(digit, 16)]).join('');
 
-export const isDigest = (text: string): boolean => /^\[withheld:[a-p]{4}\]$/.test(text.replace(SIGNAL, ''));
+const isDigest = (text: string): boolean => /^\[withheld:[a-p]{4}\]$/.test(text.replace(SIGNAL, ''));
 
 /** A digest stays as it is. */
 export function messageDigest(message: string): string {

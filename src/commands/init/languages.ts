@@ -220,7 +220,12 @@ export function unwrittenAdapter({ workload }: SystemDefinition, folder: string)
 }
 
 /** The server is in the language of the project, which need not be that of the adapter. */
-export function configText(language: Language, server: readonly string[], adapter: string, options: InitOptions): string {
+export function configText(
+  language: Language,
+  server: readonly string[],
+  adapter: string,
+  options: InitOptions,
+): string {
   const { library } = TEMPLATES[rootToolchain() ?? language];
   const whole = readTemplate('config.template');
   const template = options.workload === undefined ? whole : whole.replace(/^ *\/\/ The kind is .*\n/m, '');

@@ -7,9 +7,10 @@ import { attempt } from '../attempt.ts';
 const CODE = join(import.meta.dirname, '../..');
 const COMMENT = /^\s*(\/\/|\/?\*).*/gm;
 
-/** The build stores them here, because reading all files takes half a second. */
+/** The build stores them here, because reading all files takes half a second. @public */
 export const OWN_WORDS_FILE = join(CODE, '../dist/plan/publishing/own-words.txt');
 
+/** @public */
 export function readOwnWords(): Set<string> {
   const files = globSync(['*/**/*.{ts,tsx,js}', '../scenarios/**/*.yaml'], { cwd: CODE });
   const words = new Set<string>();

@@ -23,7 +23,7 @@ export const TOLD = [
 ] as const;
 const UNTOLD = ['dotenv', 'config', 'script', 'adapter', 'release', 'operator', 'excluded'] as const;
 
-export type Place = (typeof TOLD)[number] | (typeof UNTOLD)[number];
+type Place = (typeof TOLD)[number] | (typeof UNTOLD)[number];
 export type Planted = Readonly<Record<Place, string>>;
 
 /** A message loses its words with digits on the way to a signature, so every other value has only small letters. */

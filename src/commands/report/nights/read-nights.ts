@@ -11,7 +11,7 @@ import type { Finding } from '../../../plan/result.ts';
 import type { Found, NightRow } from '../../../report/nights.ts';
 
 /** A run that has reached something new. */
-export interface News extends Found {
+interface News extends Found {
   readonly failures: number;
   /** The night's search time and its runs, up to the end of this run. */
   readonly atMs: number;
