@@ -43,7 +43,7 @@ as_user "$work/debian" debian
 echo '== the package'
 for each in ledger:post-expired log:no-fsync; do
   BUG=${each#*:} with_package "$work/debian/home/user/${each%:*}" 1 replay --no-pack "$(cat "$work/debian/home/user/${each%:*}.bundle")"
-  grep 'exactly reproduced' "$work/out"
+  grep 'exactly reproduced' "$work/out" || { cat "$work/out"; echo "the bundle of ${each%:*} is another run in the package"; exit 1; }
 done
 BUG=post-expired with_package "$given/projects/ledger" 1 fuzz --runs 4 --seed 1 --fail-fast --jobs 1 --reports "$given/ledger"
 BUG=no-fsync with_package "$given/projects/log" 1 run torn-writes --seed 1 --jobs 1 --reports "$given/log"
