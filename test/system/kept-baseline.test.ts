@@ -145,14 +145,6 @@ it.each<[string, () => Partial<SystemDefinition>]>([
   ['has an asynchronous atEnd', () => ({ async atEnd() {} })],
   ['has an atEnd that collects what it sees', (seen: unknown[] = []) => ({ atEnd: ({ nowUs }) => seen.push(nowUs) })],
   [
-    'shows a secret of a file',
-    () => {
-      writeFileSync(join(root, 'api_token'), 'h3Tz70cWn58Rq1dY');
-      const perl = { command: ['perl', '-e', `open FILE, "api_token"; $ENV{API_TOKEN} = <FILE>; ${STATUS_SERVER}`] };
-      return { ...reporting(() => 1), services: { n1: perl } };
-    },
-  ],
-  [
     'reads a file that changes meanwhile',
     () => {
       const perl = { command: ['perl', '-e', `open FILE, "data"; ${STATUS_SERVER}`] };

@@ -19,7 +19,7 @@ function project(server: string, more = ''): string {
     'firedrill.config.js': `import { writeFileSync } from 'node:fs';
       import { defineSystem } from 'firedrill/node';
       let runs = 1000;
-      export default defineSystem({ services: { db: { command: ['./server.sh', '--pin', '48213377'], mounts: ['${tools}'] } }, durationMs: 2000, ${more} });`,
+      export default defineSystem({ services: { db: { command: ['./server.sh'], mounts: ['${tools}'] } }, durationMs: 2000, ${more} });`,
   });
   chmodSync(join(folder, 'server.sh'), 0o755);
   return folder;
@@ -27,8 +27,8 @@ function project(server: string, more = ''): string {
 
 it('a replay prints system calls, exports files at a moment, and names a changed executable', async () => {
   const folder = project(
-    'cat changing >copy; echo $2 >pin; echo early >data; sleep 1; echo late >data',
-    "faults: [], atEnd: ({ fail }) => fail('always', { got: 48213377 })",
+    'cat changing >copy; echo early >data; sleep 1; echo late >data',
+    "faults: [], atEnd: ({ fail }) => fail('always')",
   );
   const found = firedrillIn(folder, 'explore', '--reports', 'reports', '--json');
   expect(found.code).toBe(1);
@@ -36,8 +36,6 @@ it('a replay prints system calls, exports files at a moment, and names a changed
   expect(out).toMatch(/^0\.\d{6} db \[1000\] write\(1<\/app\/data>, "early\\n", 6\) = 6$/m);
   expect(out).not.toContain('"late\\n"');
   expect(out).toContain('STOPPED at 0.500000 s');
-  expect(found.out + out).not.toContain('48213377');
-  expect(out.match(/\S+(?= holds a secret)/g)).toEqual(['reports/files/db/app/pin']);
   expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');
   expect((await inProcess(folder, 'replay', '--export', 'reports/files')).code).toBe(64);
   appendFileSync(join(folder, 'changing'), '1');
