@@ -14,7 +14,7 @@ ends() {
 first_bundle() { ls "$1"/runs/*.json | head -n 1; }
 
 replays() {
-  ends 1 env "BUG=$1" firedrill replay --no-pack "$2"
+  ends 1 env "BUG=$1" firedrill replay "${3:---no-pack}" "$2"
   grep 'exactly reproduced' ~/out || fail "$2 is another run here"
 }
 
@@ -38,7 +38,7 @@ times >~/times
 echo "From the archive to a passed boot: $(($(date +%s) - began)) s, with $(tail -n 1 ~/times) of CPU time"
 
 if [ "$1" = oldest ]; then
-  replays post-expired "$(first_bundle /given/ledger)"
+  replays post-expired "$(first_bundle /given/ledger)" --pack
   cd ~/log
   replays no-fsync "$(first_bundle /given/log)"
   search_in_c

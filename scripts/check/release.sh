@@ -41,9 +41,11 @@ mmdebstrap --quiet --variant=extract --aptopt='Acquire::Languages "none"' \
 as_user "$work/debian" debian
 
 echo '== the package'
-for each in ledger:post-expired log:no-fsync; do
-  BUG=${each#*:} with_package "$work/debian/home/user/${each%:*}" 1 replay --no-pack "$(cat "$work/debian/home/user/${each%:*}.bundle")"
-  grep 'exactly reproduced' "$work/out" || { cat "$work/out"; echo "the bundle of ${each%:*} is another run in the package"; exit 1; }
+# Go reads /etc/localtime, which the roots lack. The pack has the files of the machine on which the ledger ran.
+for each in ledger:post-expired:--pack log:no-fsync:--no-pack; do
+  IFS=: read -r project bug files <<<"$each"
+  BUG=$bug with_package "$work/debian/home/user/$project" 1 replay "$files" "$(cat "$work/debian/home/user/$project.bundle")"
+  grep 'exactly reproduced' "$work/out" || { cat "$work/out"; echo "the bundle of $project is another run in the package"; exit 1; }
 done
 BUG=post-expired with_package "$given/projects/ledger" 1 fuzz --runs 4 --seed 1 --fail-fast --jobs 1 --reports "$given/ledger"
 BUG=no-fsync with_package "$given/projects/log" 1 run torn-writes --seed 1 --jobs 1 --reports "$given/log"
