@@ -53,7 +53,7 @@ it.each(sweep(['empties'], ['empties', 'aborts']))(
       {
         scenario: 'kv-swarm',
         signature: first.signatures[0]!.signature,
-        function: 'close_statistics',
+        stack: 'close_statistics < shut_down',
         reason: 'harmless',
       },
     ];

@@ -20,7 +20,7 @@ describe('behind an accepted crash', () => {
   const waiver = {
     scenario: 'kv-swarm',
     signature: 'INV-NO-EXCEPTION @ crash at kv',
-    function: 'close_statistics',
+    stack: 'close_statistics < shut_down',
     reason: 'harmless',
   };
   const files = {
