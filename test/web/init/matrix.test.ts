@@ -37,7 +37,7 @@ function initialised(ci: string): string {
 }
 
 it(
-  'on GitHub, a deploy calls the sharded gate and verifies it, and a failed night has its recording',
+  'on GitHub, a deploy calls the sharded gate and verifies it, and a failed night has its bundle',
   REPETITION,
   () => {
     const project = initialised('github');
@@ -51,7 +51,7 @@ it(
     expect(release.github('.github/workflows/firedrill-pull-request.yml'), release.log).toEqual([]);
     const night = new CiRunner(project, { SKIPS: '8', GITHUB_RUN_ID: '7' });
     expect(night.github('.github/workflows/firedrill-nightly.yml'), night.log).toEqual(['shard', 'campaign']);
-    expect(globSync('firedrill-nightly/runs/*.recording', { cwd: night.artifacts }), night.log).not.toEqual([]);
+    expect(globSync('firedrill-nightly/runs/*.json', { cwd: night.artifacts }), night.log).not.toEqual([]);
     expect(readFileSync(join(night.artifacts, 'summary.md'), 'utf8')).toContain('INV-WORKLOAD');
     expect(night.has('firedrill-nightly/runs/pack')).toBe(true);
   },
@@ -68,6 +68,6 @@ it('on GitLab, both merges fail for a bug, and keep their bundles if the pack is
   ]);
   for (const folder of ['firedrill-nightly/reports', 'firedrill-gate/reports/gate']) {
     expect([runner.has(`${folder}/summary.md`), runner.has(`${folder}/runs/pack`)], runner.log).toEqual([true, false]);
-    expect(globSync(`${folder}/runs/*.recording`, { cwd: runner.artifacts })).not.toEqual([]);
+    expect(globSync(`${folder}/runs/*.json`, { cwd: runner.artifacts })).not.toEqual([]);
   }
 });
