@@ -36,26 +36,22 @@ function initialised(ci: string): string {
   return cwd;
 }
 
-it(
-  'on GitHub, a deploy calls the sharded gate and verifies it, and a failed night has its bundle',
-  REPETITION,
-  () => {
-    const project = initialised('github');
-    const lint = spawnSync('sh', ['-c', 'git init -q && actionlint'], { cwd: project, encoding: 'utf8' });
-    // CI has it where it tries the real release.
-    if (process.env['FIREDRILL_RELEASE'] || lint.status !== 127) expect(lint.status, lint.stdout).toBe(0);
-    const release = new CiRunner(project, { SKIPS: '0', GITHUB_SHA: 'abc' });
-    expect(release.github('.github/workflows/deploy.yml'), release.log).toEqual([]);
-    expect(release.log).toMatch(/gate PASSED.*\ndeployed/s);
-    expect(release.log).not.toContain('reached 0 of');
-    expect(release.github('.github/workflows/firedrill-pull-request.yml'), release.log).toEqual([]);
-    const night = new CiRunner(project, { SKIPS: '8', GITHUB_RUN_ID: '7' });
-    expect(night.github('.github/workflows/firedrill-nightly.yml'), night.log).toEqual(['shard', 'campaign']);
-    expect(globSync('firedrill-nightly/runs/*.json', { cwd: night.artifacts }), night.log).not.toEqual([]);
-    expect(readFileSync(join(night.artifacts, 'summary.md'), 'utf8')).toContain('INV-WORKLOAD');
-    expect(night.has('firedrill-nightly/runs/pack')).toBe(true);
-  },
-);
+it('on GitHub, a deploy calls the sharded gate and verifies it, and a failed night has its bundle', REPETITION, () => {
+  const project = initialised('github');
+  const lint = spawnSync('sh', ['-c', 'git init -q && actionlint'], { cwd: project, encoding: 'utf8' });
+  // CI has it where it tries the real release.
+  if (process.env['FIREDRILL_RELEASE'] || lint.status !== 127) expect(lint.status, lint.stdout).toBe(0);
+  const release = new CiRunner(project, { SKIPS: '0', GITHUB_SHA: 'abc' });
+  expect(release.github('.github/workflows/deploy.yml'), release.log).toEqual([]);
+  expect(release.log).toMatch(/gate PASSED.*\ndeployed/s);
+  expect(release.log).not.toContain('reached 0 of');
+  expect(release.github('.github/workflows/firedrill-pull-request.yml'), release.log).toEqual([]);
+  const night = new CiRunner(project, { SKIPS: '8', GITHUB_RUN_ID: '7' });
+  expect(night.github('.github/workflows/firedrill-nightly.yml'), night.log).toEqual(['shard', 'campaign']);
+  expect(globSync('firedrill-nightly/runs/*.json', { cwd: night.artifacts }), night.log).not.toEqual([]);
+  expect(readFileSync(join(night.artifacts, 'summary.md'), 'utf8')).toContain('INV-WORKLOAD');
+  expect(night.has('firedrill-nightly/runs/pack')).toBe(true);
+});
 
 it('on GitLab, both merges fail for a bug, and keep their bundles if the pack is too large', REPETITION, () => {
   const variables = { SKIPS: '8', CI_COMMIT_SHA: 'abc', CI_PIPELINE_ID: '7', ARTIFACT_MB: '0' };
