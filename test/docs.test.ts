@@ -9,7 +9,7 @@ import type { CommandLine } from '../src/cli/command-values.ts';
 import { SHOWN_STRATEGIES, STRATEGY_NAMES } from '../src/cli/fuzz/row.ts';
 import { diagnosticText } from '../src/plan/input/diagnostics.ts';
 import { EXCUSES } from '../src/plan/read-back.ts';
-import { STATE } from '../src/replicated/state-shape.ts';
+import { STATE } from '../src/replicated/states/state-shape.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
@@ -183,7 +183,7 @@ describe('the pages', () => {
   });
 
   it('the page on allowances says when the lag of each field, check and exemption ends', () => {
-    const items = /readonly item: (.*);/.exec(pageText('src/replicated/ending/check.ts'))![1]!.match(/\w+/g)!;
+    const items = /readonly item: (.*);/.exec(pageText('src/replicated/checks/check.ts'))![1]!.match(/\w+/g)!;
     const names = [...STATE.unwrap().keyof().options, ...items, ...Object.keys(EXCUSES)];
     const page = pageText('docs/internals/allowances.md');
     expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);

@@ -11,7 +11,7 @@ import { Checker } from '../../src/replicated/own/check.ts';
 import { Connection } from '../../src/replicated/own/connection.ts';
 import { canonical } from '../../src/replicated/own/model.ts';
 import { OwnScript } from '../../src/replicated/own/script.ts';
-import { valuesAfter } from '../../src/replicated/scripts.ts';
+import { valuesAfter } from '../../src/replicated/workloads/scripts.ts';
 import { stream } from '../../src/sim/random.ts';
 
 const [adapter, fewest = 300] = process.argv.slice(2);

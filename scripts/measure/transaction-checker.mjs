@@ -1,7 +1,7 @@
 // Measures the checker of transactions on a valid history, in which ten transactions overlap at any time.
 //   node scripts/measure/transaction-checker.mjs [TRANSACTIONS]
 import { checkWorkload } from '../../src/engine/histories/workloads/check.ts';
-import { scriptOf } from '../../src/replicated/scripts.ts';
+import { scriptOf } from '../../src/replicated/workloads/scripts.ts';
 import { stream } from '../../src/sim/random.ts';
 
 const workload = { kind: 'transactions', isolation: 'strict-serializable' };

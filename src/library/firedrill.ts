@@ -9,7 +9,7 @@ export type { Operation, SequentialModel } from '../engine/histories/sequential-
 export type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 export type { Isolation } from '../engine/histories/workloads/transactions.ts';
-export type { Call } from '../replicated/adapter.ts';
+export type { Call } from '../replicated/adapters/adapter.ts';
 export {
   type Context,
   message,

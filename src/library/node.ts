@@ -23,7 +23,7 @@ export type {
   SetAdapter,
   TransactionAdapter,
   WatchAdapter,
-} from '../replicated/adapter.ts';
+} from '../replicated/adapters/adapter.ts';
 export type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../system/check.ts';
 export type { Checks, ClientRequest } from '../system/definition/checks.ts';

@@ -8,7 +8,7 @@ import { type FindingFacts, writeFacts } from '../../src/plan/finding-facts.ts';
 import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { type Finding, shownArgs } from '../../src/plan/result.ts';
-import { FindingDetails } from '../../src/replicated/finding-details.ts';
+import { FindingDetails } from '../../src/replicated/findings/finding-details.ts';
 import type { Machine } from '../../src/sim/host/machine.ts';
 import { type Moment, resultOfSketch } from '../replicated/members-store.ts';
 

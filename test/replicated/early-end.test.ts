@@ -8,7 +8,7 @@ import { register } from '../../src/engine/systems/known.ts';
 import { EVERYBODY } from '../../src/faults/script.ts';
 import { QUIET } from '../../src/plan/cluster-episodes.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { clusterOf } from '../../src/replicated/cluster.ts';
+import { clusterOf } from '../../src/replicated/run/cluster.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { type Sketch, sketched } from './members-store.ts';
 import { LEASE_MS, storeSystem } from './stores.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ELECTION_STEPS, ElectionSteps } from '../../src/replicated/between/election-steps.ts';
+import { ELECTION_STEPS, ElectionSteps } from '../../src/replicated/faults/election-steps.ts';
 
 /** Host 1 asks host 2 after a silence, and gets an answer in two packets. Returns the marks of host 2. */
 function marksOfVoter({ writes }) {

@@ -6,7 +6,7 @@ import { probesOf } from '../../src/commands/investigate/causes/probes.ts';
 import type { Attempt } from '../../src/engine/histories/workloads/attempt.ts';
 import type { NodeCopy } from '../../src/engine/narrator.ts';
 import { defineProtocol, type Host, message } from '../../src/library/firedrill.ts';
-import { isSame, withoutLag } from '../../src/replicated/lag.ts';
+import { isSame, withoutLag } from '../../src/replicated/run/lag.ts';
 import { explain } from '../../src/report/explain/explain.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, type Json, REFUSED } from './stores.ts';

@@ -8,7 +8,7 @@ import { defineSystem, explore } from '../../src/library/node.ts';
 import { Checker } from '../../src/replicated/own/check.ts';
 import { Connection, UNSUPPORTED } from '../../src/replicated/own/connection.ts';
 import { OwnScript } from '../../src/replicated/own/script.ts';
-import { valuesAfter } from '../../src/replicated/scripts.ts';
+import { valuesAfter } from '../../src/replicated/workloads/scripts.ts';
 import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { folder } from '../programs/node/programs.ts';

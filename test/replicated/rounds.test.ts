@@ -5,7 +5,7 @@ import { Targets } from '../../src/faults/search/targets.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { RoundSum } from '../../src/plan/round-sum.ts';
 import { combinationsOf, keysOf, levelsOf, PLAIN, ROUND, roundsIn, storyOf } from '../../src/plan/rounds.ts';
-import { WorkloadClients } from '../../src/replicated/clients.ts';
+import { WorkloadClients } from '../../src/replicated/clients/clients.ts';
 import { kindsOfWay, possibleLevels } from '../../src/replicated/rounds/levels.ts';
 import { Round } from '../../src/replicated/rounds/round.ts';
 import { CoveringArray } from '../../src/replicated/search/covering-array.ts';

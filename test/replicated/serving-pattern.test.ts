@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Attempt } from '../../src/engine/histories/workloads/attempt.ts';
-import { ServingPattern } from '../../src/replicated/ending/serving-pattern.ts';
+import { ServingPattern } from '../../src/replicated/clients/serving-pattern.ts';
 
 it.each([
   [10_000, true],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ClusterPrograms } from '../../src/replicated/programs.ts';
+import { ClusterPrograms } from '../../src/replicated/run/programs.ts';
 import { SECOND } from '../../src/sim/time.ts';
 
 it('a state counts only if no thread of its node has slept since it was asked for', () => {

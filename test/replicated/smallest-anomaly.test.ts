@@ -4,7 +4,7 @@ import type { Anomaly, Attempt, ListStep } from '../../src/engine/histories/work
 import { cycleShorterThan } from '../../src/engine/histories/workloads/cycles.ts';
 import { checkTransactions } from '../../src/engine/histories/workloads/transactions.ts';
 import { wantFormerNames } from '../../src/plan/former-names/wanted.ts';
-import { HistoryChecks } from '../../src/replicated/history-checks.ts';
+import { HistoryChecks } from '../../src/replicated/history/history-checks.ts';
 
 // Some cases match the names that earlier releases have stored.
 wantFormerNames();

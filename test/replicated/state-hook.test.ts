@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { type DefinedSystem, defineProtocol, type Host, type NodeState } from '../../src/library/firedrill.ts';
 import { defineSystem, type SystemDefinition } from '../../src/library/node.ts';
-import { clusterOf } from '../../src/replicated/cluster.ts';
+import { clusterOf } from '../../src/replicated/run/cluster.ts';
 import { explainRun } from '../../src/report/explain/explain.ts';
 import { failureOf } from '../../src/report/failure.ts';
 import { painter } from '../../src/report/paint.ts';

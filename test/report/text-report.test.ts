@@ -1,7 +1,7 @@
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { recipeOf } from '../../src/system/explain/standard-tools.ts';
+import { recipeOf } from '../../src/replicated/explain/listings/standard-tools.ts';
 import { projectOf } from '../programs/linux/code/kit.ts';
 import { compiled } from '../programs/linux/kit.ts';
 import { lightKvStore } from '../programs/linux/kv-store.ts';

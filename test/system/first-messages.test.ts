@@ -4,7 +4,7 @@ import { bootOnce } from '../../src/commands/assembly/boot.ts';
 import { type Cost, withLongerStall } from '../../src/commands/assembly/boot-cost.ts';
 import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import { explainChecked } from '../../src/commands/investigate/causes/checks.ts';
-import { answerOf } from '../../src/replicated/status-requests.ts';
+import { answerOf } from '../../src/replicated/states/status-requests.ts';
 import { explanationLines } from '../../src/report/explanation.ts';
 import { outputMatch } from '../../src/report/tui/match.ts';
 import { ROW_KINDS } from '../../src/report/tui/recording/words.ts';

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
 import type { FailedRun } from '../../src/engine/narrator.ts';
 import { packetOf } from '../../src/programs/kernel/packet.ts';
+import { Scene } from '../../src/replicated/explain/scene.ts';
 import { MS } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
-import { Scene } from '../../src/system/explain/chain/scene.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../programs/node/programs.ts';
 

@@ -7,7 +7,7 @@ const FIXED: readonly (readonly [files: RegExp, phrases: readonly string[]])[] =
   // Names that stored files have: signatures, needs, sites, and the parts of a build or a recording.
   [/campaign\/known-failures\/identity\/needs/, ['the assertion in ']],
   [/retest\/check-made/, ['the last restart']],
-  [/replicated\/circumstances/, ['watch skips', 'watch goes back']],
+  [/replicated\/findings\/circumstances/, ['watch skips', 'watch goes back']],
   [/causes\/needed-hits|plan\/site-words/, ['an error', ' at the ', ', after the ', 'send of']],
   [/gate\/verify|plan\/attested-keys/, ['the limits, policies and groups of the pod ', 'not simulated: ', 'the key ']],
   [/system\/faults\/planted-syncs|servers\/redis\/store|linux\/last-words/, ['sync at ', 'before a command', 'system call ']],

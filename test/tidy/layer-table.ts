@@ -177,7 +177,7 @@ export const LAYERS: readonly Row[] = [
   row('commands/assembly', [...SYSTEM, ...WEB, 'runbooks', 'replicated', 'web/races']),
   row('commands/totals', SYSTEM),
   row('commands/verdict', [...SYSTEM, 'commands/totals']),
-  row('commands/investigate', [...SYSTEM, 'campaign/storage/bundles', 'report/recording']),
+  row('commands/investigate', [...SYSTEM, 'replicated', 'campaign/storage/bundles', 'report/recording']),
   row('commands/explore', [
     ...SYSTEM,
     'commands/totals',

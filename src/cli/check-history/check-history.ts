@@ -18,7 +18,7 @@ import {
 } from '../../engine/histories/search/linearizability.ts';
 import type { SequentialModel } from '../../engine/histories/sequential-model.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
-import { isWorkloadHeader } from '../../replicated/history-file.ts';
+import { isWorkloadHeader } from '../../replicated/history/history-file.ts';
 import { type Judged, jsonReport, textReport } from '../../report/histories/report.ts';
 import {
   KV_WORDS,

@@ -2,7 +2,7 @@ import { checkWorkload } from '../../engine/histories/workloads/check.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { countText } from '../../plan/count-text.ts';
-import { readWorkloadHistory } from '../../replicated/history-file.ts';
+import { readWorkloadHistory } from '../../replicated/history/history-file.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 
 /** Returns the exit code. */

@@ -14,9 +14,9 @@ import { recordingFor } from '../../commands/runner/explained.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { onUserError } from '../../plan/user-error.ts';
+import { accountOf } from '../../replicated/explain/listings/account.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import type { TracedRun } from '../../report/recording/trace-of-run.ts';
-import { accountOf } from '../../system/explain/account.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface ExplainedRun {

@@ -1,7 +1,7 @@
 /** Looks in the nodes' metrics for a gauge that tells the leader from the others, so that `boot` can propose a `state`. */
 import type { Engine } from '../../engine/engine.ts';
-import { clusterOf } from '../../replicated/cluster.ts';
-import { askForStatus } from '../../replicated/status-requests.ts';
+import { clusterOf } from '../../replicated/run/cluster.ts';
+import { askForStatus } from '../../replicated/states/status-requests.ts';
 import { MS } from '../../sim/time.ts';
 import { readExposition } from '../../system/http/exposition.ts';
 import type { ProgramsSubject } from '../../system/run/programs-subject.ts';

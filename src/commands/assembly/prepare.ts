@@ -7,7 +7,7 @@ import type { BaselineUse } from '../../engine/systems/defined.ts';
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
 import { CLUSTER_INCIDENTS } from '../../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
-import { OF_JOURNEYS, wholeParts } from '../../replicated/whole-parts.ts';
+import { OF_JOURNEYS, wholeParts } from '../../replicated/run/whole-parts.ts';
 import { withScenarios } from '../../runbooks/system.ts';
 import { checkForm } from '../../system/definition/form.ts';
 import { partsOf } from '../../system/definition/hosts.ts';

@@ -6,10 +6,10 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
+import { launchDigestsOf } from '../../replicated/explain/listings/account.ts';
 import { isAccount } from '../../report/account.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { ReportListing, ReportModel } from '../../report/model.ts';
-import { launchDigestsOf } from '../../system/explain/account.ts';
 
 const LENGTH_MAX = 240;
 

@@ -2,7 +2,7 @@
 // docs/reference/adapters.md describes the lines.
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import type { Operation, Perform, Result } from '../messages.ts';
+import type { Operation, Perform, Result } from './messages.ts';
 
 /** An adapter's own error at the timeout says more than ours, so it gets the time to arrive. */
 const GRACE_MS = 50;

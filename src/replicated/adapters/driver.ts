@@ -2,7 +2,7 @@
 // It and the files that it loads import only types from the rest of firedrill.
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DriverSettings, Order, Perform } from '../messages.ts';
+import type { DriverSettings, Order, Perform } from './messages.ts';
 
 const STATE_TIMEOUT_MS = 1_000;
 

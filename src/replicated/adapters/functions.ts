@@ -1,5 +1,5 @@
 // Calls the functions of a JavaScript adapter. It runs on a client's host, in the simulated Node or in the real one.
-import type { Operation, Perform, Result } from '../messages.ts';
+import type { Operation, Perform, Result } from './messages.ts';
 
 /** JSON would turn NaN into null, which is a valid result of some operations. */
 function plain(_: string, value: unknown): unknown {

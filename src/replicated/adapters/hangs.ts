@@ -4,7 +4,7 @@ import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { LinuxProgram } from '../../programs/supervisor/linux-program.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ADMIN } from '../../system/definition/hosts.ts';
-import type { WorkloadClients } from '../clients.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
 
 const REMEDY =
   'keep reading stdin, give each request a thread or task of its own, and end each call after its `timeoutMs`';

@@ -4,7 +4,7 @@ import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type Parts, runnableOf } from '../../system/prepare/prepare.ts';
 import { runBaseline } from '../../system/prepare/system.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
-import { NOT_LOADED } from '../messages.ts';
+import { NOT_LOADED } from './messages.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 
 /** Any other error may come from the absence of the cluster. */

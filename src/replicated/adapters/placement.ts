@@ -10,7 +10,7 @@ import { programsOf } from '../../system/definition/programs-form.ts';
 import type { Compiled } from '../../system/programs/compiled.ts';
 import type { GivenFile } from '../../system/programs/files.ts';
 import { hosted } from '../../system/programs/hosted.ts';
-import type { DriverSettings } from '../messages.ts';
+import type { DriverSettings } from './messages.ts';
 
 type AnyAdapter = AnyProgram & { readonly runtime?: 'simulated' | 'real' };
 

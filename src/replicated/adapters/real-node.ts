@@ -2,8 +2,8 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { createInterface } from 'node:readline';
-import type { Result } from '../messages.ts';
 import { loadFunctions } from './functions.ts';
+import type { Result } from './messages.ts';
 
 // The answers get a descriptor of their own, so that the adapter and its tools may print to stdout.
 const answers = openSync('/dev/stdout', 'a');

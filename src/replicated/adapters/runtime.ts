@@ -8,7 +8,7 @@ import type { Packet } from '../../programs/kernel/packet.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { World } from '../../sim/world.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import type { WorkloadClients } from '../clients.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 
 /** How the imitated handshake of src/programs/node/guest/bindings/net/tls.ts begins. */

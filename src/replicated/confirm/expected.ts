@@ -13,7 +13,7 @@ import { MASK } from '../../plan/secrets/masking.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { STATE_RULES } from '../../system/definition/state-rules.ts';
-import { REJECTS_WRITES, STALLED_WRITE } from '../ending/check.ts';
+import { REJECTS_WRITES, STALLED_WRITE } from '../checks/check.ts';
 import type { Expected } from './schedule.ts';
 
 export interface RealFinding {

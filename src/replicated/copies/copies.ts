@@ -33,7 +33,7 @@ import type { DurableCopy } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { kindOfFile } from '../../system/faults/crash-points/sites.ts';
-import type { Membership } from '../membership.ts';
+import type { Membership } from '../members/membership.ts';
 import { Holdings } from './holdings.ts';
 import type { Risk } from './risks.ts';
 import { valuesOf, Written } from './written.ts';

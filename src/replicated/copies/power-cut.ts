@@ -12,7 +12,7 @@ import { type InjectionResult, later, type Strike } from '../../faults/strike.ts
 import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { WorkloadClients } from '../clients.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
 import type { Steps } from '../workloads/script.ts';
 import type { Copies, Followed } from './copies.ts';
 import type { Risk } from './risks.ts';

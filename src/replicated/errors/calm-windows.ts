@@ -13,9 +13,9 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 import { isSameTerm } from '../../system/definition/terms.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import { AFTERMATH_US } from '../circumstances.ts';
-import type { Nodes } from '../ending/context.ts';
-import { hasExited } from '../membership.ts';
+import type { Nodes } from '../checks/context.ts';
+import { AFTERMATH_US } from '../findings/circumstances.ts';
+import { hasExited } from '../members/membership.ts';
 
 /** A program may read the end of a dead connection first, and get the reset for its last write a round trip later. */
 const RESET_US = 100 * MS;

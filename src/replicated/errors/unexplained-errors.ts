@@ -17,10 +17,10 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { noteAnomaly } from '../../system/explain/notes.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import { CalmAnswers } from '../calm-answers.ts';
-import type { WorkloadClients } from '../clients.ts';
-import { kindOfWrite } from '../ending/serving-pattern.ts';
-import { allowHint } from '../switches.ts';
+import { allowHint } from '../checks/switches.ts';
+import { CalmAnswers } from '../clients/calm-answers.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
+import { kindOfWrite } from '../clients/serving-pattern.ts';
 import { CalmWindows, type Watched } from './calm-windows.ts';
 import { hasLostConflict } from './conflicts.ts';
 

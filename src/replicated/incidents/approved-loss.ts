@@ -3,7 +3,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Act } from '../../engine/operations.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Loss } from '../restored-history.ts';
+import type { Loss } from '../history/restored-history.ts';
 
 /** A step often lets the clients write for a while before it takes the backup. */
 const LEADING_SLEEP = /^\s*sleep (\d+(?:\.\d+)?)s?[ \t]*(?:;|&&|\n|$)/;

@@ -2,8 +2,8 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { ServiceTimes } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Cluster } from '../cluster.ts';
-import { noWrite } from '../ending/check.ts';
+import { noWrite } from '../checks/check.ts';
+import type { Cluster } from '../run/cluster.ts';
 import { isOptional, MARK } from './terms.ts';
 
 /** Follows a cluster through a scenario: whether it is healthy, how long it gave no service, and how long it took to recover. */

@@ -7,8 +7,8 @@ import type { FindingFacts } from '../../plan/finding-facts.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Cluster } from '../cluster.ts';
-import { switchHint } from '../switches.ts';
+import { switchHint } from '../checks/switches.ts';
+import type { Cluster } from '../run/cluster.ts';
 import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
 
 const READS = [

@@ -12,7 +12,7 @@ import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-kinds.ts';
-import type { Cluster } from '../cluster.ts';
+import type { Cluster } from '../run/cluster.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';

@@ -5,7 +5,7 @@ import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
 import { OBJECT_DELETED, RIVAL_WROTE } from '../../plan/requests.ts';
 import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
-import type { NodeStates } from '../states.ts';
+import type { NodeStates } from '../states/states.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 
 export const MARK = {

@@ -1,6 +1,6 @@
 // The adapter for Maelstrom's workloads lin-kv, kafka and txn-list-append. It runs inside the simulation.
 import { hostname } from 'node:os';
-import type { KeyValueAdapter, LogAdapter, Request, TransactionAdapter } from '../adapter.ts';
+import type { KeyValueAdapter, LogAdapter, Request, TransactionAdapter } from '../adapters/adapter.ts';
 import { type Body, type Envelope, openWire } from './wire.ts';
 
 const [NO_KEY, OTHER_VALUE] = [20, 22];

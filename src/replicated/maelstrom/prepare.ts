@@ -2,7 +2,7 @@ import { dirname, extname } from 'node:path';
 import { z } from 'zod';
 import { checkForm } from '../../system/definition/form.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import { WHEN_UNVARIED } from '../scripts.ts';
+import { WHEN_UNVARIED } from '../workloads/scripts.ts';
 import type { MaelstromDefinition } from './definition.ts';
 
 /** The other keys are checked as those of the system. */

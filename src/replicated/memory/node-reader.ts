@@ -3,7 +3,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { NodeState, StateInMemory } from '../../system/definition/cluster.ts';
 import { isSameTerm } from '../../system/definition/terms.ts';
-import type { NodeStates } from '../states.ts';
+import type { NodeStates } from '../states/states.ts';
 import type { Ballot, Ballots } from './ballots.ts';
 import { Formulas } from './formulas.ts';
 import type { Location } from './locator.ts';

@@ -10,8 +10,8 @@ import { type Flow, type Packet, packetOf, reversed } from '../../programs/kerne
 import type { Message } from '../../sim/api.ts';
 import type { Fate, FateRule, Network } from '../../sim/network/network.ts';
 import { MS } from '../../sim/time.ts';
-import { clusterOf } from '../cluster.ts';
-import { hasData } from '../ending/wire.ts';
+import { hasData } from '../clients/wire.ts';
+import { clusterOf } from '../run/cluster.ts';
 
 /** One direction of a TCP connection. */
 interface Way {

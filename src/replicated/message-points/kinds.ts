@@ -8,7 +8,7 @@ import { hitsMessages } from '../../plan/rounds.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { ProgramFaults } from '../../system/faults/program-faults.ts';
-import type { Cluster } from '../cluster.ts';
+import type { Cluster } from '../run/cluster.ts';
 import { MessagePoints } from './message-points.ts';
 
 const ofWorlds = new WeakMap<World, MessagePoints | undefined>();

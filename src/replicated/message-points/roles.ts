@@ -1,5 +1,5 @@
 /** Who the two ends of a message are. The roles are those that the nodes have last reported, so they may lag. */
-import type { Cluster } from '../cluster.ts';
+import type { Cluster } from '../run/cluster.ts';
 import type { Circumstances, End } from './sites.ts';
 
 export class Roles {

@@ -2,7 +2,7 @@ import type { Host, Message, Process } from '../../sim/api.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { NodeState, Workload } from '../../system/definition/cluster.ts';
 import type { Definition, Property } from '../../system/definition/definition.ts';
-import type { Call } from '../adapter.ts';
+import type { Call } from '../adapters/adapter.ts';
 
 /** The second argument of a function that starts a state machine. */
 export interface Context {

@@ -2,8 +2,8 @@ import type { Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { WorkloadClients } from '../clients.ts';
-import type { Order, Result } from '../messages.ts';
+import type { Order, Result } from '../adapters/messages.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
 import type { ProtocolAdapter } from './definition.ts';
 
 /** The last of a host's timers. The adapter may use the others. */

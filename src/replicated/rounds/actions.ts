@@ -2,7 +2,7 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import { ACTION, ADD, changesMembers, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
-import { AFTERMATH_US } from '../circumstances.ts';
+import { AFTERMATH_US } from '../findings/circumstances.ts';
 import { actionsOf } from './levels.ts';
 import type { Round, Waiting } from './round.ts';
 

@@ -17,7 +17,7 @@
  *
  * These rules always hold:
  *   - A round gives no verdict. When a wait ends in vain, the round goes on or ends. The usual checks find the failure,
- *     among them the demand for a recovery after the round (src/replicated/between/quiet-stretches.ts).
+ *     among them the demand for a recovery after the round (src/replicated/run/quiet-stretches.ts).
  *   - It injects only kinds of faults that the config allows, for at most `faultMsMax`, and ends them when it is over.
  *   - A level is reported only if it has taken effect (`reach`), so the search does not count a mere attempt.
  *   - Each step has its own random numbers, so that shrinking one level leaves the choices of the other steps alone.

@@ -19,9 +19,9 @@ import {
 } from '../../plan/rounds.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { POINTS_FROM } from '../../system/faults/call-kinds.ts';
-import { type Cluster, clusterOf } from '../cluster.ts';
 import { MARK } from '../incidents/terms.ts';
 import { hasSockets } from '../message-points/kinds.ts';
+import { type Cluster, clusterOf } from '../run/cluster.ts';
 import { play } from './course.ts';
 import { possibleLevels } from './levels.ts';
 import { endMessageFaults } from './messages.ts';

@@ -7,7 +7,7 @@ import { BROKEN_CONNECTION, FORGOTTEN_CONNECTIONS, LATE_MESSAGES } from '../../p
 import type { Levels } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { ELECTION_STEPS } from '../between/election-steps.ts';
+import { ELECTION_STEPS } from '../faults/election-steps.ts';
 import { allFollow, makeLeader, takeAway } from './proofs.ts';
 import { write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';

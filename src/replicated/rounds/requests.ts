@@ -2,8 +2,8 @@
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { Client } from '../client.ts';
-import { hasData } from '../ending/wire.ts';
+import type { Client } from '../clients/client.ts';
+import { hasData } from '../clients/wire.ts';
 import type { Steps } from '../workloads/script.ts';
 import { CUT } from './levels.ts';
 import type { Round, Waiting } from './round.ts';

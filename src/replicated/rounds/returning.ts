@@ -1,7 +1,7 @@
 /** The third step of a round: the node comes back and catches up, which further faults disturb. */
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
-import { hasData } from '../ending/wire.ts';
+import { hasData } from '../clients/wire.ts';
 import { admit, outsiders } from './actions.ts';
 import { loseFirstLeader, loseSecondLeader } from './brief-leaders.ts';
 import { elect, loseLeader } from './election.ts';

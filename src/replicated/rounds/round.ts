@@ -12,8 +12,8 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
-import type { WorkloadClients } from '../clients.ts';
-import type { Cluster } from '../cluster.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
+import type { Cluster } from '../run/cluster.ts';
 import { CUT, KILL, POWER_LOSS } from './levels.ts';
 import type { Timings } from './timings.ts';
 

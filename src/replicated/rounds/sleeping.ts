@@ -7,7 +7,7 @@ import type { SleptEvent } from '../../plan/rounds.ts';
 import { NAP_US, THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { hasData } from '../ending/wire.ts';
+import { hasData } from '../clients/wire.ts';
 import { act, beginAction, canAct, targetOf, tidyingActions } from './actions.ts';
 import { keepAway } from './leaving.ts';
 import { changeWithQuorum } from './missing.ts';

@@ -4,7 +4,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { STATE_RULES } from '../../system/definition/state-rules.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import type { NodeStates } from '../states.ts';
+import type { NodeStates } from '../states/states.ts';
 import { needsOf, whyOff } from './listing.ts';
 
 const UNTELLING =

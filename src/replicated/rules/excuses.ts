@@ -10,8 +10,8 @@ import { REMOVE } from '../../system/definition/hosts.ts';
 import { isStorageFault } from '../../system/definition/storage-faults.ts';
 import type { Cover } from '../../system/run/excuses.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import type { Change } from '../absences.ts';
-import type { Membership } from '../membership.ts';
+import type { Change } from '../members/absences.ts';
+import type { Membership } from '../members/membership.ts';
 import { type Breach, isMajority, type Report } from './report.ts';
 import { VoterLists } from './voter-lists.ts';
 

@@ -9,9 +9,9 @@ import type { CodeStack } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 import type { ProgramFaults } from '../../system/faults/program-faults.ts';
-import type { Cluster } from '../cluster.ts';
-import { checkedState } from '../state-shape.ts';
-import type { NodeStates } from '../states.ts';
+import type { Cluster } from '../run/cluster.ts';
+import { checkedState } from '../states/state-shape.ts';
+import type { NodeStates } from '../states/states.ts';
 
 const SHOWN_MAX = 200;
 const REMEDY = 'write one JSON object on each line, with the fields of docs/reference/state-rules.md';

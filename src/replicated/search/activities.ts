@@ -7,7 +7,7 @@ import { ACTION, ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
 import { CRASH, UNFINISHED_SYNC } from '../../system/faults/call-kinds.ts';
 import type { Script } from '../../system/planner/moves.ts';
-import { AFTERMATH_US } from '../circumstances.ts';
+import { AFTERMATH_US } from '../findings/circumstances.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 import { BURST, CATCH_UP, ELECTION } from './overlaps.ts';
 import type { Course, Repertoire } from './repertoire.ts';

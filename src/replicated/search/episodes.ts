@@ -7,7 +7,7 @@ import { DOMAIN, mix1 } from '../../sim/mix.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import type { Baseline } from '../../system/planner/draw.ts';
 import type { Ground, Step } from '../../system/planner/strategy.ts';
-import { isLasting } from '../healed-quorum.ts';
+import { isLasting } from '../run/healed-quorum.ts';
 
 /** Fewer system calls take so little time that fresh runs are the better use of it. */
 const START_CALLS_MIN = 30_000;

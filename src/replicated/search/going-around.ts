@@ -13,8 +13,8 @@ import { SECOND } from '../../sim/time.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { choicesOf } from '../../system/definition/settings.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
-import { FIREWALL } from '../between/firewall.ts';
 import { POWER_CUT } from '../copies/risks.ts';
+import { FIREWALL } from '../faults/firewall.ts';
 import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
 

@@ -16,8 +16,8 @@ import { isStorageFault } from '../../system/definition/storage-faults.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
-import { forCluster } from '../plans.ts';
 import { action } from './activities.ts';
+import { forCluster } from './plans.ts';
 import { keepsMemory, type Repertoire } from './repertoire.ts';
 import { isCostly, partsOfShortRun } from './short-runs.ts';
 

@@ -7,9 +7,9 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
-import type { WorkloadClients } from '../clients.ts';
-import type { Membership } from '../membership.ts';
-import type { NodeStates } from '../states.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
+import type { Membership } from '../members/membership.ts';
+import type { NodeStates } from '../states/states.ts';
 
 export const BURST = 'load.burst';
 export const ELECTION = 'election';

@@ -6,8 +6,8 @@ import { changesMembers, maintenanceOf } from '../../system/definition/hosts.ts'
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { CALM } from '../../system/planner/strategy.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import { AFTERMATH_US } from '../circumstances.ts';
 import { POWER_CUT } from '../copies/risks.ts';
+import { AFTERMATH_US } from '../findings/circumstances.ts';
 
 interface Acting {
   readonly nodes: readonly Machine[];

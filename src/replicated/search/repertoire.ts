@@ -24,7 +24,7 @@ import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { recipesOf } from '../../system/planner/draw.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
-import { AFTERMATH_US } from '../circumstances.ts';
+import { AFTERMATH_US } from '../findings/circumstances.ts';
 import { ABSENCES } from './overlaps.ts';
 
 /** The parameters with which a fault surely disturbs its node. */

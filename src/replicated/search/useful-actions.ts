@@ -4,7 +4,7 @@ import { awaitedLabel } from '../../faults/triggers.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { ACTION, ADD, REMOVE } from '../../system/definition/hosts.ts';
-import { IF_FUTILE } from '../actions.ts';
+import { IF_FUTILE } from '../faults/actions.ts';
 import type { Repertoire } from './repertoire.ts';
 
 /** One in so many actions runs anyway, because a request that should change nothing has bugs of its own. */

@@ -15,7 +15,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Membership } from '../membership.ts';
+import type { Membership } from '../members/membership.ts';
 import { ClientConnections } from './client-connections.ts';
 import { partitionsOf, type Where } from './log.ts';
 import { positionAfter, type Steps } from './script.ts';

@@ -4,7 +4,6 @@ import { addressOf } from '../../programs/kernel/packet.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
-import { chainOf, isOfNodes } from './chain/chain.ts';
 import { withCode } from './code-moments.ts';
 import { isOfScrape, lineWeight } from './line-weights.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
@@ -18,11 +17,21 @@ import { isAboutWaiting, waitMoments } from './waits.ts';
 /** By the number of a host. */
 type Addresses = readonly (string | undefined)[];
 
+/** What a replicated log adds to the explanation. src/replicated/explain implements it. */
+export interface ClusterNarrator extends Pick<Narrator, 'chain' | 'nextProbeUs'> {
+  /** Whether a check of firedrill's own has found the nodes at fault. */
+  isOfNodes(run: FailedRun): boolean;
+}
+
 /** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
-export function narratorWith(hasWorkload: boolean, source?: Narrator['source'], addresses: Addresses = []): Narrator {
+export function narratorWith(
+  cluster?: ClusterNarrator,
+  source?: Narrator['source'],
+  addresses: Addresses = [],
+): Narrator {
   return {
-    moments: (run) => withCode(run, moments(run, isOfNodes(run, hasWorkload), addresses)),
-    chain: (run, all) => chainOf(run, all, hasWorkload),
+    ...cluster,
+    moments: (run) => withCode(run, moments(run, cluster?.isOfNodes(run) === true, addresses)),
     violations: VIOLATIONS,
     contradiction: contradictionOf,
     ...(source && { source }),

@@ -154,7 +154,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
     );
   const faulty = withServers(
     {
-      ...withSources(system, hosts),
+      ...withSources(system, hosts, runnable.replication?.narrator(runnable.definition)),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       ...(system.firstRun?.hasFailed === false && { seen: seenIn(learned.baseline) }),
       realFiles: parts.realFiles,

@@ -18,7 +18,6 @@ import { startMsOf } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
 import { usualSettings } from '../definition/settings.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
-import { canProbe, nextProbeUs } from '../explain/chain/first-wrong/probe-times.ts';
 import { narratorWith } from '../explain/narrator.ts';
 import type { Traffic } from '../planner/aimed.ts';
 import type { Baseline } from '../planner/draw.ts';
@@ -104,9 +103,8 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
     mutants: [],
     meanings: {},
     narrator: {
-      ...narratorWith(definition.workload !== undefined),
+      ...narratorWith(replication?.narrator(definition)),
       ...(definition.state !== undefined && { isReplicated: true }),
-      ...(canProbe(definition) && { nextProbeUs }),
     },
     ...(definition.state !== undefined && { secondLook: lookAtBrokenRules }),
     build(engine, options) {

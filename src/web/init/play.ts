@@ -2,7 +2,7 @@
 
 import { isUserError } from '../../plan/user-error.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
-import { wholeParts } from '../../replicated/whole-parts.ts';
+import { wholeParts } from '../../replicated/run/whole-parts.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type Parts, runnableOf } from '../../system/prepare/prepare.ts';
 import { type Builder, runBaseline } from '../../system/prepare/system.ts';

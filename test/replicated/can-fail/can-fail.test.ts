@@ -15,6 +15,7 @@ import { planOfSeed } from '../../../src/engine/systems/generators.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../../src/library/node.ts';
 import { readFacts } from '../../../src/plan/finding-facts.ts';
 import type { RunResult } from '../../../src/plan/result.ts';
+import { clusterNarrator } from '../../../src/replicated/explain/narrator.ts';
 import { explanation } from '../../../src/report/findings.ts';
 import { READY } from '../../../src/system/definition/cluster.ts';
 import { clusterKeys } from '../../../src/system/definition/cluster-form.ts';
@@ -42,7 +43,9 @@ function namesInSource(): string[] {
     return form instanceof z.ZodObject ? Object.keys(form.shape).map((inner) => `${key}.${inner}`) : key;
   });
   // Each sentence is for a property, or for one of its sites.
-  const failures = Object.keys(narratorWith(true).violations!).map((key) => key.replace(/^INV-\S+ /, ''));
+  const failures = Object.keys(narratorWith(clusterNarrator(true)).violations!).map((key) =>
+    key.replace(/^INV-\S+ /, ''),
+  );
   return [...new Set([...options, ...failures, ...Object.values(READY), ...ALLOWANCES, ...ISOLATION_LEVELS])];
 }
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { runEnding } from '../../../src/cli/run/ending.ts';
 import { type Cause, RANK } from '../../../src/engine/chain.ts';
+import { causeOf } from '../../../src/replicated/explain/cause.ts';
+import { Scene } from '../../../src/replicated/explain/scene.ts';
 import { groupedByCause } from '../../../src/report/causes.ts';
 import { withSymptom } from '../../../src/report/explain/cause-symptom.ts';
-import { causeOf } from '../../../src/system/explain/chain/cause.ts';
-import { Scene } from '../../../src/system/explain/chain/scene.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 
 type Row = [ms: number, event: object, link?: object];

@@ -1,8 +1,8 @@
 /** Which node is found to have gone wrong first, and by which act, from traces whose records have only events. */
 import { expect, it } from 'vitest';
 import type { Chain } from '../../../src/engine/chain.ts';
-import { withFirstWrong } from '../../../src/system/explain/chain/first-wrong/first-wrong.ts';
-import { Scene } from '../../../src/system/explain/chain/scene.ts';
+import { withFirstWrong } from '../../../src/replicated/explain/first-wrong/first-wrong.ts';
+import { Scene } from '../../../src/replicated/explain/scene.ts';
 
 type Row = [ms: number, host: number, event: { type: string; [field: string]: unknown }];
 

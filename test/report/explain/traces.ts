@@ -1,6 +1,7 @@
 /** Failures of a cluster of four nodes, as traces whose records have events and no words. */
 import { expect } from 'vitest';
 import { addressOf } from '../../../src/programs/kernel/packet.ts';
+import { clusterNarrator } from '../../../src/replicated/explain/narrator.ts';
 import { explain, type FaultCheck } from '../../../src/report/explain/explain.ts';
 import type { Explanation } from '../../../src/report/explanation.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
@@ -22,7 +23,7 @@ export const system = {
   meanings: {},
   mutants: [],
   hasWorkload: true,
-  narrator: narratorWith(true),
+  narrator: narratorWith(clusterNarrator(true)),
 };
 
 /** `check` is what changed runs have shown. */

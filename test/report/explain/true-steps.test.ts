@@ -1,7 +1,7 @@
 /** Steps that were once false or missing. `explained` checks each step against the events. */
 import { expect, it } from 'vitest';
-import { messageIn } from '../../../src/system/explain/chain/printed.ts';
-import { recipeOf } from '../../../src/system/explain/standard-tools.ts';
+import { recipeOf } from '../../../src/replicated/explain/listings/standard-tools.ts';
+import { messageIn } from '../../../src/replicated/explain/printed.ts';
 import { unfoundedSteps } from '../../support/true-steps.ts';
 import {
   at,

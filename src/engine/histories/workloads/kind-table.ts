@@ -1,5 +1,5 @@
 /**
- * All that differs between the kinds of workloads, apart from what their clients do, which is in src/replicated/scripts.ts.
+ * All that differs between the kinds of workloads, apart from what their clients do, which is in src/replicated/workloads/scripts.ts.
  * Other files ask a `Kind` for the fact that they need, and never for its name.
  */
 

@@ -10,9 +10,9 @@ import { type Circumstance, writeCircumstance } from '../../../plan/circumstance
 import type { ResolvedWorkload } from '../../../system/definition/defaults.ts';
 import { adapterName } from '../../../system/definition/hosts.ts';
 import { openBridge } from '../../adapters/bridge.ts';
-import { SETTLE_US } from '../../calm-answers.ts';
-import { spanOf } from '../../circumstances.ts';
-import type { Perform, Result } from '../../messages.ts';
+import type { Perform, Result } from '../../adapters/messages.ts';
+import { SETTLE_US } from '../../clients/calm-answers.ts';
+import { spanOf } from '../../findings/circumstances.ts';
 import { ownPart, recorded } from '../../workloads/outputs.ts';
 import { Values } from '../../workloads/values.ts';
 import type { Host } from '../machine/host.ts';

@@ -1,5 +1,5 @@
 /**
- * The end of a real run. The checks of states, voters and dumps are those of src/replicated/ending, and so are the words
+ * The end of a real run. The checks of states, voters and dumps are those of src/replicated/checks, and so are the words
  * of all findings. Its loop waits by advancing the simulated time, and its check of the data asks the simulated packets
  * who has answered, so those two are here in a simpler form.
  */
@@ -19,10 +19,10 @@ import {
   UNHEARD,
   unanswered,
   unread,
-} from '../../ending/check.ts';
-import { judgeDumps, stateCheck } from '../../ending/member-checks.ts';
-import { kindOfWrite, ServingPattern } from '../../ending/serving-pattern.ts';
-import { votersCheck } from '../../ending/voters-check.ts';
+} from '../../checks/check.ts';
+import { judgeDumps, stateCheck } from '../../checks/dumps.ts';
+import { votersCheck } from '../../checks/voters.ts';
+import { kindOfWrite, ServingPattern } from '../../clients/serving-pattern.ts';
 import { ANY_STALL, NO_PROGRESS, OF_WRITES } from '../expected.ts';
 import type { Cluster } from './cluster.ts';
 import type { RealNode } from './node.ts';

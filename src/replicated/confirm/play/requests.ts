@@ -14,8 +14,8 @@ import {
 } from '../../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../../engine/histories/workloads/check.ts';
 import { stream } from '../../../sim/random.ts';
-import { scriptOf, valuesAfter } from '../../scripts.ts';
 import { highestIn, positionAfter, type Script, type Steps } from '../../workloads/script.ts';
+import { scriptOf, valuesAfter } from '../../workloads/scripts.ts';
 import type { Step } from '../schedule.ts';
 
 export class Requests {

@@ -2,7 +2,7 @@
 import type { NodeState } from '../../../system/definition/cluster.ts';
 import type { SystemDefinition } from '../../../system/definition/programs.ts';
 import type { ClusterRun } from '../../../system/run/replication.ts';
-import type { Membership } from '../../membership.ts';
+import type { Membership } from '../../members/membership.ts';
 import { RuleExcuses } from '../../rules/excuses.ts';
 import { logOf } from '../../rules/log.ts';
 import type { Breach, Report } from '../../rules/report.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import type { Readable } from 'node:stream';
 import type { StatusRequest } from '../../../system/definition/cluster.ts';
 import { responseIn } from '../../../system/http/wire.ts';
-import { requestBytes } from '../../status-requests.ts';
+import { requestBytes } from '../../states/status-requests.ts';
 
 const PATIENCE_MS = 2_000;
 

@@ -4,7 +4,7 @@ import { BROKEN_CONNECTION } from '../../../plan/message-points.ts';
 import type { Reaction } from '../../../plan/rare-steps.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { MS, type Us } from '../../../sim/time.ts';
-import { hasData } from '../../ending/wire.ts';
+import { hasData } from '../../clients/wire.ts';
 import { PAUSE } from '../levels.ts';
 import { write } from '../requests.ts';
 import type { Round, Waiting } from '../round.ts';

@@ -4,7 +4,7 @@ import { factsIn } from '../../../plan/facts/fact-log.ts';
 import { factOfSighting, isSite, type Reaction } from '../../../plan/rare-steps.ts';
 import type { Message } from '../../../sim/api.ts';
 import { MS, type Us } from '../../../sim/time.ts';
-import { hasData } from '../../ending/wire.ts';
+import { hasData } from '../../clients/wire.ts';
 import { allFollow } from '../proofs.ts';
 import type { Round, Waiting } from '../round.ts';
 import { type Pass, reactionsAtCall, reactionsAtFunction, watchPlaces } from './places.ts';

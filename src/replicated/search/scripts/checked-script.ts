@@ -6,7 +6,7 @@ import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { firstSettings } from '../../../system/definition/settings.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../../system/planner/strategy.ts';
-import { SUSTAINED } from '../../further-lanes.ts';
+import { SUSTAINED } from '../../faults/further-lanes.ts';
 import type { Repertoire } from '../repertoire.ts';
 
 /** No script waits longer than this between two of its faults. */

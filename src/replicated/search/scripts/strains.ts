@@ -1,4 +1,4 @@
-/** Scripts that keep a cluster under strain for long. between/stalls-under-load.ts watches whether it still serves. */
+/** Scripts that keep a cluster under strain for long. checks/stalls-under-load.ts watches whether it still serves. */
 import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { delayed, EVERYBODY, endOf, following, inLine, REACHER } from '../../../faults/script.ts';
 import type { Target, Trigger } from '../../../plan/plan.ts';

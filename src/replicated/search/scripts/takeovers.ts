@@ -4,8 +4,8 @@ import type { Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
 import { MOMENTS } from '../../../system/definition/roles.ts';
 import type { Script } from '../../../system/planner/moves.ts';
-import { ELECTION_STEPS } from '../../between/election-steps.ts';
-import { FIREWALL } from '../../between/firewall.ts';
+import { ELECTION_STEPS } from '../../faults/election-steps.ts';
+import { FIREWALL } from '../../faults/firewall.ts';
 import type { Repertoire } from '../repertoire.ts';
 import {
   type CheckedScript,

@@ -2,7 +2,7 @@
 import { EVERYBODY, endOf, inLine, next, REACHER } from '../../../faults/script.ts';
 import type { Target } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { TIMEOUT_BEGINS, TIMEOUT_LOAD } from '../../between/timeouts.ts';
+import { TIMEOUT_BEGINS, TIMEOUT_LOAD } from '../../faults/timeouts.ts';
 import type { Repertoire } from '../repertoire.ts';
 import { type CheckedScript, KILL, PAUSE, POWER_LOSS, within } from './checked-script.ts';
 

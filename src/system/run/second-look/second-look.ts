@@ -8,7 +8,7 @@
  *   - A function loses its breakpoint when it has become usual, and gets it back shortly before the failure.
  *   - Functions tell two failures apart only if they are those of one step of the node that the rule blames.
  *
- * Read watch.ts, steps.ts and rarity.ts first. src/system/explain/chain/acts.ts puts the result into words.
+ * Read watch.ts, steps.ts and rarity.ts first. src/replicated/explain/acts.ts puts the result into words.
  */
 import { isOfType } from '../../../engine/recorded-events.ts';
 import type { Subject } from '../../../engine/subject.ts';

@@ -1,0 +1,98 @@
+/** Notices writes that stay much slower after the faults than they were before the first one. */
+
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
+import type { Demands } from '../run/demands.ts';
+import { countPromise, notice, switchHint } from './switches.ts';
+
+const LISTED_FACTOR = 10;
+/** Another leader, or another phase of a batching timer, can add this much to a fast write. */
+const NOISE_US: Us = 50 * MS;
+/** Without a promise, a run waits no longer than this for back-offs to end and for nodes to catch up. */
+const LISTED_AFTER_US: Us = 15 * SECOND;
+const SAMPLES_MIN = 3;
+const RECENT_WRITES = 9;
+
+const latencyOf = ({ callUs, returnUs }: Attempt): Us => returnUs! - callUs;
+const medianOf = (writes: readonly Attempt[]): Us =>
+  writes.map(latencyOf).sort((one, other) => one - other)[writes.length >> 1]!;
+
+export class Slowdown {
+  private readonly run: ClusterRun;
+  private readonly clients: WorkloadClients;
+  private readonly demands: Demands;
+  /** When the first fault or action began, and when the last one began or ended. */
+  private firstUs: Us | undefined;
+  private lastUs: Us = 0;
+
+  constructor(run: ClusterRun, clients: WorkloadClients, demands: Demands) {
+    const { nemesis, world } = run.engine;
+    this.run = run;
+    this.clients = clients;
+    this.demands = demands;
+    const note: (typeof nemesis.endListeners)[number] = (fault) => {
+      if (nemesis.kindOf(fault).ordinary === 'load' || !nemesis.fired.includes(fault.label)) return;
+      this.firstUs ??= world.nowUs;
+      this.lastUs = world.nowUs;
+    };
+    nemesis.fireListeners.push(note);
+    nemesis.endListeners.push(note);
+  }
+
+  /** To be called when the cluster has recovered from its faults, and before a restart can cure it. */
+  check(): void {
+    const { engine, definition } = this.run;
+    const { restUsMax } = engine.subject;
+    const promised = definition.promises?.slowdownMax;
+    const beforeUs = this.usualLatency();
+    // The time to acquire a lock depends on its holder.
+    if (beforeUs === undefined || !engine.running || !kindOf(definition.workload!).hasData) return;
+    if (promised !== undefined) countPromise(engine, 'slowdownMax', 'writes-stay-slow');
+    const limitUs = Math.max(beforeUs * (promised ?? LISTED_FACTOR), beforeUs + NOISE_US);
+    if (!this.isSuspect(limitUs, promised !== undefined)) return;
+    const waitedUs = promised === undefined ? Math.min(LISTED_AFTER_US, restUsMax) : restUsMax;
+    const afterUs = this.latencyAbove(limitUs, waitedUs, promised !== undefined);
+    if (afterUs === undefined) return;
+    const hint = switchHint('raise or remove promises.slowdownMax');
+    if (promised !== undefined) this.demands.stall('writes-stay-slow', { beforeUs, afterUs, waitedUs, ...hint });
+    else
+      notice(engine, `writes that stayed over ${LISTED_FACTOR} times as slow as before the first fault`, 'slowdownMax');
+  }
+
+  /** The first writes may have waited for the first election. */
+  private usualLatency(): Us | undefined {
+    const { writes } = this.clients;
+    const calm = writes.filter(
+      ({ callUs, returnUs }) => callUs >= writes[0]!.returnUs! && returnUs! < (this.firstUs ?? 0),
+    );
+    return calm.length < SAMPLES_MIN ? undefined : medianOf(calm);
+  }
+
+  /**
+   * Further writes can hide what the last restart would lose, so they need a reason. The first writes after a fault are
+   * often slow, and are such a reason only with a promise.
+   */
+  private isSuspect(limitUs: Us, isPromised: boolean): boolean {
+    const since = this.clients.writes.filter(({ callUs }) => callUs >= this.lastUs);
+    const telling = since.filter(({ callUs }) => isPromised || callUs >= since[0]!.returnUs!);
+    return telling.length > 0 && medianOf(telling.slice(-SAMPLES_MIN)) > limitUs;
+  }
+
+  /** Lets the clients work until their writes are fast again. Returns the latency if that does not happen in time. */
+  private latencyAbove(limitUs: Us, forUs: Us, isPromised: boolean): Us | undefined {
+    const { clients, demands } = this;
+    const earlier = clients.writes.length;
+    const recent = (): Attempt[] => clients.writes.slice(Math.max(earlier, clients.writes.length - RECENT_WRITES));
+    clients.isWorking = true;
+    const isFast = demands.wait(() => recent().length > 0 && medianOf(recent()) <= limitUs, forUs);
+    const last = recent();
+    demands.rest();
+    // Writes that have become too rare to measure have not kept a promise either.
+    if (isPromised && !isFast && last.length === 0)
+      demands.stall('no-progress', { waitedUs: forUs, last: clients.lastError }, true);
+    return isFast || last.length < (isPromised ? 1 : SAMPLES_MIN) ? undefined : medianOf(last);
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Notices an election without a cause, and a healthy quorum that stops serving. Many correct systems have both, so they
+ * are only listed, unless the definition's `promises` rule them out. It watches from a quiet stretch on.
+ * A promised `outageMs` is checked in outages.ts.
+ */
+import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
+import { FIREWALL } from '../faults/firewall.ts';
+import { READER } from '../faults/stale-reader.ts';
+import type { Probed } from '../run/probe.ts';
+import { countPromise, notice, switchHint } from './switches.ts';
+
+export const LOOK_US: Us = 100 * MS;
+export const LISTED_OUTAGE_MS = 4_000;
+/** A healthy cluster acknowledges each of these writes. */
+const WRITES = ['append', 'add', 'put', 'enqueue', 'write'];
+
+/** The time since the cluster was last known to be healthy. */
+interface Period {
+  readonly beganUs: Us;
+  readonly leader: Machine | undefined;
+  readonly hit: Set<number>;
+  /** The last time at which no write could be expected. */
+  excusedUs: Us;
+}
+
+/** Whether a fault only takes its own targets away. No promise is about a node that is merely slow. */
+export function isAbsence({ kind, params }: FaultPlan): boolean {
+  if (kind === 'net.partition') return params['shape'] === 'isolate-one' && params['clients'] !== 'reach-rest';
+  return [FIREWALL.kind, 'process.pause', 'process.crash', 'host.down', 'host.power-loss'].includes(kind);
+}
+
+/** The writes that were sent to these nodes from a time on, and have not succeeded. */
+export function writesSince(history: readonly Attempt[], fromUs: Us, nodes: readonly Machine[]): Attempt[] {
+  return history
+    .slice(history.findLastIndex(({ callUs }) => callUs < fromUs) + 1)
+    .filter((each) => !isOk(each) && WRITES.includes(each.input.op) && nodes.some(({ name }) => name === each.node));
+}
+
+export class Steadiness {
+  private readonly run: ClusterRun;
+  private readonly cluster: Probed;
+  private period: Period | undefined;
+
+  constructor(run: ClusterRun, cluster: Probed) {
+    const { nemesis, world } = run.engine;
+    this.run = run;
+    this.cluster = cluster;
+    nemesis.fireListeners.push((fault, hosts) => {
+      if (nemesis.kindOf(fault).ordinary === 'load' && fault.kind !== READER) return;
+      if (!isAbsence(fault)) this.period = undefined;
+      if (this.period === undefined) return;
+      for (const host of hosts) this.period.hit.add(host);
+      this.period.excusedUs = world.nowUs;
+    });
+  }
+
+  onHealthy(): void {
+    const { nowUs, machines } = this.run.engine.world;
+    this.period = {
+      beganUs: nowUs,
+      leader: machines[this.cluster.states?.leader ?? -1],
+      hit: new Set(),
+      excusedUs: nowUs,
+    };
+    if (this.run.definition.promises?.stableLeader && this.period.leader !== undefined)
+      countPromise(this.run.engine, 'stableLeader', 'needless-election');
+    if (this.run.definition.promises?.outageMs === undefined) this.look(this.period);
+  }
+
+  onElection(host: number): void {
+    const { engine, definition } = this.run;
+    const leader = this.period?.leader;
+    if (leader === undefined || !this.healthyQuorum().includes(leader)) return;
+    const args: FindingFacts = {
+      on: engine.world.machines[host]!.name,
+      leader: leader.name,
+      ...switchHint('remove promises.stableLeader'),
+    };
+    if (definition.promises?.stableLeader) engine.report('INV-RECOVERS', 'needless-election', args);
+    else notice(engine, 'an election, although no fault had hit the leader or its quorum', 'stableLeader');
+    this.period = undefined;
+  }
+
+  /** A stall counts only if a write has failed that was sent to a healthy node after the whole time. */
+  private look(period: Period): void {
+    const { engine } = this.run;
+    const { history, writes, active, pace, isWorking } = this.cluster.clients!;
+    const healthy = this.healthyQuorum();
+    if (period !== this.period || healthy.length === 0) return;
+    if (pace.isIdle || !isWorking) period.excusedUs = engine.world.nowUs;
+    const dueUs = Math.max(period.excusedUs, writes.at(-1)?.returnUs ?? 0) + LISTED_OUTAGE_MS * MS;
+    const hasFailed = writesSince(history, dueUs, healthy).some((each) => !active.some(({ open }) => open === each));
+    if (!hasFailed) engine.appoint(engine.world.nowUs + LOOK_US, () => this.look(period));
+    else notice(engine, `a healthy quorum that acknowledged no write for ${LISTED_OUTAGE_MS / 1_000} s`, 'outageMs');
+  }
+
+  /** The voters that nothing has happened to. The list is empty unless they are a majority of each group. */
+  private healthyQuorum(): Machine[] {
+    const { period } = this;
+    const { activeGroups, electorates } = this.cluster.members;
+    if (period === undefined || this.run.engine.nemesis.hasStopped || electorates.length > 1) return [];
+    const isWell = ({ id, isUp, startedUs }: Machine): boolean =>
+      isUp && startedUs <= period.beganUs && !period.hit.has(id);
+    const voters = activeGroups.flat();
+    // The cluster may depend on a service that is none of its nodes.
+    const hasOnlyHitVoters = [...period.hit].every((host) => voters.some(({ id }) => id === host));
+    const hasQuorum = activeGroups.every((group) => 2 * group.filter(isWell).length > group.length);
+    return hasOnlyHitVoters && hasQuorum ? voters.filter(isWell) : [];
+  }
+}

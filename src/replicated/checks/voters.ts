@@ -1,0 +1,72 @@
+/** A node with a wrong list of voters serves like any other, until it counts a wrong quorum in an election. */
+import type { Machine } from '../../sim/host/machine.ts';
+import { type NodeState, READY } from '../../system/definition/cluster.ts';
+import { inOnlyOne } from '../../system/definition/hosts.ts';
+import type { Listing } from '../members/member-changes.ts';
+import type { KnownStates } from '../states/disagreement.ts';
+import type { Check, Open } from './check.ts';
+import type { Members } from './context.ts';
+import { propertyHint } from './switches.ts';
+
+interface Report {
+  readonly name: string;
+  readonly voters: readonly string[];
+  readonly learners: NodeState['learners'];
+}
+
+const listOf = ({ voters }: Report): string => voters.toSorted().join(', ') || 'none';
+
+/** The lists of the members, with the leader's first. In many systems only the leader has one. */
+function reportsOf(cluster: Members, states: KnownStates): Report[] {
+  const reportOf = ({ name }: Machine): Report[] => {
+    const { voters, learners, role } = states.current.get(name) ?? {};
+    // An empty list is a loss only if the node has had another in this role.
+    return voters?.length || (voters && states.listers?.has(`${name} ${role}`)) ? [{ name, voters, learners }] : [];
+  };
+  const nodes = cluster.members.quorumGroup;
+  const leaders = nodes.filter(({ id }) => id === states.leader);
+  const due = [...new Set([...leaders, ...nodes])].filter((node) => cluster.excuseOf(node) === undefined);
+  const reports = due.flatMap(reportOf);
+  // A leader whose removal has had no effect is excused as removed.
+  return reports.length > 0 ? reports : leaders.flatMap(reportOf);
+}
+
+function mismatchOf(cluster: Members, states: KnownStates): Open['args'] | undefined {
+  const { members } = cluster;
+  const [first, ...others] = reportsOf(cluster, states);
+  if (first === undefined) return undefined;
+  const says = `${first.name} reports the voters ${listOf(first)}`;
+  const other = others.find((each) => listOf(each) !== listOf(first));
+  if (other !== undefined) {
+    const disputed = inOnlyOne(first.voters, other.voters);
+    return { on: other.name, pending: `${says}, but ${other.name} reports ${listOf(other)}`, disputed };
+  }
+  const listingsOf = (node: Machine): Listing[] => {
+    if (first.voters.includes(node.name)) return ['voter'];
+    if (first.learners !== undefined) return [first.learners.includes(node.name) ? 'learner' : 'outside'];
+    const mayLearn = members.mayJoinAsLearner(node) || states.current.get(node.name)?.role === 'learner';
+    return mayLearn ? ['learner', 'outside'] : ['outside'];
+  };
+  for (const node of members.quorumGroup) {
+    const listings = listingsOf(node);
+    const reasons = listings.map((listing) => members.objection(node, listing));
+    if (reasons.includes(undefined)) continue;
+    const place = listings.includes('outside') ? 'no voter' : `a ${listings[0]}`;
+    return { pending: `${says}, and ${node.name} is ${place}, although ${reasons[0]}`, disputed: [node.name] };
+  }
+  return undefined;
+}
+
+/** All members must report the same voters, and those must agree with the changes that were acknowledged. */
+export function votersCheck(cluster: Members, states: KnownStates): Check {
+  return {
+    item: 'voters',
+    nodes: cluster.members.quorumGroup,
+    isMet: () => mismatchOf(cluster, states) === undefined,
+    attempt(open) {
+      const mismatch = mismatchOf(cluster, states);
+      const outcome = mismatch && { site: READY.voters, args: { ...mismatch, ...propertyHint(READY.voters) } };
+      return new Map(open.map((node) => [node, outcome ?? 'proved']));
+    },
+  };
+}

@@ -1,0 +1,286 @@
+import type { Engine } from '../../engine/engine.ts';
+import type { NodeCopy } from '../../engine/narrator.ts';
+import { NEXT_EPISODE, QUIET } from '../../plan/cluster-episodes.ts';
+import { factsIn } from '../../plan/facts/fact-log.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Excuse } from '../../plan/read-back.ts';
+import { ROUND } from '../../plan/rounds.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
+import { clientNames, nodeHostsOf } from '../../system/definition/hosts.ts';
+import { dueMark, MOMENTS } from '../../system/definition/roles.ts';
+import { noteLosses } from '../../system/explain/notes.ts';
+import { Sightings } from '../../system/faults/sightings.ts';
+import type { Evidence } from '../../system/run/evidence.ts';
+import type { Absence } from '../../system/run/exits.ts';
+import type { ClusterPhases, ClusterRun } from '../../system/run/replication.ts';
+import { Outages } from '../checks/outages.ts';
+import { Slowdown } from '../checks/slowdown.ts';
+import { switchHint } from '../checks/switches.ts';
+import { WorkloadClients } from '../clients/clients.ts';
+import { Copies } from '../copies/copies.ts';
+import { PowerCut } from '../copies/power-cut.ts';
+import { POWER_CUT } from '../copies/risks.ts';
+import { UnexplainedErrors } from '../errors/unexplained-errors.ts';
+import { DamageBudget, limitsDamage } from '../faults/damage.ts';
+import { awaitsElection, ElectionSteps } from '../faults/election-steps.ts';
+import { noteRememberedReads } from '../history/remembered-reads.ts';
+import { absenceAfter } from '../members/absences.ts';
+import { Membership } from '../members/membership.ts';
+import { Overlaps } from '../search/overlaps.ts';
+import { tryActions } from '../search/pace.ts';
+import { NodeStates } from '../states/states.ts';
+import { accountForCluster } from './account.ts';
+import { Claims } from './claims.ts';
+import { Demands } from './demands.ts';
+import { Ending } from './ending.ts';
+import { workInEpisodes } from './episodes.ts';
+import { healQuorum, isLasting } from './healed-quorum.ts';
+import { Operator, type Request } from './operator.ts';
+import { probe } from './probe.ts';
+import { QuietStretches } from './quiet-stretches.ts';
+
+/** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
+const QUORUM_TRIES = 3;
+const QUORUM_TRY_US = 2 * SECOND;
+
+/** `shell` and `runbook` on a healthy cluster have an operator too, who is not in the plan. */
+const isUnattended = ({ operator, faults }: RunPlan): boolean => operator === null && faults.length > 0;
+
+const hasKind = ({ faults }: RunPlan, kind: string): boolean => faults.some((fault) => fault.kind === kind);
+
+const testsRisks = ({ engine, definition: { faults } }: ClusterRun): boolean =>
+  !engine.plan.cluster.operated && faults.includes('host.power-loss');
+
+/** Values are followed for a fault that waits for a risk, for a search that may add one, and for an explanation. */
+function followsValues(run: ClusterRun): boolean {
+  const { plan, world } = run.engine;
+  if (world.machines[0]!.disk.journal === null) return false;
+  return hasKind(plan, POWER_CUT) || world.trace.recording || testsRisks(run);
+}
+
+const clusters = new WeakMap<World, Cluster>();
+
+/** The cluster of a run that has started. */
+export const clusterOf = (world: World): Cluster => clusters.get(world)!;
+
+/** What a workload, the nodes' states and damaged disks add to the phases of a run. Without them it does nothing. */
+export class Cluster implements ClusterPhases {
+  readonly run: ClusterRun;
+  readonly nodes: readonly Machine[];
+  readonly members: Membership;
+  readonly demands: Demands;
+  readonly ending: Ending;
+  readonly clients: WorkloadClients | undefined;
+  readonly states: NodeStates | undefined;
+  readonly claims: Claims;
+  readonly evidence: Evidence;
+  readonly powerCut: PowerCut | undefined;
+  readonly stretches: QuietStretches | undefined;
+  readonly outages: Outages | undefined;
+  readonly slowdown: Slowdown | undefined;
+  readonly calls = { starts: 0, work: 0 };
+  private countedCalls = 0;
+  private readonly errors: UnexplainedErrors | undefined;
+  private readonly operator: Operator | undefined;
+  private readonly copies: Copies | undefined;
+  private readonly elections: ElectionSteps | undefined;
+  private readonly damage: DamageBudget | undefined;
+  private readonly overlaps: Overlaps | undefined;
+  private readonly engine: Engine;
+
+  /** To be made when the engine has its world, and before anything has started. */
+  constructor(run: ClusterRun) {
+    const { engine, evidence, definition } = run;
+    const { world, subject } = engine;
+    const { workload, state, properties = {} } = definition;
+    this.run = run;
+    this.evidence = evidence;
+    this.engine = engine;
+    this.nodes = nodeHostsOf(definition).flatMap((host) => (subject.isSpare?.(host) ? [] : world.machines[host]!));
+    this.members = new Membership(
+      this.nodes,
+      definition,
+      Boolean(engine.plan.cluster.operated) && !isUnattended(engine.plan),
+    );
+    this.demands = new Demands(run, this);
+    this.ending = new Ending(run, this);
+    const hasClients = workload !== undefined && world.machine(clientNames(workload)[0]!) !== null;
+    this.clients = hasClients ? new WorkloadClients(run, this.nodes, this.members) : undefined;
+    this.states = state === undefined ? undefined : new NodeStates(run, this.members);
+    if (this.clients !== undefined) this.clients.leaderHost = () => this.states?.leader ?? -1;
+    this.errors = this.clients && new UnexplainedErrors(run, this, this.clients);
+    this.operator = this.clients && new Operator(run, this, this.clients);
+    this.overlaps = this.clients && new Overlaps(engine, this.clients, this.states, this.members);
+    this.claims = new Claims(engine, evidence, properties, run.evaluate);
+    this.damage = limitsDamage(definition) ? new DamageBudget(run, this.members) : undefined;
+    for (const host of subject.servers) noteLosses(world, world.machines[host]!);
+    if (hasClients) Sightings.watch(engine);
+    const { plan } = engine;
+    this.copies = this.clients && followsValues(run) ? new Copies(engine, this, this.clients.history) : undefined;
+    this.powerCut = this.copies && new PowerCut(engine, this, this.clients!, this.copies);
+    const isChecked = [QUIET, NEXT_EPISODE, ROUND].some((kind) => hasKind(plan, kind));
+    this.stretches = isChecked && !plan.cluster.operated ? new QuietStretches(run, this) : undefined;
+    // An operator can stop nodes and cut links without any fault.
+    const watched = isUnattended(plan) ? this.clients : undefined;
+    const outageMs = definition.promises?.outageMs;
+    this.outages = watched && outageMs !== undefined ? new Outages(run, this, watched, outageMs) : undefined;
+    this.slowdown = watched && new Slowdown(run, watched, this.demands);
+    this.elections = awaitsElection(plan) ? new ElectionSteps(engine, this.members.quorumGroup) : undefined;
+    clusters.set(world, this);
+    Object.assign(subject.surface, {
+      primaryHost: () => this.states?.leader ?? -1,
+      votingHosts: () => this.members.voters.map(({ id }) => id),
+      ...((definition.nodes || definition.groups) && { roleHosts: this.nodes.map(({ id }) => id) }),
+      ...(this.damage && { refusesDamage: this.damage.refuses.bind(this.damage) }),
+    });
+  }
+
+  /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
+  isExcused(host: number): boolean {
+    return this.excuseOf(this.engine.world.machines[host]!) !== undefined;
+  }
+
+  excuseOf(node: Machine): Excuse | undefined {
+    const damage = this.isDamaged(node.id) ? 'damaged' : undefined;
+    return this.members.mayBeAdded(node) ? (damage ?? 'maybe-added') : (this.members.absenceOf(node) ?? damage);
+  }
+
+  absenceOf(host: number): Absence | undefined {
+    const node = this.engine.world.machines[host]!;
+    if (this.isDamaged(host)) return { isTrue: () => true };
+    return absenceAfter(this.excuseOf(node), this.members.latestChangeOf(node), this.members.wasAskedToJoin(node));
+  }
+
+  excusesStall(finding: string, hosts: readonly number[]): boolean {
+    const { excuses } = this.evidence;
+    return excuses.coverOf({ finding, ...excuses.waited(hosts) }, [this.damage?.cover]) !== undefined;
+  }
+
+  private isDamaged(host: number): boolean {
+    return this.damage?.hosts.has(host) === true && !this.run.definition.damage?.repairs;
+  }
+
+  /** Whether the voters without damage are no majority, so that nobody can demand an answer. */
+  get mayBeUnavailable(): boolean {
+    return this.damage?.hasTakenQuorum === true;
+  }
+
+  get hasDamage(): boolean {
+    return this.damage !== undefined && this.damage.hosts.size > 0;
+  }
+
+  onOldDisks(savedUs: Us): void {
+    const { engine, clients } = this;
+    const lostUs = engine.world.nowUs;
+    engine.lastChecks.push(() => noteRememberedReads(engine, clients!.history, savedUs, lostUs));
+  }
+
+  mayRemove(node: Machine): boolean {
+    return this.members.mayRemove(node);
+  }
+
+  onMark(mark: string, host: number): void {
+    if (mark === 'file-changed') this.elections?.onWrite(host);
+    if (mark !== MOMENTS.election && mark !== MOMENTS.acknowledgement) return;
+    this.overlaps?.onMark(mark, host);
+    if (mark === MOMENTS.acknowledgement) {
+      this.outages?.onAcknowledgement();
+      this.copies?.onAcknowledgement(this.clients!.writes.at(-1)!);
+      this.powerCut?.onAcknowledgement(this.clients!.writes.at(-1)!);
+    } else this.stretches?.steadiness.onElection(host);
+    const { world, nemesis } = this.engine;
+    for (const [index, { after, atMs }] of this.run.definition.strikes.entries())
+      if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= nemesis.originUs + atMs * MS)
+        nemesis.onMark(dueMark(index), host);
+  }
+
+  /** Begins an action of the adapter, unless it must wait for another. */
+  act(name: string, node: Machine, how: Pick<Request, 'overlaps' | 'via'> = {}): boolean {
+    return this.operator?.begin({ name, node, ...how }) === true;
+  }
+
+  /** Lets the workload run for its time, which begins with the first acknowledged write. */
+  work(): void {
+    const { engine, clients } = this;
+    if (clients === undefined) return;
+    const bootLeftUs = Math.max(0, (engine.subject.bootUs ?? 0) - engine.world.nowUs);
+    if (this.demands.wait(() => clients.writes.length > 0, bootLeftUs + engine.subject.restUsMax)) {
+      this.workUnderFaults(clients);
+      if (engine.plan.isBaseline && engine.plan.faults.length === 0) tryActions(this.run, this);
+    }
+    clients.check();
+    if (engine.plan.faults.length > 0) return;
+    // A rare operation may have failed only by chance, so it gets more time.
+    if (clients.writes.length > 0)
+      this.demands.wait(() => {
+        if (clients.broken === 'unwatch') clients.tryUnwatch();
+        return clients.broken === undefined;
+      });
+    if (engine.running) clients.requireSuccess();
+  }
+
+  private workUnderFaults(clients: WorkloadClients): void {
+    const { run, stretches, powerCut } = this;
+    this.countCalls('starts');
+    workInEpisodes(run, { clients, stretches, demands: this.demands });
+    this.countCalls('work');
+    powerCut?.hurry();
+    this.demands.wait(() => powerCut?.isOver !== false);
+    if (testsRisks(run)) this.copies?.publish();
+  }
+
+  /** Adds the system calls since the last count to a phase, or to none. */
+  private countCalls(phase?: keyof Cluster['calls']): void {
+    const total = factsIn(this.engine.world).totals.systemCalls;
+    if (phase !== undefined) this.calls[phase] += total - this.countedCalls;
+    this.countedCalls = total;
+  }
+
+  /** While a minority stays faulty, the other nodes must accept writes. */
+  checkQuorum(): void {
+    const { clients, engine, members } = this;
+    const { nemesis, plan, world } = engine;
+    if (!this.run.definition.healQuorum || clients === undefined) return;
+    nemesis.callOff(plan.faults.filter((fault) => !isLasting(fault)).map(({ label }) => label));
+    // An action may be about to change who votes.
+    if (!this.demands.wait(() => !clients.isActing) || members.electorates.length > 1) return;
+    if (this.hasDamage) return;
+    const voters = members.voters.map(({ id }) => id);
+    if (!engine.running || !healQuorum(engine, voters)) return;
+    for (let tries = 0; tries < QUORUM_TRIES && engine.advance(world.nowUs + QUORUM_TRY_US); tries++)
+      this.demands.write('quorum-makes-no-progress', undefined, switchHint('remove healQuorum'));
+  }
+
+  catchUp(isHit: () => boolean): void {
+    this.ending.catchUp(isHit);
+    if (!isHit()) this.engine.doubt ||= this.members.undoneChange;
+  }
+
+  account(hasEnded: boolean): void {
+    this.errors?.check();
+    this.clients?.circumstances.signs.listAll(this.clients.history);
+    accountForCluster(this.run, this, hasEnded);
+  }
+
+  readCopies(): NodeCopy[] {
+    return probe(this.run, this);
+  }
+
+  /** After the faults the system must accept writes, agree, and still have its data. Returns whether the run goes on. */
+  recovers(): boolean {
+    this.ending.afterFaults();
+    this.engine.doubt ||= this.members.undoneChange;
+    this.countCalls();
+    return this.engine.running;
+  }
+
+  /** The same after the last restart. */
+  survives(): boolean {
+    this.ending.afterRestart();
+    this.engine.doubt ||= this.members.undoneChange;
+    this.countCalls('starts');
+    return this.engine.running;
+  }
+}
