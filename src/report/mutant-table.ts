@@ -6,7 +6,7 @@ import type { Painter } from './paint.ts';
 /** What became of one planted bug (R27). */
 export interface MutantFate extends KillFigures {
   readonly id: string;
-  /** `protocol`, or the part of firedrill in which the bug is planted. */
+  /** `protocol` for the mutant of a model. Gates have further kinds of canaries. */
   readonly part: string;
   /** The end-to-end property that must fail. */
   readonly property: string;
@@ -17,14 +17,9 @@ export interface MutantFate extends KillFigures {
 
 const SEEDS = ['status', 'seeds to kill: median', 'p95', 'max'];
 
-/** The planted bugs and how many runs and how much virtual time it took to find them, those of firedrill itself apart. */
+/** The planted bugs, and how many runs and how much virtual time it took to find them. */
 export function mutantTable(rows: readonly MutantFate[], paint: Painter, columns = Number.POSITIVE_INFINITY): string {
-  const protocol = rows.filter(({ part }) => part === 'protocol');
-  const harness = rows.filter(({ part }) => part !== 'protocol');
-  const parts: string[] = [];
-  if (protocol.length > 0) parts.push(protocolTable(protocol, paint, columns), totals(protocol, 'property', paint));
-  if (harness.length > 0) parts.push(harnessTable(harness, paint, columns), totals(harness, 'check', paint));
-  return parts.join('\n\n');
+  return `${protocolTable(rows, paint, columns)}\n\n${totals(rows, paint)}`;
 }
 
 function protocolTable(rows: readonly MutantFate[], paint: Painter, columns: number): string {
@@ -37,19 +32,13 @@ function protocolTable(rows: readonly MutantFate[], paint: Painter, columns: num
   return fittedTable(['mutant', 'must fail', ...SEEDS, ...times, 'runs', 'fired in'], cells, columns);
 }
 
-function harnessTable(rows: readonly MutantFate[], paint: Painter, columns: number): string {
-  const head = ['mutant of firedrill', 'in', 'must be seen by', ...SEEDS, 'cases'];
-  const cells = rows.map((row) => [row.id, row.part, row.property, ...fate(row, paint), row.runs]);
-  return fittedTable(head, cells, columns);
-}
-
 function fate({ killed, status, medianSeeds, p95Seeds, maxSeeds }: MutantFate, paint: Painter): string[] {
   const seeds = [medianSeeds, p95Seeds, maxSeeds].map((count) => (count < 0 ? '-' : String(count)));
   return [killed ? paint.good(status) : paint.bad(status), ...seeds];
 }
 
-function totals(rows: readonly MutantFate[], by: 'property' | 'check', paint: Painter): string {
+function totals(rows: readonly MutantFate[], paint: Painter): string {
   const killed = rows.filter((row) => row.killed).length;
-  const text = `${killed} of ${rows.length} killed by the named ${by}`;
+  const text = `${killed} of ${rows.length} killed by the named property`;
   return killed === rows.length ? paint.good(text) : paint.bad(text);
 }

@@ -168,7 +168,6 @@ describe('other tables', () => {
       [
         { ...row, ...killed, ...times },
         { ...row, ...survived, ...never, id: 'other' },
-        { ...row, ...killed, ...never, id: 'partition-leaks', part: 'simulator', property: 'partition-reach' },
       ],
       painter(false),
     );
@@ -177,8 +176,6 @@ describe('other tables', () => {
     );
     expect(text).toMatch(/other +│ INV-DURABLE-ACK +│ survived +│ - +│ - +│ - +│ - +│ - +│ - /);
     expect(text).toContain('1 of 2 killed by the named property');
-    expect(text).toMatch(/partition-leaks +│ simulator +│ partition-reach +│ killed +│ 12 +│ 40 +│ 51 +│ 300/);
-    expect(text).toContain('1 of 1 killed by the named check');
   });
 
   it('figures of a benchmark are grouped by thousands', () => {

@@ -5,7 +5,6 @@ import { during } from '../../campaign/workers/tasks.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { compareStrategies } from '../../commands/selfcheck/compare.ts';
-import { HARNESS_MUTANTS, runHarnessMutants } from '../../commands/selfcheck/harness-mutants.ts';
 import type { Execute } from '../../commands/selfcheck/hunt.ts';
 import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../commands/selfcheck/mutants.ts';
 import { countText } from '../../plan/count-text.ts';
@@ -96,7 +95,7 @@ export async function mutants(
 }
 
 function huntAll(options: MutantOptions, execute: Execute, out: CommandOutput): Promise<MutantRow[]> {
-  const total = options.ids.length || plantedBugs().length + HARNESS_MUTANTS.length;
+  const total = options.ids.length || plantedBugs().length;
   return during('looking for mutants', { total }, (advance) => huntEach(options, execute, out, advance));
 }
 
@@ -106,7 +105,6 @@ function huntEach(
   out: CommandOutput,
   advance: () => void,
 ): Promise<MutantRow[]> {
-  const { ids, seedsMax, starts } = options;
   const missed: string[] = [];
   const progress = (row: MutantRow): void => {
     advance();
@@ -114,12 +112,7 @@ function huntEach(
     out.stderr(progressLine(row));
   };
   const soFar = (): FoundSoFar => ({ lines: missed, isUnexpected: missed.length > 0 });
-  return reportingOnInterrupt(out, soFar, async () => {
-    const planted = ids.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
-    const protocol =
-      ids.length > 0 && planted.length === 0 ? [] : await runMutants({ ...options, ids: planted }, execute, progress);
-    return [...runHarnessMutants({ ids, seedsMax, starts }, progress), ...protocol];
-  });
+  return reportingOnInterrupt(out, soFar, () => runMutants(options, execute, progress));
 }
 
 function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
@@ -127,18 +120,15 @@ function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
 }
 
 /** The first bug takes its time. */
-function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOutput): void {
-  const all = plantedBugs().length + (compareEvents === null ? HARNESS_MUTANTS.length : 0);
-  const count = ids.length > 0 ? ids.length : all;
-  const bugs = `${count} ${count === 1 ? 'mutant' : 'mutants'}`;
+function announce({ ids, starts }: MutantsOptions, out: CommandOutput): void {
+  const bugs = countText(ids.length || plantedBugs().length, 'mutant');
   out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is reported when its search ends\n`);
 }
 
-/** Strategies are compared by the bugs of the protocol only: those of firedrill itself need no plan. */
 /** Empty: all. */
-function idsOf({ ids, system, compareEvents }: MutantsOptions): readonly string[] {
+function idsOf({ ids, system }: MutantsOptions): readonly string[] {
   if (system === undefined) {
-    checkIds(ids, compareEvents === null ? [...plantedBugs(), ...HARNESS_MUTANTS] : plantedBugs());
+    checkIds(ids, plantedBugs());
     return ids;
   }
   const own = plantedBugs().filter((bug) => bug.system === system);

@@ -5,8 +5,8 @@ import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isInShard } from '../../plan/shard.ts';
 import type { ReportContext } from '../report/context.ts';
-import { runHarnessMutants } from '../selfcheck/harness-mutants.ts';
-import { type MutantRow, runMutants } from '../selfcheck/mutants.ts';
+import type { Execute } from '../selfcheck/hunt.ts';
+import { runMutants } from '../selfcheck/mutants.ts';
 import { builtInCanariesOf, huntBuiltIn } from './built-in-canaries.ts';
 import type { Hunt } from './hunt.ts';
 import { huntRelease, huntRow } from './own-canaries.ts';
@@ -15,7 +15,6 @@ import type { Canary } from './rules/evidence.ts';
 
 /** Seeds that are tried at a time. */
 const BATCH = 8;
-const SIMULATOR = 'firedrill';
 
 /** Looks for the known bugs that a policy names, to show that the tests can fail. */
 export async function huntCanaries(hunt: Hunt): Promise<void> {
@@ -57,7 +56,7 @@ export function canaryRows(
 
 function placeOf(system: string | undefined): string {
   if (addedSystems().some(({ id }) => id === system)) return `in ${system}`;
-  const place = system === SIMULATOR ? "in firedrill's own simulator" : `in the built-in model ${system}`;
+  const place = `in the built-in model ${system}`;
   return addedSystems().length === 0 ? place : `${place}, which says nothing about your system`;
 }
 
@@ -83,6 +82,8 @@ export function withPlace(row: CanaryRow): CanaryRow {
 }
 
 async function huntMutants(mutants: readonly string[], seedsMax: number, { stream, work }: Hunt): Promise<CanaryRow[]> {
+  // Without ids, all mutants would be hunted.
+  if (mutants.length === 0) return [];
   const scenarioPlan = (scenario: string, seed: number): RunPlan => work.source.plan(scenario, 'safe', seed);
   const options = {
     seedsMax,
@@ -91,14 +92,8 @@ async function huntMutants(mutants: readonly string[], seedsMax: number, { strea
     scenarioPlan,
     planOf: strategyInAnySystem(DEFAULT_STRATEGY),
   };
-  const planted = mutants.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
-  const harness = mutants.filter((id) => !planted.includes(id));
-  const rows: MutantRow[] = [];
-  if (planted.length > 0) {
-    const execute: Parameters<typeof runMutants>[1] = (plans) =>
-      Promise.all(plans.map(async (plan) => (await stream.run(plan, { isCanary: true })).result));
-    rows.push(...(await runMutants({ ...options, ids: planted }, execute, () => {})));
-  }
-  if (harness.length > 0) rows.push(...runHarnessMutants({ ...options, ids: harness }, () => {}));
-  return rows.map((row) => ({ ...row, system: plantedBugs().find(({ id }) => id === row.id)?.system ?? SIMULATOR }));
+  const execute: Execute = (plans) =>
+    Promise.all(plans.map(async (plan) => (await stream.run(plan, { isCanary: true })).result));
+  const rows = await runMutants({ ...options, ids: mutants }, execute, () => {});
+  return rows.map((row) => ({ ...row, system: plantedBugs().find(({ id }) => id === row.id)!.system }));
 }

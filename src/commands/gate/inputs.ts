@@ -10,7 +10,6 @@ import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { refuseBroken } from '../../scenarios/selection/select.ts';
 import type { ReportContext } from '../report/context.ts';
-import { HARNESS_MUTANTS } from '../selfcheck/harness-mutants.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import type { GateConfig } from './config.ts';
 import type { GatePolicy } from './policy/policy.ts';
@@ -112,7 +111,7 @@ export function policyNames(all: readonly ScenarioEntry[]): PolicyNames {
       return [...new Set([...listed, ...all.flatMap(({ mustReach }) => mustReach)])];
     },
     get mutants() {
-      return [...plantedBugs(), ...HARNESS_MUTANTS].map(({ id }) => id);
+      return plantedBugs().map(({ id }) => id);
     },
     severities: [...new Set(all.map(({ severity }) => severity))].filter((severity) => severity !== ''),
   };

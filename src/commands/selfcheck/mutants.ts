@@ -2,7 +2,6 @@ import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { PlantedBug } from '../../engine/planted-bug.ts';
 import type { KillFigures } from '../../plan/kill-figures.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { HarnessPart } from './harness/row.ts';
 import { type Execute, Ground, Hunt } from './hunt.ts';
 
 /** One row of the kill table (R27). */
@@ -10,8 +9,8 @@ export interface MutantRow extends KillFigures {
   readonly id: string;
   readonly what: string;
   readonly source: string;
-  /** Where the bug is planted: in the system under test, or in firedrill itself. */
-  readonly part: 'protocol' | HarnessPart;
+  /** Tells a model's mutant from the other canaries of a gate. */
+  readonly part: 'protocol';
   readonly property: string;
   /** The property that failed in the first kill; empty while the mutant survives. */
   readonly killedBy: string;
@@ -37,7 +36,7 @@ export interface MutantOptions {
 
 const START_DISTANCE = 10;
 
-export const startingSeeds = (length: number): number[] => Array.from({ length }, (_, at) => 1 + at * START_DISTANCE);
+const startingSeeds = (length: number): number[] => Array.from({ length }, (_, at) => 1 + at * START_DISTANCE);
 
 /** The property by which the bug planted in a plan is killed: nothing that comes after its failure matters to a hunt. */
 export function killingProperty({ mutant }: RunPlan): string | undefined {
@@ -61,31 +60,12 @@ async function row(mutant: PlantedBug, options: MutantOptions, ground: Ground): 
   const killed = !kills.includes(-1);
   const { runs, fired } = hunt;
   const status = killed ? 'killed' : fired > 0 ? 'survived' : 'not exercised';
-  return mutantRow({ ...mutant, part: 'protocol' }, { killed, killingSeed, runs, fired, status }, counts, timesUs);
-}
-
-/** `counts` and `timesUs` have the runs and the virtual time up to the kill, for each starting seed. */
-export function mutantRow(
-  { id, what, source, part, property }: Pick<MutantRow, 'id' | 'what' | 'source' | 'part' | 'property'>,
-  { killed, killingSeed, ...end }: Pick<MutantRow, 'killed' | 'killingSeed' | 'runs' | 'fired' | 'status'>,
-  counts: readonly number[],
-  timesUs?: readonly number[],
-): MutantRow {
+  const { id, what, source, property } = mutant;
   const [medianSeeds, p95Seeds, maxSeeds] = spread(counts, killed);
-  const [medianVirtualUs, p95VirtualUs, maxVirtualUs] = spread(timesUs ?? [], killed && timesUs !== undefined);
+  const [medianVirtualUs, p95VirtualUs, maxVirtualUs] = spread(timesUs, killed);
   const figures = { medianSeeds, p95Seeds, maxSeeds, medianVirtualUs, p95VirtualUs, maxVirtualUs };
-  return {
-    id,
-    what,
-    source,
-    part,
-    property,
-    killed,
-    killedBy: killed ? property : '',
-    killingSeed,
-    ...figures,
-    ...end,
-  };
+  const fate = { killed, killedBy: killed ? property : '', killingSeed };
+  return { id, what, source, part: 'protocol', property, ...fate, ...figures, runs, fired, status };
 }
 
 /** Hunts every mutant of the table; `progress` hears of each row as it is done. */

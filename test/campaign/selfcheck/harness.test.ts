@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { MUTANTS } from '../../../src/cluster/kimberlite/mutants/table.ts';
-import { casesToKill, HARNESS_MUTANTS, runHarnessMutants } from '../../../src/commands/selfcheck/harness-mutants.ts';
 import { spread } from '../../../src/commands/selfcheck/mutants.ts';
+import { casesToKill, HARNESS_MUTANTS } from './harness/table.ts';
 
 /** Cases in which the honest part must be silent. */
 const CASES = 12;
@@ -20,13 +20,9 @@ it('no two planted bugs share an id', () => {
   expect(new Set(ids).size).toBe(ids.length);
 });
 
-it('a row says which check saw the bug and after how many cases; one that nothing sees survives', () => {
-  const options = { ids: ['partition-leaks', 'ignores-reads'], starts: 2 };
-  const told: string[] = [];
-  const [leak, reads] = runHarnessMutants({ ...options, seedsMax: 1 }, ({ id }) => told.push(id));
-  expect(leak).toMatchObject({ part: 'simulator', killed: true, killedBy: 'partition-reach', medianSeeds: 1, runs: 2 });
-  expect(reads).toMatchObject({ killed: false, killedBy: '', status: 'survived', medianSeeds: -1, killingSeed: -1 });
-  expect(told).toEqual(options.ids);
+it('a mutant survives if its check has too few cases', () => {
+  const casesOf = (id: string) => casesToKill(HARNESS_MUTANTS.find((each) => each.id === id)!, 1, 1);
+  expect(['partition-leaks', 'ignores-reads'].map(casesOf)).toEqual([1, -1]);
 });
 
 it('median, 95th percentile and maximum are members of the sample', () => {

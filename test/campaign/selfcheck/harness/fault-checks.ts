@@ -1,14 +1,14 @@
-import type { Budget } from '../../../faults/budget.ts';
-import type { FaultKindName } from '../../../faults/kind-table.ts';
-import type { Nemesis } from '../../../faults/nemesis.ts';
-import type { FaultSurface } from '../../../faults/surface.ts';
-import type { BudgetMode, FaultPlan } from '../../../plan/plan.ts';
-import { PERFECT_CLOCK } from '../../../sim/clock.ts';
-import { DISK_DEFAULT } from '../../../sim/disk/options.ts';
-import type { Stream } from '../../../sim/random.ts';
-import type { Us } from '../../../sim/time.ts';
-import { MS } from '../../../sim/time.ts';
-import { World } from '../../../sim/world.ts';
+import type { Budget } from '../../../../src/faults/budget.ts';
+import type { FaultKindName } from '../../../../src/faults/kind-table.ts';
+import type { Nemesis } from '../../../../src/faults/nemesis.ts';
+import type { FaultSurface } from '../../../../src/faults/surface.ts';
+import type { BudgetMode, FaultPlan } from '../../../../src/plan/plan.ts';
+import { PERFECT_CLOCK } from '../../../../src/sim/clock.ts';
+import { DISK_DEFAULT } from '../../../../src/sim/disk/options.ts';
+import type { Stream } from '../../../../src/sim/random.ts';
+import type { Us } from '../../../../src/sim/time.ts';
+import { MS } from '../../../../src/sim/time.ts';
+import { World } from '../../../../src/sim/world.ts';
 import { QUIET } from './network-checks.ts';
 import type { Check } from './row.ts';
 

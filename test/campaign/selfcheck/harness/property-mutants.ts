@@ -1,7 +1,7 @@
-import type { ReplicaObservation } from '../../../cluster/vsr/observe.ts';
-import { PropertySet } from '../../../cluster/vsr/properties/set.ts';
-import { worldTruth } from '../../../cluster/vsr/properties/world-truth.ts';
-import { HONEST_PARTS } from '../../../sim/parts.ts';
+import type { ReplicaObservation } from '../../../../src/cluster/vsr/observe.ts';
+import { PropertySet } from '../../../../src/cluster/vsr/properties/set.ts';
+import { worldTruth } from '../../../../src/cluster/vsr/properties/world-truth.ts';
+import { HONEST_PARTS } from '../../../../src/sim/parts.ts';
 import { LedgerFindsAlways, LedgerNeverCleared, LedgerWithoutTimes } from './disk-mutants.ts';
 import {
   CERTIFICATES,

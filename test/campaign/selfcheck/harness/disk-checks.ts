@@ -1,9 +1,9 @@
-import type { DiskOp } from '../../../sim/api.ts';
-import type { WorldCore } from '../../../sim/core.ts';
-import type { Disk } from '../../../sim/disk/disk.ts';
-import { DISK_DEFAULT, type DiskOptions } from '../../../sim/disk/options.ts';
-import type { Ledger } from '../../../sim/ledger.ts';
-import type { Stream } from '../../../sim/random.ts';
+import type { DiskOp } from '../../../../src/sim/api.ts';
+import type { WorldCore } from '../../../../src/sim/core.ts';
+import type { Disk } from '../../../../src/sim/disk/disk.ts';
+import { DISK_DEFAULT, type DiskOptions } from '../../../../src/sim/disk/options.ts';
+import type { Ledger } from '../../../../src/sim/ledger.ts';
+import type { Stream } from '../../../../src/sim/random.ts';
 import { QueueCore } from './queue-core.ts';
 import type { Check } from './row.ts';
 

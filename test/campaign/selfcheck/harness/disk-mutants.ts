@@ -1,7 +1,7 @@
-import type { DiskOp } from '../../../sim/api.ts';
-import type { WorldCore } from '../../../sim/core.ts';
-import { Disk, type DiskOptions } from '../../../sim/disk/disk.ts';
-import { Ledger, type LedgerEntry } from '../../../sim/ledger.ts';
+import type { DiskOp } from '../../../../src/sim/api.ts';
+import type { WorldCore } from '../../../../src/sim/core.ts';
+import { Disk, type DiskOptions } from '../../../../src/sim/disk/disk.ts';
+import { Ledger, type LedgerEntry } from '../../../../src/sim/ledger.ts';
 import { CRASH_CACHE, type DiskMaker, FSYNC_COVERS, FSYNC_FAULT, LEDGER, POWER_LOSS, TEARS } from './disk-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 

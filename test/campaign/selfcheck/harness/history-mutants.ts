@@ -1,7 +1,7 @@
-import { registerModel } from '../../../engine/histories/models/register.ts';
-import { checkLinearizability } from '../../../engine/histories/search/linearizability.ts';
-import { NEVER_RETURNED } from '../../../engine/histories/sequential-model.ts';
-import { checkWitness } from '../../../engine/histories/witness.ts';
+import { registerModel } from '../../../../src/engine/histories/models/register.ts';
+import { checkLinearizability } from '../../../../src/engine/histories/search/linearizability.ts';
+import { NEVER_RETURNED } from '../../../../src/engine/histories/sequential-model.ts';
+import { checkWitness } from '../../../../src/engine/histories/witness.ts';
 import {
   type Judge,
   type RegisterOperation,

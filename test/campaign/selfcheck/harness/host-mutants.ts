@@ -1,11 +1,11 @@
-import type { Message } from '../../../sim/api.ts';
-import { Clock } from '../../../sim/clock.ts';
-import { EventQueue } from '../../../sim/event-queue.ts';
-import type { HostWorld } from '../../../sim/host/host-world.ts';
-import { Machine } from '../../../sim/host/machine.ts';
-import { mix1 } from '../../../sim/mix.ts';
-import { HONEST_PARTS, type WorldParts } from '../../../sim/parts.ts';
-import type { Us } from '../../../sim/time.ts';
+import type { Message } from '../../../../src/sim/api.ts';
+import { Clock } from '../../../../src/sim/clock.ts';
+import { EventQueue } from '../../../../src/sim/event-queue.ts';
+import type { HostWorld } from '../../../../src/sim/host/host-world.ts';
+import { Machine } from '../../../../src/sim/host/machine.ts';
+import { mix1 } from '../../../../src/sim/mix.ts';
+import { HONEST_PARTS, type WorldParts } from '../../../../src/sim/parts.ts';
+import type { Us } from '../../../../src/sim/time.ts';
 import { ASSERTION, type ClockMaker, FIFO, IN_FLIGHT, MONOTONIC, PAUSE, STALE_TIMER, TIES } from './host-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 

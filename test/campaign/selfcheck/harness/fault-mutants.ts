@@ -1,9 +1,9 @@
-import { Budget } from '../../../faults/budget.ts';
-import { NEMESIS_CONTROL, Nemesis } from '../../../faults/nemesis.ts';
-import type { Verdict } from '../../../faults/strike.ts';
-import type { FaultSurface } from '../../../faults/surface.ts';
-import type { FaultPlan } from '../../../plan/plan.ts';
-import type { World } from '../../../sim/world.ts';
+import { Budget } from '../../../../src/faults/budget.ts';
+import { NEMESIS_CONTROL, Nemesis } from '../../../../src/faults/nemesis.ts';
+import type { Verdict } from '../../../../src/faults/strike.ts';
+import type { FaultSurface } from '../../../../src/faults/surface.ts';
+import type { FaultPlan } from '../../../../src/plan/plan.ts';
+import type { World } from '../../../../src/sim/world.ts';
 import {
   BUDGET_ADMITS,
   BUDGET_REFUSES,

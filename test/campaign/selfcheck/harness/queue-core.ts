@@ -1,12 +1,12 @@
-import type { DiskOp, Message } from '../../../sim/api.ts';
-import { EVENT, type WorldCore } from '../../../sim/core.ts';
-import type { Disk } from '../../../sim/disk/disk.ts';
-import { EventQueue } from '../../../sim/event-queue.ts';
-import { Ledger } from '../../../sim/ledger.ts';
-import { DOMAIN, hi32, mix3 } from '../../../sim/mix.ts';
-import type { Network } from '../../../sim/network/network.ts';
-import type { Us } from '../../../sim/time.ts';
-import { Trace } from '../../../sim/trace.ts';
+import type { DiskOp, Message } from '../../../../src/sim/api.ts';
+import { EVENT, type WorldCore } from '../../../../src/sim/core.ts';
+import type { Disk } from '../../../../src/sim/disk/disk.ts';
+import { EventQueue } from '../../../../src/sim/event-queue.ts';
+import { Ledger } from '../../../../src/sim/ledger.ts';
+import { DOMAIN, hi32, mix3 } from '../../../../src/sim/mix.ts';
+import type { Network } from '../../../../src/sim/network/network.ts';
+import type { Us } from '../../../../src/sim/time.ts';
+import { Trace } from '../../../../src/sim/trace.ts';
 
 /** A message that reached its host. */
 export interface Arrival {

@@ -1,7 +1,7 @@
-import type { Message } from '../../../sim/api.ts';
-import { mix2 } from '../../../sim/mix.ts';
-import type { DirectedLink, Link } from '../../../sim/network/link.ts';
-import { Network } from '../../../sim/network/network.ts';
+import type { Message } from '../../../../src/sim/api.ts';
+import { mix2 } from '../../../../src/sim/mix.ts';
+import type { DirectedLink, Link } from '../../../../src/sim/network/link.ts';
+import { Network } from '../../../../src/sim/network/network.ts';
 import { ANSWERS, CLOG, KEYED_FATES, type NetworkMaker, OVERLAP, RATES, REACH } from './network-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 

@@ -1,11 +1,11 @@
-import { draft, seal, type VsrKind } from '../../../cluster/vsr/message.ts';
-import { LINK_DEFAULT } from '../../../engine/blank-plan.ts';
-import type { Message } from '../../../sim/api.ts';
-import type { WorldCore } from '../../../sim/core.ts';
-import type { DirectedLink, LinkOptions } from '../../../sim/network/link.ts';
-import type { Network } from '../../../sim/network/network.ts';
-import { isolateOne, oneWay, symmetric } from '../../../sim/network/partition.ts';
-import type { Stream } from '../../../sim/random.ts';
+import { draft, seal, type VsrKind } from '../../../../src/cluster/vsr/message.ts';
+import { LINK_DEFAULT } from '../../../../src/engine/blank-plan.ts';
+import type { Message } from '../../../../src/sim/api.ts';
+import type { WorldCore } from '../../../../src/sim/core.ts';
+import type { DirectedLink, LinkOptions } from '../../../../src/sim/network/link.ts';
+import type { Network } from '../../../../src/sim/network/network.ts';
+import { isolateOne, oneWay, symmetric } from '../../../../src/sim/network/partition.ts';
+import type { Stream } from '../../../../src/sim/random.ts';
 import { type Arrival, QueueCore } from './queue-core.ts';
 import type { Check } from './row.ts';
 

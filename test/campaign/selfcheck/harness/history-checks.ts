@@ -1,6 +1,6 @@
-import type { RegisterInput, RegisterOutput } from '../../../engine/histories/models/register.ts';
-import { NEVER_RETURNED, type Operation } from '../../../engine/histories/sequential-model.ts';
-import type { Stream } from '../../../sim/random.ts';
+import type { RegisterInput, RegisterOutput } from '../../../../src/engine/histories/models/register.ts';
+import { NEVER_RETURNED, type Operation } from '../../../../src/engine/histories/sequential-model.ts';
+import type { Stream } from '../../../../src/sim/random.ts';
 import type { Check } from './row.ts';
 
 export type RegisterOperation = Operation<RegisterInput, RegisterOutput>;

@@ -1,10 +1,10 @@
-import { OPERATION, ZERO_SUM } from '../../../cluster/storage/prepare.ts';
-import { makePrepare } from '../../../cluster/storage/record.ts';
-import { Linearizable, type StreamRules } from '../../../cluster/vsr/properties/clients/linearizable.ts';
-import { Agreement } from '../../../cluster/vsr/properties/log/agreement.ts';
-import { CommittedOps } from '../../../cluster/vsr/properties/log/committed-ops.ts';
-import type { Report } from '../../../cluster/vsr/properties/property.ts';
-import { PropertySet } from '../../../cluster/vsr/properties/set.ts';
+import { OPERATION, ZERO_SUM } from '../../../../src/cluster/storage/prepare.ts';
+import { makePrepare } from '../../../../src/cluster/storage/record.ts';
+import { Linearizable, type StreamRules } from '../../../../src/cluster/vsr/properties/clients/linearizable.ts';
+import { Agreement } from '../../../../src/cluster/vsr/properties/log/agreement.ts';
+import { CommittedOps } from '../../../../src/cluster/vsr/properties/log/committed-ops.ts';
+import type { Report } from '../../../../src/cluster/vsr/properties/property.ts';
+import { PropertySet } from '../../../../src/cluster/vsr/properties/set.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 
 const CLIENT = 1_033;

@@ -1,16 +1,16 @@
-import type { Header, Sum } from '../../../cluster/storage/prepare.ts';
-import type { Rules } from '../../../cluster/vsr/rules.ts';
+import type { Header, Sum } from '../../../../src/cluster/storage/prepare.ts';
+import type { Rules } from '../../../../src/cluster/vsr/rules.ts';
 import {
   formatSuperblock,
   openSuperblock,
   SUPERBLOCK_COPIES,
   SUPERBLOCK_COPY_BYTES,
   type SuperblockState,
-} from '../../../cluster/vsr/superblock.ts';
-import { SuperblockWriter } from '../../../cluster/vsr/superblock-writer.ts';
-import type { DiskOp, Host } from '../../../sim/api.ts';
-import { plainBytes, type Written } from '../../../sim/padded.ts';
-import type { Stream } from '../../../sim/random.ts';
+} from '../../../../src/cluster/vsr/superblock.ts';
+import { SuperblockWriter } from '../../../../src/cluster/vsr/superblock-writer.ts';
+import type { DiskOp, Host } from '../../../../src/sim/api.ts';
+import { plainBytes, type Written } from '../../../../src/sim/padded.ts';
+import type { Stream } from '../../../../src/sim/random.ts';
 import type { Check } from './row.ts';
 
 /** The decisions about copies of a superblock (R5). */

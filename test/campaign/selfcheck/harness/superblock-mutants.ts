@@ -1,4 +1,4 @@
-import { HONEST_RULES } from '../../../cluster/vsr/rules.ts';
+import { HONEST_RULES } from '../../../../src/cluster/vsr/rules.ts';
 import { type HarnessMutant, plant } from './row.ts';
 import { type CopyRules, SUPERBLOCK_KEEPS } from './superblock-checks.ts';
 
