@@ -21,6 +21,7 @@ import { type CampaignEngine, type RangeJob, runSingle, workersOf } from '../wor
 import type { PoolRun } from '../workers/pool.ts';
 import { announceWait } from '../workers/run-progress.ts';
 import type { ExplainRequest } from '../workers/worker-protocol.ts';
+import { InOrder, type TakeOver } from './in-order.ts';
 import { runSearch } from './loop.ts';
 import type { Search } from './search.ts';
 
@@ -65,8 +66,8 @@ export interface CampaignTask {
   readonly filesOf?: string | undefined;
   /** Heard for each run when it goes to the store; `run` has what a bundle needs. */
   readonly onRun?: (row: RunRow, run: PoolRun) => void;
-  /** Gets all runs of each plan, and keeps its worker waiting. Whoever takes them must also repeat failures, as no run gets a second one here. */
-  readonly takeOver?: (slot: Slot, settled: Settled) => Promise<void>;
+  /** Gets all runs of each plan, in order, and keeps its worker waiting. Whoever takes them must also repeat failures, as no run gets a second one here. */
+  readonly takeOver?: TakeOver;
 }
 
 export interface CampaignEnd {
@@ -122,9 +123,11 @@ export class Coordinator {
   private hasWithdrawn = false;
   private isCutOff = false;
   private readonly secondRuns = new SecondRuns();
+  private readonly inOrder: InOrder | undefined;
 
   constructor(task: CampaignTask) {
     this.task = task;
+    this.inOrder = task.takeOver && new InOrder(task.takeOver);
     this.stored = task.store?.storedIndexes(task.id) ?? new Set();
     this.unrepeated = new Map(task.store?.unrepeated(task.id).map((row) => [row.index, row]));
   }
@@ -160,6 +163,7 @@ export class Coordinator {
       this.keep(asUnrepeated(settledRow(slot, this.task.plans.strategy, [{ ...first, second: null }])), first.run);
     this.flushOrFail();
     if (this.failure !== undefined) throw this.failure;
+    await this.inOrder?.finish();
     return this.end();
   }
 
@@ -302,7 +306,7 @@ export class Coordinator {
     const row = settledRow(slot, plans.strategy, settled);
     if (!isReported) search.report(slot, outcomeOf(row));
     this.keepSettled(row, settled);
-    await this.task.takeOver?.(slot, settled);
+    await this.inOrder?.add(slot, settled);
   }
 
   /** These runs are stored below index 0, because the search must learn from the rows of its own runs what it learned before. */

@@ -9,6 +9,7 @@ import { CampaignOrder, type Slot } from '../../campaign/order.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/search/coordinator.ts';
 import { deriversOf } from '../../campaign/search/derivers.ts';
 import { Search } from '../../campaign/search/search.ts';
+import { repeatedFirstRun } from '../../campaign/settle/first-run.ts';
 import { type Settled, settle } from '../../campaign/settle/settle.ts';
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
@@ -45,7 +46,7 @@ import { ExploringEngine, jobsThatPay } from './engine.ts';
 import type { Watcher } from './failure.ts';
 import { failureList } from './failure-list.ts';
 import { Findings } from './findings.ts';
-import { repeatedFirstRun, runHere, systemOf } from './seeds.ts';
+import { runHere, systemOf } from './seeds.ts';
 import { Tally } from './tally.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
@@ -124,9 +125,6 @@ class Exploration {
   private readonly lastMs: number;
   private readonly givenRun: Caller['run'];
   private longestRunMs = 0;
-  /** Results are taken in the order of their runs, so that nothing that is reported depends on the jobs. */
-  private readonly arrived = new Map<number, readonly [Slot, Settled]>();
-  private taken = 0;
   private searched: Partial<CampaignEnd> = {};
   private isOwnOrder = false;
   private shownMs = 0;
@@ -215,8 +213,9 @@ class Exploration {
 
   /** This comes last, because a seed that has the same failure is easier to run again. */
   async runWithoutFaults(): Promise<void> {
-    for (const plan of this.mustStop ? [] : (this.system.firstRun?.failedPlans ?? [])) {
-      const result = await repeatedFirstRun(this.system, plan, this.lastMs);
+    const { system } = this;
+    for (const plan of this.mustStop ? [] : (system.firstRun?.failedPlans ?? [])) {
+      const result = await repeatedFirstRun(system, this.lastMs, (lastMs) => runHere(system, plan, false, lastMs));
       if (result.verdict === 'failed') await this.findings.add(result, { isFirstRun: true }, this.all);
       else this.tally.addBeside(result, NOT_ACCEPTED, 'the run without faults');
     }
@@ -252,11 +251,10 @@ class Exploration {
     const engine = new ExploringEngine({ planOf, run: (plan, isOwed) => this.runHere(plan, isOwed) });
     const fromMs = this.elapsedMs;
     const stop = new AbortController();
-    let turn = Promise.resolve();
-    const takeNext = async (): Promise<void> => {
-      while (this.arrived.has(this.taken)) await this.take(this.taken++);
+    const takeOver = async (slot: Slot, settled: Settled): Promise<void> => {
+      await this.take(slot, settled);
       if (this.mustStop) stop.abort();
-      else if (typeof count !== 'number' && this.taken === PACE_SEEDS) {
+      else if (typeof count !== 'number' && slot.index + 1 === PACE_SEEDS) {
         const bySeeds = ((seeds - tally.seeds) * (this.elapsedMs - fromMs)) / tally.seeds;
         engine.start(jobsThatPay(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs)), config);
       }
@@ -271,16 +269,9 @@ class Exploration {
       plans: { strategy: DEFAULT_STRATEGY, unrestricted: false },
       signal: stop.signal,
       isOver: () => this.isLate || (tally.seeds > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs)),
-      takeOver: (slot, settled) => {
-        this.arrived.set(slot.index, [slot, settled]);
-        turn = turn.then(takeNext);
-        return turn;
-      },
+      takeOver,
     });
     this.searched = await coordinator.run().finally(() => engine.close());
-    await turn;
-    // After an interrupt or the end of the time, the results behind a missing one count too.
-    for (const index of [...this.arrived.keys()].sort((one, other) => one - other)) await this.take(index);
   }
 
   private async runHere(plan: RunPlan, isOwed: boolean): Promise<RunResult> {
@@ -291,9 +282,7 @@ class Exploration {
     return result;
   }
 
-  private async take(index: number): Promise<void> {
-    const [slot, settled] = this.arrived.get(index)!;
-    this.arrived.delete(index);
+  private async take(slot: Slot, settled: Settled): Promise<void> {
     for (const each of this.hasResult ? [] : settled) {
       this.tally.add(each.result, each === settled[0] ? slot.derived?.kind : SPARED, each);
       await this.hear(slot, each.run.result);

@@ -1,11 +1,9 @@
-import { noteRepeated } from '../../campaign/settle/first-run.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { prepared } from '../../engine/systems/defined.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
-import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { type Finding, type RunResult, shownArgs } from '../../plan/result.ts';
+import { type Finding, shownArgs } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { explanation } from '../../report/findings.ts';
 import type { DefinedSystem } from '../../system/definition/definition.ts';
@@ -37,14 +35,6 @@ export function runHere(
     (reason) => run(planWithout(plan, reason), { recording }),
     ({ result }) => result.verdict !== 'failed',
   );
-}
-
-/** A failed run without faults. It is made again unless it has come twice already, or the time is over. */
-export async function repeatedFirstRun(system: System, plan: RunPlan, lastMs: number): Promise<RunResult> {
-  const { failure, isRepeated } = system.firstRun ?? {};
-  const again = isRepeated ? undefined : await runHere(system, plan, false, lastMs).catch(ignoreOutOfTime);
-  if (again !== undefined) noteRepeated(again.result);
-  return again?.result ?? failure ?? (await runHere(system, plan, false)).result;
 }
 
 export function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {

@@ -1,6 +1,6 @@
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { failuresOf } from '../../campaign/known-failures/failure-key.ts';
-import { noteRepeated } from '../../campaign/settle/first-run.ts';
+import { noteRepeated, repeatedFirstRun } from '../../campaign/settle/first-run.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
@@ -16,13 +16,13 @@ export class FailedFirstRuns {
     const isAccepted = failure !== undefined && accepted.coversAll(failuresOf(system, failure));
     for (const plan of isFutile ? [] : failedPlans) {
       const { runPlan } = await import('../../scenarios/run.ts');
-      const run = cutOffAt(endsMs, runPlan);
-      const traced = isAccepted ? undefined : await traceRun(plan, run).catch(ignoreOutOfTime);
-      if (traced !== undefined) this.traces.set(traced.result.traceHash, traced);
-      const needsRun = isAccepted && !system.firstRun?.isRepeated;
-      const again = needsRun ? await run(plan, { recording: false }).catch(ignoreOutOfTime) : traced;
-      if (again !== undefined) noteRepeated(again.result);
-      yield again?.result ?? failure ?? (await runPlan(plan, { recording: false })).result;
+      const traced = isAccepted ? undefined : await traceRun(plan, cutOffAt(endsMs, runPlan)).catch(ignoreOutOfTime);
+      if (traced !== undefined) {
+        this.traces.set(traced.result.traceHash, traced);
+        noteRepeated(traced.result);
+      }
+      yield traced?.result ??
+        (await repeatedFirstRun(system, endsMs, (lastMs) => cutOffAt(lastMs, runPlan)(plan, { recording: false })));
     }
   }
 }
