@@ -1,5 +1,3 @@
-// @module-tag rare
-
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { preparePrograms } from '../../src/commands/assembly/prepare.ts';
