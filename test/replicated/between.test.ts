@@ -1,3 +1,5 @@
+// @module-tag always
+
 import { describe, expect, it } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';

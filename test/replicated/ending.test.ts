@@ -1,3 +1,5 @@
+// @module-tag always
+
 import { describe, expect, it } from 'vitest';
 import { accepts, failuresOf } from '../../src/campaign/known-failures/failure-key.ts';
 import type { System } from '../../src/engine/system.ts';

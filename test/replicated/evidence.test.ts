@@ -1,3 +1,5 @@
+// @module-tag always
+
 import { describe, expect, it } from 'vitest';
 import { readSignature } from '../../src/campaign/known-failures/signature.ts';
 import { CheckMade } from '../../src/campaign/reduce/retest/check-made.ts';

@@ -46,27 +46,6 @@ describe('the standard incidents', { timeout }, () => {
     },
   );
 
-  it.each([
-    ['quorum-loss', 'answers-alone', /INV-WRITE-NEEDS-QUORUM/],
-    ['clock-skew', 'wall-clock-lease', /INV-WORKLOAD/],
-    ['torn-writes', 'rewrites-in-place', /INV-WORKLOAD|INV-ALWAYS/],
-    ['disk-full', 'ignores-enospc', /INV-WORKLOAD|INV-ALWAYS/],
-    ...sweep(
-      [],
-      [
-        ['torn-writes', 'needs-whole-records', /INV-RECOVERS|INV-NO-EXCEPTION/],
-        ['one-way-partition', 'no-quorum-check', /INV-QUORUM-SERVES/],
-        ['lagging-follower', 'cannot-catch-up', /INV-RECOVERS/],
-        ['crash-in-maintenance', 'compacts-in-place', /INV-RECOVERS|INV-NO-/],
-      ],
-    ),
-  ])('%s finds the bug %s within ten seeds', async (id, bug, expected) => {
-    let property = '';
-    for (let seed = 1; seed <= 10 && property === ''; seed++)
-      ({ property } = await resultOf(onRelease(source.plan(id, 'safe', seed), bug)));
-    expect(property).toMatch(expected);
-  });
-
   it('nodes that report only a commit number get faults by role, and the result says what is not known', async () => {
     const state = { ...definition.state, read: ({ json }) => ({ commit_number: json.commit_number }) };
     const usual = systemOf('log');

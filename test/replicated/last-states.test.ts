@@ -1,3 +1,5 @@
+// @module-tag always
+
 import { describe, expect, it } from 'vitest';
 import type { NodeState } from '../../src/library/firedrill.ts';
 import { type Moment, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';

@@ -1,3 +1,5 @@
+// @module-tag always
+
 /**
  * Crosses every command with every kind of run and every outcome. Each cell has one such run among passing ones, and goes
  * through the command's own search, settling and verdict. Only the runs, and the explanations of failures, are scripted.
@@ -145,6 +147,9 @@ const DOUBTS: End[] = ['undecided', 'accepted with a doubt', 'excused', 'out-of-
 
 function useToyInScratch(more?: object): void {
   process.chdir(scratch());
+  // The folder is no repository, and starting git to hear that would take half the time of a cell.
+  vi.spyOn(childProcess, 'execFileSync').mockThrow(new Error('not a git repository'));
+  syncBuiltinESMExports();
   vi.spyOn(Accepted, 'read').mockImplementation(async () => accepted());
   useToy(more);
 }

@@ -1,0 +1,19 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { builtOnce } from '../../support/built-once.ts';
+import { userProject } from '../../support/user-project.ts';
+
+export const RAFT_STORE = join(import.meta.dirname, '../../fixtures/linux/regressions');
+
+/** A project with the Raft store of the benchmark, which is built. Its config takes the name of a bug from `BUG`. */
+export function raftProject(): string {
+  const folder = userProject();
+  cpSync(RAFT_STORE, folder, { recursive: true });
+  mkdirSync(join(folder, 'bin'), { recursive: true });
+  builtOnce('the Raft store', join(folder, 'bin/store'), (output) => {
+    execFileSync('sh', ['firedrill.build.sh'], { cwd: folder });
+    cpSync(join(folder, 'bin/store'), output);
+  });
+  return folder;
+}
