@@ -132,6 +132,9 @@ describe('a lock', () => {
   const refusal: Step = [{ op: 'renew', owner: 'o101' }, false];
   const later = (steps: Step[]) =>
     steps.map(([input, output]): Step => [input, output, { callUs: 200_000, returnUs: 200_000 }]);
+  const lost = acquire('o98', null, UNKNOWN);
+  const refusedAt = (...times: number[]) =>
+    times.map((ms) => acquire(`o${ms}`, false, { callUs: 1_000 * ms, returnUs: 1_000 * ms, calmSinceUs: 10_000 }));
   check({ kind: 'lock', leaseMs: 100, renew: true }, [
     ['is refused while it is free', 'lock refused', [...used, acquire('o102', false)]],
     ['after an owner has walked away', 'nothing', [...used, acquire('o102', 2), acquire('o103', false)]],
@@ -146,6 +149,13 @@ describe('a lock', () => {
       'lock refused',
       [acquire('o99', null, UNKNOWN), acquire('o100', false), ...used, acquire('o102', false)],
     ],
+    [
+      'although it was granted in a calm after the lost request',
+      'lock refused',
+      [lost, acquire('o102', 2, { calmSinceUs: 500 }), [{ op: 'release', owner: 'o102' }], acquire('o103', false)],
+    ],
+    ['for a lease after lost requests', 'nothing', [...used, lost, lost, ...refusedAt(200, 1_000)]],
+    ['for much longer', 'lock expires late', [...used, lost, lost, ...refusedAt(200, 1_350)]],
     ['while another is under way', 'nothing', [...used, acquire('o102', false, { returnSeq: 9 }), acquire('o103', 2)]],
     ['is not renewed', 'renewal refused', [used[0]!, refusal]],
     ['after its release', 'nothing', [...used, refusal]],

@@ -107,11 +107,10 @@ export function lateLease(history: readonly Attempt[], leaseMs = 0): Anomaly | n
   for (const uses of endedLeases(history)) {
     const requests = only(uses, 'lease', 'renew');
     const grants = requests.filter((each) => isOk(each) && each.output !== false);
-    const unanswered = requests.filter(({ outcome }) => outcome === 'unknown').length;
     const grantBefore = (read: Attempt): Attempt | undefined =>
       answersOf(grants.filter(({ callSeq }) => callSeq < read.returnSeq)).at(-1);
     for (const [grant, reads] of Map.groupBy(only(uses, 'get').filter(findsKey), grantBefore)) {
-      const [first, last] = (grant && overdue(reads, grant.returnUs!, leaseMs, unanswered)) ?? [];
+      const [first, last] = (grant && overdue(reads, grant.returnUs!, leaseMs)) ?? [];
       if (grant === undefined || last === undefined) continue;
       const text = `${uses[0]!.input.key} was still there ${msBetween(grant, last)} ms after its lease of ${leaseMs} ms had begun`;
       return anomaly('lease ends late', text, grant, first, last);

@@ -15,15 +15,14 @@ export const isCalm = ({ calmSinceUs }: Attempt): boolean => calmSinceUs !== und
 /**
  * `waits` are the answers, in the order of their calls, which say that a timer from `sinceUs` has not ended.
  * One of them proves little, because a request without an answer may have arrived late and set the timer again. So this
- * returns two, between which that timer would have ended too. `further` says how many more such timers may follow.
+ * returns two, between which that timer would have ended too.
  */
 export function overdue(
   waits: readonly Attempt[],
   sinceUs: number,
   timerMs: number,
-  further = 0,
 ): [first: Attempt, last: Attempt] | undefined {
-  const gapUs = ((1 + further) * timerMs + SWEEP_MS) * 1_000;
+  const gapUs = (timerMs + SWEEP_MS) * 1_000;
   let first: Attempt | undefined;
   for (const wait of waits.filter(isCalm)) {
     if (wait.callUs < Math.max(sinceUs, wait.calmSinceUs!) + timerMs * 1_000) continue;

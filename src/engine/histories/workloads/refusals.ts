@@ -25,8 +25,8 @@ export function refusedRenewal(history: readonly Attempt[], leaseMs = 0): Anomal
 
 /**
  * A lease may end late, so only a release frees the lock for certain. An owner that has walked away has lost it when a
- * later request gets it. A request that overlaps another may lose to it. One without an answer may take the lock at any
- * later time, but only once.
+ * later request gets it. A request that overlaps another may lose to it. One without an answer may take the lock once,
+ * and has done so before the next calm.
  */
 export function refusedLock(history: readonly Attempt[]): Anomaly | null {
   const releases = Map.groupBy(only(history, 'release').filter(isOk), holderOf);
@@ -35,22 +35,23 @@ export function refusedLock(history: readonly Attempt[]): Anomaly | null {
   let freedBy: Attempt | undefined;
   /** The answers which show that someone has the lock, and may never release it. */
   let held: Attempt[] = [];
-  let unanswered = 0;
+  let unanswered: Attempt[] = [];
   for (const [at, acquire] of acquires.entries()) {
     if (acquire.outcome === 'unknown') {
-      unanswered++;
+      unanswered.push(acquire);
       continue;
     }
     const isAlone =
       (freedBy?.returnSeq ?? -1) < acquire.callSeq && (acquires[at + 1]?.callSeq ?? Infinity) > acquire.returnSeq;
     if (isAlone && held.length === 0 && isRefused(acquire)) {
       const text = `${acquire.input.owner} was refused the lock while nobody held it`;
-      if (unanswered-- === 0) return anomaly('lock refused', text, freedBy, acquire);
+      if (unanswered.shift() === undefined) return anomaly('lock refused', text, freedBy, acquire);
       held.push(acquire);
     }
     const isGranted = isOk(acquire) && !isRefused(acquire);
     const release = releases.get(holderOf(acquire))?.find(({ callSeq }) => callSeq > acquire.returnSeq);
     if (isGranted) held = held.filter(({ returnSeq }) => returnSeq > acquire.callSeq);
+    if (isGranted) unanswered = unanswered.filter(({ callUs }) => callUs >= (acquire.calmSinceUs ?? 0));
     if (isGranted && release === undefined) held.push(acquire);
     const end = (isGranted && release) || acquire;
     if (end.returnSeq > (freedBy?.returnSeq ?? -1)) freedBy = end;
@@ -58,32 +59,20 @@ export function refusedLock(history: readonly Attempt[]): Anomaly | null {
   return null;
 }
 
-/** By the last grant or renewal before them: the requests for a lock whose owner has not asked to release it. */
+/** The calm requests for a lock, by the last grant or renewal before them. */
 function requestsAfterClaims(history: readonly Attempt[]): Map<Attempt, Attempt[]> {
   const claims = answersOf(only(history, 'acquire', 'renew')).filter((each) => !isRefused(each));
-  const releases = Map.groupBy(only(history, 'release'), holderOf);
-  const claimBefore = (request: Attempt): Attempt | undefined => {
-    const claim = claims.findLast((each) => each !== request && each.callSeq < request.returnSeq);
-    const isReleased = claim && releases.get(holderOf(claim))?.some(({ callSeq }) => callSeq < request.returnSeq);
-    return isReleased ? undefined : claim;
-  };
+  const claimBefore = (request: Attempt): Attempt | undefined =>
+    claims.findLast((each) => each !== request && each.callSeq < request.returnSeq);
   const groups = Map.groupBy(only(history, 'acquire').filter(isCalm), claimBefore);
   groups.delete(undefined);
   return groups as Map<Attempt, Attempt[]>;
 }
 
-/** Each of these may have taken or renewed the lock for one more lease. A node that never serves a client has done neither. */
-function unansweredClaims(history: readonly Attempt[]): Attempt[] {
-  const requests = only(history, 'acquire', 'renew');
-  const serving = new Set(requests.filter(isOk).map(({ node }) => node));
-  return requests.filter(({ outcome, node }) => outcome === 'unknown' && serving.has(node));
-}
-
+/** Also after a release, because a request without an answer may have taken the lock, and its lease must end too. */
 export function lateExpiry(history: readonly Attempt[], leaseMs: number): Anomaly | null {
-  const unanswered = unansweredClaims(history);
   for (const [claim, requests] of requestsAfterClaims(history)) {
-    const further = unanswered.filter(({ callSeq }) => callSeq < requests.at(-1)!.returnSeq).length;
-    const [first, last] = overdue(requests.filter(isRefused), claim.returnUs!, leaseMs, further) ?? [];
+    const [first, last] = overdue(requests.filter(isRefused), claim.returnUs!, leaseMs) ?? [];
     if (last === undefined) continue;
     const text = `the lock was still refused ${msBetween(claim, last)} ms after the lease of ${holderOf(claim)} had begun, although leaseMs is ${leaseMs}`;
     return anomaly('lock expires late', text, claim, first, last);
@@ -91,11 +80,13 @@ export function lateExpiry(history: readonly Attempt[], leaseMs: number): Anomal
   return null;
 }
 
-/** The leases that have begun in a calm, and whose end has let another owner in during the same calm, with no request in doubt. */
+/** The leases that have begun in a calm, and whose end has let another owner in during the same calm. */
 export function calmExpiries(history: readonly Attempt[]): number {
-  const untilSeq = unansweredClaims(history)[0]?.callSeq ?? Infinity;
+  const releases = Map.groupBy(only(history, 'release'), holderOf);
   const ends = (claim: Attempt, each: Attempt): boolean =>
-    !isRefused(each) && each.calmSinceUs === claim.calmSinceUs && each.returnSeq < untilSeq;
+    !isRefused(each) &&
+    each.calmSinceUs === claim.calmSinceUs &&
+    !releases.get(holderOf(claim))?.some(({ callSeq }) => callSeq < each.returnSeq);
   return [...requestsAfterClaims(history)].filter(([claim, requests]) => requests.some((each) => ends(claim, each)))
     .length;
 }
