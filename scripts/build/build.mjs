@@ -62,6 +62,8 @@ const page = await build({
   define: { 'process.env.NODE_ENV': '"production"' },
   charset: 'ascii',
   legalComments: 'none',
+  // It does not know the target of tsconfig.json, which the list above replaces anyway.
+  logOverride: { 'tsconfig.json': 'silent' },
 });
 const built = (name) => page.outputFiles.find(({ path }) => path.endsWith(name)).text.trim();
 // The chart library puts this style sheet into each chart; a strict policy must know it (src/commands/report/html.ts).

@@ -24,6 +24,8 @@ async function bundle(root, name) {
   const names = name === 'yaml' ? `{ ${Object.keys((await import('yaml')).default)} }` : '*';
   const exported = HAVE_ONLY_DEFAULT.includes(name) ? '{ default }' : names;
   const { metafile } = await build({
+    // The packages are JavaScript, and esbuild does not know the target of our tsconfig.json.
+    tsconfigRaw: {},
     absWorkingDir: root,
     stdin: { contents: `export ${exported} from '${name}';`, resolveDir: root },
     outfile,

@@ -102,7 +102,7 @@ export const LAYERS: readonly Row[] = [
   row('cluster/registry', ['cluster/<system>', 'engine/systems'], ['engine']),
 
   row('scenarios/operator', ['sim', 'plan', 'platform/shell', 'platform/host'], ['engine']),
-  row('scenarios', FOR_SCENARIOS),
+  row('scenarios', [...FOR_SCENARIOS, 'scenarios/selection']),
   row('scenarios/runbook', [...FOR_SCENARIOS, 'scenarios']),
   row('scenarios/selection', SCENARIOS),
 

@@ -12,6 +12,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { withSecretsMasked } from '../../plan/publishing/data.ts';
 import { declareNames } from '../../plan/publishing/knowledge.ts';
+import { publishedPlan } from '../../plan/publishing/scenario-texts.ts';
 import { planText } from '../../plan/read.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { activeConfig } from '../active-config.ts';
@@ -75,8 +76,12 @@ export function entrySignature({ property, site }: Pick<CorpusEntry, 'property' 
 /** The text of an entry: one spelling, so that equal entries are equal files. */
 export function entryText(entry: CorpusEntry): string {
   const { version, expect, note, property, site, needs, quick } = entry;
-  const plan: unknown = JSON.parse(planText(entry.plan));
-  const measured = entry.measured && { ...entry.measured, sought: storedSought(entry.measured.sought) };
+  const plan: unknown = JSON.parse(planText(publishedPlan(entry.plan)));
+  const measured = entry.measured && {
+    ...entry.measured,
+    plan: publishedPlan(entry.measured.plan),
+    sought: storedSought(entry.measured.sought),
+  };
   const head = { version, expect, note, property, site, needs, plan, measured, quick };
   return `${JSON.stringify(head, null, 1)}\n`;
 }
@@ -88,7 +93,10 @@ export function entryName({ property, site, plan }: Pick<CorpusEntry, 'property'
 }
 
 function endOfName(plan: RunPlan): string {
-  return `-${createHash('sha256').update(planText(plan)).digest('hex').slice(0, 8)}.json`;
+  return `-${createHash('sha256')
+    .update(planText(publishedPlan(plan)))
+    .digest('hex')
+    .slice(0, 8)}.json`;
 }
 
 /** The entry that a folder has for this failure. On a build where its plan passes, an entry gets no site, and so another name. */

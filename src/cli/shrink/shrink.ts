@@ -32,9 +32,10 @@ import { hostsText } from '../../faults/fault-line.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
-import { orCannotWrite, refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
+import { isForOwnEyes, orCannotWrite, refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { publishedPlan } from '../../plan/publishing/scenario-texts.ts';
 import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
 import type { Depth } from '../../plan/shrinking.ts';
@@ -200,7 +201,7 @@ function keep(
   const path = options.saveScenario;
   if (path === null) return { bundle, scenario: null, account };
   const { property, site } = shrunk.failure;
-  const { plan } = result;
+  const plan = isForOwnEyes(path, options.reports) ? result.plan : publishedPlan(result.plan);
   const text = planScenarioText(plan, `${property} at ${site}`, [
     `Made by firedrill shrink from a run of ${plan.scenario} ${plan.variant}, ${runName(plan)}; fails ${property} (${site}).`,
     `Run it: ${firedrill()} run ${targetWords(path)}`,

@@ -4,7 +4,6 @@
  */
 
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { attempt } from '../attempt.ts';
 import { declareNames } from '../publishing/knowledge.ts';
@@ -17,9 +16,6 @@ const MIB = 1 << 20;
 const LENGTH_MAX = 256 * MIB;
 const NOT_TEXT = 'this is not text in UTF-8, nor in UTF-16 with a byte order mark';
 const SAVE = 'save the file as UTF-8';
-/** Plans and attestations repeat these files, so their words may be published. Those of our own scenarios are known. */
-const PUBLIC_KINDS: readonly string[] = ['scenario', 'runbook', 'rule', 'policy'];
-const OWN_SCENARIOS = resolve(import.meta.dirname, '../../../scenarios');
 
 /** The text of a file, with `\n` for every line end. `what` names its kind in messages. Throws errors of the user. */
 export function readText(path: string, what: string): string {
@@ -29,7 +25,8 @@ export function readText(path: string, what: string): string {
     if (text.length > LENGTH_MAX)
       throw wholeFile(path, `is larger than ${LENGTH_MAX / MIB} MiB`, `name a ${what} file`);
   }
-  if (PUBLIC_KINDS.includes(what) && !resolve(path).startsWith(OWN_SCENARIOS)) declareNames(text);
+  // A policy has only names and numbers, which its attestation repeats.
+  if (what === 'policy') declareNames(text);
   return text;
 }
 

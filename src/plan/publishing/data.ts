@@ -4,26 +4,34 @@ import { type FieldKind, isPlan, kindOfField } from './fields.ts';
 import { declareNames, quoted } from './knowledge.ts';
 import { withholdsText } from './mode.ts';
 import { isOwnWord } from './own-words.ts';
+import { hasPrivateTexts, publishedPlan, scenarioTextsOf } from './scenario-texts.ts';
 import { hasWithheld, type Published, publishedText, quotesIn, WITHHELD, withheldMessage } from './text.ts';
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   Object.prototype.toString.call(value) === '[object Object]';
 
+type Visit = (text: string, kind: FieldKind) => void;
+
+/** The row of a run has its plan as a text. */
+const PLAN_JSON = 'planJson';
+
+const parsed = (text: string): object | null => (/^[{[]/.test(text) ? attempt(() => JSON.parse(text), null) : null);
+
 /** Calls `visit` with each string and each key, and with the kind of its field. */
-function visitTexts(
-  value: unknown,
-  visit: (text: string, kind: FieldKind) => void,
-  key = '',
-  kind: FieldKind = 'words',
-): void {
+function visitTexts(value: unknown, visit: Visit, key = '', kind: FieldKind = 'words'): void {
   if (typeof value === 'string') visit(value, kind);
   else if (Array.isArray(value)) for (const each of value) visitTexts(each, visit, key, kind);
-  else if (isRecord(value)) {
-    const ofAll = isPlan(value) ? 'name' : kind;
-    for (const [name, each] of Object.entries(value)) {
-      if (ofAll === 'name') visit(name, ofAll);
-      visitTexts(each, visit, name, ofAll === 'words' ? kindOfField(key, name, value) : ofAll);
-    }
+  else if (isPlan(value)) {
+    if (hasPrivateTexts(value)) for (const text of scenarioTextsOf(value).values()) visit(text, 'message');
+    visitFields(publishedPlan(value), visit, key, 'name');
+  } else if (isRecord(value)) visitFields(value, visit, key, kind);
+}
+
+function visitFields(value: object, visit: Visit, key: string, kind: FieldKind): void {
+  for (const [name, each] of Object.entries(value)) {
+    if (kind === 'name') visit(name, kind);
+    const inner = kind === 'words' ? kindOfField(key, name, value) : kind;
+    visitTexts(name === PLAN_JSON ? parsed(each) : each, visit, name, inner);
   }
 }
 
@@ -54,7 +62,7 @@ export function quotesInData(value: unknown): string[] {
 
 /** For data that has no text of a program, such as what was published earlier. */
 export function declarePublished(value: unknown): void {
-  visitTexts(value, (text) => declareNames(text), '', 'name');
+  visitTexts(value, (text, kind) => kind === 'name' && declareNames(text), '', 'name');
 }
 
 function publishedLine(line: string): string {
@@ -64,13 +72,15 @@ function publishedLine(line: string): string {
 }
 
 function closed(value: unknown, key: string, kind: FieldKind): unknown {
+  if (isPlan(value)) return publishedPlan(value);
+  if (key === PLAN_JSON && typeof value === 'string') return published(value);
   if (kind === 'name') return value;
   if (Array.isArray(value)) return kind === 'log' ? [] : value.map((each) => closed(each, key, kind));
   if (typeof value === 'string') {
     if (kind === 'message') return value.split('\n').map(publishedLine).join('\n');
     return kind === 'words' || value === '' ? publishedText(value) : WITHHELD;
   }
-  if (!isRecord(value) || isPlan(value)) return value;
+  if (!isRecord(value)) return value;
   const fields = Object.entries(value).map(([name, each], at) => {
     const shown = publishedText(name);
     const inner = kind === 'words' ? kindOfField(key, name, value) : kind;
@@ -84,7 +94,7 @@ const OF_PLAN = /^(scenario|variant|profile)$/;
 
 /** Masks the declared secrets. A plan must stay as it is, or it would give another run. */
 export const maskedBesidePlans = <Value>(value: Value): Value =>
-  maskedExcept(value, (part, key) => (typeof part === 'string' ? OF_PLAN.test(key) : isPlan(Object(part))));
+  maskedExcept(value, (part, key) => (typeof part === 'string' ? OF_PLAN.test(key) : isPlan(part)));
 
 /** The same data without the text of programs. */
 export function publishedData<Value>(value: Value): Value {
@@ -117,8 +127,6 @@ function changedMarkup(text: string, change: (text: string) => string): string {
     .map((part, at) => (at % 2 === 0 ? part.replace(/[^<>"]+/g, escaped) : part))
     .join('');
 }
-
-const parsed = (text: string): object | null => (/^[{[]/.test(text) ? attempt(() => JSON.parse(text), null) : null);
 
 function changedDocument(text: string, ofText: (text: string) => string, ofData: (data: object) => object): string {
   if (MARKUP.test(text)) return changedMarkup(text, ofText);

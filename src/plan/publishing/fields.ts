@@ -2,6 +2,7 @@
  * The schema of published data. A field is named `key` or `parent.key`, where lists do not count. A string in a field
  * that is not listed here is published word by word, as text.ts describes.
  */
+import type { RunPlan } from '../plan.ts';
 
 const setOf = (...lists: readonly string[]): ReadonlySet<string> => new Set(lists.flatMap((list) => list.split(' ')));
 
@@ -44,9 +45,12 @@ export function kindOfField(parent: string, key: string, owner: object): FieldKi
   if (path === 'account.output') return 'log';
   // The listings without a kind have a node's lines, its command line or its files.
   if (path === 'listings.lines' && (kind === undefined || host !== undefined)) return 'log';
+  // Unlike the pairs of a result, the list of a run document also has the run's facts, and those quote programs.
+  if (path === 'runs.reached' && typeof Reflect.get(owner, key)?.[0] === 'string') return 'words';
   // A user's check may give its details any name, and one in the state of a node is the program's.
   const isOpen = parent === 'args' && /^(plan|hash|digest|commit|node|config|system|server|file|accepted)$/.test(key);
   return NAMES.has(path) || (NAMES.has(key) && !isOpen) || /[a-z]Digests?$/.test(key) ? 'name' : 'words';
 }
 
-export const isPlan = (value: object): boolean => 'faults' in value && 'seed' in value && 'cluster' in value;
+export const isPlan = (value: unknown): value is RunPlan =>
+  typeof value === 'object' && value !== null && 'faults' in value && 'seed' in value && 'cluster' in value;

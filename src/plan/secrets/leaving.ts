@@ -1,4 +1,4 @@
-/** A plan is published as it is, or it would give another run. So the user is told if a declared secret is in one. */
+/** With `publishText`, a plan is published as it is, or it would give another run. So the user is told if a declared secret is in one. */
 import { hasSecrets, MASK, masked } from './masking.ts';
 
 /** Returns whether the text of this file still has such a secret, in any of its encodings. */

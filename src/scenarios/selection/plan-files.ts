@@ -7,6 +7,7 @@ import { readText } from '../../plan/input/text.ts';
 import { parseYaml, readForm } from '../../plan/input/yaml.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
+import { lacksScenarioTexts } from '../../plan/publishing/scenario-texts.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { loadRuleSet } from '../../platform/alerts/rule-file.ts';
 import { ruleFiles } from '../format/files.ts';
@@ -49,7 +50,7 @@ export function checkPlanNames(plan: RunPlan, place: string): void {
 
 export function unknownNames(plan: RunPlan): PlanMistake[] {
   const found = nameMistakes(plan);
-  if (plan.alerts === null || found[0]?.path === 'system') return found;
+  if (plan.alerts === null || lacksScenarioTexts(plan) || found[0]?.path === 'system') return found;
   const ids = alertIds(loadRuleSet(ruleFiles(plan.system, plan.alerts.files)));
   return [
     ...found,

@@ -21,7 +21,18 @@ export const TOLD = [
   'json',
   'literal',
 ] as const;
-const UNTOLD = ['dotenv', 'config', 'script', 'adapter', 'release', 'operator', 'excluded'] as const;
+const UNTOLD = [
+  'dotenv',
+  'config',
+  'script',
+  'adapter',
+  'release',
+  'operator',
+  'excluded',
+  'step',
+  'pattern',
+  'runbook',
+] as const;
 
 type Place = (typeof TOLD)[number] | (typeof UNTOLD)[number];
 export type Planted = Readonly<Record<Place, string>>;
@@ -60,12 +71,12 @@ export default defineSystem({
   ready: { port: 7000 }, faults: ['host.power-loss'], episodes: 1, durationMs: 500, timeoutMs: 3_000, ${more}
 });`;
 
-const SCENARIO = `id: look
+const scenarioOf = (value: Planted): string => `id: look
 title: The operator reads the log and the settings
 inject: [{ label: cut, fault: host.power-loss, target: n1, on: { mark: cluster-healthy, after: 1s } }]
-operator: { reaction: 1s }
+operator: { start: 7s, reaction: 1s }
 recovered: { within: 5s }
-resolve: [{ id: read, run: 'journalctl; echo $MOTTO' }]`;
+resolve: [{ id: read, run: 'journalctl; echo $MOTTO ${value.step}', expect: { no_match: [${value.pattern}] } }]`;
 
 export interface Project {
   readonly cwd: string;
@@ -87,8 +98,8 @@ export function projectWith(value: Planted, more = ''): Project {
     '.env': `MOTTO=${value.dotenv}\n`,
     'conf/peers.json': JSON.stringify({ motto: value.json }),
     'notes/mine.txt': value.excluded,
-    'runbook.md': '# Look\n\n```sh\njournalctl\n```\n',
-    'look.yaml': SCENARIO,
+    'runbook.md': `# Look\n\n\`\`\`sh\njournalctl -u ${value.runbook}\n\`\`\`\n`,
+    'look.yaml': scenarioOf(value),
     'package.json': '{"type": "module"}',
   };
   const cwd = scratch(files);

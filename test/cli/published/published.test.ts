@@ -71,6 +71,18 @@ const GROUPS: readonly (readonly Line[])[] = [
   [
     ['boot'],
     ['run look.yaml --seed 1 --jobs 1 --verbose --html reports/run.html', FAILS],
+    ['run look.yaml --seed 1 --jobs 1 --json', FAILS],
+    // The bundle has no scripts, so this shows that a run finds them in the project.
+    ['replay SCENARIO-BUNDLE', FAILS],
+    ...sweep<Line[]>(
+      [],
+      [
+        ['shrink SCENARIO-BUNDLE --runs 1 --save-scenario reports/small-look.yaml'],
+        ['corpus add SCENARIO-BUNDLE --note known --runs 1 --jobs 1', { isLocal: true }],
+        ['corpus run --jobs 1', FAILS],
+        ['fuzz --scenario look.yaml --seeds 1 --jobs 1 --reports reports/look', FAILS],
+      ],
+    ),
     ['drill look.yaml --runs 1 --jobs 1'],
   ],
   [
@@ -88,6 +100,12 @@ const GROUPS: readonly (readonly Line[])[] = [
   ],
   // There is no terminal, no request to record and no queue, and only models have mutants.
   [['tui BUNDLE', REFUSES], ['record --yes -- true'], ['worker', REFUSES], ['mutants --system set', REFUSES]],
+];
+
+const asJson = ([words, { codes, isLocal } = {}]: Line): Line => [
+  words.replace(/( --json)?( -- .*)?$/, ' --json$2'),
+  // Some options exclude --json.
+  { codes: [0, 1, 2, 64, ...(codes ?? [])], ...(isLocal && { isLocal }) },
 ];
 
 const FAILURES = [
@@ -121,8 +139,11 @@ class Job {
   /** Returns the planted values in each output and file. */
   async leaksOf([words, { codes = [0, 1, 2], isLocal = false } = {}]: Line): Promise<Record<string, string[]>> {
     const { cwd } = this.project;
-    const [bundle = ''] = globSync('reports/runs/set-swarm-swarm-1-????????.json', { cwd });
-    const args = [MAIN, ...words.replace('BUNDLE', bundle).split(' ')];
+    const bundleOf = (name: string): string => globSync(`reports/runs/${name}-1-????????.json`, { cwd })[0] ?? '';
+    const filled = words
+      .replace('SCENARIO-BUNDLE', bundleOf('look-safe'))
+      .replace('BUNDLE', bundleOf('set-swarm-swarm'));
+    const args = [MAIN, ...filled.split(' ')];
     const child = spawn(process.execPath, args, {
       cwd,
       env: { ...this.env, CI: `${!isLocal}` },
@@ -182,6 +203,8 @@ describe('published output', { timeout: 1_800_000 }, () => {
     }
     const groups = GROUPS.filter((_, at) => sweep(FAILURES[at % FAILURES.length] === failure, true));
     for (const group of groups) await job.check(group);
+    if (sweep(false, failure === FAILURES[0]))
+      for (const group of [[FUZZ], ...groups]) await job.check(group.map(asJson));
   });
 
   describe('of real runs', () => {
