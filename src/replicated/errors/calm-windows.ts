@@ -16,6 +16,7 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Nodes } from '../checks/context.ts';
 import { AFTERMATH_US } from '../findings/circumstances.ts';
 import { hasExited } from '../members/membership.ts';
+import { LostSegments } from './lost-segments.ts';
 
 /** A program may read the end of a dead connection first, and get the reset for its last write a round trip later. */
 const RESET_US = 100 * MS;
@@ -30,8 +31,6 @@ interface Reading {
   readonly life: number;
   readonly askedUs: Us;
 }
-
-const directionOf = (from: number, to: number, { connection }: Packet): string => `${from} ${to} ${connection}`;
 
 export class CalmWindows {
   private readonly run: ClusterRun;
@@ -50,8 +49,7 @@ export class CalmWindows {
   /** The processes that have got an injected error or a signal, and may react to it at any later time. */
   private readonly ailing = new Map<Machine, number | undefined>();
   private readonly openedUs = new Map<string, Us>();
-  /** By direction of a connection: since when it has had data of which nothing has arrived. */
-  private readonly sentUs = new Map<string, Us>();
+  private readonly losses = new LostSegments();
 
   constructor(run: ClusterRun, cluster: Watched) {
     const { nemesis, world, subject } = run.engine;
@@ -65,9 +63,7 @@ export class CalmWindows {
     if (cluster.states) cluster.states.onShown = (node, life, state) => this.onState(node, life, state);
     world.network.taps.push({
       onSend: (from, to, message) => this.onPacket(from, to, message),
-      onDeliver: (from, to, message) => {
-        if (this.sentUs.size > 0) this.sentUs.delete(directionOf(from, to, message as Packet));
-      },
+      onDeliver: (from, to, message) => this.losses.onArrival(from, to, message as Packet),
     });
   }
 
@@ -144,19 +140,14 @@ export class CalmWindows {
   /** A pool learns that a fault has broken one of its connections only when it next uses that one. */
   private onPacket(from: number, to: number, message: Message): void {
     const { kind, connection } = message as Packet;
-    if (this.harmedUs >= 0 && connection !== undefined)
-      this.followLosses(directionOf(from, to, message as Packet), kind);
+    if (this.harmedUs >= 0 && connection !== undefined) {
+      const lostUs = this.losses.onSend(from, to, message as Packet, this.nowUs) ?? Infinity;
+      if (lostUs < this.harmedUs && this.nowUs - lostUs > RESET_US) this.withdraw(lostUs);
+    }
     if (kind !== 'syn' && kind !== 'reset') return;
     const key = `${Math.min(from, to)} ${Math.max(from, to)} ${connection}`;
     if (kind === 'syn') this.openedUs.set(key, this.nowUs);
     else if ((this.openedUs.get(key) ?? Infinity) <= this.harmedUs) this.withdraw(this.nowUs - RESET_US);
-  }
-
-  /** TCP waits twice as long after each loss. So a connection may stay silent for as long again as a fault has lasted. */
-  private followLosses(direction: string, kind: Packet['kind']): void {
-    const sentUs = this.sentUs.get(direction);
-    if (sentUs === undefined && (kind === 'data' || kind === 'syn')) this.sentUs.set(direction, this.nowUs);
-    else if (sentUs !== undefined && sentUs < this.harmedUs && this.nowUs - sentUs > RESET_US) this.withdraw(sentUs);
   }
 
   /** A round also holds messages, puts threads to sleep and shortens the clients' timeouts, without faults of their own. */
