@@ -113,6 +113,25 @@ function npmMistake([verb = '', name = '']: readonly string[]): string {
   return verb === 'ci' || scripts.includes(wanted) ? '' : `npm ${verb} ${name}: package.json has no script ${wanted}`;
 }
 
+/** Each section of the changelog, by its heading. */
+const RELEASES = pageText('CHANGELOG.md')
+  .split(/^## /m)
+  .slice(1)
+  .map((text) => [text.split('\n')[0]!, text] as const);
+
+/** Upgrade steps and stored formats cannot be described without the names of releases. */
+const PAGES_ON_RELEASES = ['CHANGELOG.md', 'docs/reference/stability.md', 'docs/reference/formats.md'];
+
+/** Other projects have had the same numbers as firedrill. Kimberlite's begin with a `v`, and need no entry. */
+const OTHER_PROJECTS = /\b(?:raft-rs|PySyncObj) [\d.]+/g;
+
+/** The releases of firedrill that a text names. The newest one counts too, because the next release outdates it. */
+function releasesIn(text: string): string[] {
+  const series = (version: string): string => version.replace(/\.\d+$/, '');
+  const versions = text.replaceAll(OTHER_PROJECTS, '').match(/(?<![\w.])\d+\.\d+\.\d+(?!\.?\d)/g) ?? [];
+  return versions.filter((version) => RELEASES.some(([release]) => series(release) === series(version)));
+}
+
 /** Every line of the pages' shell blocks, `&&` taken apart. Those of the guides are run, by scripts/check/guides.mjs. */
 const typed = PAGES.filter((path) => !guides().includes(path))
   .flatMap((path) => blocks(pageText(path), 'sh').flatMap((block) => block.split(/\n|&&/).map((line) => line.trim())))
@@ -156,8 +175,31 @@ describe('the pages', () => {
     expect(pageText('docs/reference/glossary.md').match(/\*\*[^*]+\*\*/g)!.length).toBeLessThanOrEqual(40);
   });
 
-  it.each(['ARCHITECTURE.md', 'CONTRIBUTING.md'])('%s has at most 1,800 words', (path) => {
-    expect(pageText(path).trim().split(/\s+/).length).toBeLessThanOrEqual(1_800);
+  it.each([
+    ['README.md', 1_500],
+    ['ARCHITECTURE.md', 1_800],
+    ['CONTRIBUTING.md', 1_800],
+  ])('%s has at most %i words', (path, wordsMax) => {
+    expect(pageText(path).trim().split(/\s+/).length).toBeLessThanOrEqual(wordsMax);
+  });
+
+  it('only the changelog, the page on stability and the formats name a release of firedrill', () => {
+    const others = globSync('{examples,src,test,corpus}/**/*.md', { cwd: ROOT, exclude: ['**/node_modules'] });
+    const named = [...new Set([...PAGES, ...FOLDER_PAGES, ...others])]
+      .filter((path) => !PAGES_ON_RELEASES.includes(path))
+      .flatMap((path) => releasesIn(pageText(path)).map((release) => `${path}: ${release}`));
+    expect(named).toEqual([]);
+  });
+
+  it('the index of the findings links to each of them', () => {
+    const linked = linksIn(pageText('docs/findings/real-logs.md'));
+    const sections = globSync('*.md', { cwd: join(ROOT, 'docs/findings') })
+      .filter((name) => !['real-logs.md', 'runbook-errors.md'].includes(name))
+      .flatMap((name) => {
+        const [, ...headings] = anchors(pageText(`docs/findings/${name}`));
+        return headings.filter((anchor) => !/^(what|beside)-/.test(anchor)).map((anchor) => `${name}#${anchor}`);
+      });
+    expect(sections.filter((section) => !linked.includes(section))).toEqual([]);
   });
 
   it.each(SOURCE_PAGES)('%s: each file that it names by a short path is there', (path) => {
@@ -224,12 +266,7 @@ describe('the pages', () => {
 });
 
 describe('CHANGELOG.md', () => {
-  const releases = pageText('CHANGELOG.md')
-    .split(/^## /m)
-    .slice(1)
-    .map((text) => [text.split('\n')[0]!, text] as const);
-
-  it.each(releases)('%s has only the four sections, and at most ten highlights', (_, text) => {
+  it.each(RELEASES)('%s has only the four sections, and at most ten highlights', (_, text) => {
     const [introduction = '', ...sections] = text.split(/^#{3,} /m);
     const titles = sections.map((section) => `${section.split('\n')[0]};`).join('');
     expect(titles).toMatch(/^(Security;)?(Upgrading from [\d.]+;)?(Determinism;)?(Highlights;)?$/);
@@ -275,6 +312,13 @@ describe('the checks above refuse', () => {
     expect(brokenLinks('docs/a.md', '[d](#e) [f](../README.md#nowhere)')).toEqual(['#e', '../README.md#nowhere']);
     expect(missingPaths('`src/sim/time.ts` `src/sim/nothing.ts` `src/cluster/<system>`')).toEqual([
       'src/sim/nothing.ts',
+    ]);
+  });
+
+  it('a release of firedrill, but not an address or the release of another project', () => {
+    expect(releasesIn('After 0.4.0 and in 0.3.1. Not raft-rs 0.7.0, etcd 3.7.4 or 10.0.4.0.')).toEqual([
+      '0.4.0',
+      '0.3.1',
     ]);
   });
 
