@@ -18,6 +18,7 @@ import { cycles, deadFiles, eagerImports, fileCycles, layerCycles, webImportsOfL
 import { importsOf } from './tidy/imports.ts';
 import { FOLDERS, LAYERS } from './tidy/layer-table.ts';
 import { layerFindings } from './tidy/layers.ts';
+import { NAME_LISTS, nameListFindings } from './tidy/name-lists.ts';
 import { outputFindings } from './tidy/outputs.ts';
 import { fixedPlurals } from './tidy/plurals.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
@@ -116,6 +117,10 @@ describe('layers', () => {
 
 it("no code decides anything by a sentence of firedrill's", () => {
   expect(show(sentenceFindings(ours))).toEqual([]);
+});
+
+it.each(NAME_LISTS)('names are listed only in the folders of their table: $rule', (row) => {
+  expect(show(nameListFindings(ours, row))).toEqual([]);
 });
 
 it('a count gets its noun from countText', () => {
@@ -220,6 +225,7 @@ describe('each check fires', () => {
   const judges: Record<string, (source: Source) => Finding[]> = {
     'reached.ts.txt': (source) => reachedFindings({ ...source, path: 'src/scenarios/fixture.ts' }),
     'sentences.ts.txt': (source) => sentenceFindings([source]),
+    'name-lists.ts.txt': (source) => NAME_LISTS.flatMap((row) => nameListFindings([source], row)),
     'leftovers.ts.txt': leftovers,
     'exports.ts.txt': (source) => namesAndExports({ ...source, path: 'src/plan/fixture.ts' }),
   };

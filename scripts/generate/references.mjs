@@ -1,5 +1,6 @@
 // Writes the generated parts of the reference pages, from the tables that the program itself uses.
 //   node scripts/generate/references.mjs
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { COMMANDS } from '../../src/cli/command-table.ts';
 import { allSystems } from '../../src/cluster/registry/registry.ts';
@@ -11,6 +12,7 @@ import { FAULTS as MYSQL_FAULTS } from '../../src/programs/servers/mysql/faults.
 import { OUTSIDE_FAULTS } from '../../src/programs/servers/outside/faults.ts';
 import { FAULTS as POSTGRES_FAULTS } from '../../src/programs/servers/postgres/faults.ts';
 import { faultsOf as redisFaults } from '../../src/programs/servers/redis/faults.ts';
+import { CLUSTER_KINDS } from '../../src/replicated/faults/table.ts';
 import { STATE_RULES } from '../../src/system/definition/state-rules.ts';
 import { PROGRAM_FAULTS } from '../../src/system/faults/program-faults.ts';
 
@@ -73,6 +75,7 @@ function faults() {
   const groups = [
     ['Every system', FAULT_KINDS],
     ['Node services', PROGRAM_FAULTS],
+    ['Systems with a workload', CLUSTER_KINDS],
     ['PostgreSQL', POSTGRES_FAULTS],
     ['Redis', redisFaults({ persist: 'always', config: {} }, true)],
     ['MongoDB', MONGODB_FAULTS],

@@ -1,4 +1,5 @@
 import type { FaultPlan } from '../plan/plan.ts';
+import type { Levels } from '../plan/rounds.ts';
 import type { FaultClass } from '../sim/ledger.ts';
 import type { Recipe } from './recipe.ts';
 import type { InjectionResult, Strike } from './strike.ts';
@@ -39,13 +40,47 @@ export interface FaultTraits {
   readonly isMild?: true;
   /** Actions and changes of a workload's load are planned like faults, but break nothing. */
   readonly ordinary?: 'action' | 'load';
+  /** A correct system survives any number of these on any node, so a retest may repeat them. */
+  readonly isRepeatable?: true;
+  /** Most programs make the calls that it hits only as they start. */
+  readonly hitsAtStart?: true;
 }
+
+/** What checks must not blame a system for. */
+type Excused =
+  /** Its targets serve nobody for a while, and nothing happens to the other hosts. */
+  | 'absence'
+  /** Its targets hear nothing for as long as it lasts, and have to catch up afterwards. */
+  | 'lag'
+  | 'disk-error'
+  | 'full-disk'
+  /** Data that its targets had synced is lost or wrong. */
+  | 'damage';
+
+/** How the search, the checks and `confirm` treat a kind in a user's cluster. A new kind has to decide each of these. */
+export interface ClusterTraits {
+  /** The ways in which a round may take a node away with it. */
+  readonly ways: readonly Levels['away'][];
+  /** The parameters with which it surely disturbs its node. With null, they are generated. */
+  readonly strong: FaultPlan['params'] | null;
+  /** A config allows it by listing all of these. With none, it has to list the kind itself. */
+  readonly needs: readonly string[];
+  readonly excuses: readonly Excused[];
+  /** Whether all that it does becomes steps that `confirm` plays on real processes. */
+  readonly isPlayed: boolean;
+}
+
+/** For a kind that no search injects into the nodes of a user's cluster, such as one of a built-in model. */
+export const UNTREATED: ClusterTraits = { ways: [], strong: null, needs: [], excuses: [], isPlayed: false };
+
+/** After damage to stored data no recovery can be demanded, so rounds have no use for it. */
+export const DAMAGE: ClusterTraits = { ...UNTREATED, excuses: ['damage'] };
 
 /** The part of a system that a kind acts on. Every name has the form `part.what`, as in `disk.full` or `redis.fill`. */
 export const partOf = (kind: string): string => kind.substring(0, kind.indexOf('.'));
 
 /** All that there is to know about a kind of fault. The kinds stand in `kinds/`, and `kind-table.ts` lists them. */
-export interface FaultKind<Name extends string = string> extends FaultTraits {
+export interface FaultKind<Name extends string = string> extends FaultTraits, ClusterTraits {
   readonly kind: Name;
   /** What it does, for people who do not know firedrill's names. */
   readonly words: string;

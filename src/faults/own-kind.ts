@@ -1,9 +1,10 @@
-import type { FaultKind, FaultTraits } from './kind.ts';
+import { type ClusterTraits, type FaultKind, type FaultTraits, UNTREATED } from './kind.ts';
 import type { InjectionResult, Strike } from './strike.ts';
 
 /** A kind of fault that only one system can suffer. `Own` is what that system puts into `FaultSurface.own`. */
 export interface OwnKind<Own>
   extends FaultTraits,
+    ClusterTraits,
     Pick<FaultKind, 'kind' | 'words' | 'describe' | 'mistake' | 'retarget'> {
   readonly lasts: 'instant' | 'lasting';
   readonly params?: FaultKind['params'];
@@ -21,3 +22,8 @@ export function ownKind<Own>(kind: OwnKind<Own>): FaultKind {
     strike: (strike) => kind.strike(strike, strike.surface.own as Own),
   };
 }
+
+/** No user's cluster can suffer a fault of a built-in model. */
+export type ModelKind<Own> = Omit<OwnKind<Own>, keyof ClusterTraits>;
+
+export const modelKind = <Own>(kind: ModelKind<Own>): FaultKind => ownKind({ ...UNTREATED, ...kind });

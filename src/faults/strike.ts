@@ -1,6 +1,7 @@
 import type { FaultPlan } from '../plan/plan.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 import type { Machine } from '../sim/host/machine.ts';
+import { assumed } from '../sim/invariant.ts';
 import type { LedgerEntry } from '../sim/ledger.ts';
 import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
@@ -107,6 +108,11 @@ export class Strike {
     this.fault = fault;
     this.hosts = hosts;
     this.key = labelKey(fault);
+  }
+
+  /** For a kind that hits one host. A target always names one. */
+  get firstTarget(): Machine {
+    return this.machine(assumed(this.world, this.hosts[0], 'the target of a fault'));
   }
 
   machine(host: number): Machine {

@@ -4,6 +4,9 @@ import type { FaultPlan, RunPlan } from './plan.ts';
 export const NEXT_EPISODE = 'load.episode';
 /** The kind of fault that lets a cluster recover within an episode, and checks it. */
 export const QUIET = 'load.quiet';
+
+/** A fault of this kind injects nothing, and only lets the cluster be checked. */
+export const isOnlyCheck = (kind: string): boolean => kind === QUIET || kind === NEXT_EPISODE;
 /** What views show for both, since neither is a fault to a reader. */
 export const QUIET_WORDS = 'a pause between faults';
 

@@ -11,20 +11,13 @@ export const LOSS_AT_SEND = 'net.loss-at-send';
 
 interface MessageFaultRow extends Pick<FaultPlan, 'kind' | 'params'> {
   readonly words: string;
-  /** The like fault of a link, which a definition must have among its `faults`. */
-  readonly allowedBy: string;
 }
 
 export const MESSAGE_FAULTS = {
-  'reset-before': {
-    words: 'a reset before it',
-    kind: RESET_AT_SEND,
-    params: { when: 'before' },
-    allowedBy: 'net.reset',
-  },
-  'reset-after': { words: 'a reset after it', kind: RESET_AT_SEND, params: { when: 'after' }, allowedBy: 'net.reset' },
-  hold: { words: 'a delay', kind: HOLD_AT_SEND, params: {}, allowedBy: 'net.clog' },
-  loss: { words: 'a loss', kind: LOSS_AT_SEND, params: {}, allowedBy: 'net.degrade' },
+  'reset-before': { words: 'a reset before it', kind: RESET_AT_SEND, params: { when: 'before' } },
+  'reset-after': { words: 'a reset after it', kind: RESET_AT_SEND, params: { when: 'after' } },
+  hold: { words: 'a delay', kind: HOLD_AT_SEND, params: {} },
+  loss: { words: 'a loss', kind: LOSS_AT_SEND, params: {} },
 } as const satisfies Record<string, MessageFaultRow>;
 
 export type MessageFault = keyof typeof MESSAGE_FAULTS;
@@ -38,27 +31,14 @@ export function messageFaultOf({ kind, params }: FaultPlan): MessageFault {
   return kind === HOLD_AT_SEND ? 'hold' : 'loss';
 }
 
+/** `kinds` are all that a config allows, also those that it does not list. */
 export const messageFaultsOf = (kinds: readonly string[]): MessageFault[] =>
-  (Object.keys(MESSAGE_FAULTS) as MessageFault[]).filter((fault) => kinds.includes(MESSAGE_FAULTS[fault].allowedBy));
+  (Object.keys(MESSAGE_FAULTS) as MessageFault[]).filter((fault) => kinds.includes(MESSAGE_FAULTS[fault].kind));
 
 /** These hit all messages of a moment, whatever their sites. */
 export const LATE_MESSAGES = 'net.late-messages';
 export const BROKEN_CONNECTION = 'net.broken-connection';
 export const FORGOTTEN_CONNECTIONS = 'net.forgotten-connections';
-
-/** Each does to some connections or to one call what these faults together do to a whole link or disk. */
-const MADE_OF: Readonly<Record<string, readonly string[]>> = {
-  [LATE_MESSAGES]: ['net.clog', 'net.reset'],
-  [BROKEN_CONNECTION]: ['net.clog', 'net.reset'],
-  [FORGOTTEN_CONNECTIONS]: ['net.partition', 'net.reset'],
-  'disk.stall-in-call': ['disk.stall'],
-  // Whether the error is allowed depends on the call.
-  'disk.late-error-in-call': ['disk.stall'],
-};
-
-/** Whether a definition with these `faults` allows this kind. */
-export const isAllowed = (kind: string, faults: readonly string[]): boolean =>
-  (MADE_OF[kind] ?? [kind]).every((each) => faults.includes(each));
 
 export const messageKey = (site: string, fault: MessageFault): string => `${site} ${fault}`;
 

@@ -33,7 +33,6 @@ const loadSubject = (): typeof ScenarioSubject =>
 
 /** What a system with a workload adds to its scenarios. */
 export interface Incidents {
-  readonly faults: readonly FaultKind[];
   /** The names of general faults that only these scenarios may use. */
   readonly generalFaults: readonly string[];
   invariants(definition: SystemDefinition): Record<string, string>;
@@ -74,7 +73,6 @@ function faultsOf(
     FILE_FAULT,
     ...(has('postgres') ? [POSTGRES_FAULT] : []),
     ...(has('redis') ? [REDIS_FAULT] : []),
-    ...(incidents?.faults ?? []),
   ];
   const general = [...USUAL_FAULTS, ...DISK_ERRORS, 'operator.mistake', ...(incidents?.generalFaults ?? [])];
   return { faults, faultKinds: [...general, ...faults.map(({ kind }) => kind)] };

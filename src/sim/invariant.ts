@@ -9,3 +9,8 @@ export function invariantBroken(core: WorldCore, text: string): never {
   core.bug ??= new SimulatorBug(`an invariant of the simulator is broken at ${core.nowUs} µs: ${text}`);
   throw core.bug;
 }
+
+/** Returns a value that the caller's own logic guarantees. `what` names it, as in "the first target of a fault". */
+export function assumed<Value>(core: WorldCore, value: Value | undefined, what: string): Value {
+  return value === undefined ? invariantBroken(core, `${what} is missing`) : value;
+}

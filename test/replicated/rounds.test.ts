@@ -6,6 +6,7 @@ import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.
 import { RoundSum } from '../../src/plan/round-sum.ts';
 import { combinationsOf, keysOf, levelsOf, PLAIN, ROUND, roundsIn, storyOf } from '../../src/plan/rounds.ts';
 import { WorkloadClients } from '../../src/replicated/clients/clients.ts';
+import { CLUSTER_KINDS } from '../../src/replicated/faults/table.ts';
 import { kindsOfWay, possibleLevels } from '../../src/replicated/rounds/levels.ts';
 import { Round } from '../../src/replicated/rounds/round.ts';
 import { CoveringArray } from '../../src/replicated/search/covering-array.ts';
@@ -21,6 +22,7 @@ const SEEN = { hasLeader: true, hasCrashPoints: true, hasTransfer: false };
 const KINDS = [...USUAL_FAULTS, ...DISK_ERRORS];
 const ALL = possibleLevels(
   resolved({ workload: { kind: 'log' }, faults: [...KINDS, 'action.add', 'action.remove'] }),
+  CLUSTER_KINDS,
   SEEN,
 );
 
@@ -63,6 +65,7 @@ describe('the levels', () => {
     const nothing = { hasLeader: false, hasCrashPoints: false, hasTransfer: false };
     const levels = possibleLevels(
       resolved({ workload: { kind: 'lock', burstMax: 0 }, faults: ['process.pause'] }),
+      CLUSTER_KINDS,
       nothing,
     );
     const unusual = keysOf(levels).filter((key) => !keysOf(PLAIN).includes(key));
@@ -81,7 +84,10 @@ describe('the levels', () => {
     ],
   ])('of messages and names need their like among the faults, such as %s', (missing, left) => {
     const faults = KINDS.filter((kind) => kind !== missing);
-    const levels = possibleLevels(resolved({ workload: { kind: 'log' }, faults }), { ...SEEN, hasSockets: true });
+    const levels = possibleLevels(resolved({ workload: { kind: 'log' }, faults }), CLUSTER_KINDS, {
+      ...SEEN,
+      hasSockets: true,
+    });
     const keys = keysOf(levels).filter((key) => /^messages=|no-names/.test(key));
     expect(keys.sort()).toEqual(left.split(' ').sort());
   });

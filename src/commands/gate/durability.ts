@@ -1,8 +1,7 @@
 /** What `durability: none` changes in the runs of a gate: none of them may demand that data survives a power loss. */
-import { systemOf } from '../../engine/systems/known.ts';
+import { kindIn, systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
-const CUTS_POWER = /^host\.(down|power-loss)/;
 const OF_QUORUM: readonly string[] = ['all-replicas', 'majority', 'half'];
 
 /** A power loss in this plan still ends the programs, but leaves what they have written. The disks of models have no such setting. */
@@ -18,7 +17,8 @@ export function wipesMemory({ system, faults }: RunPlan): boolean {
   return (
     systemOf(system).scope?.isInMemory === true &&
     faults.some(
-      ({ kind, target }) => CUTS_POWER.test(kind) && target.kind === 'role' && OF_QUORUM.includes(target.role),
+      ({ kind, target }) =>
+        kindIn({ system }, kind)?.stops === 'host' && target.kind === 'role' && OF_QUORUM.includes(target.role),
     )
   );
 }

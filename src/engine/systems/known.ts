@@ -1,4 +1,8 @@
 /** The systems that this process can find by their id. This file names none: the registry offers the built-in ones. */
+
+import type { FaultKind } from '../../faults/kind.ts';
+import { faultKind } from '../../faults/kinds.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import type { System } from '../system.ts';
 
 const offered = new Map<string, () => System>();
@@ -71,3 +75,7 @@ export function askSystems<Answer>(ask: (system: System) => Answer | undefined):
   }
   return undefined;
 }
+
+/** The kind of fault with this name, in the system of a plan. */
+export const kindIn = ({ system }: Pick<RunPlan, 'system'>, name: string): FaultKind | null =>
+  faultKind(name, systemOf(system).faults);

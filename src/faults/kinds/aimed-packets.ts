@@ -2,7 +2,7 @@ import { scale } from '../../sim/mix.ts';
 import type { FateRule } from '../../sim/network/network.ts';
 import type { TapedPacket } from '../../sim/network/tape.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { choice, defineKind, HOUR_US, number } from '../kind.ts';
+import { choice, defineKind, HOUR_US, number, UNTREATED } from '../kind.ts';
 import { fired, type InjectionResult, type Strike } from '../strike.ts';
 import { DIRECTION } from './link.ts';
 
@@ -14,6 +14,7 @@ export const NET_ECHO_ON_CHANGE = defineKind({
   kind: 'net.echo-on-change',
   words: 'whenever a server changes its state, one earlier packet of each sender and kind arrives again',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -60,6 +61,7 @@ export const NET_HOLD = defineKind({
   kind: 'net.hold',
   words: 'some kinds of message are lost or late, while all others pass',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

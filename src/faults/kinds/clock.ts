@@ -1,7 +1,7 @@
 import { DRIFT_PPM_MAX, SLEW_PPM_MAX } from '../../sim/clock.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { choice, defineKind, number } from '../kind.ts';
+import { choice, defineKind, number, UNTREATED } from '../kind.ts';
 import { between } from '../recipe.ts';
 import { fired, type InjectionResult, refused, type Strike } from '../strike.ts';
 
@@ -14,6 +14,11 @@ export const CLOCK_STEP = defineKind({
   kind: 'clock.step',
   words: 'the wall clock jumps',
   disturbs: 'clock',
+  ways: ['clock'],
+  strong: null,
+  needs: [],
+  excuses: [],
+  isPlayed: false,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',
@@ -26,6 +31,7 @@ export const CLOCK_SKEW = defineKind({
   kind: 'clock.skew',
   words: 'the wall clock is wrong',
   disturbs: 'clock',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -45,6 +51,7 @@ export const CLOCK_SLEW = defineKind({
   kind: 'clock.slew',
   words: 'the time daemon moves the clock gradually',
   disturbs: 'clock',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -68,6 +75,11 @@ export const CLOCK_DRIFT = defineKind({
   kind: 'clock.drift',
   words: 'the clock runs fast or slow',
   disturbs: 'clock',
+  ways: ['clock'],
+  strong: null,
+  needs: [],
+  excuses: [],
+  isPlayed: false,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -93,6 +105,7 @@ export const CLOCK_FREEZE = defineKind({
   kind: 'clock.freeze',
   words: 'the clock stands still',
   disturbs: 'clock',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -112,6 +125,7 @@ export const CLOCK_NTP_WRONG = defineKind({
   kind: 'clock.ntp-wrong',
   words: 'the time server gives a wrong time',
   disturbs: 'clock',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -139,6 +153,7 @@ export const CLOCK_NTP_DOWN = defineKind({
   kind: 'clock.ntp-down',
   words: 'the time daemon does not run',
   disturbs: 'clock',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

@@ -1,6 +1,6 @@
 import type { HostJob } from '../../sim/host/jobs.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { choice, defineKind, number } from '../kind.ts';
+import { choice, defineKind, number, UNTREATED } from '../kind.ts';
 import { ALIKE } from '../recipe.ts';
 import { fired, type Strike } from '../strike.ts';
 
@@ -43,6 +43,7 @@ export const DISK_COMPETING_IO = defineKind({
   kind: 'disk.competing-io',
   words: 'another program on the host keeps the disk busy',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -1,4 +1,4 @@
-import { defineKind, number, zone } from '../kind.ts';
+import { DAMAGE, defineKind, number, zone } from '../kind.ts';
 import { between, REVEALED } from '../recipe.ts';
 import { fired, type InjectionResult, later, refused, type Strike } from '../strike.ts';
 import { disarm, IO_ERROR } from './disk-request.ts';
@@ -12,6 +12,7 @@ const UNITS = number('units', 1, 4096, 1);
 export const DISK_BIT_ROT = defineKind({
   kind: 'disk.bit-rot',
   words: 'stored bytes change by themselves',
+  ...DAMAGE,
   faultClass: 'B',
   lasts: 'instant',
   targets: 'replicas',
@@ -33,6 +34,7 @@ export const DISK_BIT_ROT = defineKind({
 export const DISK_LATENT_ERROR = defineKind({
   kind: 'disk.latent-error',
   words: 'sectors can no longer be read',
+  ...DAMAGE,
   faultClass: 'B',
   lasts: 'instant',
   targets: 'replicas',
@@ -48,6 +50,7 @@ export const DISK_LATENT_ERROR = defineKind({
 export const DISK_ZEROED = defineKind({
   kind: 'disk.zeroed',
   words: 'stored bytes turn to zeros',
+  ...DAMAGE,
   faultClass: 'B',
   lasts: 'instant',
   targets: 'replicas',
@@ -63,6 +66,7 @@ export const DISK_ZEROED = defineKind({
 export const DISK_STALE_READ = defineKind({
   kind: 'disk.stale-read',
   words: 'a read returns older bytes',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',

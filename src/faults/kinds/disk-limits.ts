@@ -1,6 +1,6 @@
 import { DiskBurst } from '../../sim/disk/burst.ts';
 import { SECOND } from '../../sim/time.ts';
-import { defineKind, number } from '../kind.ts';
+import { defineKind, number, UNTREATED } from '../kind.ts';
 import { ALIKE, between, SOON } from '../recipe.ts';
 import { fired } from '../strike.ts';
 
@@ -8,6 +8,13 @@ export const DISK_SLOW = defineKind({
   kind: 'disk.slow',
   words: 'the disk is slow',
   disturbs: 'progress',
+  ways: ['disk'],
+  // A sync must take far longer than an answer, or than a runtime needs to notice that a thread is blocked.
+  strong: { factorPermille: 200_000 },
+  needs: [],
+  excuses: [],
+  isPlayed: false,
+  isRepeatable: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -22,6 +29,7 @@ export const DISK_IOPS_CAP = defineKind({
   kind: 'disk.iops-cap',
   words: 'the disk serves a limited number of requests a second',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -37,6 +45,12 @@ export const DISK_STALL = defineKind({
   kind: 'disk.stall',
   words: 'the disk answers nothing for a while',
   disturbs: 'progress',
+  ways: ['disk'],
+  strong: null,
+  needs: [],
+  excuses: [],
+  isPlayed: true,
+  isRepeatable: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -66,6 +80,12 @@ export const DISK_STALL = defineKind({
 export const DISK_FULL = defineKind({
   kind: 'disk.full',
   words: 'the data volume fills up',
+  ways: ['disk'],
+  // Space that a compaction frees must not end the fault.
+  strong: { percent: 100, greedy: 1 },
+  needs: [],
+  excuses: ['disk-error', 'full-disk'],
+  isPlayed: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -94,6 +114,7 @@ export const DISK_QUEUE_DEPTH = defineKind({
   kind: 'disk.queue-depth',
   words: 'the disk takes a limited number of requests at a time',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -117,6 +138,7 @@ export const DISK_IOPS_BURST = defineKind({
   kind: 'disk.iops-burst',
   words: 'the volume is fast until its burst credits are used up',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -1,6 +1,6 @@
 import type { FileImage } from '../../sim/disk/damage.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { defineKind, wholeOf, zone } from '../kind.ts';
+import { DAMAGE, defineKind, wholeOf, zone } from '../kind.ts';
 import { between, REBUILD, RESTART } from '../recipe.ts';
 import { fired, later, type Strike } from '../strike.ts';
 import { endProcess } from './process.ts';
@@ -10,6 +10,7 @@ import { JOURNAL, zonePrefix } from './zones.ts';
 export const DISK_LOST = defineKind({
   kind: 'disk.lost',
   words: 'the disk is gone with all its data',
+  ...DAMAGE,
   faultClass: 'B',
   lasts: 'instant',
   targets: 'replicas',
@@ -34,6 +35,7 @@ export const DISK_LOST = defineKind({
 export const DISK_FILE_LOST = defineKind({
   kind: 'disk.file-lost',
   words: 'a file is gone',
+  ...DAMAGE,
   faultClass: 'B',
   lasts: 'instant',
   targets: 'replicas',
@@ -64,6 +66,7 @@ export const DISK_FILE_LOST = defineKind({
 export const DISK_ROLLED_BACK = defineKind({
   kind: 'disk.rolled-back',
   words: 'the data directory is put back as it was a while ago',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',

@@ -1,7 +1,7 @@
 import type { DiskFaults } from '../../sim/disk/faults.ts';
 import type { FsyncFailure } from '../../sim/disk/sync-faults.ts';
 import { SECOND } from '../../sim/time.ts';
-import { choice, defineKind, number, zone } from '../kind.ts';
+import { type ClusterTraits, choice, DAMAGE, defineKind, number, zone } from '../kind.ts';
 import { between, RESTART, REVEALED } from '../recipe.ts';
 import type { InjectionResult, Strike } from '../strike.ts';
 import { ANY_ZONE, JOURNAL, WITNESS_ZONE, WITNESSES, zonePrefix } from './zones.ts';
@@ -13,9 +13,12 @@ const JOURNAL_ZONE = zone(['slots'], 'journal-prepares');
 
 export const IO_ERROR = (): string => 'blk_update_request: I/O error, dev nvme0n1';
 
+const DISK_ERROR: ClusterTraits = { ways: ['disk'], strong: null, needs: [], excuses: ['disk-error'], isPlayed: true };
+
 export const DISK_FSYNC_ERROR = defineKind({
   kind: 'disk.fsync-error',
   words: 'an fsync returns an error',
+  ...DISK_ERROR,
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -31,6 +34,7 @@ export const DISK_FSYNC_ERROR = defineKind({
 export const DISK_WRITE_ERROR = defineKind({
   kind: 'disk.write-error',
   words: 'a write returns an error',
+  ...DISK_ERROR,
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -44,6 +48,7 @@ export const DISK_WRITE_ERROR = defineKind({
 export const DISK_SHORT_WRITE = defineKind({
   kind: 'disk.short-write',
   words: 'a write stores only its first bytes, and reports that',
+  ...DISK_ERROR,
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -57,6 +62,9 @@ export const DISK_SHORT_WRITE = defineKind({
 export const DISK_READ_ERROR = defineKind({
   kind: 'disk.read-error',
   words: 'a read returns an error',
+  ...DISK_ERROR,
+  isPlayed: false,
+  hitsAtStart: true,
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -70,6 +78,7 @@ export const DISK_READ_ERROR = defineKind({
 export const DISK_LYING_FSYNC = defineKind({
   kind: 'disk.lying-fsync',
   words: 'an fsync reports success without syncing',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',
@@ -91,6 +100,7 @@ export const DISK_LYING_FSYNC = defineKind({
 export const DISK_LOST_WRITE = defineKind({
   kind: 'disk.lost-write',
   words: 'a write reports success and is lost',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',
@@ -103,6 +113,7 @@ export const DISK_LOST_WRITE = defineKind({
 export const DISK_TORN_WRITE = defineKind({
   kind: 'disk.torn-write',
   words: 'a write reaches the disk in parts',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',
@@ -115,6 +126,7 @@ export const DISK_TORN_WRITE = defineKind({
 export const DISK_MISDIRECTED_WRITE = defineKind({
   kind: 'disk.misdirected-write',
   words: 'a write lands at another address',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',
@@ -128,6 +140,7 @@ export const DISK_MISDIRECTED_WRITE = defineKind({
 export const DISK_MISDIRECTED_READ = defineKind({
   kind: 'disk.misdirected-read',
   words: 'a read returns the bytes of another address',
+  ...DAMAGE,
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',

@@ -1,5 +1,5 @@
 import { SECOND } from '../../sim/time.ts';
-import { choice, defineKind, HOUR_US, number } from '../kind.ts';
+import { choice, defineKind, HOUR_US, number, UNTREATED } from '../kind.ts';
 import { fired, later, refused, type Strike } from '../strike.ts';
 import { endProcess } from './process.ts';
 
@@ -11,6 +11,7 @@ export const LOAD_CPU = defineKind({
   kind: 'load.cpu',
   words: 'another program on the host uses the processor',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -41,6 +42,7 @@ export const LOAD_QUERY = defineKind({
   kind: 'load.query',
   words: 'queries of people and programs read a lot, or hold locks',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -85,6 +87,7 @@ export const LOAD_MEMORY = defineKind({
   kind: 'load.memory',
   words: 'memory gets short on the host',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -143,6 +146,8 @@ export const LOAD_WRITE = defineKind({
   kind: 'load.write',
   words: 'a client writes more often than before',
   isMild: true,
+  ...UNTREATED,
+  isPlayed: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'clients',
@@ -159,6 +164,7 @@ export const LOAD_WRITE = defineKind({
 export const PROCESS_HOT_FUNCTION = defineKind({
   kind: 'process.hot-function',
   words: 'one function of the server takes much longer than it should',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

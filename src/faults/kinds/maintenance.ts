@@ -1,9 +1,9 @@
-import { choice, defineKind, HOUR_US, number } from '../kind.ts';
+import { choice, defineKind, HOUR_US, number, UNTREATED } from '../kind.ts';
 import { fired, type InjectionResult, later, refused, type Strike } from '../strike.ts';
 import type { Maintenance } from '../surface.ts';
 
 /** Steps of an operator in plans without a shell. They are triggered, labelled and shrunk as faults are. */
-const STEP = { faultClass: 'A', lasts: 'instant', targets: 'replicas', random: [] } as const;
+const STEP = { ...UNTREATED, faultClass: 'A', lasts: 'instant', targets: 'replicas', random: [] } as const;
 const DOWN = number('downUs', 0, HOUR_US, 200_000);
 
 /** An operator whose command is turned down gives it again for a while. */

@@ -1,10 +1,11 @@
-import { defineKind } from '../kind.ts';
+import { defineKind, UNTREATED } from '../kind.ts';
 import { fired, refused } from '../strike.ts';
 
 /** Most incidents begin with a change: a setting, an owner, a firewall rule. It stays until somebody takes it back. */
 export const OPERATOR_MISTAKE = defineKind({
   kind: 'operator.mistake',
   words: 'somebody else runs a script on the host',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',

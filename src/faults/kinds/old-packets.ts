@@ -1,6 +1,6 @@
 import { scale } from '../../sim/mix.ts';
 import type { TapedPacket } from '../../sim/network/tape.ts';
-import { defineKind, HOUR_US, number } from '../kind.ts';
+import { defineKind, HOUR_US, number, UNTREATED } from '../kind.ts';
 import { fired, type InjectionResult, later, type Strike } from '../strike.ts';
 
 const WITHIN = number('withinUs', 1, HOUR_US, 5_000);
@@ -10,6 +10,7 @@ export const NET_ECHO = defineKind({
   kind: 'net.echo',
   words: 'packets that were sent long ago arrive once more',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',
@@ -33,6 +34,7 @@ export const NET_REPLAY = defineKind({
   kind: 'net.replay',
   words: 'all packets that a link has carried arrive again, in the same order',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',

@@ -1,5 +1,5 @@
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { choice, defineKind, HOUR_US, number } from '../kind.ts';
+import { choice, defineKind, HOUR_US, number, UNTREATED } from '../kind.ts';
 import { ALIKE, between } from '../recipe.ts';
 import { fired, type InjectionResult, later, type Strike } from '../strike.ts';
 
@@ -9,6 +9,13 @@ export const HOST_POWER_LOSS = defineKind({
   kind: 'host.power-loss',
   words: 'the host loses power, and with it all unsynced data',
   stops: 'host',
+  ways: ['power'],
+  // Time in which nothing runs shows nothing.
+  strong: { outageUs: 100 * MS, bootUs: 50 * MS },
+  needs: [],
+  excuses: ['absence'],
+  isPlayed: true,
+  isRepeatable: true,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -26,6 +33,12 @@ export const HOST_DOWN = defineKind({
   kind: 'host.down',
   words: 'the host is down for a while',
   stops: 'host',
+  ways: ['power'],
+  strong: { bootUs: 50 * MS },
+  needs: [],
+  excuses: ['absence', 'lag'],
+  isPlayed: true,
+  isRepeatable: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -39,6 +52,8 @@ export const HOST_DEAD = defineKind({
   kind: 'host.dead',
   words: 'the host dies for good',
   stops: 'host',
+  ...UNTREATED,
+  isPlayed: true,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -60,6 +75,8 @@ export const HOST_SITE_DOWN = defineKind({
   kind: 'host.site-down',
   words: 'a rack or a zone loses its power, with every host in it',
   stops: 'host',
+  ...UNTREATED,
+  isPlayed: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

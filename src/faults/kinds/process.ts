@@ -1,6 +1,6 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND } from '../../sim/time.ts';
-import { choice, defineKind, number } from '../kind.ts';
+import { choice, defineKind, number, UNTREATED } from '../kind.ts';
 import { between, RESTART, SOON } from '../recipe.ts';
 import { fired, later, type Strike } from '../strike.ts';
 
@@ -23,6 +23,12 @@ export const PROCESS_CRASH = defineKind({
   kind: 'process.crash',
   words: 'the server process dies',
   stops: 'process',
+  ways: ['kill'],
+  strong: null,
+  needs: [],
+  excuses: ['absence'],
+  isPlayed: true,
+  isRepeatable: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -74,6 +80,12 @@ export const PROCESS_PAUSE = defineKind({
   words: 'the host is paused, and later continues',
   describe: ({ jump }) => `the host is paused${jump === 0 ? ' with its timers' : ''}, and later continues`,
   disturbs: 'progress',
+  ways: ['pause'],
+  strong: { jump: 1 },
+  needs: [],
+  excuses: ['absence', 'lag'],
+  isPlayed: true,
+  isRepeatable: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -100,6 +112,11 @@ export const PROCESS_SLOW_CPU = defineKind({
   kind: 'process.slow-cpu',
   words: 'the processor is busy with other work',
   disturbs: 'progress',
+  ways: ['slow'],
+  strong: null,
+  needs: [],
+  excuses: [],
+  isPlayed: false,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -113,6 +130,7 @@ export const PROCESS_SLOW_CPU = defineKind({
 export const MEMORY_CORRUPT = defineKind({
   kind: 'memory.corrupt',
   words: 'the memory of the server is damaged',
+  ...UNTREATED,
   faultClass: 'C',
   lasts: 'instant',
   targets: 'replicas',
@@ -134,6 +152,7 @@ export const CLIENT_CRASH = defineKind({
   kind: 'client.crash',
   words: 'a client dies',
   stops: 'process',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'clients',

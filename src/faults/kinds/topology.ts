@@ -1,7 +1,7 @@
 import { LINK_OPTION_MAX } from '../../sim/network/link.ts';
 import type { WayPart } from '../../sim/network/topology.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { choice, defineKind, number } from '../kind.ts';
+import { choice, defineKind, number, UNTREATED } from '../kind.ts';
 import { ALIKE } from '../recipe.ts';
 import { fired } from '../strike.ts';
 import { DIRECTION, linkChanges, linksOf } from './link.ts';
@@ -14,6 +14,7 @@ export const NET_WAY = defineKind({
   kind: 'net.way',
   words: 'a cable or a switch on the path to a host loses or delays packets',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -44,6 +45,7 @@ export const NET_PLACEMENT = defineKind({
   kind: 'net.placement',
   words: 'the hosts are far from each other',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -70,6 +72,7 @@ export const NET_COMPETING_TRAFFIC = defineKind({
   kind: 'net.competing-traffic',
   words: 'other traffic fills the network of a host',
   disturbs: 'network',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

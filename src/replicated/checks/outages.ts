@@ -26,10 +26,10 @@ interface Watched {
   readonly hasDamage: boolean;
 }
 
-function sparesOthers(fault: FaultPlan, { stops }: FaultKind): boolean {
+function sparesOthers(fault: FaultPlan, traits: FaultKind): boolean {
   const { kind, params } = fault;
   if (kind === 'net.partition') return OWN_SHAPES.includes(params['shape']) && params['clients'] !== 'reach-rest';
-  return isAbsence(fault) || stops !== undefined || kind === 'process.terminate';
+  return isAbsence(fault, traits) || traits.stops !== undefined || kind === 'process.terminate';
 }
 
 export class Outages {

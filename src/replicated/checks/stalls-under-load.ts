@@ -10,6 +10,7 @@ import { partOf } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
+import { onlyKeepsAway } from '../../system/faults/traits.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import { takeTurns } from '../clients/serving-pattern.ts';
@@ -17,9 +18,6 @@ import type { Membership } from '../members/membership.ts';
 import { downtimeOf } from './context.ts';
 import { LISTED_OUTAGE_MS } from './steadiness.ts';
 import { countPromise, notice, switchHint } from './switches.ts';
-
-/** After any other fault a node may have to start or to repair itself, and no promise limits that time. */
-const PASSING = ['net.partition', 'process.pause'];
 
 const STALLS = {
   partialOutageMs: {
@@ -61,7 +59,8 @@ export class StallsUnderLoad {
     this.first = clients.history.length;
     const healthyUs = cluster.stretches?.healthyUs ?? -1;
     const sinceHealthy = injected.filter(({ atUs, kind }) => atUs > healthyUs && partOf(kind) !== 'load');
-    this.isSound = sinceHealthy.every(({ kind }) => PASSING.includes(kind));
+    // After any other fault a node may have to start or to repair itself, and no promise limits that time.
+    this.isSound = sinceHealthy.every((fault) => onlyKeepsAway(nemesis.kindOf(fault)));
     this.period = this.periodFrom(world.nowUs);
     nemesis.fireListeners.push((fault) => this.onChange(fault, true));
     nemesis.endListeners.push((fault) => nemesis.fired.includes(fault.label) && this.onChange(fault, false));
@@ -76,7 +75,7 @@ export class StallsUnderLoad {
     const { nemesis, world } = this.run.engine;
     if (this.period === undefined || nemesis.kindOf(fault).ordinary === 'load') return;
     this.judge();
-    this.isSound &&= PASSING.includes(fault.kind);
+    this.isSound &&= onlyKeepsAway(nemesis.kindOf(fault)) === true;
     // The retransmissions of TCP may have backed off for as long as the fault has lasted.
     const fromUs = Math.max(this.period.fromUs, world.nowUs + (begins ? 0 : fault.durationUs));
     this.period = this.periodFrom(fromUs);

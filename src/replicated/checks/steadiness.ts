@@ -3,14 +3,15 @@
  * are only listed, unless the definition's `promises` rule them out. It watches from a quiet stretch on.
  * A promised `outageMs` is checked in outages.ts.
  */
+
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import type { FaultKind } from '../../faults/kind.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import { FIREWALL } from '../faults/firewall.ts';
-import { READER } from '../faults/stale-reader.ts';
+import { READER } from '../faults/further-lanes.ts';
 import type { Probed } from '../run/probe.ts';
 import { countPromise, notice, switchHint } from './switches.ts';
 
@@ -29,9 +30,9 @@ interface Period {
 }
 
 /** Whether a fault only takes its own targets away. No promise is about a node that is merely slow. */
-export function isAbsence({ kind, params }: FaultPlan): boolean {
+export function isAbsence({ kind, params }: FaultPlan, { excuses }: FaultKind): boolean {
   if (kind === 'net.partition') return params['shape'] === 'isolate-one' && params['clients'] !== 'reach-rest';
-  return [FIREWALL.kind, 'process.pause', 'process.crash', 'host.down', 'host.power-loss'].includes(kind);
+  return excuses.includes('absence');
 }
 
 /** The writes that were sent to these nodes from a time on, and have not succeeded. */
@@ -52,7 +53,7 @@ export class Steadiness {
     this.cluster = cluster;
     nemesis.fireListeners.push((fault, hosts) => {
       if (nemesis.kindOf(fault).ordinary === 'load' && fault.kind !== READER) return;
-      if (!isAbsence(fault)) this.period = undefined;
+      if (!isAbsence(fault, nemesis.kindOf(fault))) this.period = undefined;
       if (this.period === undefined) return;
       for (const host of hosts) this.period.hit.add(host);
       this.period.excusedUs = world.nowUs;

@@ -1,8 +1,9 @@
 /** The faults that run the actions of an adapter. */
+
 import { choice, type FaultKind } from '../../faults/kind.ts';
-import { ownKind } from '../../faults/own-kind.ts';
 import { fired, type InjectionResult, later, refused, type Strike } from '../../faults/strike.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { assumed } from '../../sim/invariant.ts';
 import type { Definition } from '../../system/definition/definition.ts';
 import {
   ACTION,
@@ -15,6 +16,7 @@ import {
 } from '../../system/definition/hosts.ts';
 import { type Cluster, clusterOf } from '../run/cluster.ts';
 import { IF_BUSY } from './further-lanes.ts';
+import { clusterKind } from './kind.ts';
 
 /**
  * This parameter says what happens if the action would change nothing on its target. With `run` it runs there anyway.
@@ -30,7 +32,7 @@ export const CUT_OFF = 'cut-off';
 /** A voter that reaches no majority, and if possible one that still calls itself the leader. */
 function cutOffVoter({ members, states, run }: Cluster): Machine | undefined {
   // The removals that this voter has already been sent may not have taken effect.
-  const voters = members.electorates.at(-1)!;
+  const voters = assumed(run.engine.world, members.electorates.at(-1), 'the list of voters');
   const { network } = run.engine.world;
   const peersOf = ({ id }: Machine): Machine[] =>
     voters.filter((other) => !network.isCut(id, other.id) && !network.isCut(other.id, id));
@@ -50,9 +52,8 @@ function betterNode(cluster: Cluster, name: string, node: Machine): Machine | un
   return members.voters.find(({ id }) => id > node.id) ?? members.voters[0];
 }
 
-function begin(name: string, strike: Strike): InjectionResult {
-  const cluster = clusterOf(strike.world);
-  const node = strike.machine(strike.hosts[0]!);
+function begin(name: string, strike: Strike, cluster: Cluster): InjectionResult {
+  const node = strike.firstTarget;
   if (name === REMOVE && !cluster.mayRemove(node)) return refused('a majority of the nodes must stay');
   // An action that is under way may still give this one something to change.
   if (strike.choice(IF_FUTILE) === 'skip' && !cluster.clients?.isActing && isFutile(cluster, name, node))
@@ -65,13 +66,18 @@ function begin(name: string, strike: Strike): InjectionResult {
 }
 
 export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
-  const nodes = nodeHostsOf(definition).map((host) => Object.keys(definition.services)[host]!);
+  const nodes = Object.keys(definition.services).filter((_, host) => nodeHostsOf(definition).includes(host));
   return actionFaultsOf(definition).map((kind) => {
     const name = kind.slice(ACTION.length);
-    return ownKind({
+    return clusterKind({
       kind,
       words: `the adapter begins the action ${name}`,
       ordinary: 'action',
+      ways: [],
+      strong: null,
+      needs: [],
+      excuses: [],
+      isPlayed: true,
       lasts: 'instant',
       params: [
         choice(IF_FUTILE, ['run', 'move', 'skip'], 'run'),
@@ -80,10 +86,11 @@ export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
       ],
       retarget({ params }, hosts, { world }) {
         if ((params[IF_FUTILE] ?? 'run') === 'run') return hosts;
-        const better = betterNode(clusterOf(world), name, world.machines[hosts[0]!]!);
+        const node = assumed(world, world.machines[hosts[0] ?? -1], 'the target of an action');
+        const better = betterNode(clusterOf(world), name, node);
         return better === undefined ? hosts : [better.id];
       },
-      strike: (strike) => begin(name, strike),
+      strike: (strike, cluster) => begin(name, strike, cluster),
     });
   });
 }

@@ -1,14 +1,19 @@
 import type { FaultKind } from '../../faults/kind.ts';
-import { ownKind } from '../../faults/own-kind.ts';
 import { fired } from '../../faults/strike.ts';
 import { hostAmong, type Packet } from '../../programs/kernel/packet.ts';
 import type { FateRule } from '../../sim/network/network.ts';
+import { clusterKind } from './kind.ts';
 
 /** A one-way partition also drops the acknowledgements of TCP, so it soon silences both directions. This one does not. */
-export const FIREWALL: FaultKind = ownKind({
+export const FIREWALL: FaultKind = clusterKind({
   kind: 'net.firewall',
   words: 'the connections of the other servers to this host are blocked, while its own connections work',
   disturbs: 'network',
+  ways: [],
+  strong: null,
+  needs: ['net.partition'],
+  excuses: ['absence'],
+  isPlayed: false,
   lasts: 'lasting',
   strike({ world, surface, hosts }) {
     const { rules } = world.network;

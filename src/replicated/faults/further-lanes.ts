@@ -6,6 +6,7 @@ import { ADMIN, clientNames } from '../../system/definition/hosts.ts';
 /** With `overlap` in this parameter, an action does not wait for the one that is under way. */
 export const IF_BUSY = 'ifBusy';
 export const SUSTAINED = 'load.sustained';
+export const READER = 'load.reader';
 
 /** Each lane costs events, also while it is idle. */
 const FURTHER_ACTIONS_MAX = 3;

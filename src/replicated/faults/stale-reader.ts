@@ -2,15 +2,16 @@
 
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
-import { fired, type InjectionResult, type Strike } from '../../faults/strike.ts';
-import type { Machine } from '../../sim/host/machine.ts';
+import type { FaultKind } from '../../faults/kind.ts';
+import { fired, type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
+import { assumed } from '../../sim/invariant.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Client } from '../clients/client.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
-import type { NodeStates } from '../states/states.ts';
+import type { Cluster } from '../run/cluster.ts';
 import type { Steps } from '../workloads/script.ts';
-
-export const READER = 'load.reader';
+import { READER } from './further-lanes.ts';
+import { clusterKind, OF_LOAD } from './kind.ts';
 
 const [SHORT_MS, LONG_MS] = [40, 250];
 /** A write that is sent before the takeover may hang until the old leader has given up. It is put off for so long. */
@@ -19,14 +20,9 @@ const TAKEOVER_US: Us = 3 * SECOND;
 const HASTE = 8;
 
 /** One client reads the newest write from the target, and another writes through its successor. A single client does both. */
-export function stayAndRead(
-  strike: Strike,
-  clients: WorkloadClients,
-  asked: readonly Machine[],
-  states: NodeStates | undefined,
-): InjectionResult {
-  const { world } = strike;
-  const node = strike.machine(strike.hosts[0]!);
+function stayAndRead(strike: Strike, { members, states }: Cluster, clients: WorkloadClients): InjectionResult {
+  const { asked } = members;
+  const { world, firstTarget: node } = strike;
   const others = asked.filter((each) => each !== node);
   const patientUntilUs = states?.has('role') ? world.nowUs + TAKEOVER_US : 0;
   let isOver = false;
@@ -53,11 +49,21 @@ export function stayAndRead(
       if (client === reader) yield* read(client);
     }
   }
-  const [reader, writer = reader] = clients.active;
+  const reader = assumed(world, clients.active[0], 'an active client');
+  const writer = clients.active[1] ?? reader;
   if (others.length > 0 && asked.includes(node))
-    for (const client of new Set([reader!, writer!])) client.tasks.push(turnsOf(client));
+    for (const client of new Set([reader, writer])) client.tasks.push(turnsOf(client));
   return fired(() => {
     isOver = true;
     if (states !== undefined) states.haste = 1;
   });
 }
+
+export const STALE_READER: FaultKind = clusterKind({
+  kind: READER,
+  words: 'a client stays with one node, and reads the newest write again and again',
+  ...OF_LOAD,
+  lasts: 'lasting',
+  strike: (strike, cluster) =>
+    cluster.clients ? stayAndRead(strike, cluster, cluster.clients) : refused('there are no clients'),
+});

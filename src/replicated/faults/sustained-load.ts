@@ -1,25 +1,25 @@
 /** A load that lasts. All clients write at the same times, and keep asking every target whatever it has answered. */
+
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
+import { type FaultKind, number } from '../../faults/kind.ts';
 import { fired, type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { assumed } from '../../sim/invariant.ts';
 import { MS } from '../../sim/time.ts';
-import type { ClusterRun } from '../../system/run/replication.ts';
-import { StallsUnderLoad, type Watched } from '../checks/stalls-under-load.ts';
+import { StallsUnderLoad } from '../checks/stalls-under-load.ts';
 import type { Client } from '../clients/client.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
+import type { Cluster } from '../run/cluster.ts';
 import type { Steps } from '../workloads/script.ts';
+import { SUSTAINED } from './further-lanes.ts';
+import { clusterKind, OF_LOAD } from './kind.ts';
 
 /** A client leaves a node that serves it after so many writes. */
 const LOYALTY = 8;
 /** A usual operation, which may be a read, follows one in so many writes of the workload's own clients. */
 const USUAL_ONE_IN = 4;
 
-export function sustainLoad(
-  strike: Strike,
-  run: ClusterRun,
-  cluster: Watched,
-  clients: WorkloadClients,
-): InjectionResult {
+function sustainLoad(strike: Strike, cluster: Cluster, clients: WorkloadClients): InjectionResult {
   const nodes: readonly Machine[] = cluster.members.asked.filter(({ id }) => strike.hosts.includes(id));
   if (nodes.length === 0) return refused('clients ask none of its targets');
   const everyMs = strike.number('everyMs');
@@ -31,7 +31,7 @@ export function sustainLoad(
   function* keepWriting(client: Client, place: number): Steps {
     const { draw } = client;
     for (let at = place; !isOver;) {
-      client.node = nodes[at % nodes.length]!;
+      client.node = assumed(strike.world, nodes[at % nodes.length], 'a node of a sustained load');
       const isServed = isOk(yield* clients.script.write(draw));
       if (isServed && !isOver && own.includes(client) && draw.chance(1, USUAL_ONE_IN)) yield* clients.script.turn(draw);
       if (!isServed || draw.chance(1, LOYALTY)) at++;
@@ -39,9 +39,19 @@ export function sustainLoad(
     }
   }
   for (const [place, client] of [...own, ...further].entries()) client.tasks.push(keepWriting(client, place));
-  const stalls = new StallsUnderLoad(run, cluster, clients);
+  const stalls = new StallsUnderLoad(cluster.run, cluster, clients);
   return fired(() => {
     isOver = true;
     stalls.end();
   });
 }
+
+export const SUSTAINED_LOAD: FaultKind = clusterKind({
+  kind: SUSTAINED,
+  words: 'all clients keep writing to these nodes',
+  ...OF_LOAD,
+  lasts: 'lasting',
+  params: [number('everyMs', 1, 3_600_000, 25), number('inFlight', 1, 256, 1)],
+  strike: (strike, cluster) =>
+    cluster.clients ? sustainLoad(strike, cluster, cluster.clients) : refused('there are no clients'),
+});

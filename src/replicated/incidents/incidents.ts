@@ -8,17 +8,9 @@ import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
 import { unfitIncidents } from './fit.ts';
 import type { ClusterSubject } from './subject.ts';
-import {
-  CRASH_IN_MAINTENANCE,
-  invariantsOf,
-  NO_SPACE,
-  POWER_LOSS_IN_WRITE,
-  tolerancesOf,
-  WITHOUT_STATE,
-} from './terms.ts';
+import { invariantsOf, tolerancesOf, WITHOUT_STATE } from './terms.ts';
 
 export const CLUSTER_INCIDENTS: Incidents = {
-  faults: [POWER_LOSS_IN_WRITE, NO_SPACE, CRASH_IN_MAINTENANCE],
   generalFaults: ['clock.skew', 'disk.lost'],
   invariants: invariantsOf,
   describe: replicatedOf,

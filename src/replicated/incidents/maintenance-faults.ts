@@ -4,8 +4,8 @@ import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
 import { fileCallOf } from '../../system/faults/sightings.ts';
+import { MAINTENANCE_INJECTORS } from '../faults/of-incidents.ts';
 import type { Cluster } from '../run/cluster.ts';
-import { MAINTENANCE_INJECTORS } from './terms.ts';
 
 /** A log that only appends makes none of these calls, so they show maintenance that a node has begun by itself. */
 const TIDYING_CALLS = ['rename', 'unlink', 'ftruncate'];

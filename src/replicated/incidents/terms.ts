@@ -1,8 +1,5 @@
 /** What scenarios of a system with a workload can name. This file is loaded with every system, so it stays small. */
 
-import { choice, type FaultKind, number } from '../../faults/kind.ts';
-import { ownKind } from '../../faults/own-kind.ts';
-import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
 import { OBJECT_DELETED, RIVAL_WROTE } from '../../plan/requests.ts';
 import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
 import type { NodeStates } from '../states/states.ts';
@@ -70,36 +67,3 @@ export function invariantsOf(definition: SystemDefinition): Record<string, strin
     'INV-WORKLOAD': `all answers of the ${definition.workload!.kind} workload are consistent`,
   };
 }
-
-/** By the world of a run, what injects the two faults below. */
-export const WRITE_INJECTORS = new WeakMap<object, (strike: Strike) => InjectionResult>();
-
-const strike = (given: Strike): InjectionResult =>
-  WRITE_INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario');
-
-export const POWER_LOSS_IN_WRITE: FaultKind = ownKind({
-  kind: 'host.power-loss-in-write',
-  words: 'a host loses power while it writes to a file, and the other targets follow',
-  stops: 'host',
-  lasts: 'instant',
-  params: [number('nth', 1, 1_000_000, 1)],
-  strike,
-});
-
-export const NO_SPACE: FaultKind = ownKind({
-  kind: 'disk.no-space',
-  words: 'a write fails because the disk is full',
-  lasts: 'lasting',
-  strike,
-});
-
-export const MAINTENANCE_INJECTORS = new WeakMap<object, (strike: Strike) => InjectionResult>();
-
-export const CRASH_IN_MAINTENANCE: FaultKind = ownKind({
-  kind: 'host.crash-in-maintenance',
-  words: 'a node is killed or loses power at a file operation during maintenance',
-  stops: 'host',
-  lasts: 'instant',
-  params: [choice('ending', ['kill', 'power-loss'], 'kill'), number('nth', 1, 1_000_000, 1)],
-  strike: (given) => MAINTENANCE_INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario'),
-});

@@ -3,7 +3,8 @@ import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
-import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
+import { NO_SPACE, WRITE_INJECTORS } from '../faults/of-incidents.ts';
+import { MARK } from './terms.ts';
 
 /** When the first host has lost power, the others do so at their next write, or else after this time, before it is back. */
 const FOLLOWS_US = 600 * MS;

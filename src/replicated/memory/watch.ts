@@ -31,8 +31,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Lack } from '../../programs/linux/symbols/variables.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { StateInMemory } from '../../system/definition/cluster.ts';
-import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
-import { isStorageFault } from '../../system/definition/storage-faults.ts';
+import type { Definition } from '../../system/definition/definition.ts';
 import type { ProgramFaults } from '../../system/faults/program-faults.ts';
 import type { Cluster } from '../run/cluster.ts';
 import { SleepingNodes } from '../states/sleeping-nodes.ts';
@@ -43,14 +42,6 @@ import { VoteReader } from './no-vote.ts';
 import { NodeReader, type Reading } from './node-reader.ts';
 import { PRESETS } from './presets.ts';
 import { waitsFreely } from './rest.ts';
-
-const FAILING_DISK: readonly string[] = [
-  ...DISK_ERRORS,
-  'disk.error-in-call',
-  'disk.late-error-in-call',
-  'disk.full',
-  'disk.full-in-call',
-];
 
 export class MemoryWatch {
   private readonly engine: Engine;
@@ -122,13 +113,13 @@ export class MemoryWatch {
   }
 
   private onFault(fault: FaultPlan, hosts: readonly number[]): void {
-    const damagesDisk = fault.kind.startsWith('disk.') && this.engine.nemesis.kindOf(fault).faultClass !== 'A';
+    const { excuses } = this.engine.nemesis.kindOf(fault);
     for (const host of hosts.length > 0 ? hosts : this.nodes.keys()) {
       const reader = this.readers.get(host);
       // The time of a pause is no rest.
       reader?.endRest();
-      if (reader !== undefined && FAILING_DISK.includes(fault.kind)) this.afterDiskError.add(reader);
-      if (damagesDisk || isStorageFault(fault.kind)) this.damaged.add(host);
+      if (reader !== undefined && excuses.includes('disk-error')) this.afterDiskError.add(reader);
+      if (excuses.includes('damage')) this.damaged.add(host);
     }
   }
 
@@ -183,7 +174,7 @@ export class MemoryWatch {
 
   private hasFailingDisk(host: number): boolean {
     for (const { fault, hosts } of this.engine.nemesis.inForce)
-      if (FAILING_DISK.includes(fault.kind) && hosts.includes(host)) return true;
+      if (this.engine.nemesis.kindOf(fault).excuses.includes('disk-error') && hosts.includes(host)) return true;
     return false;
   }
 

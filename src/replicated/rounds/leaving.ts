@@ -1,12 +1,14 @@
 /** The first step of a round: a node goes away. */
+
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { assumed } from '../../sim/invariant.ts';
 import { MS } from '../../sim/time.ts';
 import { ADD, REMOVE } from '../../system/definition/hosts.ts';
+import { keepsAway, traitsOf, withTrait } from '../../system/faults/traits.ts';
 import { paramsOf, recipesOf } from '../../system/planner/draw.ts';
-import { STRONG_PARAMS } from '../search/repertoire.ts';
 import { act, admit, beginAction, canAct, learners, outsiders, targetOf } from './actions.ts';
-import { actionsOf, CUT, KILL, kindsOfWay, PAUSE, POWER_LOSS } from './levels.ts';
+import { actionsOf, CUT, KILL, kindsOfWay, POWER_LOSS } from './levels.ts';
 import { holdMessage } from './messages.ts';
 import { flood, loseAnswer, write, writeInFlight, writePatiently } from './requests.ts';
 import type { Round, RoundParams, Waiting } from './round.ts';
@@ -122,8 +124,7 @@ function tailOf({ params, draw, definition }: Round): number {
 }
 
 export function keepAway(round: Round, node: Machine): string {
-  const kind = [CUT, PAUSE, 'host.down'].find((each) => round.kinds.includes(each)) ?? CUT;
-  return round.inject(kind, [node], STRONG_PARAMS[kind]!);
+  return round.injectStrong(withTrait(round.kinds, keepsAway)[0] ?? CUT, node);
 }
 
 function* writeUntilHit(round: Round, fault: string): Waiting {
@@ -139,7 +140,8 @@ function injectFault(round: Round, node: Machine): string {
   const { draw, params, timings } = round;
   if (params.away === 'crash-point')
     return round.armCrashPoint(node, params.who.endsWith('tail') ? 8 : draw.pick([8, 32, 64]));
-  const kinds = kindsOfWay(round.kinds, params.away);
+  const { own } = round.engine.nemesis;
+  const kinds = kindsOfWay(round.kinds, own, params.away);
   const kind = kinds.includes(params.awayFault) ? params.awayFault : round.pick(kinds);
   if (kind === undefined) return '';
   if (kind === CUT) return cutOff(round, node);
@@ -149,8 +151,10 @@ function injectFault(round: Round, node: Machine): string {
   // A lease must also end if its holder's clock is set back. A drift alone hardly adds up within one round.
   const step = kinds.includes(STEP) ? round.inject(STEP, [node], { ms: -Math.ceil(timings.faultUs / MS) }, 0) : '';
   if (kind === STEP) return step;
-  const recipe = draw.pick(recipesOf([kind]));
-  const usual = paramsOf(draw, recipe, round.cluster.nodes.length);
-  const chosen = draw.chance(2, 3) ? (STRONG_PARAMS[kind] ?? usual) : usual;
-  return round.inject(kind, [node], chosen, recipe.durationUs === 0 ? 0 : Infinity);
+  const { strong, lasts } = assumed(round.engine.world, traitsOf(kind, own), 'the kind of a way');
+  // The cluster's own kinds have no recipes, so their usual parameters are the defaults.
+  const recipe = round.pick(recipesOf([kind]));
+  const usual = recipe === undefined ? {} : paramsOf(draw, recipe, round.cluster.nodes.length);
+  const chosen = draw.chance(2, 3) ? (strong ?? usual) : usual;
+  return round.inject(kind, [node], chosen, lasts === 'instant' || recipe?.durationUs === 0 ? 0 : Infinity);
 }

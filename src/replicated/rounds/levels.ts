@@ -1,18 +1,12 @@
 /** Which levels of a round a config allows. */
 
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
-import { partOf } from '../../faults/kind.ts';
-import {
-  BROKEN_CONNECTION,
-  FORGOTTEN_CONNECTIONS,
-  isAllowed,
-  LATE_MESSAGES,
-  messageFaultsOf,
-} from '../../plan/message-points.ts';
+import type { FaultKind } from '../../faults/kind.ts';
+import { BROKEN_CONNECTION, FORGOTTEN_CONNECTIONS, LATE_MESSAGES, messageFaultsOf } from '../../plan/message-points.ts';
 import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
 import { ACTION, ADD, actionFaultsOf, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
-import { isStorageFault } from '../../system/definition/storage-faults.ts';
+import { allowedBy, hasTrait } from '../../system/faults/traits.ts';
 
 export const CUT = 'net.partition';
 export const KILL = 'process.crash';
@@ -32,24 +26,9 @@ export interface Observed {
   readonly hasTransfer: boolean;
 }
 
-/** By the name of a kind of fault, or else by the part of the system that it acts on. */
-const WAYS: Readonly<Record<string, readonly Levels['away'][]>> = {
-  [CUT]: ['cut', 'deaf', 'mute'],
-  [KILL]: ['kill'],
-  [PAUSE]: ['pause'],
-  'process.terminate': ['shutdown'],
-  'thread.delay': ['slow'],
-  host: ['power'],
-  clock: ['clock'],
-  disk: ['disk'],
-  net: ['network'],
-  dns: ['network'],
-  process: ['slow'],
-};
-
-/** Those of these kinds that take a node away in this way. After damage to stored data, no recovery can be demanded. */
-export const kindsOfWay = (kinds: readonly string[], way: Levels['away']): string[] =>
-  kinds.filter((kind) => !isStorageFault(kind) && (WAYS[kind] ?? WAYS[partOf(kind)])?.includes(way));
+/** Those of these kinds that take a node away in this way. `own` has the kinds of the cluster. */
+export const kindsOfWay = (kinds: readonly string[], own: readonly FaultKind[], way: Levels['away']): string[] =>
+  kinds.filter((kind) => hasTrait(kind, ({ ways }) => ways.includes(way), own));
 
 export const actionsOf = (definition: Resolved): string[] =>
   actionFaultsOf({ ...definition, strikes: [] }).map((kind) => kind.slice(ACTION.length));
@@ -59,22 +38,22 @@ type Conditions = { readonly [Name in Dimension]?: Partial<Record<Levels[Name], 
 
 function conditionsOfMessages(kinds: readonly string[], observed: Observed): NonNullable<Conditions['messages']> {
   const { hasLeader, hasCrashPoints, hasSockets = false } = observed;
-  const canBeLate = isAllowed(LATE_MESSAGES, kinds);
+  const canBeLate = kinds.includes(LATE_MESSAGES);
   const canSpanTerms = canBeLate && hasLeader && kinds.includes(CUT);
   return {
     'after-return': canBeLate,
     'next-term': canSpanTerms,
     // A candidate shows itself by a write to a file.
     'late-votes': canSpanTerms && hasCrashPoints,
-    broken: hasSockets && isAllowed(BROKEN_CONNECTION, kinds),
-    forgotten: hasSockets && isAllowed(FORGOTTEN_CONNECTIONS, kinds),
+    broken: hasSockets && kinds.includes(BROKEN_CONNECTION),
+    forgotten: hasSockets && kinds.includes(FORGOTTEN_CONNECTIONS),
   };
 }
 
-export function possibleLevels(definition: Resolved, observed: Observed): Choices {
+export function possibleLevels(definition: Resolved, own: readonly FaultKind[], observed: Observed): Choices {
   const { hasLeader, hasCrashPoints, hasTransfer, hasSockets = false } = observed;
   const { spares = [], learners = [] } = definition;
-  const kinds: readonly string[] = definition.faults;
+  const kinds = allowedBy(definition.faults, own);
   const workload = definition.workload!;
   const actions = actionsOf(definition);
   const [canCut, canKill, canRemove] = [kinds.includes(CUT), kinds.includes(KILL), actions.includes(REMOVE)];
@@ -94,7 +73,7 @@ export function possibleLevels(definition: Resolved, observed: Observed): Choice
       removed: canRemove,
     },
     away: {
-      ...Object.fromEntries(ways.map((way) => [way, kindsOfWay(kinds, way).length > 0])),
+      ...Object.fromEntries(ways.map((way) => [way, kindsOfWay(kinds, own, way).length > 0])),
       'crash-point': hasCrashPoints,
     },
     request: { unanswered: canCut && hasData && clientNames(workload).length > 1, held: canHold },

@@ -10,9 +10,9 @@ import type { SendInProgress } from '../../programs/kernel/send-watcher.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { messagePointsOf } from '../message-points/kinds.ts';
 import type { Sweep } from '../message-points/message-points.ts';
 import { leastTriedHold, rareFirst, type Tries } from '../message-points/sweep.ts';
+import { messagePointsOf } from '../message-points/watched.ts';
 import type { Round, Waiting } from './round.ts';
 
 /** A further hit may cure the stall that one has caused, so some catch-ups get a single one in their common code. */

@@ -1,7 +1,6 @@
 /** The last step of a round. Peers hide what a node has got wrong until it leads, or until its copy is the only one. */
 import type { Machine } from '../../sim/host/machine.ts';
 import { changesMembers } from '../../system/definition/hosts.ts';
-import { STRONG_PARAMS } from '../search/repertoire.ts';
 import { act, canAct } from './actions.ts';
 import { CUT, KILL, POWER_LOSS } from './levels.ts';
 import { readKeys, write } from './requests.ts';
@@ -119,7 +118,7 @@ function* proveQuorum(round: Round, node: Machine, group: readonly Machine[]): W
   yield* readKeys(round, node);
   // An answer that does not wait for its sync shows only if the sync takes longer than the answer.
   const isSlow = params.restart === 'yes' && draw.chance(2, 3);
-  const slow = isSlow ? round.inject('disk.slow', [node], STRONG_PARAMS['disk.slow']!) : '';
+  const slow = isSlow ? round.injectStrong('disk.slow', node) : '';
   round.reach('proof', (yield* write(round, draw.int(1, 3))) && round.kinds.includes(CUT));
   round.clients.script.chooseKeys?.('fresh');
   if (params.restart === 'yes') restartNode(round, node);

@@ -3,7 +3,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import { avoids } from '../../plan/avoided.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
-import { isAllowed } from '../../plan/message-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Reaction } from '../../plan/rare-steps.ts';
 import { type Dimension, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
@@ -12,6 +11,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
+import { allowedBy, traitsOf } from '../../system/faults/traits.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import type { Cluster } from '../run/cluster.ts';
 import { CUT, KILL, POWER_LOSS } from './levels.ts';
@@ -76,7 +76,8 @@ export class Round {
     this.definition = definition;
     this.clients = cluster.clients!;
     this.timings = timings;
-    this.kinds = definition.faults.filter((kind) => !avoids(engine.plan, kind));
+    const isWanted = (kind: string): boolean => !avoids(engine.plan, kind);
+    this.kinds = allowedBy(definition.faults.filter(isWanted), engine.nemesis.own).filter(isWanted);
     this.wake = wake;
   }
 
@@ -145,7 +146,7 @@ export class Round {
     const { nemesis } = this.engine;
     const label = innerLabel(this.label, this.labels.length + 1);
     this.labels.push(label);
-    if (kind !== SWEEP && !isAllowed(kind, this.kinds)) return label;
+    if (kind !== SWEEP && !this.kinds.includes(kind)) return label;
     nemesis.inject({
       label,
       kind,
@@ -156,6 +157,11 @@ export class Round {
     });
     this.engine.disturbedUs = this.nowUs;
     return label;
+  }
+
+  /** The same with the parameters that surely disturb the node. */
+  injectStrong(kind: string, node: Machine): string {
+    return this.inject(kind, [node], traitsOf(kind)?.strong ?? {});
   }
 
   hasHit(label: string): boolean {

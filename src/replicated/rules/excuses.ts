@@ -7,7 +7,6 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { REMOVE } from '../../system/definition/hosts.ts';
-import { isStorageFault } from '../../system/definition/storage-faults.ts';
 import type { Cover } from '../../system/run/excuses.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Change } from '../members/absences.ts';
@@ -55,8 +54,7 @@ export class RuleExcuses {
     this.members = members;
     this.lists = new VoterLists((run.definition.faultMsMax ?? Infinity) * MS);
     engine.nemesis.fireListeners.push((fault, hosts) => {
-      const damagesDisk = fault.kind.startsWith('disk.') && engine.nemesis.kindOf(fault).faultClass !== 'A';
-      if (!damagesDisk && !isStorageFault(fault.kind)) return;
+      if (!engine.nemesis.kindOf(fault).excuses.includes('damage')) return;
       for (const host of hosts.length > 0 ? hosts : this.hosts)
         if (!this.damagedUs.has(host)) this.damagedUs.set(host, engine.world.nowUs);
     });

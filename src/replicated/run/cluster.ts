@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { NodeCopy } from '../../engine/narrator.ts';
-import { NEXT_EPISODE, QUIET } from '../../plan/cluster-episodes.ts';
+import { isOnlyCheck } from '../../plan/cluster-episodes.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Excuse } from '../../plan/read-back.ts';
@@ -120,7 +120,7 @@ export class Cluster implements ClusterPhases {
     const { plan } = engine;
     this.copies = this.clients && followsValues(run) ? new Copies(engine, this, this.clients.history) : undefined;
     this.powerCut = this.copies && new PowerCut(engine, this, this.clients!, this.copies);
-    const isChecked = [QUIET, NEXT_EPISODE, ROUND].some((kind) => hasKind(plan, kind));
+    const isChecked = plan.faults.some(({ kind }) => kind === ROUND || isOnlyCheck(kind));
     this.stretches = isChecked && !plan.cluster.operated ? new QuietStretches(run, this) : undefined;
     // An operator can stop nodes and cut links without any fault.
     const watched = isUnattended(plan) ? this.clients : undefined;

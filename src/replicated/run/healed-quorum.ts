@@ -2,6 +2,7 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import { leaveNote } from '../../engine/narrator.ts';
+import type { FaultKind } from '../../faults/kind.ts';
 import { LASTING_LABEL } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { listText } from '../../report/explain/words.ts';
@@ -15,9 +16,9 @@ const SHAPES_AROUND_HOSTS = ['symmetric', 'one-way', 'isolate-one', 'isolate-eac
 export const isLasting = ({ label }: FaultPlan): boolean => label.startsWith(LASTING_LABEL);
 
 /** Consensus does not promise to replace a leader that is only slow or short of space, so such faults must end. */
-function mayStay({ kind, params }: FaultPlan): boolean {
+function mayStay({ kind, params }: FaultPlan, { excuses }: FaultKind): boolean {
   if (kind === 'net.partition') return SHAPES_AROUND_HOSTS.includes(String(params['shape'] ?? 'symmetric'));
-  return kind === 'host.down' || kind === 'process.pause';
+  return excuses.includes('lag');
 }
 
 /**
@@ -30,7 +31,11 @@ export function healQuorum(engine: Engine, voters: readonly number[]): boolean {
   let faulty = new Set<number>();
   for (const { fault, hosts } of [...nemesis.inForce]) {
     const widened = new Set([...faulty, ...hosts]);
-    if (mayStay(fault) && widened.size <= faultyMax && hosts.every((host) => voters.includes(host))) {
+    if (
+      mayStay(fault, nemesis.kindOf(fault)) &&
+      widened.size <= faultyMax &&
+      hosts.every((host) => voters.includes(host))
+    ) {
       nemesis.prolong(fault.label);
       faulty = widened;
     } else engine.mend(fault.label);

@@ -1,4 +1,5 @@
 /** Keeps known failures from ending most runs, so that they hide no other. */
+
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { FaultScript, LASTING_LABEL } from '../../faults/script.ts';
 import { KNOWN_SHARE, OF_CLUSTERS } from '../../faults/search/weights.ts';
@@ -13,13 +14,17 @@ import { SECOND } from '../../sim/time.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { choicesOf } from '../../system/definition/settings.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
-import { POWER_CUT } from '../copies/risks.ts';
-import { FIREWALL } from '../faults/firewall.ts';
+import type { Trait } from '../../system/faults/traits.ts';
+import { CLUSTER_KINDS } from '../faults/table.ts';
 import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
 
 const brokenInvariantOf = ({ verdict, property, site }: Lesson): string | undefined =>
   verdict === 'failed' && property === INVARIANT ? site : undefined;
+
+/** A message point or a level of a round is the narrower cause for the cluster's other kinds. */
+const takesNodeAway: Trait = ({ ways, stops, excuses }) =>
+  ways.length > 0 || stops !== undefined || excuses.includes('absence');
 
 /** The plain level takes the place of each one that is left out. A round itself leaves out the kinds of faults. */
 function withoutLevels(plan: RunPlan, all: readonly Avoided[]): RunPlan {
@@ -56,7 +61,7 @@ export class GoingAround implements Deriver {
     const isNeeded = (kind: string): boolean =>
       strikes.some(({ fault }) => fault === kind) || this.sure.every((each) => each === kind);
     this.known = new KnownFailures(
-      [...faults.filter((kind) => !isNeeded(kind)), POWER_CUT, FIREWALL.kind],
+      [...faults.filter((kind) => !isNeeded(kind)), ...CLUSTER_KINDS.filter(takesNodeAway).map(({ kind }) => kind)],
       choicesOf(repertoire.ground.definition),
     );
   }

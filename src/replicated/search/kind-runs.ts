@@ -2,6 +2,7 @@
  * The source that injects each allowed kind of fault once, briefly and under load. Seeds and rounds choose their kinds at random,
  * so a search of a few runs would leave many out.
  */
+
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { delayed, FaultScript, inLine } from '../../faults/script.ts';
 import { OF_CLUSTERS, type Share } from '../../faults/search/weights.ts';
@@ -14,6 +15,7 @@ import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import { isStorageFault } from '../../system/definition/storage-faults.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
+import { traitsOf } from '../../system/faults/traits.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
 import { action } from './activities.ts';
@@ -30,13 +32,11 @@ const KINDS_OF_RUN_MIN = 8;
 const USUAL_RUN_US: Us = 30 * SECOND;
 /** A kind may find nothing to hit in this system. */
 const TRIES_MAX = 2;
-/** Most programs look names up and read their files only as they start. */
-const AT_START = ['dns.failure', 'disk.read-error'];
 
 /** The kinds that need a working cluster come first, and those after which it need not recover come last. */
 function rankOf(kind: string): number {
   if (isStorageFault(kind) || kind === ACTION + REMOVE) return 3;
-  if (AT_START.includes(kind)) return 2;
+  if (traitsOf(kind)?.hitsAtStart) return 2;
   return kind.startsWith(ACTION) || keepsMemory(kind) ? 0 : 1;
 }
 
@@ -116,9 +116,9 @@ export class KindRuns implements Deriver {
     }
     // A leader runs more of the code.
     const target = kind === THREAD_SLEEP ? inLine(0) : node;
-    const waits = hitsOf(kind) === 'on-use' || kind === 'process.terminate';
+    const waits = hitsOf(kind) === 'on-use' || traitsOf(kind)?.restarts;
     repertoire.hit(script, [kind], start, target, waits ? moves.longestUs : TURN_US);
-    if (AT_START.includes(kind) && endings.length > 0)
+    if (traitsOf(kind)?.hitsAtStart && endings.length > 0)
       repertoire.hit(script, endings.slice(0, 1), delayed(start, MS), node, 50 * MS);
   }
 }

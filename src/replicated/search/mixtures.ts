@@ -1,7 +1,6 @@
 /** What the activities and faults of each strategy are chosen from. docs/internals/search.md describes them. */
 import { inLine } from '../../faults/script.ts';
 import { SECOND } from '../../sim/time.ts';
-import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { REMOVE } from '../../system/definition/hosts.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import type { Script } from '../../system/planner/moves.ts';
@@ -38,7 +37,7 @@ export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[]
 function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
   const { moves, endings, absences, crashPoint, burstsMax } = repertoire;
   const actions = [...repertoire.actions, ...repertoire.admissions].map(action);
-  const errors = moves.allowed('disk.full', ...DISK_ERRORS);
+  const errors = moves.having(({ excuses }) => excuses.includes('disk-error'));
   const delays = moves.allowed('net.degrade');
   const catchUps = (most: number): number => Math.min(most, burstsMax);
   const row = (meetings: number, all: Mixture['activities'], faults: Mixture['faults'], more?: Partial<Mixture>) => {

@@ -7,6 +7,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
+import { keepsAway } from '../../system/faults/traits.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import type { Membership } from '../members/membership.ts';
 import type { NodeStates } from '../states/states.ts';
@@ -15,8 +16,6 @@ export const BURST = 'load.burst';
 export const ELECTION = 'election';
 export const CATCH_UP = 'catch-up';
 
-/** The kinds of faults after which a node has to catch up. */
-export const ABSENCES = ['net.partition', 'process.pause', 'host.down'];
 /** States are read too seldom to show the end of a catch-up, so a node counts as lagging for this long. */
 const CATCH_UP_US: Us = SECOND;
 
@@ -85,7 +84,7 @@ export class Overlaps {
     const { world, nemesis } = this.engine;
     const hosts = this.lasting.get(label)?.hosts;
     this.lasting.delete(label);
-    if (hosts === undefined || !ABSENCES.includes(kind)) return;
+    if (hosts === undefined || !keepsAway(nemesis.kindOf({ kind }))) return;
     for (const host of hosts) this.lagsUntilUs[host] = world.nowUs + CATCH_UP_US;
     if (!nemesis.hasStopped) this.begin(CATCH_UP);
   }

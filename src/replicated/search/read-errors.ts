@@ -1,4 +1,5 @@
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { endsNode } from '../../system/faults/traits.ts';
 import type { Moves } from '../../system/planner/moves.ts';
 
 const followsAnother = ({ trigger }: FaultPlan): boolean => 'after' in trigger && trigger.after !== undefined;
@@ -9,7 +10,8 @@ const followsAnother = ({ trigger }: FaultPlan): boolean => 'after' in trigger &
  */
 export function withReasonToRead(plan: RunPlan, moves: Moves): RunPlan {
   const first = plan.faults.filter((fault) => !followsAnother(fault));
-  const [kind] = moves.allowed('host.power-loss', 'process.crash');
+  // The last one is the power loss, after which no read comes from the page cache.
+  const kind = moves.having(endsNode).at(-1);
   const [error] = first;
   if (kind === undefined || error === undefined || first.some((fault) => fault.kind !== 'disk.read-error')) return plan;
   const restart: FaultPlan = { ...error, label: `${error.label}-restart`, kind, durationUs: 0, params: {} };

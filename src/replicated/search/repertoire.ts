@@ -1,7 +1,6 @@
 /** What the strategies for replicated logs are made of. */
 
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
-import { faultKind } from '../../faults/kinds.ts';
 import { RARE_MARK } from '../../faults/rare-points.ts';
 import { following, inLine, type Moment, next } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
@@ -18,28 +17,13 @@ import {
   REMOVE,
 } from '../../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
-import { programFault } from '../../system/faults/fault-kinds.ts';
 import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
+import { endsNode, keepsAway, traitsOf } from '../../system/faults/traits.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { recipesOf } from '../../system/planner/draw.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
 import { AFTERMATH_US } from '../findings/circumstances.ts';
-import { ABSENCES } from './overlaps.ts';
-
-/** The parameters with which a fault surely disturbs its node. */
-export const STRONG_PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
-  'net.partition': { shape: 'isolate-one', direction: 'both' },
-  'process.pause': { jump: 1 },
-  // Space that a compaction frees must not end the fault.
-  'disk.full': { percent: 100, greedy: 1 },
-  // A sync must take far longer than an answer, or than a runtime needs to notice that a thread is blocked.
-  'disk.slow': { factorPermille: 200_000 },
-  'thread.delay': { calls: 'disk', oneIn: 1, delayUsMax: 200 * MS },
-  // Time in which nothing runs shows nothing.
-  'host.power-loss': { outageUs: 100 * MS, bootUs: 50 * MS },
-  'host.down': { bootUs: 50 * MS },
-};
 
 /** What a node gets to come back from a fault, before the next action begins. */
 const COMEBACK_US: Us = 1_500 * MS;
@@ -53,7 +37,7 @@ export const isLasting = (kind: string): boolean => recipesOf([kind]).some(({ du
 
 /** Programs often exit after an error of their disk. */
 export function keepsMemory(kind: string): boolean {
-  const { stops, restarts, disturbs } = faultKind(kind) ?? programFault(kind) ?? {};
+  const { stops, restarts, disturbs } = traitsOf(kind) ?? {};
   return kind === '' || (stops === undefined && restarts === undefined && disturbs !== undefined);
 }
 
@@ -92,9 +76,9 @@ export class Repertoire {
     const names = maintenanceOf(definition);
     this.admissions = names.filter((name) => this.newcomersFor(name).length > 0);
     this.actions = names.filter((name) => !this.admissions.includes(name));
-    this.endings = moves.allowed('process.crash', 'host.power-loss');
-    this.absences = moves.nodes.length > 1 ? moves.allowed(...ABSENCES) : [];
-    this.restarts = [...this.endings, ...moves.allowed('process.terminate')];
+    this.endings = moves.having(endsNode);
+    this.absences = moves.nodes.length > 1 ? moves.having(keepsAway) : [];
+    this.restarts = [...this.endings, ...moves.having(({ restarts }) => restarts)];
     this.crashPoint = this.endings.length > 0 && new CrashPlans(ground).areWanted ? [SWEEP] : [];
     this.spares = this.newcomersFor(ADD);
     this.learners = this.newcomersFor(PROMOTE);
@@ -188,7 +172,7 @@ export class Repertoire {
     const kind = script.draw.pick(kinds);
     const place = { trigger, target, lastsUs: lastsUs ?? anyDurationUs(script.draw) };
     const hasNoPeer = kind === 'net.partition' && Object.keys(this.ground.definition.services).length === 1;
-    return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : STRONG_PARAMS[kind])(script, place);
+    return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : traitsOf(kind)?.strong)(script, place);
   }
 
   /** Hits a node at one of its next crash points, before it has passed about `within` different ones. */

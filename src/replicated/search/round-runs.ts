@@ -1,4 +1,5 @@
 /** The plans that consist of rounds, and the source that steers their levels to what has not been tried. */
+
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { EVERYBODY } from '../../faults/script.ts';
 import { Targets } from '../../faults/search/targets.ts';
@@ -20,8 +21,10 @@ import { type Stream, stream } from '../../sim/random.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
+import { allowedBy } from '../../system/faults/traits.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
+import { CLUSTER_KINDS } from '../faults/table.ts';
 import { actionsOf, kindsOfWay, possibleLevels } from '../rounds/levels.ts';
 import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
@@ -98,7 +101,7 @@ export class RoundPlans {
   constructor(repertoire: Repertoire) {
     const { ground, transfers } = repertoire;
     this.repertoire = repertoire;
-    this.possible = possibleLevels(ground.definition, {
+    this.possible = possibleLevels(ground.definition, CLUSTER_KINDS, {
       hasLeader: ground.baseline.hasLeader === true,
       hasCrashPoints: new CrashPlans(ground).areWanted,
       hasTransfer: transfers.length > 0,
@@ -202,7 +205,7 @@ export class RoundPlans {
 
   private faultOf(levels: Levels, at: number, draw: Stream): FaultPlan {
     const { moves, ground, transfers } = this.repertoire;
-    const kinds = kindsOfWay(moves.kinds, levels.away);
+    const kinds = kindsOfWay(allowedBy(moves.kinds, CLUSTER_KINDS), CLUSTER_KINDS, levels.away);
     const canJoin = levels.who === 'newcomer' || levels.action === 'under-way';
     const isUseful = (name: string): boolean =>
       name === REMOVE ? this.mayRemove(at) : canJoin || (name !== ADD && name !== PROMOTE);

@@ -2,7 +2,7 @@ import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
-import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
+import { isOnlyCheck } from '../../plan/cluster-episodes.ts';
 import { isAtSend } from '../../plan/message-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { plannedLabel, ROUND } from '../../plan/rounds.ts';
@@ -149,8 +149,7 @@ function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultM
       weight: 1,
     };
   // The steps have the check that a quiet stretch makes.
-  if (kind === 'load.quiet' || kind === NEXT_EPISODE)
-    return { ...moment, host: -1, hosts: [], weight: 0, cause: 'a quiet stretch' };
+  if (isOnlyCheck(kind)) return { ...moment, host: -1, hosts: [], weight: 0, cause: 'a quiet stretch' };
   if (moment.traits.ordinary && ('writes' in params || 'forUs' in params)) {
     const cause =
       'writes' in params

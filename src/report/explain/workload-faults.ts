@@ -1,7 +1,7 @@
 /** How the explanation of a workload's failure shows and names its faults, among which are actions and changes of load. */
 
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
+import { isOnlyCheck } from '../../plan/cluster-episodes.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { FaultMoment } from './fault-moments.ts';
 import { listText } from './words.ts';
@@ -17,7 +17,7 @@ export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<st
   const faults = moments
     .filter(isFault)
     // A delete that matters is among the operations that are shown, and a quiet stretch only checks.
-    .filter(({ fault }) => !['load.remove', 'load.quiet', NEXT_EPISODE].includes(fault.kind))
+    .filter(({ fault }) => fault.kind !== 'load.remove' && !isOnlyCheck(fault.kind))
     .filter(({ traits, during }) => traits.ordinary || during);
   const last = new Set<Moment>(new Map(faults.map((each) => [`${each.fault.kind} ${each.during}`, each])).values());
   return moments.map((moment) => {

@@ -3,7 +3,7 @@ import type { RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { hostsText } from '../../faults/fault-line.ts';
 import { faultKind } from '../../faults/kinds.ts';
-import { NEXT_EPISODE, QUIET, QUIET_WORDS } from '../../plan/cluster-episodes.ts';
+import { isOnlyCheck, QUIET_WORDS } from '../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { faultMoments, markMoments } from '../../scenarios/running/moments.ts';
@@ -191,7 +191,7 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     const isLasting = (!isOver && kind?.lasts === 'lasting') || (fault?.durationUs ?? 0) > 0;
     const toUs = end?.atUs ?? (isLasting && !kind?.restarts ? virtualUs : atUs);
     const host = hosts.length === 1 ? hosts[0]! : -1;
-    const isQuiet = fault?.kind === QUIET || fault?.kind === NEXT_EPISODE;
+    const isQuiet = isOnlyCheck(fault?.kind ?? '');
     if (isQuiet)
       return [
         { kind: 'fault' as const, name: label, detail: QUIET_WORDS, isPause: true, host: -1, fromUs: atUs, toUs },

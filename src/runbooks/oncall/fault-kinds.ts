@@ -1,5 +1,5 @@
 /** The incidents that only scenarios of a user's system have. This file is loaded with every such system, so it stays small. */
-import { type FaultKind, number, type ParamSpec } from '../../faults/kind.ts';
+import { type FaultKind, number, type ParamSpec, UNTREATED } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
 
@@ -12,7 +12,7 @@ function incident(kind: string, words: string, params: readonly ParamSpec[]): Fa
   const strike = (given: Strike): InjectionResult =>
     INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario');
   // Nothing ends these but the operator's commands.
-  return ownKind({ kind, words, params, lasts: 'instant', strike });
+  return ownKind({ ...UNTREATED, kind, words, params, lasts: 'instant', strike });
 }
 
 export const RELEASE_FAULT: FaultKind = {

@@ -53,6 +53,9 @@ export const STORAGE_FAULTS = [
   'disk.lying-fsync',
 ] as const;
 
+/** The faults of hosts that a config may list. The search takes them in this order, whatever that of the config. */
+export const CONFIG_FAULTS: readonly string[] = [...USUAL_FAULTS, ...DISK_ERRORS, ...STORAGE_FAULTS, 'thread.sleep'];
+
 /** A kind of fault, as docs/reference/faults.md lists it. */
 export type Fault =
   | (typeof USUAL_FAULTS)[number]

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CLIENT_FAULTS, DISK_ERRORS, STORAGE_FAULTS, USUAL_FAULTS } from './definition.ts';
+import { CLIENT_FAULTS, CONFIG_FAULTS } from './definition.ts';
 import { isRole } from './roles.ts';
 
 /** As many as `src/programs/kernel/sockets.ts` tells apart. */
@@ -39,14 +39,13 @@ const hasPauseForSleep = (all: string[]): boolean => !all.includes(THREAD_SLEEP)
 const SLEEP_NEEDS_PAUSE = `${THREAD_SLEEP} pauses a part of a program, so it needs process.pause; add that, or remove ${THREAD_SLEEP}`;
 
 function faultForm(): z.ZodType<string> {
-  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, ...STORAGE_FAULTS, THREAD_SLEEP];
   return z.custom<string>(
-    (kind) => kinds.some((each) => each === kind) || (typeof kind === 'string' && /^action\.[\w-]+$/.test(kind)),
+    (kind) => typeof kind === 'string' && (CONFIG_FAULTS.includes(kind) || /^action\.[\w-]+$/.test(kind)),
     {
       error: ({ input }) =>
         IN_CONFIGS.has(input)
           ? `write ${IN_CONFIGS.get(input)} here; ${input} is a form of it that only scenarios and plans name`
-          : `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,
+          : `expected a fault of one of the system's servers or outside APIs, or one of ${CONFIG_FAULTS.join(', ')}`,
     },
   );
 }

@@ -1,5 +1,13 @@
 /** The kinds of faults that hit inside a file call. */
-import { choice, type FaultKind, HOUR_US, number, type ParamSpec } from '../../faults/kind.ts';
+import {
+  type ClusterTraits,
+  choice,
+  type FaultKind,
+  HOUR_US,
+  number,
+  type ParamSpec,
+  UNTREATED,
+} from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { HELD_CALL, LATE_ERROR, SWEEP } from '../../plan/crash-points.ts';
@@ -20,7 +28,13 @@ interface Arming {
   readonly calls: { arm(strike: Strike): InjectionResult };
 }
 
-const AT_CALL = { lasts: 'instant', strike: (strike: Strike, { calls }: Arming) => calls.arm(strike) } as const;
+/** Rounds reach these through crash points and rare steps, and not by a way of their own. */
+const AT_CALL = {
+  ways: [],
+  strong: null,
+  lasts: 'instant',
+  strike: (strike: Strike, { calls }: Arming) => calls.arm(strike),
+} as const;
 
 const placeParams = (...moments: string[]): ParamSpec[] => [
   choice('call', CHANGING_CALLS, 'write'),
@@ -48,6 +62,10 @@ const ENDINGS: readonly FaultKind[] = [
     kind: CRASH,
     words: 'the process is killed at a file call',
     stops: 'process',
+    needs: ['process.crash'],
+    excuses: [],
+    isPlayed: true,
+    isRepeatable: true,
     params: [...placeParams('after', 'between-pages'), PAUSE],
     mistake: endingMistake,
   }),
@@ -56,6 +74,10 @@ const ENDINGS: readonly FaultKind[] = [
     kind: POWER_LOSS,
     words: 'the host loses power at a file call',
     stops: 'host',
+    needs: ['host.power-loss'],
+    excuses: [],
+    isPlayed: true,
+    isRepeatable: true,
     params: [
       ...placeParams('after', 'inside'),
       PAUSE,
@@ -71,23 +93,33 @@ const ENDINGS: readonly FaultKind[] = [
   ...RETIRED_KINDS,
 ];
 
-const errorKind = (kind: string, words: string): FaultKind =>
+const errorKind = (kind: string, words: string, traits: Pick<ClusterTraits, 'needs' | 'excuses'>): FaultKind =>
   ownKind({
     ...AT_CALL,
     kind,
     words,
+    ...traits,
+    isPlayed: true,
     params: placeParams(),
     mistake: ({ site }) => (site ? null : `site is missing; ${COPY_SITE}`),
   });
 
 /** Only a fault that has taken effect knows the `words` of its call's site. */
-const holdKind = (kind: string, calls: readonly string[], ending: string): FaultKind =>
+const holdKind = (
+  kind: string,
+  calls: readonly string[],
+  ending: string,
+  excuses: ClusterTraits['excuses'],
+): FaultKind =>
   ownKind({
     ...AT_CALL,
     kind,
     words: `one file call stays pending until the fault ends${ending}`,
     describe: ({ words }) => `${words ? `the ${words}` : 'one file call'} stays pending for a while${ending}`,
     disturbs: 'progress',
+    needs: ['disk.stall'],
+    excuses,
+    isPlayed: false,
     lasts: 'lasting',
     params: [choice('call', ['any', ...calls], 'any'), number('nth', 1, 1e9, 1)],
   });
@@ -96,6 +128,7 @@ const holdKind = (kind: string, calls: readonly string[], ending: string): Fault
 export const LIE = ownKind({
   kind: 'disk.fsync-lie',
   words: 'an fsync of any file reports success without syncing',
+  ...UNTREATED,
   lasts: 'instant',
   params: [number('count', 1, 1_000, 1)],
   strike(strike) {
@@ -108,14 +141,21 @@ export const LIE = ownKind({
 export const CALL_FAULTS: readonly FaultKind[] = [
   ...ENDINGS,
   LIE,
-  errorKind(DISK_FULL, 'the disk fills up for a moment, at a call that needs room'),
-  errorKind(DISK_ERROR, 'a write or an fsync returns an error'),
-  holdKind(HELD_CALL, CHANGING_CALLS, ''),
-  holdKind(LATE_ERROR, ['write', 'fsync'], ', and then returns an error'),
+  errorKind(DISK_FULL, 'the disk fills up for a moment, at a call that needs room', {
+    needs: ['disk.full'],
+    excuses: ['disk-error', 'full-disk'],
+  }),
+  // Whether a config allows an error depends on the call.
+  errorKind(DISK_ERROR, 'a write or an fsync returns an error', { needs: [], excuses: ['disk-error'] }),
+  { ...holdKind(HELD_CALL, CHANGING_CALLS, '', []), isRepeatable: true },
+  holdKind(LATE_ERROR, ['write', 'fsync'], ', and then returns an error', ['disk-error']),
   ownKind({
     ...AT_CALL,
     kind: SWEEP,
     words: 'the run chooses crash points, and writes each hit into its plan',
+    needs: [],
+    excuses: [],
+    isPlayed: true,
     params: [
       number('hits', 0, 1_000, 1),
       number('within', 1, 1e6, 16),

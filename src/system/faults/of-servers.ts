@@ -1,6 +1,6 @@
 /** Injects the faults of real servers and outside APIs, and counts the points that they pass. */
 
-import { type FaultKind, number, partOf } from '../../faults/kind.ts';
+import { type FaultKind, number, partOf, UNTREATED } from '../../faults/kind.ts';
 import type { Nemesis } from '../../faults/nemesis.ts';
 import { fired, type InjectionResult, later, refused, type Strike } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -41,6 +41,7 @@ export function faultKindOf({ kind, words, when, params = [] }: ServerFault): Fa
   return {
     kind,
     words,
+    ...UNTREATED,
     faultClass: 'A',
     ...(kind === CUT_OFF && { disturbs: 'network' }),
     lasts: isAtPoint ? 'armed' : when,

@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import { type FaultKind, number } from '../../faults/kind.ts';
+import { type FaultKind, number, UNTREATED } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired, later } from '../../faults/strike.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -115,6 +115,12 @@ export const THREAD_HOLD: FaultKind = ownKind<{ readonly code: CodeWatcher }>({
   kind: 'thread.hold',
   words: 'threads of Linux programs are held at some locks and channels, while the others go on',
   disturbs: 'progress',
+  ways: [],
+  strong: null,
+  needs: ['thread.delay'],
+  excuses: [],
+  isPlayed: false,
+  isRepeatable: true,
   lasts: 'lasting',
   params: [
     number('count', 1, 1e6, HOLDS_MAX),
@@ -130,6 +136,7 @@ export const PROGRAM_FAULTS: readonly FaultKind[] = [
   ownKind<ProgramHosts>({
     kind: 'client.kill',
     words: 'the client is killed, and starts again from the beginning',
+    ...UNTREATED,
     lasts: 'instant',
     strike(strike, { installations }) {
       const working = strike.hosts.filter((host) => installations[host]?.kernel?.isWorking);

@@ -1,6 +1,7 @@
 /** Two kinds of faults that only stored plans and scenarios have. The search hits crash points instead. */
+
 import type { Engine } from '../../engine/engine.ts';
-import { type FaultKind, number } from '../../faults/kind.ts';
+import { type FaultKind, number, UNTREATED } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { mixString } from '../../sim/mix.ts';
@@ -75,6 +76,7 @@ export const RETIRED_KINDS: readonly FaultKind[] = Object.entries({
   ownKind<{ readonly calls: { readonly retired: RetiredEndings } }>({
     kind,
     words,
+    ...UNTREATED,
     stops: kind === IN_WRITE ? 'process' : 'host',
     lasts: 'instant',
     params: [number('file', 0, 2 ** 31 - 1, 0), number('nth', 1, 1e9, 1)],

@@ -1,4 +1,5 @@
 /** The crash points in the plan of a seed. They follow from the seed alone, and crash-runs.ts makes the other runs. */
+
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import { OF_CLUSTERS, OF_OTHERS, type Share } from '../../faults/search/weights.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
@@ -8,16 +9,8 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
 import { hasStartup, type Startup } from '../definition/startup.ts';
 import { POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
+import { FAMILIES } from '../faults/crash-points/point-faults.ts';
 import type { Ground, Step } from './strategy.ts';
-
-/** For each kind of fault in a definition, the faults of crash points that it allows. */
-const FAMILIES: Readonly<Record<string, readonly string[]>> = {
-  'process.crash': ['kill'],
-  'host.power-loss': ['power', 'torn'],
-  'disk.full': ['full'],
-  'disk.write-error': ['error'],
-  'disk.fsync-error': ['error'],
-};
 
 /** A user's own clients may give up after a few outages. Those of a workload never do. */
 const HITS_WITH_CLIENTS = 4;

@@ -2,6 +2,7 @@
  * Runs with one aim each. A mixture of random faults almost never meets a rare timer, an expiry, or the reconnect that
  * another fault has caused, and it never repeats a fault often enough to exhaust a pool.
  */
+
 import { IO_MARK } from '../../faults/rare-points.ts';
 import { following, next } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -9,6 +10,7 @@ import type { Passage } from '../../programs/servers/faults.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MINUTE, MS, type Us } from '../../sim/time.ts';
 import { markOf } from '../faults/of-servers.ts';
+import { endsNode, hasTrait } from '../faults/traits.ts';
 import { type Choice, type Ground, on, type RandomFault } from './server-choices.ts';
 
 /** What happens again after so long a silence was started by a timer. */
@@ -161,8 +163,8 @@ export class Focused {
 
   /** Each further fault comes when a connection is made again, or at one of the first messages on it. */
   private duringRecovery(random: Stream, general: readonly FaultPlan[]): RandomFault[] {
-    const breaking = general.filter(({ kind }) =>
-      ['net.reset', 'process.crash', 'process.terminate', 'host.power-loss'].includes(kind),
+    const breaking = general.filter(
+      ({ kind }) => kind === 'net.reset' || hasTrait(kind, (traits) => endsNode(traits) || traits.restarts),
     );
     const own = this.choices.filter(({ isDelay }) => !isDelay);
     const connects = this.ground.baseline.marks.filter(

@@ -4,13 +4,14 @@ import { faultKind } from '../../faults/kinds.ts';
 import { FaultScript } from '../../faults/script.ts';
 import { mix } from '../../faults/search/mix.ts';
 import type { Move } from '../../faults/search/moves.ts';
-import type { RunPlan, Target, Trigger } from '../../plan/plan.ts';
+import type { FaultPlan, RunPlan, Target, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { ACTION, nodeHostsOf } from '../definition/hosts.ts';
 import { MOMENTS } from '../definition/roles.ts';
 import { isStorageFault } from '../definition/storage-faults.ts';
 import { programFault } from '../faults/fault-kinds.ts';
+import { type Trait, withTrait } from '../faults/traits.ts';
 import { isLeftToRounds, paramsOf, recipesOf } from './draw.ts';
 import { CALM, type Ground, type Strategy } from './strategy.ts';
 
@@ -50,13 +51,17 @@ export class Moves {
     this.areAll = !faults.some(isStorageFault) && !('clientFaults' in definition);
   }
 
-  /** Those of these kinds that the definition allows. */
-  allowed(...kinds: readonly string[]): string[] {
-    return kinds.filter((kind) => this.kinds.includes(kind));
+  /** This kind, if the definition allows it. */
+  allowed(kind: string): string[] {
+    return this.kinds.includes(kind) ? [kind] : [];
+  }
+
+  having(trait: Trait): string[] {
+    return withTrait(this.kinds, trait);
   }
 
   /** A fault of this kind, with random parameters unless they are given. */
-  of(kind: string, given?: Record<string, number | string>): Move<Script> {
+  of(kind: string, given?: FaultPlan['params'] | null): Move<Script> {
     const services = Object.keys(this.ground.definition.services).length;
     return (script, { trigger, target, lastsUs }) => {
       const recipe = script.draw.pick(recipesOf([kind]));

@@ -7,6 +7,9 @@ import { endOf } from './draw.ts';
 import { Focused, WAIT_LABEL } from './focused.ts';
 import { choicesOf, crashChoices, type Ground, on, wantedOf } from './server-choices.ts';
 
+/** A quarter of the runs has only general faults, and a quarter only the servers', so that neither sort hides the other. */
+const MIXES = ['general', 'servers', 'both', 'both'] as const;
+
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?: boolean) => RunPlan {
   const { definition, hosts, baseline } = ground;
@@ -25,15 +28,15 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?:
     const random = stream(plan.seed, 'servers');
     const laidDown = plan.faults.filter(({ label }) => /^s\d/.test(label));
     const general = plan.faults.filter((fault) => !laidDown.includes(fault) && reaches(fault));
-    // A quarter of the runs has only general faults, and a quarter only the servers', so that neither sort hides the other.
-    const mix = random.int(0, 3);
-    const count = groups.length === 0 || (mix === 0 && general.length > 0) ? 0 : random.int(1, 3);
+    const mix = random.pick(MIXES);
+    const count = groups.length === 0 || (mix === 'general' && general.length > 0) ? 0 : random.int(1, 3);
     const own = Array.from({ length: count }, (_, index) => ({
       label: `f${101 + index}`,
       ...random.pick(random.pick(groups)).draw(random),
     }));
     const outage = longOutage(ground, stream(plan.seed, 'outage'));
-    const mixed = outage === null ? [...(mayAimAlone && mix === 1 && count > 0 ? [] : general), ...own] : [outage];
+    const isAlone = mayAimAlone && mix === 'servers' && count > 0;
+    const mixed = outage === null ? [...(isAlone ? [] : general), ...own] : [outage];
     const mayBeFocused = mayAimAlone && plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
     const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
     const phaseUs = count === 0 && outage === null ? 0 : baseline.untilUs + 2 * definition.faultMsMax * MS;

@@ -18,7 +18,6 @@ const SILENCE_US_MIN = 100 * MS;
 /** For this long after its start, a program may not serve its peers yet. */
 const STARTING_US = 10 * SECOND;
 
-const FULL_DISK = ['disk.full', 'disk.full-in-call'];
 const LOST_PEER = 'after the loss of a peer';
 export const AFTER_DISK_ERROR = 'after a disk error';
 export const AFTER_OUTSIDE_FAULT = 'after a fault of an outside host';
@@ -164,7 +163,8 @@ export class Disturbances {
     if (this.follows(life, this.signalledUs[host])) return AFTER_SIGNAL;
     if (this.follows(life, this.failedLookupUs[host])) return LOST_PEER;
     if (!this.isCalm && this.peersOf(life).some((peer) => this.hasLost(life, peer))) return LOST_PEER;
-    if (recent.some(({ plan }) => FULL_DISK.includes(plan.kind))) return 'on a full disk';
+    if (recent.some(({ plan }) => this.engine.nemesis.kindOf(plan).excuses.includes('full-disk')))
+      return 'on a full disk';
     // A node whose name the others cannot look up notices only that they stay away.
     if (had('names')) return LOST_PEER;
     return this.lacksPeerAtStart(life) ? WITHOUT_PEER : '';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { checkFaults } from '../../../src/commands/investigate/causes/needed-faults.ts';
 import { labelKey } from '../../../src/faults/strike.ts';
 import { PLAIN, ROUND } from '../../../src/plan/rounds.ts';
-import { ROUND_KIND } from '../../../src/replicated/rounds/kind.ts';
+import { ROUND_KIND } from '../../../src/replicated/faults/round.ts';
 import { allFaultMoments } from '../../../src/report/explain/fault-moments.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 import {

@@ -161,7 +161,7 @@ function withoutIdleFaults({ plan, faultsFired }: RunResult): RunPlan {
     const isAwaited = faults.some(
       ({ trigger, endsOn = trigger }) => follows(trigger, fault.label) || follows(endsOn, fault.label),
     );
-    if (isRepeatable(fault) && !faultsFired.includes(fault.label) && !isAwaited)
+    if (isRepeatable(fault, plan) && !faultsFired.includes(fault.label) && !isAwaited)
       faults.splice(faults.indexOf(fault), 1);
   }
   return { ...plan, faults };

@@ -1,6 +1,6 @@
 /** Gives a failure several chances in one run. Each further fault waits until the system acknowledges writes again. */
 
-import { systemOf } from '../../../engine/systems/known.ts';
+import { kindIn, systemOf } from '../../../engine/systems/known.ts';
 import { partOf } from '../../../faults/kind.ts';
 import { EVERYBODY, LASTING_LABEL, type Moment, next } from '../../../faults/script.ts';
 import { STRUCK_MARK } from '../../../faults/triggers.ts';
@@ -15,9 +15,6 @@ const BURST_WRITES = 12;
 const TIED_US_MAX = 50 * MS;
 /** A plan is repeated only as often as this many faults allow, so one with very many hits is not repeated. */
 const FAULTS_MAX = 48;
-/** A correct system survives any number of these on any node. That is not so for damage and changes of membership. */
-const REPEATABLE =
-  /^(process\.(crash|terminate|pause|stall)|host\.(power-loss|down)|net\.(partition|clog|degrade|flap|reset)|thread\.|load\.|disk\.(slow|stall))/;
 const ACKNOWLEDGED = 'write-acknowledged';
 /** The first answers after a fault may have been sent before it. */
 const WRITES_BETWEEN = 5;
@@ -25,9 +22,9 @@ const CALM_US = 1_500 * MS;
 const WAIT_FOR_SITE_US = 4 * SECOND;
 const ADDED_US_MAX = 60 * SECOND;
 
-export function isRepeatable(fault: FaultPlan): boolean {
+export function isRepeatable(fault: FaultPlan, plan: RunPlan): boolean {
   if (fault.label.startsWith(LASTING_LABEL) || fault.params['mode'] === 'unreadable') return false;
-  return isAtSite(fault) || REPEATABLE.test(fault.kind);
+  return isAtSite(fault) || kindIn(plan, fault.kind)?.isRepeatable === true;
 }
 
 export const nodesOf = ({ system, cluster }: RunPlan): readonly number[] =>
@@ -73,7 +70,7 @@ export const powerLossOfAll = (label: string, trigger: Trigger): FaultPlan => ({
 export function withPowerLoss(plan: RunPlan, { circumstance }: Sought): RunPlan | undefined {
   const isAcrossPowerLoss = readCircumstance(circumstance)?.restart === 'power-loss';
   if (!isAcrossPowerLoss || plan.faults.some(({ kind }) => kind === 'host.power-loss')) return undefined;
-  const last = plan.faults.findLast(isRepeatable);
+  const last = plan.faults.findLast((fault) => isRepeatable(fault, plan));
   const early: Moment = { kind: 'on', mark: ACKNOWLEDGED, nth: WRITES_BETWEEN, host: -1, delayUs: 0 };
   return extended(plan, [powerLossOfAll('added-power-loss', last === undefined ? early : afterRecoveryFrom(last, 0))]);
 }
@@ -85,7 +82,7 @@ export function inBursts(plan: RunPlan): RunPlan | undefined {
     const isTimed = trigger.kind === 'at' || (trigger.mark === ACKNOWLEDGED && trigger.delayUs > TIED_US_MAX);
     const label = `burst-for-${fault.label}`;
     const hasBurst = partOf(kind) === 'load' || plan.faults.some((each) => each.label === label);
-    if (!isTimed || hasBurst || !isRepeatable(fault) || isAtSite(fault)) return [fault];
+    if (!isTimed || hasBurst || !isRepeatable(fault, plan) || isAtSite(fault)) return [fault];
     const burst = {
       label,
       kind: 'load.burst',
@@ -140,7 +137,7 @@ function copyOf(faults: readonly FaultPlan[], previous: FaultPlan, suffix: strin
 }
 
 export function repeated(plan: RunPlan, timesMax: number, changesNodes: boolean): RunPlan | undefined {
-  const faults = plan.faults.filter(isRepeatable);
+  const faults = plan.faults.filter((fault) => isRepeatable(fault, plan));
   const times = Math.min(timesMax, Math.floor(FAULTS_MAX / faults.length));
   if (faults.length === 0 || times < 2) return undefined;
   const periodUs = Math.max(...faults.map(timeOfHit)) + 1;

@@ -74,7 +74,7 @@ function withLastHits(plan: RunPlan, count: number): RunPlan | undefined {
 function onRole(plan: RunPlan, role: 'primary' | 'backup'): RunPlan | undefined {
   const nodes = nodesOf(plan);
   const hostOf = (fault: FaultPlan): number | undefined => {
-    const hosts = fault.target.kind === 'hosts' && isRepeatable(fault) ? fault.target.hosts : [];
+    const hosts = fault.target.kind === 'hosts' && isRepeatable(fault, plan) ? fault.target.hosts : [];
     return hosts.length === 1 ? nodes.find((node) => node === hosts[0]) : undefined;
   };
   const startOf = ({ trigger }: FaultPlan): Us => (trigger.kind === 'at' ? trigger.atUs : Number.MAX_SAFE_INTEGER);

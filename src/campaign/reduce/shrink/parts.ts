@@ -1,16 +1,15 @@
 /** A cluster's plan consists of parts, each of which begins in a healthy cluster: its rounds, scripts or episodes. */
+
 import { withOnly } from '../../../faults/dropping.ts';
 import { awaitedLabel } from '../../../faults/triggers.ts';
-import { NEXT_EPISODE, QUIET, withoutWaitFor } from '../../../plan/cluster-episodes.ts';
+import { isOnlyCheck, NEXT_EPISODE, QUIET, withoutWaitFor } from '../../../plan/cluster-episodes.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
 import { plannedLabel, ROUND } from '../../../plan/rounds.ts';
 
 /** The check of such a fault ends all faults that the plan lists before it. So it is the last of its part. */
-const endsPart = ({ kind }: FaultPlan): boolean => kind === ROUND || kind === QUIET || kind === NEXT_EPISODE;
-
-const isOnlyCheck = ({ kind }: FaultPlan): boolean => kind === QUIET || kind === NEXT_EPISODE;
+const endsPart = ({ kind }: FaultPlan): boolean => kind === ROUND || isOnlyCheck(kind);
 
 export class Parts {
   private readonly failed: RunResult;
@@ -41,7 +40,7 @@ export class Parts {
   /** The numbers of the parts that have one of these faults, in ascending order. The first part has the number 0. */
   having(labels: readonly string[]): number[] {
     const planned = new Set([...labels, ...labels.map(plannedLabel)]);
-    const isNamed = (fault: FaultPlan): boolean => planned.has(fault.label) && !isOnlyCheck(fault);
+    const isNamed = (fault: FaultPlan): boolean => planned.has(fault.label) && !isOnlyCheck(fault.kind);
     return [...this.parts.keys()].filter((at) => this.parts[at]!.some(isNamed));
   }
 

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../../faults/kind.ts';
-import { ownKind } from '../../../faults/own-kind.ts';
+import { modelKind } from '../../../faults/own-kind.ts';
 import { fired } from '../../../faults/strike.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { GIB, MIB } from '../deployment/charts.ts';
@@ -13,7 +13,7 @@ const UNIT_LOG = '/var/log/aitbc/coordinator-api.log';
 const POD_LOG = '/var/log/containers/coordinator_default_coordinator.log';
 
 export const DISK_FAULTS: readonly FaultKind[] = [
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'node.debug-logs',
     words: 'the coordinator is set to log at level debug, and fills the disk of the node',
     lasts: 'lasting',
@@ -42,7 +42,7 @@ export const DISK_FAULTS: readonly FaultKind[] = [
       });
     },
   }),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'node.old-images',
     words: "old images fill the disk of the node, beside the last release's and a crashed container",
     lasts: 'instant',
@@ -70,7 +70,7 @@ export const DISK_FAULTS: readonly FaultKind[] = [
       return fired();
     },
   }),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'node.old-logs',
     words: 'the retention job has not run for a month, and old logs fill the disk of the node',
     lasts: 'instant',

@@ -1,5 +1,5 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
-import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
+import { type ModelKind, modelKind } from '../../../faults/own-kind.ts';
 import { fired, type InjectionResult, later, refused, type Strike } from '../../../faults/strike.ts';
 import type { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
@@ -9,10 +9,10 @@ import type { Platform } from '../platform.ts';
 
 /** A kind that has nothing to strike under systemd. */
 function clusterKind(
-  about: Omit<OwnKind<Platform>, 'strike'>,
+  about: Omit<ModelKind<Platform>, 'strike'>,
   act: (strike: Strike, cluster: Kubernetes, platform: Platform) => InjectionResult,
 ): FaultKind {
-  return ownKind<Platform>({
+  return modelKind<Platform>({
     ...about,
     strike: (strike, platform) =>
       platform.kubernetes === null ? refused('it needs Kubernetes') : act(strike, platform.kubernetes, platform),
@@ -87,7 +87,7 @@ export const POD_FAULTS: readonly FaultKind[] = [
       });
     },
   ),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'release.bad',
     words: 'a release of the coordinator is rolled out that crashes, or leaks memory',
     lasts: 'lasting',
@@ -103,20 +103,20 @@ export const POD_FAULTS: readonly FaultKind[] = [
       });
     },
   }),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'process.workers-hang',
     words: 'all workers of the coordinator hang, while its health route answers',
     lasts: 'lasting',
     strike: (strike, { strain }) => afflict(strike, strain.hung),
   }),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'net.half-open',
     words: 'the connections of the chain node are dead, and it never notices',
     disturbs: 'network',
     lasts: 'lasting',
     strike: (strike, { firewalls }) => afflict(strike, firewalls.halfOpen),
   }),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'net.dns-down',
     words: "the cluster's name server does not answer",
     disturbs: 'network',
@@ -126,7 +126,7 @@ export const POD_FAULTS: readonly FaultKind[] = [
       return fired(() => platform.dnsOutages--);
     },
   }),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'load.surge',
     words: "the load on the target's app rises, in thousandths of a core",
     isMild: true,

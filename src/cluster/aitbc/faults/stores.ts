@@ -1,5 +1,5 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
-import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
+import { type ModelKind, modelKind } from '../../../faults/own-kind.ts';
 import { fired, type InjectionResult, later, type Strike } from '../../../faults/strike.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { HOUR, MINUTE, SECOND } from '../../../sim/time.ts';
@@ -15,10 +15,10 @@ import { DATABASE_SLOTS, type Platform, REDIS_BYTES, REDIS_CLIENTS } from '../pl
 /** A lasting kind that strikes the server on its first target, from within that process. */
 function serverKind<Server extends Postgres | Redis>(
   sort: new (...args: never[]) => Server,
-  about: Pick<OwnKind<Platform>, 'kind' | 'words' | 'params'>,
+  about: Pick<ModelKind<Platform>, 'kind' | 'words' | 'params'>,
   act: (server: Server, strike: Strike, platform: Platform) => () => void,
 ): FaultKind {
-  return ownKind<Platform>({
+  return modelKind<Platform>({
     ...about,
     lasts: 'lasting',
     strike(strike, platform): InjectionResult {
@@ -72,7 +72,7 @@ export const STORE_FAULTS: readonly FaultKind[] = [
         sql: 'LOCK TABLE jobs; SELECT pg_sleep(1800)',
       }),
   ),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'database.replica-lags',
     words: 'the WAL reaches the replica late, until it is restarted or promoted',
     lasts: 'lasting',
@@ -121,7 +121,7 @@ export const STORE_FAULTS: readonly FaultKind[] = [
       return () => {};
     },
   ),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'redis.clients-leak',
     words: 'a neighbour takes every free connection of Redis for as long as it lives',
     lasts: 'lasting',

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../../faults/kind.ts';
-import { ownKind } from '../../../faults/own-kind.ts';
+import { modelKind } from '../../../faults/own-kind.ts';
 import { fired, later, refused } from '../../../faults/strike.ts';
 import type { Workload } from '../../../platform/host/kubernetes/objects.ts';
 import { type Steps, sleep } from '../../../platform/host/tool.ts';
@@ -24,7 +24,7 @@ type Procedure = (platform: Platform, say: Say) => Steps<void>;
 
 /** A step that is triggered, labelled and shrunk as a fault is. It waits by `sleep` alone. */
 function procedureKind(kind: string, words: string, procedure: Procedure): FaultKind {
-  return ownKind<Platform>({
+  return modelKind<Platform>({
     kind,
     words,
     lasts: 'instant',
@@ -149,7 +149,7 @@ export const PROCEDURES: readonly FaultKind[] = [
   procedureKind('operator.fail-over', 'an operator promotes the replica unless the primary answers', failOver),
   procedureKind('operator.clear-keys', 'an operator clears keys of Redis', clearKeys),
   procedureKind('operator.verify', 'an operator verifies that the database works', verifyDatabase),
-  ownKind<Platform>({
+  modelKind<Platform>({
     kind: 'operator.restart',
     words: "an operator restarts the target's deployment, or all units of its kind",
     lasts: 'instant',

@@ -1,4 +1,4 @@
-import { choice, defineKind, type FaultKind, HOUR_US, number } from '../../../faults/kind.ts';
+import { choice, defineKind, type FaultKind, HOUR_US, number, UNTREATED } from '../../../faults/kind.ts';
 import { ALIKE } from '../../../faults/recipe.ts';
 import { fired, later, refused, type Strike } from '../../../faults/strike.ts';
 
@@ -48,6 +48,7 @@ const LOAD_OFFERED = defineKind({
   kind: 'load.offered',
   words: 'clients offer more, or fewer, operations a second',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -68,6 +69,7 @@ const LOAD_READS = defineKind({
   kind: 'load.reads',
   words: 'a server receives many reads',
   isMild: true,
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -102,6 +104,7 @@ const LOAD_READS = defineKind({
 const PROCESS_SLOW_ENCODER = defineKind({
   kind: 'process.slow-encoder',
   words: 'the server takes long to write an operation into its batch',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -121,6 +124,7 @@ const PROCESS_SLOW_ENCODER = defineKind({
 const BACKUP_JOB_FAILS = defineKind({
   kind: 'backup.job-fails',
   words: 'the backup job has failed for days',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -141,6 +145,7 @@ const BACKUP_JOB_FAILS = defineKind({
 const CONFIG_WRONG = defineKind({
   kind: 'config.wrong',
   words: 'a setting has a wrong value',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -162,6 +167,7 @@ const CONFIG_WRONG = defineKind({
 const TLS_MISMATCH = defineKind({
   kind: 'tls.mismatch',
   words: "a server's certificate is expired, or not the one that it should have",
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -179,6 +185,7 @@ const TLS_MISMATCH = defineKind({
 const RELEASE_REGRESSION = defineKind({
   kind: 'release.regression',
   words: 'the new release has a bug',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -205,6 +212,7 @@ const RELEASE_REGRESSION = defineKind({
 const PROCESS_POISON_OP = defineKind({
   kind: 'process.poison-op',
   words: 'one operation of the log kills every server that applies it',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -221,6 +229,7 @@ const PROCESS_POISON_OP = defineKind({
 const OPERATOR_ISOLATE = defineKind({
   kind: 'operator.isolate',
   words: 'an operator isolates a replica, and lets it rejoin later',
+  ...UNTREATED,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -1,5 +1,5 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
-import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
+import { type ModelKind, modelKind } from '../../../faults/own-kind.ts';
 import { fired, type InjectionResult, refused, type Strike } from '../../../faults/strike.ts';
 import { HOUR, MINUTE } from '../../../sim/time.ts';
 import { ClickHouse } from '../../infrastructure/clickhouse/server.ts';
@@ -60,7 +60,7 @@ function* damage(strike: Strike, site: Installation, server: Postgres): Task {
   connection.close();
 }
 
-const KINDS: readonly OwnKind<Installation>[] = [
+const KINDS: readonly ModelKind<Installation>[] = [
   {
     kind: 'market.volume',
     words: 'the exchanges trade more, or less, than usual',
@@ -188,4 +188,4 @@ const KINDS: readonly OwnKind<Installation>[] = [
   },
 ];
 
-export const FAULTS: readonly FaultKind[] = [SERVICE_TROUBLE, ...KINDS.map(ownKind)];
+export const FAULTS: readonly FaultKind[] = [SERVICE_TROUBLE, ...KINDS.map(modelKind)];

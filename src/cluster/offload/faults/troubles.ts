@@ -1,5 +1,5 @@
 import { choice } from '../../../faults/kind.ts';
-import { ownKind } from '../../../faults/own-kind.ts';
+import { modelKind } from '../../../faults/own-kind.ts';
 import { fired, type InjectionResult, refused, type Strike } from '../../../faults/strike.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { HOUR, MS } from '../../../sim/time.ts';
@@ -112,7 +112,7 @@ const TROUBLES: ReadonlyMap<string, Trouble> = new Map<string, Trouble>([
 ]);
 
 /** One kind for all, so that a scenario can draw the cause of its incident by seed. */
-export const SERVICE_TROUBLE = ownKind<Installation>({
+export const SERVICE_TROUBLE = modelKind<Installation>({
   kind: 'pipeline.trouble',
   words: 'something is wrong with a service until an operator repairs it',
   lasts: 'instant',

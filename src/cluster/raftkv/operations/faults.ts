@@ -1,5 +1,5 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
-import { ownKind } from '../../../faults/own-kind.ts';
+import { modelKind } from '../../../faults/own-kind.ts';
 import { fired, refused } from '../../../faults/strike.ts';
 import { KEY_PATTERNS } from '../cluster.ts';
 import type { Fleet } from './fleet/fleet.ts';
@@ -7,7 +7,7 @@ import type { Fleet } from './fleet/fleet.ts';
 const NO_SCENARIO = 'only scenarios have it';
 
 export const SCENARIO_FAULTS: readonly FaultKind[] = [
-  ownKind<Fleet | undefined>({
+  modelKind<Fleet | undefined>({
     kind: 'load.keys',
     words: 'all clients turn to other keys',
     isMild: true,
@@ -21,7 +21,7 @@ export const SCENARIO_FAULTS: readonly FaultKind[] = [
       return fired(() => Object.assign(load, { keyPattern, keyCount }));
     },
   }),
-  ownKind<Fleet | undefined>({
+  modelKind<Fleet | undefined>({
     kind: 'load.idle-connections',
     words: 'connections to the HTTP port are opened and held',
     isMild: true,
@@ -37,7 +37,7 @@ export const SCENARIO_FAULTS: readonly FaultKind[] = [
       return fired(() => add(-strike.number('count')));
     },
   }),
-  ownKind<Fleet | undefined>({
+  modelKind<Fleet | undefined>({
     kind: 'release.panics',
     words: 'release v1.1.0 does not start on this host',
     lasts: 'instant',

@@ -1,5 +1,5 @@
 import { choice, type FaultKind, HOUR_US, number } from '../../../faults/kind.ts';
-import { ownKind } from '../../../faults/own-kind.ts';
+import { modelKind } from '../../../faults/own-kind.ts';
 import { fired, type InjectionResult, later, type Strike } from '../../../faults/strike.ts';
 import type { Zone } from '../../../faults/surface.ts';
 import { SECOND } from '../../../sim/time.ts';
@@ -33,19 +33,19 @@ function step(act: (operator: RandomOperator, strike: Strike) => string): (strik
 
 /** Steps of random plans that other systems do not have. */
 export const OPERATOR_STEPS: readonly FaultKind[] = [
-  ownKind({
+  modelKind({
     kind: 'operator.transfer-lead',
     words: 'an operator asks the leader to hand over to this server',
     lasts: 'instant',
     strike: step((operator, { hosts }) => operator.transfer(hosts[0]!)),
   }),
-  ownKind({
+  modelKind({
     kind: 'operator.switch-vote',
     words: 'an operator gives a non-voter its vote, or else makes this server a non-voter',
     lasts: 'instant',
     strike: step((operator, { hosts }) => operator.switchVote(hosts[0]!)),
   }),
-  ownKind({
+  modelKind({
     kind: 'operator.wipe',
     words: 'an operator deletes the data of a server that was removed, or of a voter, and starts it again',
     lasts: 'instant',
@@ -54,7 +54,7 @@ export const OPERATOR_STEPS: readonly FaultKind[] = [
       operator[strike.choice('whom') === 'voter' ? 'wipeVoter' : 'wipe'](strike.hosts[0]!),
     ),
   }),
-  ownKind({
+  modelKind({
     kind: 'operator.restore-all',
     words: 'an operator stops all servers, deletes the WAL and raft/, and starts them on their snapshots',
     lasts: 'instant',

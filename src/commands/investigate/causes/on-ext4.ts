@@ -1,4 +1,5 @@
 import type { RunOutcome } from '../../../engine/run.ts';
+import { kindIn } from '../../../engine/systems/known.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { findingAtCheck, isInDoubt } from '../../../plan/same-failure.ts';
@@ -6,7 +7,6 @@ import { type Run, resultOf } from './changed-runs.ts';
 
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
 const OUTCOMES = 8;
-const FULL_DISK = ['disk.full', 'disk.full-in-call', 'disk.no-space'];
 
 /**
  * Says whether a failure also comes on ext4 in its default mode, which decides how urgent it is. The plan runs again there.
@@ -19,7 +19,8 @@ export async function notesOnExt4(
 ): Promise<string[]> {
   const { fileSystem, metadata = 'usual', keepsReservations } = plan.settings ?? {};
   const hasLost = records.some(({ event }) => event?.type === 'loss');
-  if (fileSystem === undefined || !(hasLost || plan.faults.some(({ kind }) => FULL_DISK.includes(kind)))) return [];
+  const fillsDisk = plan.faults.some(({ kind }) => [kind, ...(kindIn(plan, kind)?.needs ?? [])].includes('disk.full'));
+  if (fileSystem === undefined || !(hasLost || fillsDisk)) return [];
   const freedoms = [
     ...(fileSystem === 'ext4' ? [] : [`the file system ${fileSystem}`]),
     ...(metadata === 'unordered' ? ['`orderedMetadata: false`'] : []),

@@ -9,16 +9,6 @@ import type { ProgramsSubject } from '../../../system/run/programs-subject.ts';
 import type { Link, Step } from '../schedule.ts';
 import { NodeListener, type Notes } from './node-listener.ts';
 
-/** All that these kinds of faults do becomes steps. Any other kind is listed as not played, and so is a new one. */
-const PLAYED = [
-  /^process\.(crash|crash-in-call|pause|terminate)$/,
-  /^host\.(power-loss(-[a-z-]+)?|down|dead|site-down|crash-points)$/,
-  /^net\.(partition|flap|clog)$/,
-  /^disk\.(full|full-in-call|no-space|error-in-call|fsync-error|write-error|short-write|stall)$/,
-  /^load\.(burst|idle|write|remove|reader|sustained|episode|quiet)$/,
-  /^action\.|^cluster\.round$/,
-];
-
 export class Listener implements Notes {
   readonly steps: Step[] = [];
   readonly notPlayed = new Set<string>();
@@ -71,7 +61,7 @@ export class Listener implements Notes {
   private onFault({ fault: { kind }, hosts }: FaultEvent): void {
     const isOnClient = /^(process|host)\./.test(kind) && hosts.some((host) => !this.nodes.has(host));
     if (isOnClient) this.notPlayed.add(`${kind} on a client`);
-    else if (!PLAYED.some((pattern) => pattern.test(kind))) this.notPlayed.add(kind);
+    else if (!this.subject.engine.nemesis.kindOf({ kind }).isPlayed) this.notPlayed.add(kind);
   }
 
   private lookAtClients(): void {

@@ -1,6 +1,6 @@
 /** The functions and the file calls of a cluster's nodes, as rounds see them. */
 
-import { BROKEN_CONNECTION, isAllowed } from '../../../plan/message-points.ts';
+import { BROKEN_CONNECTION } from '../../../plan/message-points.ts';
 import { isSite, placeOfSite, type Reaction } from '../../../plan/rare-steps.ts';
 import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
 import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
@@ -67,10 +67,10 @@ const canHold = (kinds: readonly string[]): boolean => kinds.includes('disk.stal
 const allowed = (conditions: Partial<Record<Reaction, boolean>>): Reaction[] =>
   (Object.keys(conditions) as Reaction[]).filter((reaction) => conditions[reaction]);
 
-/** Those that a definition with these `faults` allows at a function. */
+/** Those that these kinds of faults allow at a function. */
 export function reactionsAtFunction(kinds: readonly string[], hasFiles: boolean): Reaction[] {
   // A datagram has no connection that could break, so it is lost as in a partition.
-  const canLose = isAllowed(BROKEN_CONNECTION, kinds) && kinds.includes(CUT);
+  const canLose = kinds.includes(BROKEN_CONNECTION) && kinds.includes(CUT);
   return allowed({
     'lose-messages': canLose,
     'lose-answers': canLose,

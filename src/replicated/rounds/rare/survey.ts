@@ -1,9 +1,11 @@
 /** Learns the rare steps of a program: the functions that its steady state hardly runs, and the rounds that lead to them. */
+
 import type { Engine } from '../../../engine/engine.ts';
 import { factsIn } from '../../../plan/facts/fact-log.ts';
 import { factOfSighting, isSite, type Reaction } from '../../../plan/rare-steps.ts';
 import type { Message } from '../../../sim/api.ts';
 import { MS, type Us } from '../../../sim/time.ts';
+import { allowedBy } from '../../../system/faults/traits.ts';
 import { hasData } from '../../clients/wire.ts';
 import { allFollow } from '../proofs.ts';
 import type { Round, Waiting } from '../round.ts';
@@ -128,10 +130,11 @@ class Survey {
     if (this.stop === undefined) return;
     this.stop = undefined;
     const rare = [...this.seen.values()].filter((seen) => seen.steps.size > 0 && !isCommon(seen));
+    const kinds = allowedBy(definition.faults, engine.nemesis.own);
     const hasFiles = rare.some(({ place }) => isSite(place));
     for (const { place } of inBackground(rare)) factsIn(engine.world).note('backgroundSteps', { place });
     for (const group of grouped(rare)) {
-      const { reactions = reactionsAtFunction(definition.faults, hasFiles), passes } = group[0]!;
+      const { reactions = reactionsAtFunction(kinds, hasFiles), passes } = group[0]!;
       const leastOf = (label: string): number => Math.min(...group.map((each) => each.passes.get(label) ?? 0));
       const shared = [...passes.keys()]
         .map((label) => [label, leastOf(label)] as const)

@@ -1,11 +1,13 @@
 /** Scripts that keep a cluster under strain for long. checks/stalls-under-load.ts watches whether it still serves. */
+
 import { kindOf } from '../../../engine/histories/workloads/kind-table.ts';
 import { delayed, EVERYBODY, endOf, following, inLine, REACHER } from '../../../faults/script.ts';
 import type { Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { onlyKeepsAway } from '../../../system/faults/traits.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import type { Repertoire } from '../repertoire.ts';
-import { type CheckedScript, LEADER, PAUSE, PAUSE_US_MAX, scriptWith, sustain, within } from './checked-script.ts';
+import { type CheckedScript, LEADER, PAUSE_US_MAX, scriptWith, sustain, within } from './checked-script.ts';
 
 /** Each write is recorded and read back. A small `burstMax` says that writes are dear. */
 const BURSTS = 20;
@@ -46,7 +48,7 @@ const HEAVY_LOAD: CheckedScript = {
     const writes = Math.min(BURSTS * burstMax, WRITES_MAX) * Math.min(inFlightMax, CROWD_MAX);
     const everyMs = Math.ceil((lastsUs * clients * inFlightMax) / (writes * MS));
     const load = sustain(script, repertoire, start, EVERYBODY, lastsUs, { inFlight: inFlightMax, everyMs });
-    const kinds = moves.allowed('net.partition', PAUSE);
+    const kinds = moves.having(onlyKeepsAway);
     const awayUs = Math.min(script.draw.int(500 * MS, 2 * SECOND), lastsUs >> 3);
     if (kinds.length > 0)
       repertoire.hit(script, kinds, delayed(start, Math.min(PAUSE_US_MAX, lastsUs >> 3)), LEADER, awayUs);

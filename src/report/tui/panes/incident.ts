@@ -1,4 +1,4 @@
-import { NEXT_EPISODE, QUIET, QUIET_WORDS } from '../../../plan/cluster-episodes.ts';
+import { isOnlyCheck, QUIET_WORDS } from '../../../plan/cluster-episodes.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { cell, cellText, type Line, line, shortNames, type Tone } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -43,7 +43,7 @@ function faultWord(run: Recording, state: Float64Array, index: number): (typeof 
 }
 
 function faultText({ kind, label, target }: FaultPlan, run: Recording): string {
-  if (kind === QUIET || kind === NEXT_EPISODE) return QUIET_WORDS;
+  if (isOnlyCheck(kind)) return QUIET_WORDS;
   const where =
     target.kind === 'role'
       ? roleText(target.role, target.index)

@@ -146,3 +146,12 @@ export function canRepeat({ kind, params }: FaultPlan, call: CallInProgress): bo
   if (params['when'] === 'between-pages') return call.pages > 1;
   return params['when'] !== 'inside' || possibleTear(call.journal) !== undefined;
 }
+
+/** For each kind of fault in a definition, the faults of crash points that it allows. */
+export const FAMILIES: Readonly<Record<string, readonly string[]>> = {
+  'process.crash': ['kill'],
+  'host.power-loss': ['power', 'torn'],
+  'disk.full': ['full'],
+  'disk.write-error': ['error'],
+  'disk.fsync-error': ['error'],
+};

@@ -1,7 +1,6 @@
 /** The fault `cluster.round`. The rounds of a run take turns, so that shrinking can drop any of them. */
 
 import { choice, type FaultKind, number, type ParamSpec } from '../../faults/kind.ts';
-import { ownKind } from '../../faults/own-kind.ts';
 import { type InjectionResult, later, refused } from '../../faults/strike.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -17,17 +16,19 @@ import {
   sleepMistake,
   storyOf,
 } from '../../plan/rounds.ts';
+import { assumed } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { POINTS_FROM } from '../../system/faults/call-kinds.ts';
 import { MARK } from '../incidents/terms.ts';
-import { hasSockets } from '../message-points/kinds.ts';
-import { type Cluster, clusterOf } from '../run/cluster.ts';
-import { play } from './course.ts';
-import { possibleLevels } from './levels.ts';
-import { endMessageFaults } from './messages.ts';
-import { withholdsWrites } from './returning.ts';
-import { Round, type Waiting } from './round.ts';
-import { Timings } from './timings.ts';
+import { hasSockets } from '../message-points/watched.ts';
+import { play } from '../rounds/course.ts';
+import { possibleLevels } from '../rounds/levels.ts';
+import { endMessageFaults } from '../rounds/messages.ts';
+import { withholdsWrites } from '../rounds/returning.ts';
+import { Round, type Waiting } from '../rounds/round.ts';
+import { Timings } from '../rounds/timings.ts';
+import type { Cluster } from '../run/cluster.ts';
+import { clusterKind } from './kind.ts';
 
 const LOOK_US: Us = 5 * MS;
 
@@ -66,8 +67,9 @@ class Rounds {
   private beginNext(): void {
     const { engine } = this.cluster.run;
     const placeOf = ({ label }: FaultPlan): number => engine.plan.faults.findIndex((each) => each.label === label);
-    if (this.round !== undefined || this.waiting.length === 0) return;
-    const fault = this.waiting.sort((one, other) => placeOf(one) - placeOf(other)).shift()!;
+    if (this.round !== undefined) return;
+    const fault = this.waiting.sort((one, other) => placeOf(one) - placeOf(other)).shift();
+    if (fault === undefined) return;
     const round = new Round(this.cluster, fault, this.timings, () => engine.appoint(0, () => this.goOn(round)));
     this.round = round;
     this.course = play(round, this.voters);
@@ -80,7 +82,7 @@ class Rounds {
   }
 
   private goOn(round: Round): void {
-    if (round.isOver || !this.course!.next().done) return;
+    if (round.isOver || !assumed(round.engine.world, this.course, 'the course of a round').next().done) return;
     const { engine, label, reached } = round;
     const { stretches } = this.cluster;
     if (DIMENSIONS.every((name) => name in reached)) engine.world.mark(MARK.wholeRound, -1);
@@ -131,7 +133,7 @@ class Rounds {
   }
 
   private levelsFor({ definition, engine, params }: Round): Choices {
-    return possibleLevels(definition, {
+    return possibleLevels(definition, engine.nemesis.own, {
       hasLeader: this.cluster.states?.hasElected === true,
       hasCrashPoints: Number(engine.plan.settings?.[POINTS_FROM] ?? -1) >= 0,
       hasSockets: hasSockets(engine.world),
@@ -142,31 +144,32 @@ class Rounds {
 
 const roundsOf = new WeakMap<Cluster, Rounds>();
 
-export const ROUND_KIND: FaultKind = {
-  ...ownKind({
-    kind: ROUND,
-    words: 'a node goes away, misses something, comes back and must prove itself',
-    // The faults that it injects have their own traits.
-    ordinary: 'load',
-    lasts: 'lasting',
-    params: [
-      ...DIMENSIONS.map((name) => choice(name, levelsOf(name), PLAIN[name])),
-      ...['awayFault', 'actionName', 'transfer', 'step'].map(
-        (name): ParamSpec => ({ kind: 'text', name, default: '' }),
-      ),
-      choice('sleepsThrough', ['nothing', ...Object.keys(SLEPT_EVENTS)], 'nothing'),
-      number('nth', 1, 1e9, 1),
-      choice('reaction', ['none', ...Object.keys(REACTIONS)], 'none'),
-      choice('survey', ['no', 'yes'], 'no'),
-    ],
-    mistake: sleepMistake,
-    strike({ world, fault }) {
-      const cluster = clusterOf(world);
-      if (cluster.clients === undefined) return refused('there are no clients');
-      if (cluster.clients.writes.length === 0) return later('no write has been acknowledged yet');
-      if (!roundsOf.has(cluster)) roundsOf.set(cluster, new Rounds(cluster));
-      return roundsOf.get(cluster)!.add(fault);
-    },
-  }),
+export const ROUND_KIND: FaultKind = clusterKind({
+  kind: ROUND,
+  words: 'a node goes away, misses something, comes back and must prove itself',
+  // The faults that it injects have their own traits.
+  ordinary: 'load',
+  ways: [],
+  strong: null,
+  needs: [],
+  excuses: [],
+  isPlayed: true,
+  lasts: 'lasting',
+  params: [
+    ...DIMENSIONS.map((name) => choice(name, levelsOf(name), PLAIN[name])),
+    ...['awayFault', 'actionName', 'transfer', 'step'].map((name): ParamSpec => ({ kind: 'text', name, default: '' })),
+    choice('sleepsThrough', ['nothing', ...Object.keys(SLEPT_EVENTS)], 'nothing'),
+    number('nth', 1, 1e9, 1),
+    choice('reaction', ['none', ...Object.keys(REACTIONS)], 'none'),
+    choice('survey', ['no', 'yes'], 'no'),
+  ],
+  mistake: sleepMistake,
   describe: storyOf,
-};
+  strike({ fault }, cluster) {
+    if (cluster.clients === undefined) return refused('there are no clients');
+    if (cluster.clients.writes.length === 0) return later('no write has been acknowledged yet');
+    const rounds = roundsOf.get(cluster) ?? new Rounds(cluster);
+    roundsOf.set(cluster, rounds);
+    return rounds.add(fault);
+  },
+});

@@ -2,8 +2,8 @@
  * The faults that hit all messages of a moment on some connections between nodes. They act in the network, as a proxy or a
  * firewall does, and so need no sites. Each takes effect with the first packet that it hits, and nothing of it outlasts its end.
  */
+
 import { choice, type FaultKind, HOUR_US, number } from '../../faults/kind.ts';
-import { ownKind } from '../../faults/own-kind.ts';
 import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { BROKEN_CONNECTION, FORGOTTEN_CONNECTIONS, LATE_MESSAGES } from '../../plan/message-points.ts';
 import { type Flow, type Packet, packetOf, reversed } from '../../programs/kernel/packet.ts';
@@ -12,6 +12,7 @@ import type { Fate, FateRule, Network } from '../../sim/network/network.ts';
 import { MS } from '../../sim/time.ts';
 import { hasData } from '../clients/wire.ts';
 import { clusterOf } from '../run/cluster.ts';
+import { clusterKind } from './kind.ts';
 
 /** One direction of a TCP connection. */
 interface Way {
@@ -142,19 +143,28 @@ function forgetConnections(strike: Strike): InjectionResult {
 }
 
 const DIRECTION = choice('direction', ['in', 'out'], 'in');
-const OF_NETWORK = { disturbs: 'network', lasts: 'lasting' } as const;
+/** Rounds have steps of their own for these. Each does to some connections what its `needs` do to a whole link. */
+const OF_NETWORK = {
+  disturbs: 'network',
+  ways: [],
+  strong: null,
+  excuses: [],
+  isPlayed: false,
+  lasts: 'lasting',
+} as const;
 
 export const CONNECTION_KINDS: readonly FaultKind[] = [
-  ownKind({
+  clusterKind({
     ...OF_NETWORK,
     kind: LATE_MESSAGES,
     words: 'the messages of a moment are held until the fault ends, and their senders must connect anew',
     describe: ({ direction }) =>
       `messages ${direction === 'out' ? 'to' : 'from'} its peers are held up, and later ones overtake them`,
+    needs: ['net.clog', 'net.reset'],
     params: [DIRECTION, number('withinUs', 1, HOUR_US, 200 * MS)],
     strike: holdMessages,
   }),
-  ownKind({
+  clusterKind({
     ...OF_NETWORK,
     kind: BROKEN_CONNECTION,
     words: 'one connection delivers nothing in one direction, and is reset when the fault ends',
@@ -162,13 +172,15 @@ export const CONNECTION_KINDS: readonly FaultKind[] = [
       connections === 'all'
         ? `its messages ${direction === 'out' ? 'to' : 'from'} its peers are lost, and their connections are then reset`
         : `one connection loses its messages ${direction === 'out' ? 'to' : 'from'} a peer, and is then reset`,
+    needs: ['net.clog', 'net.reset'],
     params: [DIRECTION, choice('connections', ['one', 'all'], 'one')],
     strike: breakConnection,
   }),
-  ownKind({
+  clusterKind({
     ...OF_NETWORK,
     kind: FORGOTTEN_CONNECTIONS,
     words: 'the network forgets the idle connections between servers, and drops their packets in silence',
+    needs: ['net.partition', 'net.reset'],
     params: [number('idleUs', 1, HOUR_US, 500 * MS)],
     strike: forgetConnections,
   }),
