@@ -34,7 +34,7 @@
  * says that it is no full retest.
  *
  * Read experiments.ts next, which chooses each further run, and then the files above. docs/internals/retests.md has the
- * numbers of runs and the rules for places that have moved.
+ * method as a whole.
  */
 
 import { systemOf } from '../../../engine/systems/known.ts';
