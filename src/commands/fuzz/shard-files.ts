@@ -68,7 +68,7 @@ export function writeShard(
   // The merge judges the runs of all shards together.
   const nothingTested = report.summary.runs === 0 ? (ending.nothingTested ?? '') : '';
   const excusedBundles = (report.excusedBundles ?? []).map((bundle) => relative(reports, bundle));
-  const manifest: Manifest = publishedData({
+  const manifest = publishedData<Manifest>({
     spec,
     only,
     accepted: acceptedDigest(context),

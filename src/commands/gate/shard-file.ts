@@ -80,7 +80,7 @@ export function writeShard(folder: string, identity: ShardIdentity, given: GateR
   for (let from = 0; isLarge && from < runs.length; from += RUNS_PER_LINE)
     lines.push(Object.fromEntries(runs.slice(from, from + RUNS_PER_LINE)));
   const kept = { ...records, settled: isLarge ? {} : records.settled };
-  const content: GateShard = { format: 'firedrill-gate-shard', shard: records.shard, identity, records: kept };
+  const content = { format: 'firedrill-gate-shard', shard: records.shard, identity, records: kept } satisfies GateShard;
   writeShardFile('gate', path, content, lines);
   return path;
 }

@@ -11,6 +11,7 @@ import { pipeline } from 'node:stream';
 import { constants, createGunzip, gzipSync } from 'node:zlib';
 import { countText } from '../../plan/count-text.ts';
 import { OTHER_REPORTS, orCannotWrite, writeInReports, writeUnmasked } from '../../plan/input/write-file.ts';
+import type { PublishedData } from '../../plan/publishing/data.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 
@@ -58,11 +59,11 @@ function checksumOf(command: Command, path: string, content: ShardHead, lines: r
   return hash.digest('hex');
 }
 
-/** The caller masks secrets first, because masking the file would break its checksum. */
+/** It takes only converted data, because converting the file would break its checksum. */
 export function writeShardFile(
   command: Command,
   path: string,
-  content: ShardHead,
+  content: ShardHead & (PublishedData | { readonly records: PublishedData }),
   lines: readonly object[] = [],
 ): void {
   writeInReports(path, () => {

@@ -96,11 +96,18 @@ const OF_PLAN = /^(scenario|variant|profile)$/;
 export const maskedBesidePlans = <Value>(value: Value): Value =>
   maskedExcept(value, (part, key) => (typeof part === 'string' ? OF_PLAN.test(key) : isPlan(part)));
 
+declare const CONVERTED: unique symbol;
+
+/** Only `publishedData` gives this type, so a writer that demands it gets no text of a program. */
+export interface PublishedData {
+  readonly [CONVERTED]: true;
+}
+
 /** The same data without the text of programs. */
-export function publishedData<Value>(value: Value): Value {
+export function publishedData<Value>(value: Value): Value & PublishedData {
   const safe = maskedBesidePlans(value);
   learnFrom(safe);
-  return withholdsText() ? (closed(safe, '', 'words') as Value) : safe;
+  return (withholdsText() ? closed(safe, '', 'words') : safe) as Value & PublishedData;
 }
 
 export const publishedJson = (value: object, indent?: number | string): Published =>
