@@ -224,9 +224,8 @@ describe('the pages', () => {
     expect(await lineMistake(line)).toBe('');
   });
 
-  it('the page on allowances says when the lag of each field, check and exemption ends', () => {
-    const items = /readonly item: (.*);/.exec(pageText('src/replicated/checks/check.ts'))![1]!.match(/\w+/g)!;
-    const names = [...STATE.unwrap().keyof().options, ...items, ...Object.keys(EXCUSES)];
+  it('the page on allowances says when the lag of each field and exemption ends', () => {
+    const names = [...STATE.unwrap().keyof().options, ...Object.keys(EXCUSES)];
     const page = pageText('docs/internals/allowances.md');
     expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
   });

@@ -12,6 +12,8 @@ import { FAULTS as MYSQL_FAULTS } from '../../src/programs/servers/mysql/faults.
 import { OUTSIDE_FAULTS } from '../../src/programs/servers/outside/faults.ts';
 import { FAULTS as POSTGRES_FAULTS } from '../../src/programs/servers/postgres/faults.ts';
 import { faultsOf as redisFaults } from '../../src/programs/servers/redis/faults.ts';
+import { CHECK_MOMENTS } from '../../src/replicated/checks/check.ts';
+import { CLUSTER_CHECKS, isOfStates, MEMBER_CHECKS } from '../../src/replicated/checks/table.ts';
 import { CLUSTER_KINDS } from '../../src/replicated/faults/table.ts';
 import { STATE_RULES } from '../../src/system/definition/state-rules.ts';
 import { PROGRAM_FAULTS } from '../../src/system/faults/program-faults.ts';
@@ -118,7 +120,31 @@ function stateRules() {
   ];
 }
 
+function checks() {
+  const failureText = ({ site, words, switch: key }) =>
+    `${code(site)}${words ? '' : ', as an inconclusive result'}${key ? ` (${code(key)})` : ''}`;
+  const cells = (check) => [
+    check.meaning,
+    check.failures.map(failureText).join(', '),
+    isOfStates(check) || check.real ? 'yes' : 'no',
+  ];
+  const when = ({ moments }) => moments.map((moment) => CHECK_MOMENTS[moment]).join(', and ');
+  const table = (head, rows) =>
+    [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+  const head = ['what must hold', 'failure (switch)', 'in `confirm`'];
+  return [
+    '## Checks of each member',
+    table(
+      [...head, 'when'],
+      MEMBER_CHECKS.map((check) => [...cells(check), when(check)]),
+    ),
+    '## Checks of the whole cluster',
+    table(head, CLUSTER_CHECKS.map(cells)),
+  ];
+}
+
 export const REFERENCES = {
+  'docs/reference/checks.md': checks,
   'docs/reference/commands.md': commands,
   'docs/reference/faults.md': faults,
   'docs/reference/properties.md': properties,

@@ -14,6 +14,7 @@ export interface Narrator {
    * argument of the finding, and `{@name}` by the name of the host with that number.
    */
   readonly violations?: Readonly<Record<string, string>>;
+  traitsOf?(finding: Finding): FailureTraits | undefined;
   /** The safeguards that are off in this run and may matter to the property, each with its consequence. */
   weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
   /** The operations of clients that contradict each other, in the order of their numbers in the steps. */
@@ -28,10 +29,19 @@ export interface Narrator {
   source?(host: number, file: string): string | undefined;
 }
 
+/** What the explanation needs to know about the check that has failed. */
+export interface FailureTraits {
+  /** The clients stop writing for this check, which is no outage. */
+  readonly isAfterWrites?: true;
+  /** The node that it names may be down. The steps then end at its exit. */
+  readonly mayBeExit?: true;
+}
+
 /** A recorded run up to its failure. */
 export interface FailedRun {
   readonly plan: RunPlan;
   readonly finding: Finding;
+  readonly traits?: FailureTraits | undefined;
   readonly records: readonly TraceRecord[];
   /** The log records of similar runs that passed, where some were made. */
   readonly passing?: readonly (readonly TraceRecord[])[] | undefined;

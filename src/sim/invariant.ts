@@ -14,3 +14,8 @@ export function invariantBroken(core: WorldCore, text: string): never {
 export function assumed<Value>(core: WorldCore, value: Value | undefined, what: string): Value {
   return value === undefined ? invariantBroken(core, `${what} is missing`) : value;
 }
+
+/** `invariantBroken` for code that has no world at hand, as in `value ?? broken('...')`. Only a mistake of firedrill's may lead here. */
+export function broken(text: string): never {
+  throw new SimulatorBug(`an invariant of firedrill is broken: ${text}`);
+}

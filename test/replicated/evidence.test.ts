@@ -119,7 +119,7 @@ describe('a position that stands still while writes are acknowledged', () => {
   it('passes if it moves in batches, or if the config allows it', async () => {
     const batched = ({ store: { log } }: Moment): NodeState => ({ synced_number: log.length - (log.length % 8) });
     expect((await run({ state: batched })).verdict).toBe('passed');
-    const more = { properties: { [READY.moves]: false } };
+    const more = { properties: { 'positions move': false } };
     expect((await run({ state: freezing('op_number', ALL, () => true), more })).verdict).toBe('passed');
   });
 });

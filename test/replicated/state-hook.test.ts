@@ -149,7 +149,7 @@ describe('excuses', () => {
         if (++this.ticks < 20) this.onStart();
       },
     });
-    const properties = { [READY.converge]: false } as const;
+    const properties = { 'nodes converge': false } as const;
     const services = { a: node, b: node, c: node };
     return defineProtocol({ services, state, consensus: 'raft', faults: [], durationMs: 2_000, properties, ...more });
   }
@@ -253,7 +253,7 @@ describe('excuses', () => {
         voters: changes && ticks < 3 ? ['a', 'b'] : ['a', 'c'],
         ...(id === 0 && { matches: { b: copies - 1, c: 0 } }),
       });
-    const properties = { [READY.converge]: false, [READY.voters]: false };
+    const properties = { 'nodes converge': false, 'voters agree': false };
     const outcome = (copies: number, changes: boolean) =>
       excusesIn(scripted(committing(copies, changes), { properties }));
     expect(await outcome(2, true)).toEqual(['passed', `${READY.majority}: the voters have changed`]);

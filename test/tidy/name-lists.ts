@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Node } from 'oxc-parser';
+import { FAILURES } from '../../src/replicated/checks/table.ts';
 import { at, type Finding, ROOT, type Source, walk } from './source.ts';
 
 export interface Names {
@@ -46,6 +47,17 @@ export const NAME_LISTS: readonly Names[] = [
     },
     remedy: 'ask for a trait of the kinds (src/faults/kind.ts)',
   },
+  {
+    rule: 'check-list',
+    names: () => FAILURES.map(({ site }) => site),
+    home: /^src\/replicated\/checks\//,
+    exceptions: {
+      'src/engine/histories/workloads/allowances.ts': 'The library exports this list, as the type of `allow`.',
+      'src/campaign/known-failures/failure-key.ts':
+        'The keys of accepted failures are stored, and lie below the table.',
+    },
+    remedy: 'ask for a trait of the failures (src/replicated/checks/check.ts)',
+  },
 ];
 
 /** The faults of a real server belong to that server's own table. */
@@ -86,8 +98,8 @@ export function nameListFindings(sources: readonly Source[], row: Names): Findin
     if (node.type === 'Literal' && 'regex' in node) {
       const { pattern } = node.regex;
       // A pattern for any word is no list.
-      const words = new Set(pattern.split(/[^a-z-]+/));
-      const spelled = [...names].filter((name) => name.split(/[. ]/).every((word) => words.has(word)));
+      const words = new Set(pattern.split(/[^a-z]+/));
+      const spelled = [...names].filter((name) => name.split(/[. -]/).every((word) => words.has(word)));
       return spelled.filter((name) => new RegExp(pattern).test(name)).length;
     }
     const items = itemsOf(node, parent).flatMap((item) => {

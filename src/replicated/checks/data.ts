@@ -1,48 +1,61 @@
+import { isOk } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { isNoMember } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import type { Reading } from '../clients/reader.ts';
-import {
-  type Check,
-  type CheckResult,
-  type CheckResults,
-  type Open,
-  REFUSING,
-  UNHEARD,
-  unanswered,
-  unread,
-} from './check.ts';
-import { type CheckContext, downtimeOf } from './context.ts';
+import { answerCount, NO_ANSWER, NO_FINAL_READ, unanswered, unread } from './answers.ts';
+import type { Attempts, CheckResult, CheckResults, Open } from './check.ts';
+import { type CheckContext, type ClientCheck, downtimeOf } from './context.ts';
+import { isActiveVoter } from './state-check.ts';
 
 /** Until a node has run for so long, its refusal may only mean that it is still starting. */
 const START_US = 5 * SECOND;
 
-interface Options {
-  /** Another reading follows after the next write, and will demand the answers that are missing in this one. */
-  readonly isPreliminary?: boolean;
-  /** Whether the node has just shown its old data, so that the data in use is enough. */
-  isBrief?(node: Machine): boolean;
-}
+/** What a member does wrong that has not returned its data, while another one has. */
+const UNHEARD = 'answers no client';
+const REFUSING = 'serves no client, although other nodes do';
 
-/** Each member must answer a client, and that answer must hold all acknowledged data. */
-export class DataCheck implements Check {
+export const DATA: ClientCheck = {
+  meaning: "Each member serves a client's reads, and those return everything that was acknowledged.",
+  failures: [NO_FINAL_READ, NO_ANSWER],
+  moments: ['after-restart', 'end'],
+  begin(context, moment) {
+    const isPreliminary = moment === 'after-restart';
+    return isPreliminary && !kindOf(context.workload).hasData ? [] : [new DataAttempts(context, isPreliminary)];
+  },
+  /** Some node must return all data, and none may return less. If several voters serve, all must. */
+  async real({ clients, states, asked, readAll }) {
+    const readings = await Promise.all(asked().map(async (node) => ({ node, reads: await readAll(node) })));
+    const served = readings.filter(({ reads }) => reads.every(isOk));
+    const lacking = served.find(({ reads }) => !clients.passesAsFinal(reads));
+    if (lacking !== undefined || served.length === 0) return unread(clients.lastError, lacking?.reads);
+    const silent = readings.find((each) => isActiveVoter(states, each.node) && !served.includes(each))?.node;
+    if (silent === undefined || served.length === 1) return undefined;
+    return unanswered(silent, `${silent.name} ${states.current.has(silent.name) ? REFUSING : UNHEARD}`);
+  },
+};
+
+class DataAttempts implements Attempts {
   readonly item = 'data';
+  readonly count = answerCount(this.item, NO_FINAL_READ);
   readonly triesExcused = true;
   readonly nodes: readonly Machine[];
   readonly extraMs: number;
   private readonly context: CheckContext;
-  private readonly options: Options;
+  /** Another reading follows after the next write, and will demand the answers that are missing in this one. */
+  private readonly isPreliminary: boolean;
   private readonly readings = new Map<Machine, Reading>();
   /** By node: how many readings in a row have failed. The first may only have met a stale connection. */
   private readonly failures = new Map<Machine, number>();
   /** Whether any node has returned all data. Before that nobody is excused, because the data may be gone. */
   private isDataThere = false;
 
-  constructor(context: CheckContext, options: Options = {}) {
+  constructor(context: CheckContext, isPreliminary: boolean) {
     this.context = context;
-    this.options = options;
-    this.extraMs = kindOf(context.reader.clients.workload).hiddenMs ?? 0;
+    this.isPreliminary = isPreliminary;
+    this.extraMs = kindOf(context.workload).hiddenMs ?? 0;
     this.nodes = context.cluster.members.serving;
   }
 
@@ -54,7 +67,7 @@ export class DataCheck implements Check {
     const { voters, servers } = this;
     const due = voters.filter((node) => cluster.excuseOf(node) === undefined);
     const hasServed = (node: Machine): boolean =>
-      asked.includes(node) && servers.includes(node) && !this.readings.get(node)!.lacking;
+      asked.includes(node) && servers.includes(node) && !this.readingOf(node).lacking;
     if (due.length > 1 && due.every(hasServed)) pattern.noteAllServe();
     // Nodes that have served one after the other may each have led at the time.
     if (!pattern.allServe && servers.length > 1 && servers.length < voters.length)
@@ -71,12 +84,16 @@ export class DataCheck implements Check {
     return this.voters.filter((node) => this.failures.get(node) === 0);
   }
 
+  private readingOf(node: Machine): Reading {
+    return this.readings.get(node) ?? broken(`${node.name} is judged before it was read`);
+  }
+
   private mayRefuse(node: Machine): boolean {
     const { members } = this.context.cluster;
     return members.isPassive(node) || members.isLearner(node);
   }
 
-  private read(node: Machine, isBrief = this.options.isBrief?.(node) === true): void {
+  private read(node: Machine, isBrief = this.context.haveShownData.includes(node)): void {
     const { reader, sinceUs, pattern, cluster } = this.context;
     const reading = reader.read(node, sinceUs, isBrief);
     this.readings.set(node, reading);
@@ -88,17 +105,17 @@ export class DataCheck implements Check {
 
   private judge(node: Machine, isLast: boolean): CheckResult {
     const { cluster, reader } = this.context;
-    const { failed, lacking, part } = this.readings.get(node)!;
+    const { failed, lacking, part } = this.readingOf(node);
     const excuse = cluster.excuseOf(node);
     const { lastError } = reader.clients;
     if (!this.isDataThere) return unread(lastError, isNoMember(cluster.members.absenceOf(node)) ? undefined : lacking);
     if (!failed && !lacking && part === 'answered') return reader.clients.script.readAll ? 'proved' : 'no-data';
-    if (excuse === 'maybe-added' && lacking && !this.options.isPreliminary)
+    if (excuse === 'maybe-added' && lacking && !this.isPreliminary)
       return isLast ? this.leaveUndecided(node) : unread(lastError);
     if (excuse !== undefined) return excuse;
     if (lacking) return unread(lastError, lacking);
     if (cluster.mayBeUnavailable) return 'damaged-quorum';
-    if (isLast && this.options.isPreliminary) return 'not-asked';
+    if (isLast && this.isPreliminary) return 'not-asked';
     return this.judgeUnread(node, isLast);
   }
 
@@ -119,13 +136,13 @@ export class DataCheck implements Check {
   private judgeUnread(node: Machine, isLast: boolean): CheckResult {
     const { run, cluster, pattern } = this.context;
     const { members, states } = cluster;
-    const { failed, part, error } = this.readings.get(node)!;
+    const { failed, part, error } = this.readingOf(node);
     const open = (what: string): Open => unanswered(node, downtimeOf(run, node) || `${node.name} ${what}`, error);
     const hasState = states?.current.has(node.name) === true;
     // Without a state, only the definition's own timeout says how long a start may take.
     const startUs = Math.max(START_US, hasState ? 0 : (run.definition.given.timeoutMs ?? 0) * MS);
     const hasRunLong = run.engine.world.nowUs - node.startedUs >= startUs;
-    const isSteady = isLast || this.failures.get(node)! > 1;
+    const isSteady = isLast || (this.failures.get(node) ?? 0) > 1;
     if (members.isPassive(node))
       return isLast || !failed || !pattern.servingNonVoters.has(node) ? 'passive' : open(UNHEARD);
     if (!failed) return part === 'bypassed' || hasState ? 'not-asked' : open(UNHEARD);

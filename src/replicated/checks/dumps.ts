@@ -1,56 +1,52 @@
-/** The checks of each member beside its data: its state, its dump, the end of its watch and of the leases, and a running process. */
 import { allows, OF_DUMPS } from '../../engine/histories/workloads/allowances.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import { DumpComparison } from '../../engine/histories/workloads/dumps.ts';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { difference } from '../../engine/histories/workloads/replicas.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
-import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import type { Us } from '../../sim/time.ts';
-import { READY } from '../../system/definition/cluster.ts';
-import type { ClusterRun } from '../../system/run/replication.ts';
-import type { KnownStates } from '../states/disagreement.ts';
 import type { Steps } from '../workloads/script.ts';
-import { type Ends, endsIn, type Watchers } from '../workloads/watchers.ts';
+import { answerCount, NO_FINAL_READ, unread } from './answers.ts';
 import { isBlind } from './blind-dumps.ts';
-import { type Check, type CheckResult, type CheckResults, markFinal, type Open, unanswered, unread } from './check.ts';
-import { type CheckContext, downtimeOf, type Members } from './context.ts';
-import { allowHint, propertyHint } from './switches.ts';
+import { type Attempts, forEach, markFinal, type Open } from './check.ts';
+import type { CheckContext, ClientCheck, RealRun } from './context.ts';
 
-/** A watch may break by chance, so only so many failures are a refusal. */
-const REFUSALS_MIN = 3;
+/** So many messages are added to a queue before its dumps. */
+const BACKLOG_MESSAGES = 10;
 
-function forEach(nodes: readonly Machine[], outcomeOf: (node: Machine) => CheckResult): CheckResults {
-  return new Map(nodes.map((node) => [node, outcomeOf(node)]));
+export const DUMPS: ClientCheck = {
+  meaning: 'With `dump`, the dumps of all members are equal, and agree with the history.',
+  failures: [NO_FINAL_READ],
+  moments: ['after-restart', 'end'],
+  begin: (context) => (context.workload.dump ? [dumpAttempts(context)] : []),
+  real: realDumps,
+};
+
+/** The check of the data empties a queue, so the copies are compared before it too, when they certainly hold something. */
+export const BACKLOG: ClientCheck = {
+  meaning: 'With `dump`, the dumps of a queue are also equal while it holds messages.',
+  failures: [NO_FINAL_READ],
+  moments: ['end'],
+  begin(context) {
+    const { run, reader, workload } = context;
+    if (!workload.dump || !kindOf(workload).readsConsume) return [];
+    for (let count = 0; count < BACKLOG_MESSAGES && run.engine.running; count++)
+      reader.perform(reader.clients.script.write(reader.clients.first.draw));
+    return [dumpAttempts(context)];
+  },
+  real: (run) => (kindOf(run.clients.workload).readsConsume ? realDumps(run) : undefined),
+};
+
+async function realDumps({ clients, states, asked, send }: RealRun): Promise<Open | undefined> {
+  if (!clients.workload.dump) return undefined;
+  const due = asked().filter((node) => !states.members.isPassive(node));
+  const dumps = await Promise.all(due.map((node) => send(node, { op: 'dump' })));
+  return judgeDumps(dumps.filter(isOk), due.length, clients);
 }
 
-/** All members must follow one leader at the same time, with all that was committed when each had first been read. */
-export function stateCheck(cluster: Members, states: KnownStates): Check {
-  const nodes = cluster.members.quorumGroup;
-  let committed: number | undefined;
-  const dueNodes = (): Machine[] => nodes.filter((node) => cluster.excuseOf(node) === undefined);
-  const disagreement = (): string => {
-    const due = dueNodes();
-    if (due.every(({ name }) => states.current.has(name))) committed ??= states.committed;
-    return states.disagreement(due, committed ?? -1);
-  };
-  return {
-    item: 'state',
-    nodes,
-    isMet: () => disagreement() === '',
-    attempt(open) {
-      const pending = disagreement();
-      if (pending === '') return forEach(open, () => 'proved');
-      const behind = dueNodes().filter((node) => states.disagreement([node], committed ?? -1) !== '');
-      const on = behind.length === 1 ? behind[0]!.name : undefined;
-      const args: FindingFacts = { pending, on, ...propertyHint(READY.converge) };
-      return forEach(open, () => ({ site: READY.converge, args }));
-    },
-  };
-}
-
-const areEqual = (dumps: readonly Attempt[]): boolean => dumps.every((each) => difference(dumps[0]!, each) === null);
+const areEqual = ([first, ...others]: readonly Attempt[]): boolean =>
+  first === undefined || others.every((each) => difference(first, each) === null);
 
 interface Dumped {
   readonly workload: WorkloadKind;
@@ -59,18 +55,18 @@ interface Dumped {
 }
 
 /** The dumps that are taken together must all be equal, and agree with the history. They then become final. */
-export function judgeDumps(answered: readonly Attempt[], dueCount: number, dumped: Dumped): Open | undefined {
+function judgeDumps(answered: readonly Attempt[], dueCount: number, dumped: Dumped): Open | undefined {
   const { workload, history, lastError } = dumped;
   if (answered.length < dueCount) return unread(lastError);
   if (!areEqual(answered)) return unread(lastError, answered);
-  if (answered.length > 0 && new DumpComparison(workload, history, answered[0]!).anomaly)
-    return unread(lastError, answered);
+  const [first] = answered;
+  if (first !== undefined && new DumpComparison(workload, history, first).anomaly) return unread(lastError, answered);
   markFinal(answered);
   return undefined;
 }
 
-function countComparisons({ engine, definition }: ClusterRun, dump: Attempt, history: readonly Attempt[]): void {
-  const [checks, workload] = [checksIn(engine.world), definition.workload!];
+function countComparisons({ run, workload }: CheckContext, dump: Attempt, history: readonly Attempt[]): void {
+  const checks = checksIn(run.engine.world);
   const { isComparable } = new DumpComparison(workload, history, dump);
   for (const name of OF_DUMPS) {
     if (!isComparable) checks.leftOut('member', name, 'the dumps show no values of the workload');
@@ -78,7 +74,8 @@ function countComparisons({ engine, definition }: ClusterRun, dump: Attempt, his
   }
 }
 
-export function dumpCheck({ run, cluster, reader }: CheckContext): Check {
+function dumpAttempts(context: CheckContext): Attempts {
+  const { cluster, reader, workload } = context;
   const { clients } = reader;
   const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));
   /** The nodes whose latest dump has come from elsewhere. */
@@ -93,96 +90,20 @@ export function dumpCheck({ run, cluster, reader }: CheckContext): Check {
   return {
     item: 'dump',
     nodes,
+    count: answerCount('dump', NO_FINAL_READ),
     attempt(open) {
       const due = nodes.filter((node) => cluster.excuseOf(node) === undefined);
       const dumps = due.flatMap((node) => reader.perform(dump(node)) ?? []).filter(isOk);
       const { checked: history, lastError } = clients;
-      const unequal = judgeDumps(dumps, due.length, { workload: run.definition.workload!, history, lastError });
+      const unequal = judgeDumps(dumps, due.length, { workload, history, lastError });
       // Without a quorum, a node may never learn that what it has is committed.
       if (unequal?.lacking !== undefined && cluster.mayBeUnavailable && areEqual(dumps))
         return forEach(open, () => 'damaged-quorum');
       if (unequal !== undefined) return forEach(open, () => unequal);
-      if (dumps.length > 0) countComparisons(run, dumps[0]!, history);
-      const outcome = dumps.length > 0 && isBlind(dumps[0]!, clients.checked) ? 'blind-dump' : 'proved';
+      const [first] = dumps;
+      if (first !== undefined) countComparisons(context, first, history);
+      const outcome = first !== undefined && isBlind(first, clients.checked) ? 'blind-dump' : 'proved';
       return forEach(open, (node) => (bypassed.has(node) ? 'not-asked' : outcome));
     },
   };
-}
-
-/** A watch on each member must deliver the last change. One that was opened before `trustedFromUs` is replaced once if it may be dead. */
-export function watchCheck({ cluster, reader, pattern }: CheckContext, watchers: Watchers, trustedFromUs: Us): Check {
-  const { clients } = reader;
-  const { members } = cluster;
-  const caughtUp = new Set<Machine>();
-  const refusals = new Map<Machine, number>();
-  let ends: Ends | undefined;
-  function follow(node: Machine, isLast: boolean): CheckResult {
-    ends ??= endsIn(clients.checked);
-    const progress = reader.perform(watchers.catchUp(node, ends, trustedFromUs), clients.watching);
-    const isVoter = !members.isPassive(node) && !members.isLearner(node);
-    if (progress === 'caught-up') {
-      if (isVoter) caughtUp.add(node);
-      pattern.severalWatch ||= caughtUp.size > 1 && !pattern.onlyOneServes;
-      return 'proved';
-    }
-    if (!isVoter && !pattern.servingNonVoters.has(node)) return members.isPassive(node) ? 'passive' : 'learner';
-    const open = unanswered(node, `${node.name} serves no watch`, clients.lastError);
-    if (typeof progress === 'object' && !(isLast && progress.isNew && refusals.has(node)))
-      return { ...open, lacking: [progress.poll] };
-    refusals.set(node, (refusals.get(node) ?? 0) + 1);
-    if (caughtUp.size === 0 || (refusals.get(node)! < REFUSALS_MIN && !isLast)) return open;
-    if (!isVoter) return members.isPassive(node) ? 'passive' : 'learner';
-    return pattern.severalWatch ? open : 'leader-only';
-  }
-  return {
-    item: 'watch',
-    nodes: members.serving,
-    attempt: (open, isLast) => forEach(open, (node) => follow(node, isLast)),
-  };
-}
-
-/** Each member that serves reads must show that all leases have ended. */
-export function leaseCheck({ cluster, reader, pattern }: CheckContext, leaseMs: number): Check {
-  const { clients } = reader;
-  const { members } = cluster;
-  let haveEnded = false;
-  function look(node: Machine): CheckResult {
-    const reads = reader.perform(reader.on(node, clients.script.readLeases!()));
-    const last = reads?.at(-1);
-    if (reads?.every((read) => isOk(read) && read.output === null)) {
-      haveEnded = true;
-      return 'proved';
-    }
-    if (last !== undefined && isOk(last)) return unread(clients.lastError, [last]);
-    if (!haveEnded) return unread(clients.lastError);
-    if (members.isPassive(node)) return 'passive';
-    if (members.isLearner(node)) return 'learner';
-    return pattern.followersServe('get')
-      ? unanswered(node, `${node.name} serves no client`, clients.lastError)
-      : 'leader-only';
-  }
-  return { item: 'leases', nodes: members.serving, extraMs: leaseMs, attempt: (open) => forEach(open, look) };
-}
-
-/** This also covers the nodes that no client asks, and one that has ended after its last answer. */
-export function processCheck({ run, cluster }: CheckContext): Check {
-  const look = (node: Machine): CheckResult => {
-    const downtime = downtimeOf(run, node);
-    if (downtime === '') return 'proved';
-    return cluster.mayBeUnavailable ? 'damaged-quorum' : unanswered(node, downtime);
-  };
-  const nodes = cluster.nodes.filter((node) => !cluster.members.isPassive(node));
-  return { item: 'process', nodes, attempt: (open) => forEach(open, look) };
-}
-
-/** Some clusters evict a node that was away. In any other, a node that is outside without an action has lost its place. */
-export function placeChecks({ run, cluster }: CheckContext): Check[] {
-  const site = 'node has left';
-  const look = (node: Machine): CheckResult => {
-    checksIn(run.engine.world).compared('member', site, node.name);
-    if (cluster.excuseOf(node) !== 'says-removed') return 'proved';
-    return { site, args: { on: node.name, ...allowHint(site) } };
-  };
-  if (allows(run.definition.workload!, site) || cluster.states === undefined || cluster.mayBeUnavailable) return [];
-  return [{ item: 'place', nodes: cluster.nodes, triesExcused: true, attempt: (open) => forEach(open, look) }];
 }

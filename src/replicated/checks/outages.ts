@@ -3,28 +3,39 @@ import { isOk } from '../../engine/histories/workloads/attempt.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { ACTION, changesMembers } from '../../system/definition/hosts.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Client } from '../clients/client.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
-import type { Membership } from '../members/membership.ts';
-import type { NodeStates } from '../states/states.ts';
 import type { Steps } from '../workloads/script.ts';
-import { downtimeOf } from './context.ts';
+import type { Failure } from './check.ts';
+import { type CheckedCluster, type ClusterCheck, downtimeOf, isUnattended, type Monitor } from './context.ts';
 import { isAbsence, LOOK_US, writesSince } from './steadiness.ts';
-import { countPromise, switchHint } from './switches.ts';
+import { countPromise, hintOf } from './switches.ts';
 
 const RETRY_MS = 50;
 /** These partitions cut only links of their own targets. */
 const OWN_SHAPES: readonly unknown[] = [undefined, 'symmetric', 'one-way', 'isolate-one', 'isolate-each'];
 
-interface Watched {
-  readonly nodes: readonly Machine[];
-  readonly members: Membership;
-  readonly states: NodeStates | undefined;
-  readonly hasDamage: boolean;
-}
+export const QUORUM_STALLS: Failure = {
+  site: 'quorum-makes-no-progress',
+  words: 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
+  switch: 'promises.outageMs',
+  unserved: 'cluster',
+};
+
+export const OUTAGES: ClusterCheck = {
+  meaning: 'Throughout a run, a healthy quorum acknowledges a write within the promised time.',
+  failures: [QUORUM_STALLS],
+  monitor(run, cluster) {
+    const promisedMs = run.definition.promises?.outageMs;
+    // An operator can stop nodes and cut links without any fault.
+    if (promisedMs === undefined || !isUnattended(run.engine.plan)) return undefined;
+    return cluster.clients && new Outages(run, cluster, cluster.clients, promisedMs);
+  },
+};
 
 function sparesOthers(fault: FaultPlan, traits: FaultKind): boolean {
   const { kind, params } = fault;
@@ -32,9 +43,9 @@ function sparesOthers(fault: FaultPlan, traits: FaultKind): boolean {
   return isAbsence(fault, traits) || traits.stops !== undefined || kind === 'process.terminate';
 }
 
-export class Outages {
+class Outages implements Monitor {
   private readonly run: ClusterRun;
-  private readonly cluster: Watched;
+  private readonly cluster: CheckedCluster;
   private readonly clients: WorkloadClients;
   private readonly promisedUs: Us;
   private readonly probing = new Set<Client>();
@@ -48,7 +59,7 @@ export class Outages {
   private excusedUs: Us = 0;
   private hasBegun = false;
 
-  constructor(run: ClusterRun, cluster: Watched, clients: WorkloadClients, promisedMs: number) {
+  constructor(run: ClusterRun, cluster: CheckedCluster, clients: WorkloadClients, promisedMs: number) {
     this.run = run;
     this.cluster = cluster;
     this.clients = clients;
@@ -73,7 +84,12 @@ export class Outages {
   }
 
   private get dueUs(): Us {
-    return Math.max(this.excusedUs, this.clients.writes.at(-1)!.returnUs!) + this.promisedUs;
+    return (
+      Math.max(
+        this.excusedUs,
+        this.clients.writes.at(-1)?.returnUs ?? broken('an outage is timed before the first write'),
+      ) + this.promisedUs
+    );
   }
 
   private onFault(fault: FaultPlan, hosts: readonly number[]): void {
@@ -105,14 +121,10 @@ export class Outages {
     if (servers.length === 0 || pace.isIdle || !isWorking) this.excusedUs = this.nowUs;
     if (engine.nemesis.hasStopped && !isWorking) return;
     this.followNodes();
-    if (this.excusedUs < this.nowUs) countPromise(engine, 'outageMs', 'quorum-makes-no-progress');
+    if (this.excusedUs < this.nowUs) countPromise(engine, QUORUM_STALLS);
     if (this.isBroken(servers)) {
-      const hint = switchHint('raise or remove promises.outageMs');
-      engine.report('INV-RECOVERS', 'quorum-makes-no-progress', {
-        waitedUs: this.promisedUs,
-        last: lastError,
-        ...hint,
-      });
+      const args = { waitedUs: this.promisedUs, last: lastError, ...hintOf(QUORUM_STALLS) };
+      engine.report('INV-RECOVERS', QUORUM_STALLS.site, args);
       return;
     }
     if (this.nowUs + LOOK_US >= this.dueUs) this.sendProbes();
@@ -137,7 +149,7 @@ export class Outages {
     const { engine, definition } = this.run;
     const { states } = this.cluster;
     const { writes, history } = this.clients;
-    if (writes.at(-1)!.callUs <= this.disturbedUs) return false;
+    if ((writes.at(-1)?.callUs ?? 0) <= this.disturbedUs) return false;
     const committed = (this.committed ??= states?.committed ?? -1);
     const isLongAgo = this.nowUs - this.disturbedUs > definition.faultMsMax * MS;
     return voters.every(({ name }) => {
@@ -161,9 +173,9 @@ export class Outages {
   private isBroken(servers: readonly Machine[]): boolean {
     const { history, active } = this.clients;
     const sent = writesSince(history, this.dueUs, servers);
-    if (sent.length === 0) return false;
-    const patienceUs = this.run.definition.workload!.timeoutMs * MS;
-    if (this.nowUs - sent[0]!.callUs >= Math.min(patienceUs, this.promisedUs)) return true;
+    if (sent[0] === undefined) return false;
+    const patienceUs = this.clients.workload.timeoutMs * MS;
+    if (this.nowUs - sent[0].callUs >= Math.min(patienceUs, this.promisedUs)) return true;
     const failed = sent.filter((each) => !active.some(({ open }) => open === each));
     return servers.every(({ name }) => failed.some(({ node }) => node === name));
   }

@@ -2,11 +2,15 @@
 
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
+import { broken } from '../../sim/invariant.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import type { Demands } from '../run/demands.ts';
-import { countPromise, notice, switchHint } from './switches.ts';
+import type { Failure } from './check.ts';
+import { type ClusterCheck, isUnattended } from './context.ts';
+import { NO_PROGRESS } from './progress.ts';
+import { countPromise, hintOf, notice } from './switches.ts';
 
 const LISTED_FACTOR = 10;
 /** Another leader, or another phase of a batching timer, can add this much to a fast write. */
@@ -16,11 +20,28 @@ const LISTED_AFTER_US: Us = 15 * SECOND;
 const SAMPLES_MIN = 3;
 const RECENT_WRITES = 9;
 
-const latencyOf = ({ callUs, returnUs }: Attempt): Us => returnUs! - callUs;
-const medianOf = (writes: readonly Attempt[]): Us =>
-  writes.map(latencyOf).sort((one, other) => one - other)[writes.length >> 1]!;
+const STAY_SLOW: Failure = {
+  site: 'writes-stay-slow',
+  words: 'a typical write took {beforeUs} before the first fault, and still {afterUs} after {waitedUs} without a fault',
+  switch: 'promises.slowdownMax',
+};
 
-export class Slowdown {
+export const SLOWDOWN: ClusterCheck = {
+  meaning: 'After the last fault, writes become nearly as fast as they were before the first.',
+  failures: [STAY_SLOW],
+  monitor(run, cluster) {
+    if (cluster.clients === undefined || !isUnattended(run.engine.plan)) return undefined;
+    const slowdown = new Slowdown(run, cluster.clients, cluster.demands);
+    return { onRecovered: () => cluster.hasDamage || slowdown.check() };
+  },
+};
+
+const returnOf = ({ returnUs }: Attempt): Us => returnUs ?? broken('an acknowledged write has no answer');
+const medianOf = (writes: readonly Attempt[]): Us =>
+  writes.map((each) => returnOf(each) - each.callUs).sort((one, other) => one - other)[writes.length >> 1] ??
+  broken('there is no write to time');
+
+class Slowdown {
   private readonly run: ClusterRun;
   private readonly clients: WorkloadClients;
   private readonly demands: Demands;
@@ -42,22 +63,21 @@ export class Slowdown {
     nemesis.endListeners.push(note);
   }
 
-  /** To be called when the cluster has recovered from its faults, and before a restart can cure it. */
   check(): void {
     const { engine, definition } = this.run;
     const { restUsMax } = engine.subject;
     const promised = definition.promises?.slowdownMax;
     const beforeUs = this.usualLatency();
     // The time to acquire a lock depends on its holder.
-    if (beforeUs === undefined || !engine.running || !kindOf(definition.workload!).hasData) return;
-    if (promised !== undefined) countPromise(engine, 'slowdownMax', 'writes-stay-slow');
+    if (beforeUs === undefined || !engine.running || !kindOf(this.clients.workload).hasData) return;
+    if (promised !== undefined) countPromise(engine, STAY_SLOW);
     const limitUs = Math.max(beforeUs * (promised ?? LISTED_FACTOR), beforeUs + NOISE_US);
     if (!this.isSuspect(limitUs, promised !== undefined)) return;
     const waitedUs = promised === undefined ? Math.min(LISTED_AFTER_US, restUsMax) : restUsMax;
     const afterUs = this.latencyAbove(limitUs, waitedUs, promised !== undefined);
     if (afterUs === undefined) return;
-    const hint = switchHint('raise or remove promises.slowdownMax');
-    if (promised !== undefined) this.demands.stall('writes-stay-slow', { beforeUs, afterUs, waitedUs, ...hint });
+    if (promised !== undefined)
+      this.demands.stall(STAY_SLOW.site, { beforeUs, afterUs, waitedUs, ...hintOf(STAY_SLOW) });
     else
       notice(engine, `writes that stayed over ${LISTED_FACTOR} times as slow as before the first fault`, 'slowdownMax');
   }
@@ -65,9 +85,7 @@ export class Slowdown {
   /** The first writes may have waited for the first election. */
   private usualLatency(): Us | undefined {
     const { writes } = this.clients;
-    const calm = writes.filter(
-      ({ callUs, returnUs }) => callUs >= writes[0]!.returnUs! && returnUs! < (this.firstUs ?? 0),
-    );
+    const calm = writes.filter((each) => each.callUs >= returnOf(writes[0]!) && returnOf(each) < (this.firstUs ?? 0));
     return calm.length < SAMPLES_MIN ? undefined : medianOf(calm);
   }
 
@@ -77,7 +95,7 @@ export class Slowdown {
    */
   private isSuspect(limitUs: Us, isPromised: boolean): boolean {
     const since = this.clients.writes.filter(({ callUs }) => callUs >= this.lastUs);
-    const telling = since.filter(({ callUs }) => isPromised || callUs >= since[0]!.returnUs!);
+    const telling = since.filter(({ callUs }) => isPromised || callUs >= returnOf(since[0]!));
     return telling.length > 0 && medianOf(telling.slice(-SAMPLES_MIN)) > limitUs;
   }
 
@@ -92,7 +110,7 @@ export class Slowdown {
     demands.rest();
     // Writes that have become too rare to measure have not kept a promise either.
     if (isPromised && !isFast && last.length === 0)
-      demands.stall('no-progress', { waitedUs: forUs, last: clients.lastError }, true);
+      demands.stall(NO_PROGRESS.site, { waitedUs: forUs, last: clients.lastError }, true);
     return isFast || last.length < (isPromised ? 1 : SAMPLES_MIN) ? undefined : medianOf(last);
   }
 }

@@ -15,17 +15,34 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import { takeTurns } from '../clients/serving-pattern.ts';
 import type { Membership } from '../members/membership.ts';
-import { downtimeOf } from './context.ts';
+import { type ClusterCheck, downtimeOf } from './context.ts';
 import { LISTED_OUTAGE_MS } from './steadiness.ts';
-import { countPromise, notice, switchHint } from './switches.ts';
+import { countPromise, hintOf, notice } from './switches.ts';
 
+/** `listed` has the words for one that no promise rules out. */
 const STALLS = {
   partialOutageMs: {
     site: 'connected-node-makes-no-progress',
-    words: 'a cluster in which a node still reached a majority, and that acknowledged no write',
+    words: 'no write was acknowledged for {waitedUs}, although {on} still reached a majority',
+    switch: 'promises.partialOutageMs',
+    unserved: 'node',
+    listed: 'a cluster in which a node still reached a majority, and that acknowledged no write',
   },
-  nodeOutageMs: { site: 'healthy-node-does-not-serve', words: 'a healthy node that served no write under load' },
+  nodeOutageMs: {
+    site: 'healthy-node-does-not-serve',
+    words: '{on} served no write for {waitedUs} under load, although no fault was in force',
+    switch: 'promises.nodeOutageMs',
+    unserved: 'node',
+    keepsAllMoments: true,
+    listed: 'a healthy node that served no write under load',
+  },
 } as const;
+
+/** The fault that sustains the load begins this check. */
+export const STALLS_UNDER_LOAD: ClusterCheck = {
+  meaning: 'Under a sustained load, a cluster serves while a node reaches a majority, and so does each healthy node.',
+  failures: Object.values(STALLS),
+};
 
 export interface Watched {
   readonly members: Membership;
@@ -106,7 +123,7 @@ export class StallsUnderLoad {
     // An operator can stop nodes and cut links without any fault.
     if (members.hasOperator) return;
     const voters = members.activeGroups.flat();
-    if (!kindOf(run.definition.workload!).hasData || voters.some((node) => downtimeOf(run, node) !== '')) return;
+    if (!kindOf(clients.workload).hasData || voters.some((node) => downtimeOf(run, node) !== '')) return;
     const all = clients.history.slice(this.first).filter((each) => clients.script.isProgress(each));
     const writes = all.filter((each) => each.callUs >= period.fromUs && !clients.isOpen(each));
     const servers = members.serving.filter((node) => voters.includes(node) && !members.isPassive(node));
@@ -123,17 +140,15 @@ export class StallsUnderLoad {
   /** Returns whether these nodes have stalled. */
   private check(promise: keyof typeof STALLS, nodes: readonly Machine[], writes: readonly Attempt[]): boolean {
     const { engine, definition } = this.run;
-    const { site, words } = STALLS[promise];
+    const stall = STALLS[promise];
     const promisedMs = definition.promises?.[promise];
     const waitedUs = (promisedMs ?? LISTED_OUTAGE_MS) * MS;
     const spanUs = (writes.at(-1)?.callUs ?? 0) - (writes[0]?.callUs ?? 0);
-    if (promisedMs !== undefined && spanUs >= waitedUs)
-      for (const { name } of nodes) countPromise(engine, promise, site, name);
+    if (promisedMs !== undefined && spanUs >= waitedUs) for (const { name } of nodes) countPromise(engine, stall, name);
     if (!engine.running || nodes.length === 0 || !hasStalled(nodes, writes, waitedUs)) return false;
     const on = nodes.map(({ name }) => name).join(', ');
-    const hint = switchHint(`raise or remove promises.${promise}`);
-    if (promisedMs === undefined) notice(engine, `${words} for ${LISTED_OUTAGE_MS / 1_000} s`, promise);
-    else engine.report('INV-RECOVERS', site, { on, waitedUs, last: this.clients.lastError, ...hint });
+    if (promisedMs === undefined) notice(engine, `${stall.listed} for ${LISTED_OUTAGE_MS / 1_000} s`, promise);
+    else engine.report('INV-RECOVERS', stall.site, { on, waitedUs, last: this.clients.lastError, ...hintOf(stall) });
     return true;
   }
 }

@@ -11,14 +11,28 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
+import type { WorkloadClients } from '../clients/clients.ts';
 import { READER } from '../faults/further-lanes.ts';
-import type { Probed } from '../run/probe.ts';
-import { countPromise, notice, switchHint } from './switches.ts';
+import type { Failure } from './check.ts';
+import type { CheckedCluster, ClusterCheck, Monitor } from './context.ts';
+import { countPromise, hintOf, notice } from './switches.ts';
 
 export const LOOK_US: Us = 100 * MS;
 export const LISTED_OUTAGE_MS = 4_000;
 /** A healthy cluster acknowledges each of these writes. */
 const WRITES = ['append', 'add', 'put', 'enqueue', 'write'];
+
+export const NEEDLESS_ELECTION: Failure = {
+  site: 'needless-election',
+  words: '{on} won an election, although no fault had hit the leader {leader} or its quorum',
+  switch: 'promises.stableLeader',
+};
+
+export const STEADINESS: ClusterCheck = {
+  meaning: 'After a quiet stretch, a leader stays in office until a fault hits it or its quorum.',
+  failures: [NEEDLESS_ELECTION],
+  monitor: (run, cluster) => cluster.clients && new Steadiness(run, cluster, cluster.clients),
+};
 
 /** The time since the cluster was last known to be healthy. */
 interface Period {
@@ -42,15 +56,17 @@ export function writesSince(history: readonly Attempt[], fromUs: Us, nodes: read
     .filter((each) => !isOk(each) && WRITES.includes(each.input.op) && nodes.some(({ name }) => name === each.node));
 }
 
-export class Steadiness {
+class Steadiness implements Monitor {
   private readonly run: ClusterRun;
-  private readonly cluster: Probed;
+  private readonly cluster: CheckedCluster;
+  private readonly clients: WorkloadClients;
   private period: Period | undefined;
 
-  constructor(run: ClusterRun, cluster: Probed) {
+  constructor(run: ClusterRun, cluster: CheckedCluster, clients: WorkloadClients) {
     const { nemesis, world } = run.engine;
     this.run = run;
     this.cluster = cluster;
+    this.clients = clients;
     nemesis.fireListeners.push((fault, hosts) => {
       if (nemesis.kindOf(fault).ordinary === 'load' && fault.kind !== READER) return;
       if (!isAbsence(fault, nemesis.kindOf(fault))) this.period = undefined;
@@ -60,7 +76,7 @@ export class Steadiness {
     });
   }
 
-  onHealthy(): void {
+  afterQuiet(): void {
     const { nowUs, machines } = this.run.engine.world;
     this.period = {
       beganUs: nowUs,
@@ -69,7 +85,7 @@ export class Steadiness {
       excusedUs: nowUs,
     };
     if (this.run.definition.promises?.stableLeader && this.period.leader !== undefined)
-      countPromise(this.run.engine, 'stableLeader', 'needless-election');
+      countPromise(this.run.engine, NEEDLESS_ELECTION);
     if (this.run.definition.promises?.outageMs === undefined) this.look(this.period);
   }
 
@@ -80,9 +96,9 @@ export class Steadiness {
     const args: FindingFacts = {
       on: engine.world.machines[host]!.name,
       leader: leader.name,
-      ...switchHint('remove promises.stableLeader'),
+      ...hintOf(NEEDLESS_ELECTION),
     };
-    if (definition.promises?.stableLeader) engine.report('INV-RECOVERS', 'needless-election', args);
+    if (definition.promises?.stableLeader) engine.report('INV-RECOVERS', NEEDLESS_ELECTION.site, args);
     else notice(engine, 'an election, although no fault had hit the leader or its quorum', 'stableLeader');
     this.period = undefined;
   }
@@ -90,7 +106,7 @@ export class Steadiness {
   /** A stall counts only if a write has failed that was sent to a healthy node after the whole time. */
   private look(period: Period): void {
     const { engine } = this.run;
-    const { history, writes, active, pace, isWorking } = this.cluster.clients!;
+    const { history, writes, active, pace, isWorking } = this.clients;
     const healthy = this.healthyQuorum();
     if (period !== this.period || healthy.length === 0) return;
     if (pace.isIdle || !isWorking) period.excusedUs = engine.world.nowUs;

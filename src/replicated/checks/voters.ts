@@ -1,12 +1,10 @@
 /** A node with a wrong list of voters serves like any other, until it counts a wrong quorum in an election. */
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { type NodeState, READY } from '../../system/definition/cluster.ts';
+import type { NodeState } from '../../system/definition/cluster.ts';
 import { inOnlyOne } from '../../system/definition/hosts.ts';
 import type { Listing } from '../members/member-changes.ts';
-import type { KnownStates } from '../states/disagreement.ts';
-import type { Check, Open } from './check.ts';
-import type { Members } from './context.ts';
-import { propertyHint } from './switches.ts';
+import { type KnownStates, type Members, type StateCheck, stateCheck } from './state-check.ts';
 
 interface Report {
   readonly name: string;
@@ -31,7 +29,7 @@ function reportsOf(cluster: Members, states: KnownStates): Report[] {
   return reports.length > 0 ? reports : leaders.flatMap(reportOf);
 }
 
-function mismatchOf(cluster: Members, states: KnownStates): Open['args'] | undefined {
+function mismatchOf(cluster: Members, states: KnownStates): FindingFacts | undefined {
   const { members } = cluster;
   const [first, ...others] = reportsOf(cluster, states);
   if (first === undefined) return undefined;
@@ -57,16 +55,12 @@ function mismatchOf(cluster: Members, states: KnownStates): Open['args'] | undef
   return undefined;
 }
 
-/** All members must report the same voters, and those must agree with the changes that were acknowledged. */
-export function votersCheck(cluster: Members, states: KnownStates): Check {
-  return {
-    item: 'voters',
-    nodes: cluster.members.quorumGroup,
-    isMet: () => mismatchOf(cluster, states) === undefined,
-    attempt(open) {
-      const mismatch = mismatchOf(cluster, states);
-      const outcome = mismatch && { site: READY.voters, args: { ...mismatch, ...propertyHint(READY.voters) } };
-      return new Map(open.map((node) => [node, outcome ?? 'proved']));
-    },
-  };
-}
+export const VOTERS: StateCheck = stateCheck({
+  name: 'voters agree',
+  meaning: 'All members report the same `voters`, and those agree with the changes that were acknowledged.',
+  words: 'the lists of voters were wrong after all faults had ended: {pending}',
+  moments: ['recovery', 'end'],
+  followsWrites: true,
+  compares: ({ voters }) => voters !== undefined,
+  begin: (cluster, states) => () => mismatchOf(cluster, states),
+});

@@ -3,25 +3,25 @@
  * each partition and size, and through each member unless only a leader takes it.
  */
 
-import { allows } from '../../engine/histories/workloads/allowances.ts';
-import { type Attempt, isOk, nameOf, partitionOf } from '../../engine/histories/workloads/attempt.ts';
+import {
+  type Attempt,
+  isOk,
+  nameOf,
+  partitionOf,
+  type WorkloadInput,
+} from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { kindOfWrite } from '../clients/serving-pattern.ts';
+import { broken } from '../../sim/invariant.ts';
+import { kindOfWrite, ServingPattern } from '../clients/serving-pattern.ts';
 import type { Steps, Trial } from '../workloads/script.ts';
 import type { Values } from '../workloads/values.ts';
-import {
-  type Check,
-  type CheckResult,
-  type CheckResults,
-  type Open,
-  REJECTS_WRITES,
-  rejectsWrites,
-  STALLED_WRITE,
-  stalledWrite,
-} from './check.ts';
-import type { CheckContext } from './context.ts';
+import { answerCount } from './answers.ts';
+import type { Attempts, CheckResult, CheckResults, Failure, Open } from './check.ts';
+import type { CheckContext, ClientCheck } from './context.ts';
+import { isActiveVoter } from './state-check.ts';
+import { hintOf, isOff } from './switches.ts';
 
 /** What one node has done with a trial. */
 interface Tried {
@@ -29,14 +29,62 @@ interface Tried {
   readonly failed: Attempt | undefined;
 }
 
-export function writeChecks(context: CheckContext, isLast: boolean): Check[] {
-  const { script, first, values, workload } = context.reader.clients;
-  const checks: WriteCheck[] = [];
-  if (context.cluster.mayBeUnavailable) return checks;
-  const trials = script.trials(first.draw, isLast);
-  const large = values.hasLarge ? [() => withLargeValues(trials[0]!(), values, workload.valueBytesMax)] : [];
-  for (const trial of [...trials, ...large]) checks.push(new WriteCheck(context, trial, checks[0]));
-  return checks;
+const STALLED: Failure = {
+  site: 'operation-makes-no-progress',
+  words: '{pending}, although all faults have ended and other writes succeed',
+  unserved: 'cluster',
+};
+
+const REJECTED: Failure = {
+  site: 'node rejects writes',
+  words: '{pending}, although all faults have ended and followers have served it',
+  switch: 'allow',
+  unserved: 'node',
+  isAfterWrites: true,
+};
+
+/** A write may hide a loss, so this follows the other checks. */
+export const WRITES: ClientCheck = {
+  meaning:
+    'Each kind and size of write succeeds. That includes every partition, the keys whose writes had failed, and the followers that had accepted writes before.',
+  failures: [STALLED, REJECTED],
+  moments: ['last'],
+  begin(context) {
+    const { script, first, values, workload } = context.reader.clients;
+    const all: WriteAttempts[] = [];
+    if (context.cluster.mayBeUnavailable) return all;
+    const trials = script.trials(first.draw, context.endsRun);
+    const plain = (): Steps<unknown> => trials[0]?.() ?? broken('a workload with large values has no write');
+    const large = values.hasLarge ? [() => withLargeValues(plain(), values, workload.valueBytesMax)] : [];
+    for (const trial of [...trials, ...large]) all.push(new WriteAttempts(context, trial, all[0]));
+    return all;
+  },
+  /** Repeats the latest write of each kind through each voter. Followers may reject those that they have never served. */
+  async real({ clients, states, expectedSite, asked, isWrite, repeat }) {
+    if (expectedSite !== STALLED.site && expectedSite !== REJECTED.site) return undefined;
+    const voters = asked().filter((node) => isActiveVoter(states, node));
+    const pattern = new ServingPattern([], clients.history);
+    const writes = clients.history.filter(({ input }) => isWrite(input) && input.op !== 'fill');
+    for (const write of new Map(writes.map((each) => [kindOfWrite(each), each])).values()) {
+      const failing: Machine[] = [];
+      for (const node of voters) if (!isOk(await repeat(node, write.input))) failing.push(node);
+      const served = voters.length - failing.length;
+      if (served === 0) return stalledWrite(write.input, clients.lastError);
+      if (failing[0] !== undefined && (served > 1 || pattern.followersWrite(write)))
+        return rejectsWrites(failing[0], write.input, clients.lastError);
+    }
+    return undefined;
+  },
+};
+
+function stalledWrite(input: WorkloadInput, last: string): Open {
+  const where = 'partition' in input ? ` in partition ${input.partition}` : '';
+  return { site: STALLED.site, args: { pending: `no node acknowledges the operation ${nameOf(input)}${where}`, last } };
+}
+
+function rejectsWrites({ name }: Machine, input: WorkloadInput, last: string): Open {
+  const pending = `${name} fails the operation ${nameOf(input)}`;
+  return { site: REJECTED.site, args: { on: name, pending, last, ...hintOf(REJECTED) } };
 }
 
 /** Most values are small, so a write that is merely repeated would get through with one of those. */
@@ -45,31 +93,31 @@ function* withLargeValues(steps: Steps<unknown>, values: Values, bytes: number):
     if (typeof next.value !== 'number') values.enlarge(next.value, bytes);
 }
 
-class WriteCheck implements Check {
+class WriteAttempts implements Attempts {
   readonly item = 'writes';
+  readonly count = answerCount(this.item);
   readonly triesExcused = true;
   readonly nodes: readonly Machine[];
   readonly extraMs: number;
   private readonly context: CheckContext;
   private readonly trial: Trial;
   /** The check of the plainest write. Followers that reject that one are not bothered with the others. */
-  private readonly plain: WriteCheck | undefined;
+  private readonly plain: WriteAttempts | undefined;
   private readonly tried = new Map<Machine, Tried>();
   private hasWorked = false;
   private haveSeveralWorked = false;
 
-  constructor(context: CheckContext, trial: Trial, plain: WriteCheck | undefined) {
-    const workload = context.run.definition.workload!;
+  constructor(context: CheckContext, trial: Trial, plain: WriteAttempts | undefined) {
     this.context = context;
     this.trial = trial;
     this.plain = plain;
     this.nodes = context.cluster.members.serving;
-    this.extraMs = kindOf(workload).heldMs ?? 0;
+    this.extraMs = kindOf(context.workload).heldMs ?? 0;
   }
 
   attempt(open: readonly Machine[]): CheckResults {
     const { cluster, reader, run } = this.context;
-    const asksAll = !allows(run.definition.workload!, REJECTS_WRITES) && this.plain?.doFollowersWrite !== false;
+    const asksAll = !isOff(REJECTED, run.definition) && this.plain?.doFollowersWrite !== false;
     const latest = reader.clients.writes.at(-1)?.node;
     const rankOf = (node: Machine): number => (node.name === latest ? 0 : this.isDue(node) ? 1 : 2);
     const asked = open.filter((node) => cluster.members.asked.includes(node));
@@ -102,11 +150,12 @@ class WriteCheck implements Check {
   }
 
   /** Two nodes may have led one after the other, so the first must then work once more. */
-  private learnFrom(served: readonly Machine[]): void {
-    if (this.haveSeveralWorked || served.length < 2 || (served.length === 2 && !this.send(served[0]!))) return;
+  private learnFrom([first, ...others]: readonly Machine[]): void {
+    if (this.haveSeveralWorked || first === undefined || others.length === 0) return;
+    if (others.length === 1 && !this.send(first)) return;
     this.haveSeveralWorked = true;
-    for (const attempt of this.tried.get(served[0]!)!.attempts)
-      this.context.pattern.followersTake.add(kindOfWrite(attempt));
+    const { attempts } = this.tried.get(first) ?? broken(`${first.name} has served without a trial`);
+    for (const attempt of attempts) this.context.pattern.followersTake.add(kindOfWrite(attempt));
   }
 
   private send(node: Machine): boolean {
@@ -142,8 +191,8 @@ class WriteCheck implements Check {
     const tried = this.tried.get(node);
     if (!this.hasWorked) return this.stalled();
     if (tried !== undefined && tried.failed === undefined) return this.prove(node, tried, asksAll);
-    if (tried === undefined || !asksAll || !this.isDue(node)) return cluster.excuseOf(node) ?? 'not-asked';
-    const failed = tried.failed!;
+    const failed = tried?.failed;
+    if (failed === undefined || !asksAll || !this.isDue(node)) return cluster.excuseOf(node) ?? 'not-asked';
     if (this.isVoter(node) && !pattern.followersWrite(failed)) return 'leader-only';
     return rejectsWrites(node, failed.input, this.errorOf(failed));
   }
@@ -153,9 +202,9 @@ class WriteCheck implements Check {
     const checks = checksIn(run.engine.world);
     for (const attempt of attempts) {
       const where = { partition: partitionOf(attempt), operation: nameOf(attempt.input) };
-      checks.compared('member', STALLED_WRITE, where);
+      checks.compared('member', STALLED.site, where);
       if (asksAll && pattern.followersWrite(attempt))
-        checks.compared('member', REJECTS_WRITES, { ...where, member: node.name });
+        checks.compared('member', REJECTED.site, { ...where, member: node.name });
     }
     return 'proved';
   }
@@ -163,7 +212,8 @@ class WriteCheck implements Check {
   /** The node that has got furthest says most, because the others may only be followers. */
   private stalled(): Open {
     const [furthest] = [...this.tried.values()].sort((one, other) => other.attempts.length - one.attempts.length);
-    const failed = furthest?.failed ?? this.context.reader.clients.history.at(-1)!;
+    const failed =
+      furthest?.failed ?? this.context.reader.clients.history.at(-1) ?? broken('writes stall without any request');
     return stalledWrite(failed.input, this.errorOf(failed));
   }
 

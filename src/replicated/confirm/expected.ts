@@ -10,10 +10,9 @@ import { type FindingFacts, writeFacts } from '../../plan/finding-facts.ts';
 import { areOneMessage, messageDigest, tagOf } from '../../plan/message-digest.ts';
 import { failureAt } from '../../plan/same-failure.ts';
 import { MASK } from '../../plan/secrets/masking.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { STATE_RULES } from '../../system/definition/state-rules.ts';
-import { REJECTS_WRITES, STALLED_WRITE } from '../checks/check.ts';
+import { CLUSTER_CHECKS, isOfStates, MEMBER_CHECKS } from '../checks/table.ts';
 import type { Expected } from './schedule.ts';
 
 export interface RealFinding {
@@ -23,13 +22,6 @@ export interface RealFinding {
 }
 
 export const STAYS_DOWN = 'service-stays-down';
-export const NO_PROGRESS = 'no-progress';
-/** A scenario has this one name for all stalls, which differ in their reasons. */
-export const ANY_STALL = 'not-healthy';
-
-export const OF_WRITES: readonly string[] = [STALLED_WRITE, REJECTS_WRITES];
-const OF_CLIENTS = [STAYS_DOWN, NO_PROGRESS, ANY_STALL, 'no-final-read', 'node-does-not-answer', ...OF_WRITES];
-const OF_LAST_STATES: readonly string[] = [READY.converge, READY.voters];
 
 /** A real run cannot read states from memory, nor those of `exposeState`. */
 export const hasReadableStates = ({ state }: SystemDefinition): boolean =>
@@ -107,7 +99,10 @@ export function isCheckable({ property, site, end }: Expected, definition: Syste
   // A real run cannot know when its cluster is calm.
   if (property === 'INV-WORKLOAD') return !isOfErrors(site);
   const hasStates = hasReadableStates(definition);
-  if (property === 'INV-RECOVERS') return OF_CLIENTS.includes(site) || (hasStates && OF_LAST_STATES.includes(site));
+  if (property === 'INV-RECOVERS') {
+    const made = [...MEMBER_CHECKS, ...CLUSTER_CHECKS].filter((check) => (isOfStates(check) ? hasStates : check.real));
+    return site === STAYS_DOWN || made.some(({ failures }) => failures.some((each) => each.site === site));
+  }
   const isRule = STATE_RULES.some(({ name }) => name === site);
   return property === 'INV-ALWAYS' && hasStates && (isRule || Object(definition.properties?.[site]).when === 'always');
 }

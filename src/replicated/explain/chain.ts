@@ -4,6 +4,7 @@ import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { exitsMeant } from '../../system/explain/exits-meant.ts';
+import { failureOf } from '../checks/table.ts';
 import { withActs } from './acts.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { ofBrokenRule } from './broken-rule.ts';
@@ -38,8 +39,6 @@ const RULES = [
 ];
 const [SLEEPS_SHOWN, NOTES_SHOWN, TROUBLES_SHOWN] = [2, 2, 3];
 const OF_WORKLOAD = /^INV-(WORKLOAD|QUORUM-SERVES|WRITE-NEEDS-QUORUM)$/;
-const OF_RECOVERY =
-  /no-(progress|final-read)$|^(catch-up-needs-a-write|writes-stay-slow|not-healthy|node-does-not-answer|node rejects writes|needless-election)$/;
 
 /** Threads that were put to sleep or held. Among many, only the last ones on the nodes concerned are shown. */
 function threadLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
@@ -93,9 +92,11 @@ function installLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
 /** Whether a check of firedrill's own has found the nodes at fault, and no check that a user or a scenario has written. */
 export function isOfNodes(run: FailedRun, hasWorkload: boolean): boolean {
   const { property, site } = run.finding;
+  const failure = failureOf(run.finding);
+  if (failure !== undefined && !failure.keepsAllMoments) return true;
   if (Object.values<string>(READY).includes(site) || exitsMeant(run).length > 0) return true;
   const isOfLinux = property === 'INV-NO-EXCEPTION' && run.records.some(({ event }) => event?.type === 'write');
-  return hasWorkload && (isOfLinux || OF_WORKLOAD.test(property) || OF_RECOVERY.test(site));
+  return hasWorkload && (isOfLinux || OF_WORKLOAD.test(property));
 }
 
 /** The line of the config that would allow this exit or answer. */

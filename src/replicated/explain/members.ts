@@ -2,8 +2,8 @@
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import { changesMembers, inOnlyOne } from '../../system/definition/hosts.ts';
+import { VOTERS } from '../checks/voters.ts';
 import { answerLink } from './calls.ts';
 import type { Scene } from './scene.ts';
 
@@ -69,7 +69,7 @@ export function withMembers(scene: Scene, chain: Chain): Chain {
   if (chain.isLocal) return chain;
   const { property, site } = scene.run.finding;
   const changes = changesUntil(scene, chain.end.atUs);
-  if (site === READY.voters) return withDispute(scene, chain, changes);
+  if (site === VOTERS.name) return withDispute(scene, chain, changes);
   const last = changes.filter(({ state }) => state.event.role === 'leader').slice(-1);
   const named = property === 'INV-RECOVERS' ? [chain.end.host] : [];
   return {

@@ -2,30 +2,27 @@
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
+import { failureOf } from '../checks/table.ts';
 import { answerLink, errorIn } from './calls.ts';
 import type { Scene } from './scene.ts';
 import { leaderAtEnd } from './stalls.ts';
 
 const NODES_SHOWN = 5;
-/** These checks fail because a node does not serve, while the cluster may. */
-const OF_NODES =
-  /^(no-final-read|node-does-not-answer|node rejects writes|healthy-node-does-not-serve|connected-node-makes-no-progress)/;
-const OF_CLUSTER = /no-progress$|^not-healthy$/;
 const READS = /^(get|read|list|dump|committed|transact)$/;
 
 /** The last error from each node that has not answered such a request since. An outage has many steps, and gets only the last error. */
 export function refusalLinks(scene: Scene, { end }: Chain): Link[] {
-  const { property, site, args } = scene.run.finding;
-  const isOutage = property === 'INV-QUORUM-SERVES' || OF_CLUSTER.test(site);
-  if (!isOutage && !OF_NODES.test(site)) return [];
+  const { property, args } = scene.run.finding;
+  const unserved = property === 'INV-QUORUM-SERVES' ? 'cluster' : failureOf(scene.run.finding)?.unserved;
+  if (unserved === undefined) return [];
   const isMeant = (op: string, node: string | undefined): boolean =>
-    op !== 'action' && (site === 'no-final-read' ? READS.test(op) : node === (readFacts(args).on ?? node));
+    op !== 'action' && (unserved === 'reads' ? READS.test(op) : node === (readFacts(args).on ?? node));
   const asked = scene.all('outcome').filter(({ atUs, event }) => atUs <= end.atUs && isMeant(event.op, event.node));
   const last = [...new Map(asked.map((each) => [`${each.event.node} ${each.event.op}`, each])).values()];
   const failed = last
     .filter((each) => !each.event.isOk && errorIn(scene, each) !== '')
     .sort((one, other) => one.place - other.place);
-  if (!OF_NODES.test(site)) return ofCluster(scene, failed);
+  if (unserved === 'cluster') return ofCluster(scene, failed);
   const ofEach = [...new Map(failed.map((each) => [each.event.node, each])).values()];
   return ofEach.slice(-NODES_SHOWN).map((each) => ({ ...answerLink(scene, each, RANK.evidence), isWhole: true }));
 }

@@ -7,10 +7,13 @@ import { durationText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { SECOND } from '../../sim/time.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import { termText } from '../../system/definition/terms.ts';
 import { FAILS } from '../../system/explain/printed-words.ts';
 import { firstRefusedWrite, namedHosts, outageBegin, suspectFromUs } from '../../system/explain/suspect-times.ts';
+import { NOT_APPLIED } from '../checks/applied.ts';
+import { NOT_HEALTHY } from '../checks/progress.ts';
+import { NEEDLESS_ELECTION } from '../checks/steadiness.ts';
+import { VOTERS } from '../checks/voters.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
@@ -109,7 +112,7 @@ export const leaderAtEnd = (scene: Scene): number | undefined =>
 /** A node that does not apply its entries has committed as many as the one that it is compared with. */
 function laggingHost(scene: Scene, commitOf: (host: number) => number): number | undefined {
   const { site, args } = scene.run.finding;
-  if (site === READY.applied) return scene.hostOf(readFacts(args).on);
+  if (site === NOT_APPLIED.site) return scene.hostOf(readFacts(args).on);
   return namedHosts(scene.run).sort((one, other) => commitOf(one) - commitOf(other))[0];
 }
 
@@ -117,12 +120,12 @@ export function ofLag(scene: Scene): Chain | undefined {
   const { property, site, atUs: toUs } = scene.run.finding;
   const commitOf = (host: number): number => scene.stateOf(host, toUs)?.commit ?? -1;
   const host = laggingHost(scene, commitOf);
-  if (property !== 'INV-RECOVERS' || site === 'needless-election' || host === undefined) return undefined;
+  if (property !== 'INV-RECOVERS' || site === NEEDLESS_ELECTION.site || host === undefined) return undefined;
   const leader = leaderAtEnd(scene) ?? host;
   const states = scene.on(host, 0, toUs, 'state');
   const stuck = states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1];
   const stuckUs = stuck?.atUs ?? 0;
-  const isBehind = site !== READY.voters && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
+  const isBehind = site !== VOTERS.name && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
   const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
   // A node that was down reports its last commit number only afterwards, so the story then begins at its stop.
   const reported = states.findLast(({ atUs }) => atUs < stuckUs);
@@ -203,7 +206,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
   return {
     // The sentence of a failed health check would only quote the last error of a client.
     symptom:
-      run.finding.site === 'not-healthy' && namedHosts(run).length === 0
+      run.finding.site === NOT_HEALTHY.site && namedHosts(run).length === 0
         ? `No write was acknowledged in the last ${durationText(toUs - last.atUs)} of the run`
         : undefined,
     opening: `The last write was acknowledged at ${secondsText(last.atUs)}.`,

@@ -8,6 +8,7 @@ import { SECOND } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { BALLOT_HINT, termText } from '../../system/definition/terms.ts';
 import { kindsOf } from '../../system/explain/losses.ts';
+import { failureOf } from '../checks/table.ts';
 import { callLink } from './calls.ts';
 import { electionLink, electionsUntil, voteLinks, wonUs } from './elections.ts';
 import { lossLinks, markedCalls } from './files.ts';
@@ -102,7 +103,8 @@ export function ofWrongState(scene: Scene): Chain | undefined {
     .on(host ?? -1, 0, atUs, 'state')
     .slice(-2)
     .map((each) => scene.linkAfter(each, scene.run.records[each.place]!.text, RANK.evidence));
-  if (!Object.values<string>(READY).includes(site) || before === undefined || now === undefined) return undefined;
+  const isReady = Object.values<string>(READY).includes(site) || failureOf(scene.run.finding)?.switch === 'properties';
+  if (!isReady || before === undefined || now === undefined) return undefined;
   const { facts, links } = electionsUntil(scene, before.atUs, atUs);
   return {
     facts,

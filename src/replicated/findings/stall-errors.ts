@@ -6,8 +6,8 @@ import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
 import { readableLine } from '../../plan/log-line.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { cut } from '../../report/explain/words.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import { lastErrorIn } from '../../system/explain/last-error.ts';
+import { CONVERGENCE } from '../checks/convergence.ts';
 
 const RECENT_LINES = 200;
 const LENGTH_MAX = 240;
@@ -24,7 +24,7 @@ function mostFrequent(lines: readonly string[]): string {
 
 /** `logs` are those of all nodes. `own` is the one among them whose node has stalled, if the others have not. */
 export function stallErrorOf(site: string, logs: readonly Log[], own: Log | undefined): FindingFacts {
-  if (own !== undefined && site !== READY.converge) return nonEmpty({ printed: lastErrorIn(own) });
+  if (own !== undefined && site !== CONVERGENCE.name) return nonEmpty({ printed: lastErrorIn(own) });
   const common = (): string => mostFrequent(logs.flatMap(recentErrorsIn));
   if (own === undefined) return nonEmpty({ printed: common() });
   // An error from which another node has recovered is most likely a trace of the faults.

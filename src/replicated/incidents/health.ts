@@ -2,7 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { ServiceTimes } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import { noWrite } from '../checks/check.ts';
+import { noWrite } from '../checks/progress.ts';
 import type { Cluster } from '../run/cluster.ts';
 import { isOptional, MARK } from './terms.ts';
 
@@ -71,7 +71,7 @@ export class Health {
     const isHealthy = !hasFault && this.lack === '';
     if (isHealthy && !this.isHealthy) {
       if (nemesis.firstFiredUs >= 0) this.recoveryUs = Math.max(this.recoveryUs, world.nowUs - this.calmFromUs);
-      this.cluster.outages?.onHealthy();
+      for (const each of this.cluster.monitors) each.onHealthy?.();
       world.mark(MARK.healthy, -1);
     }
     this.isHealthy = isHealthy;

@@ -12,6 +12,7 @@ import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-kinds.ts';
+import { NOT_HEALTHY } from '../checks/progress.ts';
 import type { Cluster } from '../run/cluster.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
@@ -249,7 +250,7 @@ export class ClusterSubject extends ScenarioSubject {
     if (engine.running) cluster.clients!.check();
     if (engine.running && !health.isHealthy) cluster.demands.checkAdapter?.(true);
     if (!engine.running || health.isHealthy) return;
-    engine.report('INV-RECOVERS', 'not-healthy', {
+    engine.report('INV-RECOVERS', NOT_HEALTHY.site, {
       waitedUs: limitUs(),
       pending: health.lack,
       ...this.complaintOf(this.servers),

@@ -8,21 +8,17 @@ import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { LEASE_NOT_WATCHED, leaseEventsIn } from '../../engine/histories/workloads/watched-leases.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import type { Nodes } from '../checks/context.ts';
+import type { CheckedCluster } from '../checks/context.ts';
+import { promiseOf } from '../checks/switches.ts';
+import { FAILURES, isOfStates, isOn, MEMBER_CHECKS } from '../checks/table.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import { accountForRules } from '../rules/coverage.ts';
-import type { NodeStates } from '../states/states.ts';
 
 /** Fewer requests of a rare operation may all have met a fault. */
 const REQUESTS_MIN = 10;
 
-interface Accounted extends Nodes {
-  readonly clients: WorkloadClients | undefined;
-  readonly states: NodeStates | undefined;
-}
-
 /** Only a run that has come to its end can say that the occasion of a check has come. */
-export function accountForCluster(run: ClusterRun, cluster: Accounted, hasEnded: boolean): void {
+export function accountForCluster(run: ClusterRun, cluster: CheckedCluster, hasEnded: boolean): void {
   const { definition, engine } = run;
   const { clients, states, members } = cluster;
   const checks = checksIn(engine.world);
@@ -33,8 +29,10 @@ export function accountForCluster(run: ClusterRun, cluster: Accounted, hasEnded:
     hasWrites && cluster.excuseOf(node) === undefined && !members.isPassive(node);
   if (states !== undefined || (clients !== undefined && cluster.nodes.length > 1))
     accountForRules(run, states, members.quorumGroup.filter(isDue));
-  for (const [name, value] of Object.entries(definition.promises ?? {}))
-    if (value !== undefined && value !== false) checks.leftOut('promise', name, 'no run had an occasion');
+  for (const promise of FAILURES.flatMap((failure) => promiseOf(failure) ?? []))
+    if (definition.promises?.[promise]) checks.leftOut('promise', promise, 'no run had an occasion');
+  for (const check of states === undefined ? [] : MEMBER_CHECKS.filter(isOfStates))
+    if (check.whyIdle !== undefined && isOn(check, definition)) checks.leftOut('rule', check.name, check.whyIdle);
   for (const [name, property] of Object.entries(definition.properties ?? {})) {
     if (property === false) checks.leftOut('rule', name, 'the config has false under "properties"');
     else if (hasEnded && property.when === 'always') checks.due('property', name, 'no state was read');

@@ -1,4 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { NodeCopy } from '../../engine/narrator.ts';
 import { isOnlyCheck } from '../../plan/cluster-episodes.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
@@ -6,7 +7,8 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { broken } from '../../sim/invariant.ts';
+import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { clientNames, nodeHostsOf } from '../../system/definition/hosts.ts';
 import { dueMark, MOMENTS } from '../../system/definition/roles.ts';
@@ -15,9 +17,8 @@ import { Sightings } from '../../system/faults/sightings.ts';
 import type { Evidence } from '../../system/run/evidence.ts';
 import type { Absence } from '../../system/run/exits.ts';
 import type { ClusterPhases, ClusterRun } from '../../system/run/replication.ts';
-import { Outages } from '../checks/outages.ts';
-import { Slowdown } from '../checks/slowdown.ts';
-import { switchHint } from '../checks/switches.ts';
+import { isUnattended, type Monitor } from '../checks/context.ts';
+import { CLUSTER_CHECKS, isOn } from '../checks/table.ts';
 import { WorkloadClients } from '../clients/clients.ts';
 import { Copies } from '../copies/copies.ts';
 import { PowerCut } from '../copies/power-cut.ts';
@@ -36,17 +37,9 @@ import { Claims } from './claims.ts';
 import { Demands } from './demands.ts';
 import { Ending } from './ending.ts';
 import { workInEpisodes } from './episodes.ts';
-import { healQuorum, isLasting } from './healed-quorum.ts';
 import { Operator, type Request } from './operator.ts';
 import { probe } from './probe.ts';
 import { QuietStretches } from './quiet-stretches.ts';
-
-/** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
-const QUORUM_TRIES = 3;
-const QUORUM_TRY_US = 2 * SECOND;
-
-/** `shell` and `runbook` on a healthy cluster have an operator too, who is not in the plan. */
-const isUnattended = ({ operator, faults }: RunPlan): boolean => operator === null && faults.length > 0;
 
 const hasKind = ({ faults }: RunPlan, kind: string): boolean => faults.some((fault) => fault.kind === kind);
 
@@ -63,7 +56,7 @@ function followsValues(run: ClusterRun): boolean {
 const clusters = new WeakMap<World, Cluster>();
 
 /** The cluster of a run that has started. */
-export const clusterOf = (world: World): Cluster => clusters.get(world)!;
+export const clusterOf = (world: World): Cluster => clusters.get(world) ?? broken('this run has no cluster');
 
 /** What a workload, the nodes' states and damaged disks add to the phases of a run. Without them it does nothing. */
 export class Cluster implements ClusterPhases {
@@ -78,8 +71,7 @@ export class Cluster implements ClusterPhases {
   readonly evidence: Evidence;
   readonly powerCut: PowerCut | undefined;
   readonly stretches: QuietStretches | undefined;
-  readonly outages: Outages | undefined;
-  readonly slowdown: Slowdown | undefined;
+  readonly monitors: readonly Monitor[];
   readonly calls = { starts: 0, work: 0 };
   private countedCalls = 0;
   private readonly errors: UnexplainedErrors | undefined;
@@ -119,14 +111,10 @@ export class Cluster implements ClusterPhases {
     if (hasClients) Sightings.watch(engine);
     const { plan } = engine;
     this.copies = this.clients && followsValues(run) ? new Copies(engine, this, this.clients.history) : undefined;
-    this.powerCut = this.copies && new PowerCut(engine, this, this.clients!, this.copies);
+    this.powerCut = this.clients && this.copies && new PowerCut(engine, this, this.clients, this.copies);
     const isChecked = plan.faults.some(({ kind }) => kind === ROUND || isOnlyCheck(kind));
     this.stretches = isChecked && !plan.cluster.operated ? new QuietStretches(run, this) : undefined;
-    // An operator can stop nodes and cut links without any fault.
-    const watched = isUnattended(plan) ? this.clients : undefined;
-    const outageMs = definition.promises?.outageMs;
-    this.outages = watched && outageMs !== undefined ? new Outages(run, this, watched, outageMs) : undefined;
-    this.slowdown = watched && new Slowdown(run, watched, this.demands);
+    this.monitors = CLUSTER_CHECKS.flatMap((check) => (isOn(check, definition) && check.monitor?.(run, this)) || []);
     this.elections = awaitsElection(plan) ? new ElectionSteps(engine, this.members.quorumGroup) : undefined;
     clusters.set(world, this);
     Object.assign(subject.surface, {
@@ -186,14 +174,18 @@ export class Cluster implements ClusterPhases {
     if (mark !== MOMENTS.election && mark !== MOMENTS.acknowledgement) return;
     this.overlaps?.onMark(mark, host);
     if (mark === MOMENTS.acknowledgement) {
-      this.outages?.onAcknowledgement();
-      this.copies?.onAcknowledgement(this.clients!.writes.at(-1)!);
-      this.powerCut?.onAcknowledgement(this.clients!.writes.at(-1)!);
-    } else this.stretches?.steadiness.onElection(host);
+      for (const each of this.monitors) each.onAcknowledgement?.();
+      this.copies?.onAcknowledgement(this.lastWrite);
+      this.powerCut?.onAcknowledgement(this.lastWrite);
+    } else for (const each of this.monitors) each.onElection?.(host);
     const { world, nemesis } = this.engine;
     for (const [index, { after, atMs }] of this.run.definition.strikes.entries())
       if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= nemesis.originUs + atMs * MS)
         nemesis.onMark(dueMark(index), host);
+  }
+
+  private get lastWrite(): Attempt {
+    return this.clients?.writes.at(-1) ?? broken('an acknowledgement comes without a write');
   }
 
   /** Begins an action of the adapter, unless it must wait for another. */
@@ -238,19 +230,8 @@ export class Cluster implements ClusterPhases {
     this.countedCalls = total;
   }
 
-  /** While a minority stays faulty, the other nodes must accept writes. */
   checkQuorum(): void {
-    const { clients, engine, members } = this;
-    const { nemesis, plan, world } = engine;
-    if (!this.run.definition.healQuorum || clients === undefined) return;
-    nemesis.callOff(plan.faults.filter((fault) => !isLasting(fault)).map(({ label }) => label));
-    // An action may be about to change who votes.
-    if (!this.demands.wait(() => !clients.isActing) || members.electorates.length > 1) return;
-    if (this.hasDamage) return;
-    const voters = members.voters.map(({ id }) => id);
-    if (!engine.running || !healQuorum(engine, voters)) return;
-    for (let tries = 0; tries < QUORUM_TRIES && engine.advance(world.nowUs + QUORUM_TRY_US); tries++)
-      this.demands.write('quorum-makes-no-progress', undefined, switchHint('remove healQuorum'));
+    for (const each of this.monitors) each.beforeHealing?.();
   }
 
   catchUp(isHit: () => boolean): void {

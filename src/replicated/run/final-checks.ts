@@ -1,11 +1,10 @@
 import { checksIn } from '../../plan/facts/check-log.ts';
-import type { Excuse, ExcusedItem, ReadBack } from '../../plan/read-back.ts';
-import { isNoMember } from '../../plan/read-back.ts';
+import { type Excuse, type ExcusedItem, isNoMember, type ReadBack } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import { type Check, type CheckResult, type CheckResults, isOpen, type Open } from '../checks/check.ts';
+import { type Attempts, type CheckResult, type CheckResults, isOpen, type Open } from '../checks/check.ts';
 
 const PAUSE_US = 250 * MS;
 const PAUSE_US_MAX = 2 * SECOND;
@@ -21,12 +20,12 @@ interface FailurePolicy {
 export class FinalChecks {
   private readonly run: ClusterRun;
   private readonly policy: FailurePolicy;
-  private readonly outcomes: ReadonlyMap<Check, CheckResults>;
+  private readonly outcomes: ReadonlyMap<Attempts, CheckResults>;
   /** The nodes that had an excuse when they were last looked at. */
   private readonly excused = new Set<Machine>();
 
   /** The checks are made in their order, so the first that fails names the finding. */
-  constructor(run: ClusterRun, policy: FailurePolicy, checks: readonly Check[]) {
+  constructor(run: ClusterRun, policy: FailurePolicy, checks: readonly Attempts[]) {
     this.run = run;
     this.policy = policy;
     this.outcomes = new Map(checks.map((check) => [check, new Map()]));
@@ -41,7 +40,11 @@ export class FinalChecks {
     return this;
   }
 
-  outcomeOf(item: Check['item'], node: Machine): CheckResult | undefined {
+  private resultsOf(check: Attempts): CheckResults {
+    return this.outcomes.get(check) ?? broken(`the check of the ${check.item} has not begun`);
+  }
+
+  outcomeOf(item: string, node: Machine): CheckResult | undefined {
     for (const [check, outcomes] of this.outcomes) if (check.item === item) return outcomes.get(node);
     return undefined;
   }
@@ -68,10 +71,10 @@ export class FinalChecks {
   }
 
   /** Retries a check until it has ended for one node. The others then have their whole time again. */
-  private retry(check: Check): void {
+  private retry(check: Attempts): void {
     const { engine, evidence, waitFor } = this.run;
     const { world } = engine;
-    const outcomes = this.outcomes.get(check)!;
+    const outcomes = this.resultsOf(check);
     const [fromUs, forUs] = [world.nowUs, engine.patienceUs + (check.extraMs ?? 0) * MS];
     const pendingAtFirst = this.pending(check).length;
     for (let attempt = 1; engine.running; attempt++) {
@@ -79,14 +82,16 @@ export class FinalChecks {
       const isLast = world.nowUs >= untilUs;
       for (const [node, outcome] of check.attempt(this.pending(check), isLast)) {
         outcomes.set(node, outcome);
-        if (outcome === 'proved' && engine.running) this.count(check, node);
+        if (outcome === 'proved' && engine.running) check.count(checksIn(world), node.name);
       }
       const pending = this.pending(check);
       if (pending.length === 0 || !engine.running) return;
       const items = pending.map((node) => outcomes.get(node)).filter(isOpen);
       if (isLast && items.length >= pendingAtFirst) {
         // Missing data is the graver finding.
-        this.policy.fail(items.find(({ lacking }) => lacking !== undefined) ?? items[0]!);
+        this.policy.fail(
+          items.find(({ lacking }) => lacking !== undefined) ?? items[0] ?? broken('a check fails without a finding'),
+        );
         for (const node of pending) outcomes.set(node, 'damaged-quorum');
         return;
       }
@@ -97,24 +102,9 @@ export class FinalChecks {
     }
   }
 
-  /** A proof counts under each site at which the check could have failed. */
-  private count({ item }: Check, { name: member }: Machine): void {
-    const { engine, evidence, definition } = this.run;
-    const checks = checksIn(engine.world);
-    if (item === 'state' || item === 'voters') {
-      const rule = item === 'state' ? READY.converge : READY.voters;
-      const state = evidence.nodes.get(member);
-      const isCompared = (item === 'state' ? state : state?.voters) !== undefined;
-      if (isCompared && definition.properties?.[rule] !== false) checks.compared('rule', rule, member);
-      return;
-    }
-    checks.compared('member', 'node-does-not-answer', { member, operation: item });
-    if (item === 'data' || item === 'dump') checks.compared('member', 'no-final-read', { member, operation: item });
-  }
-
   /** Applies the present excuses, and returns the nodes that have yet to pass. One that rejoins repeats every check. */
-  private pending(check: Check): Machine[] {
-    const outcomes = this.outcomes.get(check)!;
+  private pending(check: Attempts): Machine[] {
+    const outcomes = this.resultsOf(check);
     return check.nodes.filter((node) => {
       const excuse = this.policy.excuseOf(node);
       if (excuse !== undefined) this.excused.add(node);

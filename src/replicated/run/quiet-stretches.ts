@@ -6,25 +6,14 @@ import { fired, type InjectionResult, later, type Strike } from '../../faults/st
 import { QUIET } from '../../plan/cluster-episodes.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { ROUND } from '../../plan/rounds.ts';
-import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import type { Us } from '../../sim/time.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import type { Outages } from '../checks/outages.ts';
-import { Steadiness } from '../checks/steadiness.ts';
-import { countPromise, notice, switchHint } from '../checks/switches.ts';
+import type { CheckedCluster, Monitor } from '../checks/context.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
-import type { Membership } from '../members/membership.ts';
-import type { NodeStates } from '../states/states.ts';
-import type { Demands } from './demands.ts';
 
-interface Checked {
-  readonly members: Membership;
-  readonly demands: Demands;
-  readonly clients: WorkloadClients | undefined;
-  readonly states: NodeStates | undefined;
-  readonly outages: Outages | undefined;
-  readonly hasDamage: boolean;
+interface Checked extends CheckedCluster {
+  readonly monitors: readonly Monitor[];
   readonly ending: { compareDumps(isHit: () => boolean): void };
 }
 
@@ -37,20 +26,20 @@ interface Due {
 }
 
 export class QuietStretches {
-  readonly steadiness: Steadiness;
   /** When the cluster last passed its checks. */
   healthyUs: Us = -1;
   private readonly run: ClusterRun;
   private readonly cluster: Checked;
   private due: Due | undefined;
   private hasEndedPlan = false;
-  /** Showing it again would take the whole `timeoutMs` again. */
-  private hasListedLag = false;
 
   constructor(run: ClusterRun, cluster: Checked) {
     this.run = run;
     this.cluster = cluster;
-    this.steadiness = new Steadiness(run, cluster);
+  }
+
+  private get clients(): WorkloadClients {
+    return this.cluster.clients ?? broken('a quiet stretch has no clients');
   }
 
   begin(strike: Strike): InjectionResult {
@@ -84,9 +73,9 @@ export class QuietStretches {
       if (due === undefined || !engine.running) return;
       const beganUs = engine.world.nowUs;
       this.check(due.label, due.withholdsWrites, due.comparesDumps);
-      this.cluster.clients!.checkEarly('now');
+      this.clients.checkEarly('now');
       if (engine.running || !due.comparesDumps) due.onOver();
-      this.hasEndedPlan = engine.plan.faults.at(-1)!.label === due.label;
+      this.hasEndedPlan = engine.plan.faults.at(-1)?.label === due.label;
       untilUs += engine.world.nowUs - beganUs;
     }
   };
@@ -104,49 +93,15 @@ export class QuietStretches {
     reviveHosts(engine);
     engine.subject.forgiveCrashes?.();
     // Writes would only cost time while nodes are starting. The demand for a write lets the clients go on.
-    this.cluster.clients!.isWorking = false;
-    const lag = withholdsWrites && !this.hasListedLag ? this.lagWithoutWrites(isHit) : undefined;
+    this.clients.isWorking = false;
+    for (const each of this.cluster.monitors) each.onQuiet?.(withholdsWrites, isHit);
     demandRecovery(isHit);
     if (comparesDumps && engine.running) this.cluster.ending.compareDumps(isHit);
-    this.cluster.clients!.isWorking = true;
+    this.clients.isWorking = true;
     if (!engine.running || isHit()) return;
-    // A node that a write does not help either has failed by now, in the usual way.
-    if (lag !== undefined) this.reportLag(lag);
     factsIn(world).totals.quietChecks++;
     this.healthyUs = world.nowUs;
-    this.steadiness.onHealthy();
-    this.cluster.outages?.onHealthy();
-  }
-
-  private reportLag(lag: Record<string, number | string>): void {
-    const { engine, definition } = this.run;
-    this.hasListedLag = true;
-    if (definition.promises?.idleCatchUp)
-      this.cluster.demands.stall('catch-up-needs-a-write', { ...lag, ...switchHint('remove promises.idleCatchUp') });
-    else notice(engine, 'a follower that caught up only after a new write', 'idleCatchUp');
-  }
-
-  /**
-   * A voter must get as far as the leader and another follower are. No more is demanded, because followers may hear of a
-   * commit only with the next write, and a new leader may commit nothing until then.
-   */
-  private lagWithoutWrites(isHit: () => boolean): Record<string, number | string> | undefined {
-    const { engine, definition } = this.run;
-    const { states, members, demands } = this.cluster;
-    const leader = engine.world.machines[states?.leader ?? -1];
-    if (leader === undefined || definition.properties?.[READY.converge] === false) return undefined;
-    const commitOf = ({ name }: Machine): number => states!.current.get(name)?.commit_number ?? -1;
-    const termNow = (): number | undefined => states!.current.get(leader.name)?.term;
-    const followers = members.voters.filter((node) => node !== leader && !members.isPassive(node));
-    const committed = Math.min(commitOf(leader), Math.max(-1, ...followers.map(commitOf)));
-    const term = termNow();
-    const lagging = (): Machine | undefined => followers.find((node) => commitOf(node) < committed);
-    const isVoid = (): boolean => isHit() || states!.leader !== leader.id || termNow() !== term;
-    const hasEnded = demands.insist(() => isVoid() || lagging() === undefined);
-    const node = lagging();
-    if (definition.promises?.idleCatchUp && !isVoid() && committed > 0)
-      for (const { name } of followers) countPromise(engine, 'idleCatchUp', 'catch-up-needs-a-write', name);
-    if (hasEnded || commitOf(node!) < 0) return undefined;
-    return { on: node!.name, has: commitOf(node!), committed, waitedUs: engine.patienceUs };
+    for (const each of this.cluster.monitors) each.afterQuiet?.();
+    for (const each of this.cluster.monitors) each.onHealthy?.();
   }
 }

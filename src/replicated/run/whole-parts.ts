@@ -1,7 +1,6 @@
 /** Checks a whole definition, and adds the hosts from which its clients work. */
 import { z } from 'zod';
 import { operationsForm } from '../../runbooks/form.ts';
-import { clusterRules } from '../../system/definition/cluster-form.ts';
 import { checkForm } from '../../system/definition/form.ts';
 import { withWorkloadHosts, workloadHostsOf } from '../../system/definition/hosts.ts';
 import { withInstances } from '../../system/definition/instances.ts';
@@ -13,6 +12,7 @@ import { type Parts, partsFor } from '../../system/prepare/prepare.ts';
 import { withGeneralFaults } from '../../system/prepare/servers.ts';
 import type { WebParts } from '../../system/run/parts.ts';
 import { programOfAdapter, withDriver } from '../adapters/placement.ts';
+import { clusterRules } from './config-rules.ts';
 
 export const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
 const FORM = programsForm({

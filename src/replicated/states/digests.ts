@@ -57,7 +57,7 @@ export class Digests {
     const isExact = state.applied_number !== undefined;
     if (!this.positions.has(digest)) this.positions.set(digest, position);
     // The digest of another position may only mean that the node has not yet applied all that it has committed.
-    // checks/last-states.ts gives that a deadline.
+    // checks/applied.ts gives that a deadline.
     if (!isExact && this.positions.get(digest) !== position) return undefined;
     const report = `the digest ${digest} up to ${position}`;
     if (this.latest.get(node) === report) return undefined;

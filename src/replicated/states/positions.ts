@@ -1,6 +1,6 @@
 /**
  * Follows the positions that the nodes report. Every rule holds for a position that stands still, so one that does not
- * move with acknowledged writes would turn its rules off in silence. checks/last-states.ts demands that they do.
+ * move with acknowledged writes would turn its rules off in silence. checks/movement.ts demands that they do.
  */
 import type { Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';

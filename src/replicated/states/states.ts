@@ -6,17 +6,16 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
-import { READY } from '../../system/definition/cluster.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { isSameTerm } from '../../system/definition/terms.ts';
 import { noteElection, noteState } from '../../system/explain/notes.ts';
 import { sightingsOf } from '../../system/faults/sightings.ts';
 import type { Evidence } from '../../system/run/evidence.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
+import { CONVERGENCE, disagreementOf } from '../checks/convergence.ts';
 import { isOfSystem, reportWrongAnswer } from '../clients/wrong-answers.ts';
 import type { Membership } from '../members/membership.ts';
 import { type Reading, RuleWatch } from '../rules/watch.ts';
-import { disagreementOf } from './disagreement.ts';
 import { Positions } from './positions.ts';
 import { StateInvariants } from './state-invariants.ts';
 import { MalformedState, readState, STATE } from './state-shape.ts';
@@ -237,7 +236,7 @@ export class NodeStates {
 
   /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */
   disagreement(members: readonly Machine[], committed: number): string {
-    return this.properties[READY.converge] === false ? '' : disagreementOf(this, this.members, members, committed);
+    return this.properties[CONVERGENCE.name] === false ? '' : disagreementOf(this, this.members, members, committed);
   }
 
   /** For a run without faults. No property would fail on a node that is never read. */

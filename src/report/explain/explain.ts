@@ -250,7 +250,8 @@ export function failedRun(system: System, { result: { plan }, records }: Recorde
   const hosts = system.hosts(plan);
   const after = records.findIndex(({ atUs }) => atUs > finding.atUs);
   const nameOf = (host: number): string => hosts[host]?.name ?? `host-${host}`;
-  return { plan, finding, records: after < 0 ? records : records.slice(0, after), nameOf };
+  const traits = system.narrator?.traitsOf?.(finding);
+  return { plan, finding, traits, records: after < 0 ? records : records.slice(0, after), nameOf };
 }
 
 /** Everything that could become a step. */

@@ -135,7 +135,7 @@ export interface NodeGroup {
 
 export const NODE_ROLES = ['leader', 'follower', 'candidate', 'learner', 'spare', 'removed'] as const;
 
-/** The ready properties. A definition switches one off with `false` under its name. */
+/** The rules of each single state. A definition switches one off with `false` under its name. */
 export const READY = {
   bounded: 'commit_number <= op_number',
   commit_number: 'commit_number never falls',
@@ -145,10 +145,6 @@ export const READY = {
   keepsTerm: 'a restart keeps the term',
   keepsVote: 'a restart keeps the vote',
   oneVote: 'one vote in a term',
-  converge: 'nodes converge',
-  applied: 'committed entries are applied',
-  moves: 'positions move',
-  voters: 'voters agree',
   committedAgree: 'committed entries agree',
   logsMatch: 'logs match',
   keepsCommitted: 'committed entries stay',

@@ -10,7 +10,7 @@ import { firstDisturbance } from './suspect-times.ts';
 
 type LifeEvent = Placed<EventOf<'exit' | 'restart' | 'print'>>;
 
-const ABOUT_AN_EXIT = /^(service-stays-down|not-healthy|not-within-mttr|node-does-not-answer|fatal-exit)/;
+const ABOUT_AN_EXIT = /^(service-stays-down|not-within-mttr|fatal-exit)/;
 const LAST_LINES = 20;
 /** A node that has run for so long since its last exit has another problem. */
 const STAYS_UP_US = 20 * SECOND;
@@ -30,7 +30,7 @@ function lastMessage(life: readonly LifeEvent[]): string {
 /** For a node that stays down, these are its last exits that have the same message. */
 export function exitsMeant(run: FailedRun): LifeEvent[] {
   const { site, args, atUs } = run.finding;
-  if (!ABOUT_AN_EXIT.test(site)) return [];
+  if (!ABOUT_AN_EXIT.test(site) && !run.traits?.mayBeExit) return [];
   const { on, pending, exitedUs } = readFacts(args);
   const named = String(on ?? pending).split(' ');
   const own = eventsOf(run, 'exit', 'restart', 'print').filter(({ host }) => named.includes(run.nameOf(host)));

@@ -18,7 +18,7 @@ import { isAboutWaiting, waitMoments } from './waits.ts';
 type Addresses = readonly (string | undefined)[];
 
 /** What a replicated log adds to the explanation. src/replicated/explain implements it. */
-export interface ClusterNarrator extends Pick<Narrator, 'chain' | 'nextProbeUs'> {
+export interface ClusterNarrator extends Pick<Narrator, 'chain' | 'nextProbeUs' | 'violations' | 'traitsOf'> {
   /** Whether a check of firedrill's own has found the nodes at fault. */
   isOfNodes(run: FailedRun): boolean;
 }
@@ -32,7 +32,7 @@ export function narratorWith(
   return {
     ...cluster,
     moments: (run) => withCode(run, moments(run, cluster?.isOfNodes(run) === true, addresses)),
-    violations: VIOLATIONS,
+    violations: { ...VIOLATIONS, ...cluster?.violations },
     contradiction: contradictionOf,
     ...(source && { source }),
   };
@@ -45,28 +45,11 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-WORKLOAD': '{problem}',
   'INV-WORKLOAD unexplained error': '{problem}: {adapterError}',
   'INV-WORKLOAD unexplained refusal': '{problem}: {adapterError}',
-  'INV-RECOVERS no-progress': 'no write was acknowledged for {waitedUs}, although all faults had ended',
-  'INV-RECOVERS catch-up-needs-a-write':
-    '{on} had committed {has} of {committed} after {waitedUs} without a fault, and caught up only after a new write',
-  'INV-RECOVERS needless-election': '{on} won an election, although no fault had hit the leader {leader} or its quorum',
-  'INV-RECOVERS quorum-makes-no-progress': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
-  'INV-RECOVERS connected-node-makes-no-progress':
-    'no write was acknowledged for {waitedUs}, although {on} still reached a majority',
-  'INV-RECOVERS healthy-node-does-not-serve':
-    '{on} served no write for {waitedUs} under load, although no fault was in force',
-  'INV-RECOVERS not-healthy': 'the cluster was not healthy after {waitedUs} without a fault: {pending}',
   'INV-WRITE-NEEDS-QUORUM': '{on} acknowledged {write}, although there was no quorum from its call to its answer',
   'INV-QUORUM-SERVES': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
   'INV-RECOVERS not-ready': 'the system did not come up, although no fault had come yet: {pending}',
   'INV-RECOVERS not-ready-from-saved-disks':
     'the system did not come up from the disks that were saved after its setup (`saveDisks`): {pending}',
-  'INV-RECOVERS no-final-read': 'no node answered the final reads',
-  'INV-RECOVERS nodes converge': 'the nodes did not converge after all faults had ended: {pending}',
-  'INV-RECOVERS committed entries are applied':
-    'the applied entries did not come to match the committed ones after all faults had ended: {pending}',
-  'INV-RECOVERS voters agree': 'the lists of voters were wrong after all faults had ended: {pending}',
-  'INV-RECOVERS writes-stay-slow':
-    'a typical write took {beforeUs} before the first fault, and still {afterUs} after {waitedUs} without a fault',
   'INV-ALWAYS a restart keeps the term':
     '{on} sent a message in term {was} at {sentUs}, and was in term {is} after a restart',
   'INV-ALWAYS a restart keeps the vote':
@@ -74,10 +57,6 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-ALWAYS equal commits have equal digests':
     '{on} reported the digest {is} for the entries up to {position}, and {other} had reported {was}',
   'INV-ALWAYS': 'the assertion "{site}" failed',
-  'INV-RECOVERS node-does-not-answer': '{pending}; all faults have ended, and it is not listed under `passive`',
-  'INV-RECOVERS operation-makes-no-progress': '{pending}, although all faults have ended and other writes succeed',
-  'INV-RECOVERS node rejects writes': '{pending}, although all faults have ended and followers have served it',
-  'INV-RECOVERS node has left': '{on} is reported as removed, although no action has removed it',
   'INV-NO-EXCEPTION fatal-line': '{on} printed a line that logLines calls fatal: {line}',
   'INV-NO-EXCEPTION fatal-exit': '{on} exited with {code} at {exitedUs}, which no fault excuses',
   'INV-NO-EXCEPTION': '{on} crashed with {error}',

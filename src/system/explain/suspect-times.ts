@@ -10,14 +10,11 @@ import { RECORD } from '../../sim/trace.ts';
 import { contradictionOf, courseMoments } from './notes.ts';
 
 const OF_AVAILABILITY = /^INV-(RECOVERS|QUORUM-SERVES)$/;
-/** The clients stop writing for these checks, which is no outage. */
-const AFTER_THE_WRITES =
-  /^(node-does-not-answer|node rejects writes|node has left|no-final-read|nodes converge|committed entries are applied|voters agree)/;
 const WRITES = /^(put|cas|delete|append|add|acquire|transact)$/;
 
 /** The place of the last acknowledged write, if the run has failed while no write succeeded any more. */
-export function outageBegin({ finding, records }: FailedRun): number | undefined {
-  if (!OF_AVAILABILITY.test(finding.property) || AFTER_THE_WRITES.test(finding.site)) return undefined;
+export function outageBegin({ finding, traits, records }: FailedRun): number | undefined {
+  if (!OF_AVAILABILITY.test(finding.property) || traits?.isAfterWrites) return undefined;
   const place = records.findLastIndex(({ event }) => event?.type === 'outcome' && event.isProgress);
   if (place < 0) return undefined;
   const lastUs = records[place]!.atUs;

@@ -14,7 +14,7 @@
  * `runSystem` (src/engine/run.ts) has built the world from the plan before, and turns the findings into a verdict afterwards.
  *
  * This file decides when something happens. The subject knows what runs on the hosts, and `subject.cluster` knows the
- * workload and the members. The single checks of phases 4 and 6 are listed in src/replicated/run/ending.ts.
+ * workload and the members. The single checks of phases 4 and 6 are listed in src/replicated/checks/table.ts.
  *
  * A scenario has its incident and its operator in the place of phase 2 (src/scenarios/running/scenario-run.ts), and
  * uses the boot and the last restart from here. The built-in models have their phases in src/engine/random-run.ts.

@@ -15,6 +15,7 @@ import { planOfSeed } from '../../../src/engine/systems/generators.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../../src/library/node.ts';
 import { readFacts } from '../../../src/plan/finding-facts.ts';
 import type { RunResult } from '../../../src/plan/result.ts';
+import { FAILURES } from '../../../src/replicated/checks/table.ts';
 import { clusterNarrator } from '../../../src/replicated/explain/narrator.ts';
 import { explanation } from '../../../src/report/findings.ts';
 import { READY } from '../../../src/system/definition/cluster.ts';
@@ -46,7 +47,8 @@ function namesInSource(): string[] {
   const failures = Object.keys(narratorWith(clusterNarrator(true)).violations!).map((key) =>
     key.replace(/^INV-\S+ /, ''),
   );
-  return [...new Set([...options, ...failures, ...Object.values(READY), ...ALLOWANCES, ...ISOLATION_LEVELS])];
+  const sites = FAILURES.map(({ site }) => site);
+  return [...new Set([...options, ...failures, ...sites, ...Object.values(READY), ...ALLOWANCES, ...ISOLATION_LEVELS])];
 }
 
 /** The config of `init`, with the store in the place that the user fills in. Only the load is less, to save time. */

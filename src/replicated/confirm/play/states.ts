@@ -7,16 +7,16 @@ import type { Excuse } from '../../../plan/read-back.ts';
 import { JsonLines } from '../../../programs/kernel/json-lines.ts';
 import { STATE_PATH } from '../../../programs/kernel/state-file.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import { type NodeState, READY, type StatusRequest } from '../../../system/definition/cluster.ts';
+import type { NodeState, StatusRequest } from '../../../system/definition/cluster.ts';
 import type { World } from '../../../system/definition/definition.ts';
 import { ADMIN, nodeHostsOf } from '../../../system/definition/hosts.ts';
 import type { SystemDefinition } from '../../../system/definition/programs.ts';
 import { isSameTerm } from '../../../system/definition/terms.ts';
-import type { Members } from '../../checks/context.ts';
+import { CONVERGENCE, disagreementOf } from '../../checks/convergence.ts';
+import type { KnownStates, Members } from '../../checks/state-check.ts';
 import { Membership } from '../../members/membership.ts';
 import { stateAfter } from '../../rules/hook.ts';
 import type { Report } from '../../rules/report.ts';
-import { disagreementOf, type KnownStates } from '../../states/disagreement.ts';
 import { StateInvariants } from '../../states/state-invariants.ts';
 import { readState } from '../../states/state-shape.ts';
 import { answerOf } from '../../states/status-requests.ts';
@@ -170,7 +170,7 @@ export class States implements KnownStates, Members {
   }
 
   disagreement(nodes: readonly Machine[], committed: number): string {
-    const isOff = !this.areReadable || this.definition.properties?.[READY.converge] === false;
+    const isOff = !this.areReadable || this.definition.properties?.[CONVERGENCE.name] === false;
     return isOff ? '' : disagreementOf(this, this.members, nodes, committed);
   }
 

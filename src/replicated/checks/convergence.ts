@@ -1,22 +1,28 @@
-/** Whether the members of a cluster agree, by what they have reported. Simulated and real runs both ask this. */
 import type { Machine } from '../../sim/host/machine.ts';
-import type { NodeState } from '../../system/definition/cluster.ts';
+import { broken } from '../../sim/invariant.ts';
 import { isSameTerm, standingOf, termText } from '../../system/definition/terms.ts';
 import type { Membership } from '../members/membership.ts';
+import { type KnownStates, type StateCheck, stateCheck } from './state-check.ts';
 
-export interface KnownStates {
-  /** By name, the nodes whose state is known now. */
-  readonly current: ReadonlyMap<string, NodeState>;
-  /** By name: why the last attempt to read a node has failed. */
-  readonly errors: ReadonlyMap<string, string>;
-  readonly listers?: ReadonlySet<string>;
-  /** The host that leads in the highest term, or -1. */
-  readonly leader: number;
-  /** The highest commit number of a node whose state is known. */
-  readonly committed: number;
-  /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */
-  disagreement(nodes: readonly Machine[], committed: number): string;
-}
+export const CONVERGENCE: StateCheck = stateCheck({
+  name: 'nodes converge',
+  meaning: 'All members follow one leader in one term, and have reached its commit number.',
+  words: 'the nodes did not converge after all faults had ended: {pending}',
+  moments: ['recovery', 'end'],
+  compares: () => true,
+  begin(cluster, states) {
+    /** All that was committed when each member had first been read. */
+    let committed: number | undefined;
+    return () => {
+      const due = cluster.members.quorumGroup.filter((node) => cluster.excuseOf(node) === undefined);
+      if (due.every(({ name }) => states.current.has(name))) committed ??= states.committed;
+      const pending = states.disagreement(due, committed ?? -1);
+      if (pending === '') return undefined;
+      const [behind, ...others] = due.filter((node) => states.disagreement([node], committed ?? -1) !== '');
+      return { pending, on: others.length === 0 ? behind?.name : undefined };
+    };
+  },
+});
 
 export function disagreementOf(
   states: KnownStates,
@@ -29,11 +35,11 @@ export function disagreementOf(
   const unknown = nodes.find(({ name }) => !current.has(name));
   if (unknown !== undefined) return `the state of ${unknown.name} is not known: ${errors.get(unknown.name)}`;
   const leader = members.quorumGroup.find(({ id }) => id === states.leader);
-  if (leader === undefined && nodes.some(({ name }) => current.get(name)!.role !== undefined)) return 'no node leads';
-  const newest = leader && current.get(leader.name)!;
+  if (leader === undefined && nodes.some(({ name }) => current.get(name)?.role !== undefined)) return 'no node leads';
+  const newest = leader && current.get(leader.name);
   for (const node of nodes) {
     const { name } = node;
-    const state = current.get(name)!;
+    const state = current.get(name) ?? broken(`the state of ${name} is gone`);
     const { role, term, commit_number = committed } = state;
     if (role === 'leader' && name !== leader?.name) return `both ${leader?.name} and ${name} lead`;
     if (newest?.term !== undefined && term !== undefined && !isSameTerm(state, newest))

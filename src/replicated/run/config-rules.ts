@@ -1,0 +1,107 @@
+/** What the keys of a replicated system's definition ask of each other. */
+import { z } from 'zod';
+import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
+import { READY } from '../../system/definition/cluster.ts';
+import { resolved } from '../../system/definition/defaults.ts';
+import type { Definition } from '../../system/definition/definition.ts';
+import { ACTION, ADD, actionFaultsOf, nodeHostsOf, REMOVE, workloadHostsOf } from '../../system/definition/hosts.ts';
+import { CONVERGENCE } from '../checks/convergence.ts';
+import { FAILURES, isOfStates, MEMBER_CHECKS } from '../checks/table.ts';
+
+/** The failures of the checks that need no states. */
+const OF_CLIENTS = MEMBER_CHECKS.flatMap((check) => (isOfStates(check) ? [] : check.failures.map(({ site }) => site)));
+
+/** This form is for the definition as the user gave it, once each key is valid. */
+export function clusterRules(isOfPrograms: boolean): z.ZodType {
+  return z.custom<Definition<unknown>>().superRefine((definition, context) => {
+    for (const mistake of mistakesOf(definition, isOfPrograms)) context.addIssue(mistake);
+  });
+}
+
+function* mistakesOfMembers(definition: Definition<unknown>): Generator<string> {
+  const { services, nodes, groups, passive, learners = [], spares = [] } = definition;
+  const lists = Object.entries({ nodes, passive });
+  for (const [name, group] of Object.entries(groups ?? {})) lists.push([`groups.${name}.nodes`, group.nodes]);
+  for (const [key, names = []] of lists)
+    for (const name of names) if (!Object.hasOwn(services, name)) yield `${key}: ${name} is not a service`;
+  const all = nodeHostsOf(definition).map((host) => Object.keys(services)[host]!);
+  for (const [key, names] of Object.entries({ learners, spares }))
+    for (const name of names) if (!all.includes(name)) yield `${key}: ${name} is none of the nodes: ${all.join(', ')}`;
+  const holders = Object.values(groups ?? {}).filter(({ quorum }) => quorum);
+  const candidates = holders[0]?.nodes ?? all;
+  if (candidates.length > 0 && candidates.every((name) => learners.includes(name) || spares.includes(name)))
+    yield 'learners and spares: at least one node must be a voter';
+  if (groups === undefined) return;
+  if (nodes !== undefined) yield 'groups takes the place of `nodes`, so leave one of them out';
+  if (holders.length !== 1) yield 'groups: exactly one group must have `quorum: true`';
+  if (Object.values(groups).every(({ clients }) => clients === false))
+    yield 'groups: at least one group must serve clients';
+}
+
+/** A promise that no run could break would look as if it had been checked. */
+function* mistakesOfPromises(definition: Definition<unknown>): Generator<string> {
+  const { promises, workload, state, properties, faultMsMax, faults, groups } = resolved(definition);
+  if (promises === undefined) return;
+  if (workload === undefined || nodeHostsOf(definition).length < 3)
+    yield 'promises needs a `workload` and at least three nodes';
+  if (promises.stableLeader && state === undefined) yield 'promises: stableLeader needs `state`';
+  if (promises.idleCatchUp && (state === undefined || properties?.[CONVERGENCE.name] === false))
+    yield `promises: idleCatchUp needs \`state\` and the property "${CONVERGENCE.name}"`;
+  for (const key of ['slowdownMax', 'partialOutageMs', 'nodeOutageMs'] as const)
+    if (promises[key] !== undefined && workload !== undefined && !kindOf(workload).hasData)
+      yield `promises: ${key} cannot be checked with the workload ${workload.kind}`;
+  for (const key of ['outageMs', 'partialOutageMs', 'nodeOutageMs'] as const)
+    if ((promises[key] ?? 0) >= faultMsMax) yield `promises: ${key} must be below faultMsMax, which is ${faultMsMax}`;
+  if (promises.partialOutageMs !== undefined && (groups !== undefined || !faults.includes('net.partition')))
+    yield 'promises: partialOutageMs needs the fault net.partition, and cannot be checked with `groups`';
+  if (promises.nodeOutageMs !== undefined && (workload?.burstMax === 0 || !faults.includes('net.partition')))
+    yield 'promises: nodeOutageMs needs the fault net.partition, and a burstMax above 0';
+  if (promises.outageMs === undefined) return;
+  if (workload !== undefined && kindOf(workload).mayRefuse)
+    yield `promises: outageMs cannot be checked with the workload ${workload.kind}`;
+}
+
+function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {
+  const { services, clients = {}, workload, state, strikes = [], properties = {}, healQuorum } = definition;
+  const switched = FAILURES.filter((failure) => failure.switch === 'properties');
+  const ready = [...Object.values(READY), ...switched.map(({ site }) => site)];
+  yield* mistakesOfMembers(definition);
+  yield* mistakesOfPromises(definition);
+  for (const [name, property] of Object.entries(properties)) {
+    if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
+    if (isOfPrograms && state === undefined && !OF_CLIENTS.includes(name)) yield `properties: ${name} needs \`state\``;
+  }
+  if (definition.consensus !== undefined && state === undefined) yield 'consensus needs `state`';
+  for (const { host, after } of strikes) {
+    const needsLeader = /^(leader|follower)$/.test(host) && !Object.hasOwn({ ...services, ...clients }, host);
+    if (state === undefined && (needsLeader || after === 'election'))
+      yield `strikes: ${needsLeader ? host : after} needs \`state\``;
+    if (workload === undefined && after === 'acknowledgement') yield `strikes: ${after} needs a \`workload\``;
+  }
+  if (healQuorum && nodeHostsOf(definition).length < 3) yield 'healQuorum needs at least three nodes';
+  if (definition.wipeBeforeAdd && ![ADD, REMOVE].every((name) => actionFaultsOf(definition).includes(ACTION + name)))
+    yield 'wipeBeforeAdd needs the faults action.remove and action.add';
+  if (workload === undefined) {
+    if (state === 'adapter') yield "state: 'adapter' needs a `workload`";
+    for (const name of [...actionFaultsOf(definition), ...(healQuorum ? ['healQuorum'] : [])])
+      yield `${name} needs a \`workload\``;
+    return;
+  }
+  const { watch, revisions, renew, leaseMs } = Object(workload);
+  if (watch && !kindOf(workload).hasOffsets && !revisions) yield 'workload: watch needs `revisions: true`';
+  if (kindOf(workload).hasModel && (!isOfPrograms || 'image' in Object(workload.adapter)))
+    yield 'workload: the kind own also runs its adapter outside the simulation, so that must be a command or a file of JavaScript';
+  const { inFlight, inFlightMax } = workload;
+  if ((inFlight ?? inFlightMax) !== undefined && !isOfPrograms)
+    yield 'workload: a protocol has no inFlight; use `clients`';
+  if (inFlightMax !== undefined && inFlightMax < (inFlight ?? 1))
+    yield 'workload: inFlightMax must be at least inFlight';
+  if (renew && leaseMs === undefined) yield 'workload: renew needs `leaseMs`';
+  for (const name of workloadHostsOf(definition))
+    if (Object.hasOwn({ ...services, ...clients, ...definition.auditors }, name))
+      yield `the host name ${name} belongs to the workload`;
+  for (const key of ['journeys', 'shareBoots'])
+    if (Reflect.get(definition, key)) yield `${key} cannot be combined with a \`workload\``;
+  if (Reflect.get(definition, 'episodes') > 1 && strikes.length > 0)
+    yield 'a `workload` with `strikes` has only one episode; remove `episodes`';
+}
