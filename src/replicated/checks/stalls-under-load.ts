@@ -109,9 +109,7 @@ export class StallsUnderLoad {
       peersOf(node).some((one) => peersOf(node).some((other) => !reaches(one, other))),
     );
     const { machines } = this.run.engine.world;
-    const servesAll = connected.every(({ id }) =>
-      this.clients.workers.every(({ machine }) => reaches(machines[id]!, machine)),
-    );
+    const servesAll = connected.every((node) => this.clients.workers.every(({ machine }) => reaches(node, machine)));
     const isCalm = machines.every((one) => machines.every((other) => reaches(one, other)));
     return { fromUs, isCalm, connected: isPartial && servesAll && !this.run.definition.groups ? connected : [] };
   }

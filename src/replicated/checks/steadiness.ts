@@ -9,6 +9,7 @@ import type { FaultKind } from '../../faults/kind.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { assumed } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
@@ -94,7 +95,7 @@ class Steadiness implements Monitor {
     const leader = this.period?.leader;
     if (leader === undefined || !this.healthyQuorum().includes(leader)) return;
     const args: FindingFacts = {
-      on: engine.world.machines[host]!.name,
+      on: assumed(engine.world, engine.world.machines[host], 'the winner of an election').name,
       leader: leader.name,
       ...hintOf(NEEDLESS_ELECTION),
     };

@@ -1,6 +1,7 @@
 import { type Attempt, isOk, nameOf } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import { markFinal } from '../checks/check.ts';
@@ -100,7 +101,7 @@ export class Reader {
   }
 
   private get timeoutUs(): Us {
-    return this.run.definition.workload!.timeoutMs * MS;
+    return this.clients.workload.timeoutMs * MS;
   }
 
   private *ask(node: Machine, sinceUs: Us, isBrief: boolean): Steps<Asked> {
@@ -122,7 +123,7 @@ export class Reader {
       asked ??= judged([answer]);
       next = steps.next(answer);
     }
-    return asked!;
+    return asked ?? broken('a write has no request');
   }
 
   private partInFailure(contact: Contact, { callUs }: Attempt, sinceUs: Us): Reading['part'] {

@@ -3,6 +3,7 @@ import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 import type { Definition } from '../../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, changesMembers, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
@@ -51,7 +52,7 @@ export class Membership {
     this.hasOperator = hasOperator;
     this.changes = hasOperator ? undefined : new MemberChanges();
     this.groups = groups.map((group) => nodes.filter(({ name }) => group.nodes.includes(name)));
-    this.quorumGroup = this.groups[groups.findIndex(({ quorum }) => quorum)]!;
+    this.quorumGroup = this.groups[groups.findIndex(({ quorum }) => quorum)] ?? broken('no group holds the quorum');
     this.serving = nodes.filter(({ name }) =>
       groups.some((each) => each.clients !== false && each.nodes.includes(name)),
     );
@@ -89,14 +90,14 @@ export class Membership {
 
   /** The nodes that clients ask. A removed node is among them, because real clients may not have heard of its removal. */
   get asked(): readonly Machine[] {
-    const joined = this.serving.filter((node) => this.entries.get(node)!.standing !== 'spare');
+    const joined = this.serving.filter((node) => this.entryOf(node).standing !== 'spare');
     return joined.length > 0 ? joined : this.serving;
   }
 
   /** The nodes that count as outside, but may be members. Only their states can settle that. */
   get unsettled(): Machine[] {
     return this.quorumGroup.filter((node) => {
-      const entry = this.entries.get(node)!;
+      const entry = this.entryOf(node);
       const { isUnsettled } = doubtAbout(entry);
       const mayBeMember = isUnsettled === 'always' || (isUnsettled === 'with-operator' && this.hasOperator);
       return mayBeMember && isInside(entry.reported ?? 'voter');
@@ -119,7 +120,7 @@ export class Membership {
   }
 
   isSurelyRemoved(node: Machine): boolean {
-    const { isSurelyRemoved = false, standing, reported } = this.entries.get(node)!;
+    const { isSurelyRemoved = false, standing, reported } = this.entryOf(node);
     return isSurelyRemoved && !isInside(standing) && !(this.hasLists && isInside(reported));
   }
 
@@ -132,11 +133,11 @@ export class Membership {
   }
 
   hasVoted(node: Machine): boolean {
-    return this.entries.get(node)!.hasVoted === true;
+    return this.entryOf(node).hasVoted === true;
   }
 
   mayBeRenewed(node: Machine): boolean {
-    return this.entries.get(node)!.mayBeRenewed === true;
+    return this.entryOf(node).mayBeRenewed === true;
   }
 
   latestChangeOf(node: Machine): Change | undefined {
@@ -234,7 +235,7 @@ export class Membership {
   /** Takes the state of a node. `isSameLife` says that the same process has reported before. */
   onState(node: Machine, { role, commit_number }: NodeState, isSameLife: boolean): void {
     if (this.hasLists) return;
-    const entry = this.entries.get(node)!;
+    const entry = this.entryOf(node);
     const hasJoined = commit_number === undefined ? role === 'leader' || role === 'follower' : commit_number > 0;
     if (role === 'removed' || role === 'spare') this.reportOutside(entry, role);
     else if (role === 'learner') this.reportInside(entry, role, isSameLife, hasJoined);
@@ -252,7 +253,7 @@ export class Membership {
     this.hasLists = true;
     this.listedVoters = voters;
     for (const node of this.quorumGroup) {
-      const entry = this.entries.get(node)!;
+      const entry = this.entryOf(node);
       if (voters.includes(node.name)) this.reportInside(entry, 'voter', true, true);
       else if (learners.includes(node.name)) this.reportInside(entry, 'learner', true, true);
       else this.reportOutside(entry, 'removed');
@@ -264,7 +265,7 @@ export class Membership {
    * last action, or it has no commit number and `claims` to follow the leader.
    */
   settle(node: Machine, evidence: 'committed' | 'claims' | undefined): void {
-    const entry = this.entries.get(node)!;
+    const entry = this.entryOf(node);
     const isCredible = evidence === 'claims' && doubtAbout(entry).trustsClaim;
     if (!this.hasLists && evidence !== 'committed' && !isCredible) return;
     if (entry.isInDoubt) this.learnEffect(entry, REMOVE, false);
@@ -285,6 +286,10 @@ export class Membership {
     }
   }
 
+  private entryOf(node: Machine): Entry {
+    return this.entries.get(node) ?? broken(`${node.name} is none of the nodes`);
+  }
+
   private get mayHaveBeenChanged(): boolean {
     return this.hasActed || this.hasOperator;
   }
@@ -302,7 +307,7 @@ export class Membership {
   }
 
   private mayVoteUnseen(node: Machine): boolean {
-    const entry = this.entries.get(node)!;
+    const entry = this.entryOf(node);
     const { standing, mayBePromoted } = entry;
     if (standing === 'voter') return this.absenceOf(node) !== undefined;
     if (standing === 'learner' && mayBePromoted && !this.hasLists && !this.namesLearners) return true;

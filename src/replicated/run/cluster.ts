@@ -7,7 +7,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { broken } from '../../sim/invariant.ts';
+import { assumed, broken } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { clientNames, nodeHostsOf } from '../../system/definition/hosts.ts';
@@ -90,7 +90,7 @@ export class Cluster implements ClusterPhases {
     this.run = run;
     this.evidence = evidence;
     this.engine = engine;
-    this.nodes = nodeHostsOf(definition).flatMap((host) => (subject.isSpare?.(host) ? [] : world.machines[host]!));
+    this.nodes = nodeHostsOf(definition).flatMap((host) => (subject.isSpare?.(host) ? [] : this.machineOf(host)));
     this.members = new Membership(
       this.nodes,
       definition,
@@ -107,7 +107,7 @@ export class Cluster implements ClusterPhases {
     this.overlaps = this.clients && new Overlaps(engine, this.clients, this.states, this.members);
     this.claims = new Claims(engine, evidence, properties, run.evaluate);
     this.damage = limitsDamage(definition) ? new DamageBudget(run, this.members) : undefined;
-    for (const host of subject.servers) noteLosses(world, world.machines[host]!);
+    for (const host of subject.servers) noteLosses(world, this.machineOf(host));
     if (hasClients) Sightings.watch(engine);
     const { plan } = engine;
     this.copies = this.clients && followsValues(run) ? new Copies(engine, this, this.clients.history) : undefined;
@@ -127,7 +127,7 @@ export class Cluster implements ClusterPhases {
 
   /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
   isExcused(host: number): boolean {
-    return this.excuseOf(this.engine.world.machines[host]!) !== undefined;
+    return this.excuseOf(this.machineOf(host)) !== undefined;
   }
 
   excuseOf(node: Machine): Excuse | undefined {
@@ -136,7 +136,7 @@ export class Cluster implements ClusterPhases {
   }
 
   absenceOf(host: number): Absence | undefined {
-    const node = this.engine.world.machines[host]!;
+    const node = this.machineOf(host);
     if (this.isDamaged(host)) return { isTrue: () => true };
     return absenceAfter(this.excuseOf(node), this.members.latestChangeOf(node), this.members.wasAskedToJoin(node));
   }
@@ -144,6 +144,10 @@ export class Cluster implements ClusterPhases {
   excusesStall(finding: string, hosts: readonly number[]): boolean {
     const { excuses } = this.evidence;
     return excuses.coverOf({ finding, ...excuses.waited(hosts) }, [this.damage?.cover]) !== undefined;
+  }
+
+  private machineOf(host: number): Machine {
+    return assumed(this.engine.world, this.engine.world.machines[host], 'the machine of a host');
   }
 
   private isDamaged(host: number): boolean {
@@ -185,7 +189,7 @@ export class Cluster implements ClusterPhases {
   }
 
   private get lastWrite(): Attempt {
-    return this.clients?.writes.at(-1) ?? broken('an acknowledgement comes without a write');
+    return assumed(this.engine.world, this.clients?.writes.at(-1), 'the write of an acknowledgement');
   }
 
   /** Begins an action of the adapter, unless it must wait for another. */

@@ -13,19 +13,20 @@ const differingPairs = (copies: readonly NodeCopy[]): [NodeCopy, NodeCopy][] =>
 
 /** The items in which two nodes differ, although the one that is behind already has a later write than its peer's value. */
 function beyondLag(one: NodeCopy, other: NodeCopy, history: readonly Attempt[]): string[] {
-  const [behind, ahead] = [one, other].sort((a, b) => a.position - b.position).map(({ items }) => new Map(items));
+  const [first, second] = one.position <= other.position ? [one, other] : [other, one];
+  const [behind, ahead] = [new Map(first.items), new Map(second.items)];
   const byValue = new Map(history.filter(writtenValue).map((write) => [writtenValue(write), write]));
-  const reachedUs = [...behind!].flat().reduce((most, text) => Math.max(most, byValue.get(text)?.callUs ?? 0), 0);
+  const reachedUs = [...behind].flat().reduce((most, text) => Math.max(most, byValue.get(text)?.callUs ?? 0), 0);
   const mayRemove = only(history, 'delete', 'lease').length > 0;
   const isOld = (name: string): boolean => {
     // A set has its values as names.
-    const write = byValue.get(name) ?? byValue.get(ahead!.get(name));
+    const write = byValue.get(name) ?? byValue.get(ahead.get(name));
     if (write !== undefined) return isOk(write) && write.returnUs! < reachedUs;
     // Nothing that is still to come can remove a value, or replace it by one that no client has sent.
-    return !mayRemove && byValue.has(behind!.get(name));
+    return !mayRemove && byValue.has(behind.get(name));
   };
-  return [...new Set([...behind!.keys(), ...ahead!.keys()])].filter(
-    (name) => behind!.get(name) !== ahead!.get(name) && isOld(name),
+  return [...new Set([...behind.keys(), ...ahead.keys()])].filter(
+    (name) => behind.get(name) !== ahead.get(name) && isOld(name),
   );
 }
 

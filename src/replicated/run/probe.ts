@@ -5,6 +5,7 @@
 import { type Attempt, isOk, itemsOf, type LogEntry } from '../../engine/histories/workloads/attempt.ts';
 import type { NodeCopy } from '../../engine/narrator.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
@@ -19,7 +20,7 @@ const SETTLE_US = SECOND;
 /** In this time nodes that are connected again elect a leader and catch up. */
 const CATCH_UP_US = 3 * SECOND;
 
-export interface Probed {
+interface Probed {
   readonly members: Membership;
   readonly clients: WorkloadClients | undefined;
   readonly states: NodeStates | undefined;
@@ -40,7 +41,7 @@ function* dump(): Steps<Attempt[]> {
 
 /** Leaves out the nodes that do not answer. Nodes that are not equal are read again after they have caught up. */
 export function probe(run: ClusterRun, { members, clients, states }: Probed): NodeCopy[] {
-  const { engine, definition } = run;
+  const { engine } = run;
   const { world, nemesis } = engine;
   if (clients === undefined || states === undefined) return [];
   const nodes = members.asked.filter((node) => states.current.has(node.name) && !members.isPassive(node));
@@ -56,26 +57,26 @@ export function probe(run: ClusterRun, { members, clients, states }: Probed): No
       asked !== undefined && from === clients.first.machine.id && servers.includes(to) && to !== asked.id;
     return (areApart && isBetweenNodes) || isDetour ? 'drop' : 'pass';
   });
-  function copyOf(node: Machine): NodeCopy[] {
-    const position = states!.current.get(node.name)?.commit_number;
+  const readAll = (): Steps<readonly Attempt[]> =>
+    clients.script.readAll?.(false) ?? broken('a probe cannot read the data');
+  const copyOf = (node: Machine): NodeCopy[] => {
+    const position = states.current.get(node.name)?.commit_number;
     if (position === undefined || node.incarnation !== lives.get(node)) return [];
-    const from = clients!.history.length;
+    const from = clients.history.length;
     asked = node;
-    const answers = reader.perform(
-      reader.on(node, definition.workload!.dump ? dump() : clients!.script.readAll!(false)),
-    );
+    const answers = reader.perform(reader.on(node, clients.workload.dump ? dump() : readAll()));
     asked = undefined;
     if (!answers?.every(isOk)) return [];
-    const own = clients!.history.slice(from).filter((each) => isOk(each) && each.client === clients!.first.machine.id);
+    const own = clients.history.slice(from).filter((each) => isOk(each) && each.client === clients.first.machine.id);
     return [{ host: node.id, position, items: own.flatMap(itemsIn) }];
-  }
+  };
 
   nemesis.stopAll();
   clients.isWorking = false;
   clients.pace.calm();
   const areIdle = (): boolean => clients.active.every(({ isIdle, tasks }) => isIdle && tasks.length === 0);
   engine.advance(world.nowUs + SETTLE_US);
-  run.waitFor(areIdle, world.nowUs + 2 * definition.workload!.timeoutMs * MS);
+  run.waitFor(areIdle, world.nowUs + 2 * clients.workload.timeoutMs * MS);
   const held = areIdle() ? nodes.flatMap(copyOf) : [];
   if (held.every((copy) => isSame(copy, held[0]!))) return held;
   areApart = false;

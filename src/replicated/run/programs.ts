@@ -6,6 +6,7 @@ import { type Closable, HOME } from '../../programs/kernel/calls.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { assumed } from '../../sim/invariant.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { StateInMemory, StatusRequest } from '../../system/definition/cluster.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
@@ -26,6 +27,7 @@ import { confiner } from '../own/confiner.ts';
 import { connect, modelOf } from '../own/workload.ts';
 import { StateHook } from '../rules/hook.ts';
 import { SleepingNodes } from '../states/sleeping-nodes.ts';
+import type { NodeStates } from '../states/states.ts';
 import { askForStatus } from '../states/status-requests.ts';
 import type { Cluster } from './cluster.ts';
 
@@ -89,7 +91,7 @@ export class ClusterPrograms {
     }
     const { afterEvent, machines } = engine.world;
     engine.world.afterEvent = (host) => {
-      cluster.states!.expire(machines[host]!, this.lifeOf(machines[host]!));
+      this.states.expire(machines[host]!, this.lifeOf(machines[host]!));
       afterEvent?.(host);
     };
     if (state === 'adapter') engine.world.network.observer = engine.world.machine(ADMIN)?.id ?? -1;
@@ -113,7 +115,7 @@ export class ClusterPrograms {
     if ('lifeOf' in asked) return this.beginRequest(this.engine.world.machine(asked.lifeOf)!);
     if ('stateOf' in asked) {
       this.takeResult(this.engine.world.machine(asked.stateOf)!, asked.life, asked.result);
-      return this.cluster.states!.haste;
+      return this.states.haste;
     }
     if (!('exposed' in asked)) return clients?.on(host) && clients.next(host, asked.result, asked.lane);
     const node = nodes.find(({ id }) => id === host);
@@ -122,6 +124,10 @@ export class ClusterPrograms {
       if (asked.error !== undefined) throw asked.error;
       return asked.state;
     });
+  }
+
+  private get states(): NodeStates {
+    return assumed(this.engine.world, this.cluster.states, 'the table of states');
   }
 
   private rejectNode(host: number, problem: string): void {
@@ -141,7 +147,7 @@ export class ClusterPrograms {
     }
     if (life !== this.lifeOf(node) || !node.isUp) return;
     if (result.outcome === 'ok') this.take(node, () => result.output);
-    else if (!node.paused) this.cluster.states!.lose(node, result.error);
+    else if (!node.paused) this.states.lose(node, result.error);
   }
 
   /** Returns the life of a node that is about to be asked for its state. */
@@ -153,8 +159,8 @@ export class ClusterPrograms {
   private take(node: Machine, read: () => unknown): void {
     const askedUs = this.askedUs.get(node.name);
     if (this.sleeping.hasSleptSince(node.id, askedUs ?? this.engine.world.nowUs)) return;
-    if (askedUs !== undefined) this.cluster.states!.askedUs.set(node.name, askedUs);
-    this.cluster.states!.take(node, this.lifeOf(node), read);
+    if (askedUs !== undefined) this.states.askedUs.set(node.name, askedUs);
+    this.states.take(node, this.lifeOf(node), read);
     this.cluster.claims.check(node.id);
   }
 
@@ -167,7 +173,7 @@ export class ClusterPrograms {
   /** A node has at most one open request, so its answers cannot overtake each other. */
   private poll(node: Machine, request: StatusRequest): void {
     const { world } = this.engine;
-    const states = this.cluster.states!;
+    const { states } = this;
     const everyUs = (request.everyMs ?? 200) * MS;
     let open: { readonly kernel: Kernel; readonly untilUs: Us; readonly request: Closable } | undefined;
     let viaLoopback = false;
