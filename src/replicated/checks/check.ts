@@ -17,6 +17,8 @@ export interface Failure extends FailureTraits {
   readonly switch?: 'properties' | 'allow' | 'healQuorum' | `promises.${PromiseKey}`;
   /** Which requests have failed. The explanation quotes their errors. */
   readonly unserved?: 'cluster' | 'node' | 'reads';
+  /** Its explanation does not blame a node for being a few commits behind. */
+  readonly ignoresLag?: boolean;
   /** Its explanation chooses among the moments of all hosts, as that of a service does. */
   readonly keepsAllMoments?: true;
 }

@@ -9,6 +9,7 @@ export const CONVERGENCE: StateCheck = stateCheck({
   meaning: 'All members follow one leader in one term, and have reached its commit number.',
   words: 'the nodes did not converge after all faults had ended: {pending}',
   moments: ['recovery', 'end'],
+  isOfLag: true,
   compares: () => true,
   begin(cluster, states) {
     /** All that was committed when each member had first been read. */

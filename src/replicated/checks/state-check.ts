@@ -33,6 +33,8 @@ export interface StateCheck extends Check {
   readonly moments: readonly ('recovery' | 'end')[];
   /** Whether members may hear of a change only with the next write. They then get one. */
   readonly followsWrites?: true;
+  /** Whether a member fails it by being behind. The explanation then says since when. */
+  readonly isOfLag?: true;
   /** If no run has compared anything, the summary lists the check as left out for this reason. */
   readonly whyIdle?: string;
   /** Whether this state of a member has what the check compares. Only then does a proof count. */
@@ -43,7 +45,8 @@ export interface StateCheck extends Check {
 
 /** `words` is the sentence of its failure. */
 export function stateCheck({ words, ...check }: Omit<StateCheck, 'failures'> & { readonly words: string }): StateCheck {
-  return { ...check, failures: [{ site: check.name, words, switch: 'properties', isAfterWrites: true }] };
+  const { name: site, isOfLag } = check;
+  return { ...check, failures: [{ site, words, switch: 'properties', isAfterWrites: true, ignoresLag: !isOfLag }] };
 }
 
 /** All members pass it together. */

@@ -13,7 +13,7 @@ import { firstRefusedWrite, namedHosts, outageBegin, suspectFromUs } from '../..
 import { NOT_APPLIED } from '../checks/applied.ts';
 import { NOT_HEALTHY } from '../checks/progress.ts';
 import { NEEDLESS_ELECTION } from '../checks/steadiness.ts';
-import { VOTERS } from '../checks/voters.ts';
+import { failureOf } from '../checks/table.ts';
 import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
@@ -125,7 +125,8 @@ export function ofLag(scene: Scene): Chain | undefined {
   const states = scene.on(host, 0, toUs, 'state');
   const stuck = states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1];
   const stuckUs = stuck?.atUs ?? 0;
-  const isBehind = site !== VOTERS.name && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
+  const isBehind =
+    !failureOf(scene.run.finding)?.ignoresLag && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
   const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
   // A node that was down reports its last commit number only afterwards, so the story then begins at its stop.
   const reported = states.findLast(({ atUs }) => atUs < stuckUs);
