@@ -102,7 +102,7 @@ export const LAYERS: readonly Row[] = [
   row('cluster/registry', ['cluster/<system>', 'engine/systems'], ['engine']),
 
   row('scenarios/operator', ['sim', 'plan', 'platform/shell', 'platform/host'], ['engine']),
-  row('scenarios', [...FOR_SCENARIOS, 'scenarios/selection']),
+  row('scenarios', FOR_SCENARIOS),
   row('scenarios/runbook', [...FOR_SCENARIOS, 'scenarios']),
   row('scenarios/selection', SCENARIOS),
 
@@ -117,6 +117,7 @@ export const LAYERS: readonly Row[] = [
       'engine/systems',
       'cluster/registry',
       'scenarios',
+      'scenarios/selection',
       'campaign/storage/database',
     ],
     ['engine'],
@@ -126,7 +127,7 @@ export const LAYERS: readonly Row[] = [
     ['plan', 'plan/input', 'engine/systems', 'cluster/registry', 'scenarios/selection', 'campaign'],
     ['sim'],
   ),
-  row('campaign/reduce/bisect', ['sim', 'plan', 'scenarios', 'campaign', 'campaign/storage/bundles']),
+  row('campaign/reduce/bisect', ['sim', 'plan', 'scenarios/selection', 'campaign', 'campaign/storage/bundles']),
 
   row('report/clients'),
   row('report', ['plan', 'engine', 'engine/systems', 'cluster/registry', 'report/clients']),

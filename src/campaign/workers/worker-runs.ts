@@ -14,7 +14,7 @@ export function servePlans(): void {
 
 async function loadRunner(): Promise<RunPlanFunction> {
   const { needSystem } = await import('../config.ts');
-  const { runPlan } = await import('../../scenarios/run.ts');
+  const { runPlan } = await import('../../scenarios/selection/run-any.ts');
   const folder = process.env['FIREDRILL_COVERAGE'];
   const collector =
     folder === undefined ? undefined : new (await import('../code-coverage/collector.ts')).Collector(folder);

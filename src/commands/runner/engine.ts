@@ -47,7 +47,7 @@ export function engineWith(
         places.folder !== undefined,
       ),
     pages: async () => (await import('../../report/scenarios/pages.ts')).ownPages(await shelf()),
-    runPlan: async () => (await import('../../scenarios/run.ts')).runPlan,
+    runPlan: async () => (await import('../../scenarios/selection/run-any.ts')).runPlan,
     entropy: () => randomInt(SEED_MAX + 1),
   };
 }

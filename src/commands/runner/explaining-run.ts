@@ -11,7 +11,7 @@ import type { RunOutcome } from '../../engine/run.ts';
 import { addedSystems, register, systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { runPlan } from '../../scenarios/run.ts';
+import { runPlan } from '../../scenarios/selection/run-any.ts';
 import { investigate } from '../investigate/investigate.ts';
 import { type Engine, engineWith } from './engine.ts';
 import { type Explained, type ExplainedNow, explainedOf, explainTraced, failedIn, traceAgain } from './explained.ts';

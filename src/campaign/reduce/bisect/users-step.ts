@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { countText } from '../../../plan/count-text.ts';
 import { terminalText } from '../../../plan/publishing/text.ts';
 import { isUserError } from '../../../plan/user-error.ts';
-import { runPlan } from '../../../scenarios/run.ts';
+import { runPlan } from '../../../scenarios/selection/run-any.ts';
 import { addSystems, readConfig } from '../../config.ts';
 import { Accepted } from '../../known-failures/accepted.ts';
 import { readBundle } from '../../storage/bundles/bundle.ts';
