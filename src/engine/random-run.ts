@@ -11,7 +11,7 @@
  * unless the injected damage has made that impossible. A user's system has its own phases, in src/system/run/phases.ts.
  */
 
-import { SETTING_LABEL } from '../faults/script.ts';
+import { withoutSettings } from '../faults/script.ts';
 import { STRUCK_MARK } from '../faults/triggers.ts';
 import type { Certificate, Course, RunResult } from '../plan/result.ts';
 import { DOMAIN, mix2 } from '../sim/mix.ts';
@@ -115,8 +115,7 @@ export function vacuity({ plan, world, nemesis, acknowledged, acknowledgedBy }: 
   if (acknowledged < 50 || acknowledgedBy.size < Math.min(2, plan.cluster.clientCount)) {
     return `${acknowledged} operations of ${acknowledgedBy.size} clients acknowledged`;
   }
-  const countOf = (labels: readonly string[]): number =>
-    labels.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+  const countOf = (labels: readonly string[]): number => withoutSettings(plan, labels).length;
   const [fired, due] = [countOf(nemesis.fired), countOf(nemesis.due)];
   if (fired * 2 < due) return `${fired} of ${due} faults fired`;
   return '';

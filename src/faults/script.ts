@@ -1,4 +1,4 @@
-import type { FaultPlan, Target, Trigger } from '../plan/plan.ts';
+import type { FaultPlan, RunPlan, Target, Trigger } from '../plan/plan.ts';
 import type { Stream } from '../sim/random.ts';
 import { MS, type Us } from '../sim/time.ts';
 import type { FaultKindName } from './kind-table.ts';
@@ -6,10 +6,9 @@ import { ENDED_MARK, STRUCK_MARK } from './triggers.ts';
 
 export type Moment = Extract<Trigger, { kind: 'on' }>;
 
-/** Begins the label of a fault that only sets the scene: that it fired proves nothing (R17). */
-export const SETTING_LABEL = 'setting-';
-/** Begins the label of a fault that stays on a minority of the nodes while the others must serve. */
-export const LASTING_LABEL = 'lasting-';
+/** Those of these labels whose faults do more than set the scene. */
+export const withoutSettings = ({ faults }: RunPlan, labels: readonly string[]): string[] =>
+  labels.filter((label) => !faults.some((fault) => fault.label === label && fault.purpose === 'setting'));
 
 export const REACHER: Target = { kind: 'role', role: 'reacher', index: 0 };
 export const EVERYBODY: Target = { kind: 'role', role: 'all-replicas', index: 0 };
@@ -61,7 +60,7 @@ export class FaultScript<Own extends string = never> {
     params: FaultPlan['params'],
     durationUs: Us = 0,
   ): string {
-    return this.enter('', { kind, trigger, target, durationUs, params });
+    return this.enter({ kind, trigger, target, durationUs, params });
   }
 
   /** As {@link add}, for what only sets the scene, such as the pace of the clients. */
@@ -72,10 +71,11 @@ export class FaultScript<Own extends string = never> {
     params: FaultPlan['params'],
     durationUs: Us = 0,
   ): string {
-    return this.enter(SETTING_LABEL, { kind, trigger, target, durationUs, params });
+    return this.enter({ kind, purpose: 'setting', trigger, target, durationUs, params });
   }
 
-  private enter(prefix: string, fault: Omit<FaultPlan, 'label'>): string {
+  private enter(fault: Omit<FaultPlan, 'label'>): string {
+    const prefix = fault.purpose === undefined ? '' : `${fault.purpose}-`;
     const label = `${prefix}${this.faults.length + 1}-${fault.kind}`;
     this.faults.push({ label, ...fault });
     return label;

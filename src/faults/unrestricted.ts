@@ -10,7 +10,7 @@ export function unrestrictedPlan(plan: RunPlan): RunPlan {
   const draw = stream(plan.seed, 'unrestricted/faults');
   const replicaCount = plan.cluster.replicaCount - (plan.cluster.spares ?? 0);
   // A mutated plan may bring some along.
-  const faults: FaultPlan[] = plan.faults.filter(({ label }) => !label.startsWith('unmasked-'));
+  const faults: FaultPlan[] = plan.faults.filter(({ purpose }) => purpose !== 'unmasked');
   const count = draw.int(1, 3);
   for (let number = 1; number <= count; number++) {
     const several = draw.shuffle(Array.from({ length: replicaCount }, (_none, index) => index));
@@ -22,6 +22,7 @@ export function unrestrictedPlan(plan: RunPlan): RunPlan {
     const fault = (name: string, kind: string, laterUs: number, params: FaultPlan['params']): FaultPlan => ({
       label: `unmasked-${number}${name}`,
       kind,
+      purpose: 'unmasked',
       trigger: { kind: 'at', atUs: atUs + laterUs },
       target,
       durationUs: 0,

@@ -1,5 +1,6 @@
 import { contradictions, type PlanMistake } from './contradictions.ts';
 import { plan } from './form/plan.ts';
+import { presentPlan } from './older-files/plans.ts';
 import type { RunPlan } from './plan.ts';
 import { issueWords, pathText } from './plan-issue.ts';
 
@@ -8,11 +9,13 @@ export type PlanReading =
   /** `mistake` is the first of `mistakes`. */
   | { readonly kind: 'mistake'; readonly mistake: PlanMistake; readonly mistakes: readonly PlanMistake[] };
 
+const present = plan.transform(presentPlan);
+
 const OTHER_VERSION = 'this firedrill reads version 1; run the scenario again to get a plan of this version';
 
 /** Reads the value that a plan file holds (parsed JSON). `more` knows what this layer does not: names, a system's limits. */
 export function readPlan(value: unknown, more: (plan: RunPlan) => readonly PlanMistake[] = () => []): PlanReading {
-  const parsed = plan.safeParse(value, { reportInput: true });
+  const parsed = present.safeParse(value, { reportInput: true });
   const mistakes = parsed.success
     ? [...contradictions(parsed.data), ...more(parsed.data)]
     : parsed.error.issues.map((issue) => {

@@ -129,9 +129,6 @@ export function storyOf(params: FaultPlan['params']): string {
 /** A round injects ordinary faults, which are not in the plan. Their labels begin with that of the round. */
 export const innerLabel = (round: string, nth: number): string => `${round}/${nth}`;
 
-/** The label of the plan's fault that has brought this one about. */
-export const plannedLabel = (label: string): string => label.replace(/\/\d+$/, '');
-
 /** As in `who=leader`. */
 export const levelKey = (dimension: Dimension, level: string): string => `${dimension}=${level}`;
 

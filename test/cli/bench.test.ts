@@ -5,7 +5,6 @@ import { describe, expect, it } from 'vitest';
 import { bench } from '../../src/cli/bench/bench.ts';
 import { childrenSeconds, type Timed } from '../../src/cli/bench/campaign.ts';
 import { commandCosts } from '../../src/cli/bench/commands.ts';
-import { SETTING_LABEL } from '../../src/faults/script.ts';
 import { needs } from '../programs/linux/kit.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';
@@ -93,7 +92,7 @@ describe('--against', () => {
       process.exit();`;
     const printed = execFileSync(process.execPath, ['-e', draw], { cwd: folder, encoding: 'utf8' });
     const plan = JSON.parse(printed.slice(printed.indexOf('{')));
-    const setting = { ...plan.faults[0], label: `${SETTING_LABEL}crash` };
+    const setting = { ...plan.faults[0], label: 'crash', purpose: 'setting' };
     writeFileSync(join(folder, 'fault.json'), JSON.stringify(plan));
     writeFileSync(join(folder, 'setting.json'), JSON.stringify({ ...plan, faults: [setting] }));
     const plans = ['--plans', 'fault.json', '--plans', 'setting.json'];

@@ -3,7 +3,7 @@ import { firstVoterCount } from '../../src/cluster/kimberlite/hosts.ts';
 import { ordealPlan } from '../../src/cluster/kimberlite/random/ordeals.ts';
 import type { Script } from '../../src/cluster/kimberlite/random/script.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
-import { following, inLine, next, REACHER, SETTING_LABEL } from '../../src/faults/script.ts';
+import { following, inLine, next, REACHER } from '../../src/faults/script.ts';
 import { unrestrictedPlan } from '../../src/faults/unrestricted.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
@@ -35,7 +35,7 @@ describe('ordeals', () => {
 
   it('prove nothing when only their setting has come about', async () => {
     const plan = plans.find(({ faults }) => faults.some(({ kind }) => kind === 'net.degrade'))!;
-    const setting = plan.faults.filter(({ label }) => label.startsWith(SETTING_LABEL));
+    const setting = plan.faults.filter(({ purpose }) => purpose === 'setting');
     const late = { ...plan.faults[0]!, trigger: at(500) };
     const { result } = await runPlan({ ...plan, faults: [late, ...setting] }, { recording: false });
     expect([result.verdict, result.faultsFired.length]).toEqual(['inconclusive', setting.length]);

@@ -18,6 +18,7 @@ afterAll(() => register());
 const KEYS = { kind: 'key-value', cas: false } as const;
 const quietAt = (seconds: number) => ({
   label: `setting-quiet-${seconds * 100}`,
+  purpose: 'setting',
   kind: QUIET,
   trigger: { kind: 'at', atUs: seconds * 1e6 },
   target: EVERYBODY,

@@ -61,7 +61,7 @@ it.each([
 
 it('a plan with only a read error also restarts the node, which may read only at its start', async () => {
   const system = await store('none');
-  const moves = { allowed: () => ['process.crash'] };
+  const moves = { having: () => ['process.crash'] };
   const place = { trigger: { kind: 'at', atUs: 1e6 }, target: { kind: 'hosts', hosts: [0] }, durationUs: 0 };
   const plan = { ...system.draw(1), faults: [{ ...place, label: 'f1', kind: 'disk.read-error', params: {} }] };
   const firedIn = async (each) => (await runOn(system, each, { recording: false })).result.faultsFired;

@@ -13,7 +13,7 @@ import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { register } from '../../src/engine/systems/known.ts';
-import { EVERYBODY, following, LASTING_LABEL } from '../../src/faults/script.ts';
+import { EVERYBODY, following } from '../../src/faults/script.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
@@ -248,7 +248,7 @@ it('clients that read back see a refused write before they overwrite it', async 
 
 it('a fault is repeated although the one that it follows is not', async () => {
   const { execute, planWith } = await clusterWith(() => false);
-  const lasting = { ...restart(1_100_000), label: `${LASTING_LABEL}restart` };
+  const lasting = { ...restart(1_100_000), purpose: 'lasting' as const };
   const plan = repeated(planWith(lasting, { ...restart(0), trigger: following(lasting.label, 500_000) }), 3, false)!;
   expect((await execute([plan]))[0]!.faultsFired).toHaveLength(4);
 });

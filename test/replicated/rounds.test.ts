@@ -58,7 +58,7 @@ function watch(type, method) {
 
 describe('the levels', () => {
   it('make each allowed fault a way to be away', () => {
-    expect(new Set(ALL.away.flatMap((way) => kindsOfWay(KINDS, way)))).toEqual(new Set(KINDS));
+    expect(new Set(ALL.away.flatMap((way) => kindsOfWay(KINDS, CLUSTER_KINDS, way)))).toEqual(new Set(KINDS));
   });
 
   it('are only those that the config allows', () => {

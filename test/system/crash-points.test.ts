@@ -8,6 +8,7 @@ import { defineSystem, explore } from '../../src/library/node.ts';
 import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
 import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';
 import { fromStoredMarks } from '../../src/plan/facts/stored.ts';
+import { presentPlan } from '../../src/plan/older-files/plans.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { countsAsTried } from '../../src/plan/tried.ts';
 import { crashPointLines } from '../../src/report/crash-points.ts';
@@ -213,7 +214,7 @@ describe('the crash points of a Node program', { timeout }, () => {
     const source = `import fs from 'node:fs';
       setInterval(() => fs.writeFileSync('new', 'x'.repeat(10000), { flush: true }), 200);`;
     const system = await saver({ services: { s: program(source) } });
-    const plan = serialisedPlan(planWith(system, { file: mixString(0, '/app/new') >>> 1, nth: 2 }, kind));
+    const plan = presentPlan(planWith(system, { file: mixString(0, '/app/new') >>> 1, nth: 2 }, kind));
     const { result, records } = await runOn(system, plan, { recording: true });
     expect(result.faultsFired).toEqual(['points']);
     expect(records.map(({ text }) => text).join('\n')).toContain(line);

@@ -8,6 +8,7 @@ import { noteVersion } from '../../plan/former-names/wanted.ts';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
 import { orCannotWrite, writeUnmasked } from '../../plan/input/write-file.ts';
+import { withoutPurposes } from '../../plan/older-files/plans.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { withSecretsMasked } from '../../plan/publishing/data.ts';
@@ -94,7 +95,7 @@ export function entryName({ property, site, plan }: Pick<CorpusEntry, 'property'
 
 function endOfName(plan: RunPlan): string {
   return `-${createHash('sha256')
-    .update(planText(publishedPlan(plan)))
+    .update(planText(withoutPurposes(publishedPlan(plan))))
     .digest('hex')
     .slice(0, 8)}.json`;
 }

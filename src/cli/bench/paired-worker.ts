@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type * as Config from '../../campaign/config.ts';
 import type { System } from '../../engine/system.ts';
 import type * as Known from '../../engine/systems/known.ts';
-import { SETTING_LABEL } from '../../faults/script.ts';
+import { withoutSettings } from '../../faults/script.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { BEFORE_REMEDY, isUserError } from '../../plan/user-error.ts';
 import type * as Run from '../../scenarios/run.ts';
@@ -44,7 +44,7 @@ async function answer(request: Request): Promise<RunPlan[] | Cost> {
   const known = Object.entries(request.plan.settings ?? {}).filter(([name]) => name in (system.settings ?? {}));
   const time = watch();
   const { result } = await runPlan({ ...request.plan, settings: Object.fromEntries(known) }, { recording: false });
-  const faults = result.faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+  const faults = withoutSettings(result.plan, result.faultsFired).length;
   return { cpuSeconds: time().cpuSeconds, faults, verdict: result.verdict };
 }
 

@@ -8,7 +8,7 @@ import { commandFor } from '../../campaign/target-words.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
-import { SETTING_LABEL } from '../../faults/script.ts';
+import { withoutSettings } from '../../faults/script.ts';
 import { readBackOf } from '../../plan/facts/facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
@@ -125,7 +125,7 @@ export class GateLedger {
   private count(result: RunResult, run: CountedRun): void {
     const { system } = result.plan;
     // A fault that only sets the scene must not satisfy the demand that faults take effect.
-    const faultsFired = result.faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+    const faultsFired = withoutSettings(result.plan, result.faultsFired).length;
     if (!this.bySystem.has(system)) this.bySystem.set(system, new RunTotals());
     for (const totals of [this.totals, this.bySystem.get(system)!]) totals.add({ ...run, faultsFired });
     this.totals.logged.offer(result);

@@ -1,7 +1,7 @@
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { EVERYBODY, type FaultScript, SETTING_LABEL } from '../script.ts';
+import { EVERYBODY, type FaultScript } from '../script.ts';
 import { anyDurationUs, targetAtPoint, tiedTo } from './mix.ts';
 import type { Move } from './moves.ts';
 
@@ -37,10 +37,11 @@ export function branch<Script extends FaultScript<string>>(
 /** One plan in three gets old packets at the changes of state of its servers, from its first fault on. */
 export function withEchoes(plan: RunPlan): RunPlan {
   const draw = stream(plan.seed, 'echoes');
-  const first = plan.faults.find(({ label }) => !label.startsWith(SETTING_LABEL));
+  const first = plan.faults.find(({ purpose }) => purpose !== 'setting');
   if (first === undefined || !draw.chance(1, 3)) return plan;
   const echoes: FaultPlan = {
-    label: `${SETTING_LABEL}echoes`,
+    label: 'setting-echoes',
+    purpose: 'setting',
     kind: 'net.echo-on-change',
     trigger: first.trigger,
     target: EVERYBODY,

@@ -37,11 +37,34 @@ const target = z.discriminatedUnion('kind', [
   }),
 ]);
 
+/** Why a plan has a fault. One without a purpose simply tests the system. */
+const purpose = z.enum([
+  /** It only sets the scene: that it fired proves nothing (R17). */
+  'setting',
+  /** It stays on a minority of the nodes while the others must serve. */
+  'lasting',
+  /** A system may never make the call that it waits for, so a scenario can be conclusive without it. */
+  'optional',
+  /** It goes beyond the fault budget (R1). */
+  'unmasked',
+  /** The config lists it under `strikes`. */
+  'scheduled',
+  /** The seed has chosen its moment at random, so a planner may move it. */
+  'random',
+  /** The clients stand still until just before something expires. */
+  'wait',
+  /** A round has injected it, so it is in no plan. */
+  'inner',
+]);
+
 /** One fault of a plan. Its label is its identity: keys of its decisions, ledger entries and reports name it. */
 export const fault = z.strictObject({
   label: z.string().min(1),
   /** One of the kinds that `src/faults` knows; unknown kinds are refused when a plan is read. */
   kind: z.string().min(1),
+  purpose: purpose.exactOptional(),
+  /** The label of the round that has injected it, or that has chosen the message which it hits. */
+  round: z.string().min(1).exactOptional(),
   trigger,
   target,
   /** 0 for a fault that is an instant. */

@@ -40,10 +40,9 @@ export interface CallWatcher {
   passes(host: number, when: 'before' | 'after', call: string, path: string): void;
   /** Any such call, also an asynchronous one, is about to be made. */
   visit(call: CallInProgress): CallVisit | undefined;
-  readonly retired: {
-    /** A write over several pages is about to be made. If the program is killed inside it, `writePart` is called first. */
-    passesLongWrite(host: number, path: string, writePart: (draw: number) => void): void;
-    /** A sync is about to begin, also an asynchronous one. The host may lose power here. */
-    passesSync(host: number, path: string): void;
-  };
+  /**
+   * Any sync, or a write over several pages, is about to begin. The program may be killed here. If that is inside the
+   * write, `writePart` is called first.
+   */
+  begins(host: number, call: 'fsync' | 'write', path: string, writePart?: (draw: number) => void): void;
 }

@@ -64,7 +64,7 @@ export class FileRequests {
     watcher.passes(host.id, 'before', name, path);
     const visit = this.announce(owner, call, false);
     if (owner.isAlive && call[0] === 'write') this.passPages(call);
-    if (owner.isAlive && name === 'fsync') watcher.retired.passesSync(host.id, path);
+    if (owner.isAlive && name === 'fsync') watcher.begins(host.id, 'fsync', path);
     if (!owner.isAlive) return KILLED;
     const result = call[0] === 'write' ? this.writeNow(owner, call) : this.withErrors(owner, call);
     visit?.('inside');
@@ -198,7 +198,7 @@ export class FileRequests {
     const name = files.descriptors.get(call[1])?.name;
     if (name === undefined) return;
     this.wasLongWrite = this.boundariesIn(call, host.disk.options.sectorBytes) > 0;
-    if (this.wasLongWrite) watcher.retired.passesLongWrite(host.id, name, (draw) => this.writeSomePages(call, draw));
+    if (this.wasLongWrite) watcher.begins(host.id, 'write', name, (draw) => this.writeSomePages(call, draw));
   }
 
   /** Linux copies a write page by page, and SIGKILL ends it between two of them. */
@@ -252,7 +252,7 @@ export class FileRequests {
       done('EBADF');
       return;
     }
-    this.watcher.retired.passesSync(this.host.id, name);
+    this.watcher.begins(this.host.id, 'fsync', name);
     if (!owner.isAlive) return;
     if (this.skippedSyncs.has(call)) {
       // A sync of no file takes its time, and has no effect.

@@ -4,7 +4,7 @@ import type { ServiceTimes } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { noWrite } from '../checks/progress.ts';
 import type { Cluster } from '../run/cluster.ts';
-import { isOptional, MARK } from './terms.ts';
+import { MARK } from './terms.ts';
 
 /** Follows a cluster through a scenario: whether it is healthy, how long it gave no service, and how long it took to recover. */
 export class Health {
@@ -49,7 +49,7 @@ export class Health {
     const { world, nemesis, plan } = this.engine;
     this.faultUs = this.calmFromUs = world.nowUs;
     this.disturb();
-    if (plan.faults.every(({ label }) => isOptional(label) || nemesis.fired.includes(label)))
+    if (plan.faults.every(({ label, purpose }) => purpose === 'optional' || nemesis.fired.includes(label)))
       world.mark(MARK.allFaults, -1);
   }
 

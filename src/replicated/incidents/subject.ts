@@ -21,7 +21,6 @@ import { QuorumChecks } from './quorum.ts';
 import {
   CLUSTER_MARKS,
   gapsOf,
-  isOptional,
   NEEDS_QUORUM,
   QUORUM_SERVES,
   shortBurstText,
@@ -239,6 +238,8 @@ export class ClusterSubject extends ScenarioSubject {
     const { putOff } = this.evidence.exits;
     const isStuck = (): boolean =>
       world.nowUs - Math.max(health.calmFromUs, this.pods.excusedUntilUs, putOff.restartedUs) > limitUs();
+    const isOptional = (label: string): boolean =>
+      this.engine.plan.faults.some((fault) => fault.label === label && fault.purpose === 'optional');
     const isOver = (): boolean =>
       health.isHealthy && nemesis.due.every((label) => isOptional(label) || nemesis.fired.includes(label));
     const latestUs =

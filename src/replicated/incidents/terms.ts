@@ -28,9 +28,6 @@ export const CLUSTER_MARKS = [
   [OBJECT_DELETED, 'an outside host has deleted something'],
 ] as const;
 
-/** A system may never make the call that such a fault waits for, so a run can be conclusive without it. */
-export const isOptional = (label: string): boolean => label.startsWith('optional-');
-
 export const NEEDS_QUORUM = 'INV-WRITE-NEEDS-QUORUM';
 export const QUORUM_SERVES = 'INV-QUORUM-SERVES';
 

@@ -52,7 +52,7 @@ export interface Sweep {
   readonly choose: Choice;
   isAimedAt(send: SendInProgress): boolean;
   allows(site: string, fault: MessageFault): boolean;
-  nextLabel(): string;
+  nextHit(): Pick<FaultPlan, 'label' | 'round' | 'purpose'>;
   holdUs(): Us;
 }
 
@@ -168,7 +168,7 @@ export class MessagePoints implements SendWatcher {
     // As a text, because shrinking would try to make a number smaller.
     const time = `${world.nowUs - nemesis.originUs}`;
     const hit: FaultPlan = {
-      label: sweep.nextLabel(),
+      ...sweep.nextHit(),
       kind,
       trigger: sweep.trigger,
       target: { kind: 'hosts', hosts: [send.host] },

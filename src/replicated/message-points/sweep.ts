@@ -1,4 +1,3 @@
-/** Chooses the message points of one step of a round while it runs. */
 import { type MessageFault, messageKey } from '../../plan/message-points.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';

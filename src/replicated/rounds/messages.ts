@@ -28,11 +28,8 @@ const FIRST_LABEL = 1_000;
 
 type Aim = Pick<Sweep, 'hits' | 'isAimedAt' | 'choose' | 'holdUs'>;
 
-/** Hits that are written into the plan need labels of their own. */
-const prefixOf = ({ label }: Round): string => `${label}-message-`;
-
-const isHitOf = (round: Round, label: string): boolean =>
-  label.startsWith(prefixOf(round)) || round.messageLabels.includes(label);
+const isHitOf = ({ engine, label: own, messageLabels }: Round, label: string): boolean =>
+  messageLabels.includes(label) || engine.plan.faults.some((fault) => fault.label === label && fault.round === own);
 
 const hitsOf = (round: Round): string[] => round.engine.nemesis.fired.filter((label) => isHitOf(round, label));
 
@@ -59,10 +56,11 @@ function begin(round: Round, step: string, aimOf: (tries: Tries, draw: Stream) =
     round: round.label,
     trigger: { kind: 'on', mark, nth: 1, host: -1, delayUs: 0 },
     allows: (site, fault) => allowed.includes(fault) && !avoidsPoint(plan, messageKey(site, fault)),
-    nextLabel() {
+    nextHit() {
       const nth = messageLabels.length + 1;
-      messageLabels.push(isWritten ? prefixOf(round) + nth : innerLabel(round.label, FIRST_LABEL + nth));
-      return messageLabels.at(-1)!;
+      const label = isWritten ? `${round.label}-message-${nth}` : innerLabel(round.label, FIRST_LABEL + nth);
+      messageLabels.push(label);
+      return { label, round: round.label, ...(!isWritten && { purpose: 'inner' }) };
     },
   };
   // It begins in the event in which recorded hits would be armed.

@@ -150,6 +150,8 @@ export class Round {
     nemesis.inject({
       label,
       kind,
+      purpose: 'inner',
+      round: this.label,
       trigger: { kind: 'at', atUs: this.nowUs - nemesis.originUs },
       target: { kind: 'hosts', hosts: nodes.map(({ id }) => id) },
       durationUs: Math.min(forUs, this.timings.faultUs),

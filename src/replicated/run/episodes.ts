@@ -1,6 +1,7 @@
 /** Lets the workload run through the episodes of its plan. Between two of them, the cluster must recover as in a quiet stretch. */
+
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
-import { SETTING_LABEL } from '../../faults/script.ts';
+import { withoutSettings } from '../../faults/script.ts';
 import { episodesIn } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { MS } from '../../sim/time.ts';
@@ -42,7 +43,7 @@ export function workInEpisodes(run: ClusterRun, cluster: Working): void {
     if (stretches === undefined) engine.advanceUntil(hasFailed, LOOK_US, untilUs);
     else waitFor(() => false, untilUs);
     outlastFaults({ ...run, waitFor }, { faults, beganUs, writesBefore }, () => clients.writes.at(-1)?.callUs ?? 0);
-    const isDisturbed = nemesis.fired.slice(firedBefore).some((label) => !label.startsWith(SETTING_LABEL));
+    const isDisturbed = withoutSettings(engine.plan, nemesis.fired.slice(firedBefore)).length > 0;
     // The run itself counts one episode.
     if (isDisturbed && disturbed++ > 0) world.mark(FAULT_EPISODE, -1);
     if (next === undefined || !engine.running || !begin(next, run, cluster)) return;

@@ -3,7 +3,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import type { FaultKind } from '../../faults/kind.ts';
-import { LASTING_LABEL } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { listText } from '../../report/explain/words.ts';
 
@@ -13,7 +12,7 @@ export const QUORUM_HEALED = 'quorum-healed';
 /** The other shapes also cut links within the quorum, or hide a healthy leader from the clients. */
 const SHAPES_AROUND_HOSTS = ['symmetric', 'one-way', 'isolate-one', 'isolate-each', 'region'];
 
-export const isLasting = ({ label }: FaultPlan): boolean => label.startsWith(LASTING_LABEL);
+export const isLasting = ({ purpose }: FaultPlan): boolean => purpose === 'lasting';
 
 /** Consensus does not promise to replace a leader that is only slow or short of space, so such faults must end. */
 function mayStay({ kind, params }: FaultPlan, { excuses }: FaultKind): boolean {

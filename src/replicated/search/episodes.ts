@@ -1,5 +1,5 @@
 /** Where the start of a cluster is costly, a run has the faults of several seeds, one episode after the other. */
-import { EVERYBODY, next, SETTING_LABEL } from '../../faults/script.ts';
+import { EVERYBODY, next } from '../../faults/script.ts';
 import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
@@ -47,7 +47,8 @@ export function inEpisodes(single: Step, ground: Ground): Step {
 /** A trigger after a fault that is not in the plan counts from the start, so shrinking can take earlier episodes out. */
 function faultsOf(plan: RunPlan, episode: number, { fromUs }: Baseline): FaultPlan[] {
   const begin: FaultPlan = {
-    label: `${SETTING_LABEL}episode-${episode}`,
+    label: `setting-episode-${episode}`,
+    purpose: 'setting',
     kind: NEXT_EPISODE,
     trigger: { kind: 'on', mark: `episode ${episode} is due`, nth: 1, host: -1, delayUs: 0 },
     target: EVERYBODY,
@@ -61,12 +62,6 @@ function faultsOf(plan: RunPlan, episode: number, { fromUs }: Baseline): FaultPl
       return { ...fault, trigger: next(MOMENTS.acknowledgement, begin.label, Math.max(0, trigger.atUs - fromUs)) };
     return awaitedLabel(trigger) === '' ? { ...fault, trigger: { ...trigger, after: begin.label } } : fault;
   };
-  const labels = new Map(own.map(({ label }) => [label, labelIn(episode, label)]));
+  const labels = new Map(own.map(({ label }) => [label, label.replace(/^(setting-)?/, `$1e${episode}-`)]));
   return [begin, ...relabelled(own, labels).map(moved)];
-}
-
-/** Both ends of a label may have a meaning. */
-function labelIn(episode: number, label: string): string {
-  const prefix = label.startsWith(SETTING_LABEL) ? SETTING_LABEL : '';
-  return `${prefix}e${episode}-${label.slice(prefix.length)}`;
 }

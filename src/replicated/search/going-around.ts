@@ -1,7 +1,7 @@
 /** Keeps known failures from ending most runs, so that they hide no other. */
 
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
-import { FaultScript, LASTING_LABEL } from '../../faults/script.ts';
+import { FaultScript } from '../../faults/script.ts';
 import { KNOWN_SHARE, OF_CLUSTERS } from '../../faults/search/weights.ts';
 import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { WATCHES_KEY } from '../../plan/avoided.ts';
@@ -131,8 +131,8 @@ export class GoingAround implements Deriver {
     const avoids = all.filter(({ key }) => !left.includes(key));
     const script = new FaultScript<string>(draw);
     script.faults.push(...avoids.reduce((faults, { key }) => this.without(faults, key, left, draw), plan.faults));
-    const isSure = ({ kind, trigger, label }: FaultPlan): boolean =>
-      (left.includes(kind) || kind === ROUND) && awaitedLabel(trigger) === '' && !label.startsWith(LASTING_LABEL);
+    const isSure = ({ kind, trigger, purpose }: FaultPlan): boolean =>
+      (left.includes(kind) || kind === ROUND) && awaitedLabel(trigger) === '' && purpose !== 'lasting';
     if (left.length === 0 || script.faults.some(isSure)) return { ...plan, faults: script.faults, avoids };
     this.repertoire.hit(script, left, this.repertoire.early(script), this.repertoire.anyVoter(script));
     const added = { ...script.faults.pop()!, label: `in-place-${draw.int(0, 0x7fff_ffff).toString(36)}` };
@@ -151,15 +151,16 @@ export class GoingAround implements Deriver {
     const other = kind.startsWith(ACTION) ? 'load.idle' : draw.pick(similar.length > 0 ? similar : left);
     const replaced = faults.flatMap((fault) => {
       if (fault.kind !== kind) return [fault];
-      if (fault.label.startsWith(LASTING_LABEL)) return [];
+      if (fault.purpose === 'lasting') return [];
       const script = new FaultScript<string>(draw);
       const isOnNodes =
         fault.target.kind === 'role' || fault.target.hosts.every((host) => repertoire.moves.nodes.includes(host));
       const target = isOnNodes ? fault.target : repertoire.anyVoter(script);
       if (other === 'load.idle') repertoire.idle(script, fault.trigger, 1);
       else repertoire.hit(script, [other], fault.trigger, target, fault.durationUs || SECOND);
-      const made = script.faults[0]!;
-      return [{ ...made, label: fault.label, ...(made.durationUs > 0 && fault.endsOn && { endsOn: fault.endsOn }) }];
+      const { purpose: _ofScript, ...made } = script.faults[0]!;
+      const { label, purpose, endsOn } = fault;
+      return [{ ...made, label, ...(purpose && { purpose }), ...(made.durationUs > 0 && endsOn && { endsOn }) }];
     });
     // A label that ends with the former kind would mislead the reader of the plan.
     const named = faults.filter((fault) => fault.kind === kind && fault.label.endsWith(kind));

@@ -1,7 +1,7 @@
 /** What generated plans do with a workload, the nodes' roles and storage faults. */
 
 import { faultKind } from '../../faults/kinds.ts';
-import { EVERYBODY, following, inLine, LASTING_LABEL, REACHER } from '../../faults/script.ts';
+import { EVERYBODY, following, inLine, REACHER } from '../../faults/script.ts';
 import type { FaultPlan, RunPlan, Target, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, SECOND } from '../../sim/time.ts';
@@ -93,7 +93,8 @@ function lasting(nodes: number, { faults }: Resolved, draw: Stream): FaultPlan[]
   const first = draw.pick([0, draw.int(1, nodes - 1)]);
   return chosen.map((fault, at) => ({
     ...fault,
-    label: `${LASTING_LABEL}${at + 1}`,
+    label: `lasting-${at + 1}`,
+    purpose: 'lasting',
     trigger: { kind: 'on', mark: QUORUM_HEALED, nth: 1, host: -1, delayUs: 0 },
     target: inLine(first + at),
     durationUs: 0,

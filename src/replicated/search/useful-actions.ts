@@ -1,5 +1,3 @@
-/** A plan cannot know who will lead or be a member. So it tells its actions what to do if they would change nothing. */
-import { SETTING_LABEL } from '../../faults/script.ts';
 import { awaitedLabel } from '../../faults/triggers.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
@@ -18,7 +16,7 @@ export function withUsefulActions(plan: RunPlan, repertoire: Repertoire): RunPla
   const instructed = (fault: FaultPlan): FaultPlan => {
     if (!names.some((name) => fault.kind === ACTION + name) || draw.chance(1, UNCHANGED_ONE_IN)) return fault;
     // A run must lose neither its only fault nor the faults that wait for this action.
-    const maySkip = fault.label.startsWith(SETTING_LABEL) && !awaited.has(fault.label);
+    const maySkip = fault.purpose === 'setting' && !awaited.has(fault.label);
     return { ...fault, params: { ...fault.params, [IF_FUTILE]: maySkip ? 'skip' : 'move' } };
   };
   return { ...plan, faults: plan.faults.map(instructed) };

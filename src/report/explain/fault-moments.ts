@@ -5,7 +5,7 @@ import { labelKey } from '../../faults/strike.ts';
 import { isOnlyCheck } from '../../plan/cluster-episodes.ts';
 import { isAtSend } from '../../plan/message-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { plannedLabel, ROUND } from '../../plan/rounds.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import type { FaultEvent } from '../../sim/events.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -86,7 +86,7 @@ export function allFaultMoments(run: FailedRun, ownKinds: readonly FaultKind[] =
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
       cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,
       fault,
-      plannedAs: planned.has(key) ? fault.label : plannedLabel(label),
+      plannedAs: (fault.purpose === 'inner' && fault.round) || fault.label,
       words,
       backUs,
       traits,

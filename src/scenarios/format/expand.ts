@@ -1,5 +1,6 @@
 import { addedSystems, findSystem } from '../../cluster/registry/registry.ts';
 import { CLUSTER_DEFAULT, FAULT_PHASE_US, LIMITS_DEFAULT, WORKLOAD_DEFAULT } from '../../engine/blank-plan.ts';
+import { presentFault, presentPlan } from '../../plan/older-files/plans.ts';
 import type {
   AlertPlan,
   ClockPlan,
@@ -49,7 +50,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
   const cluster = clusterOf(scenario);
   const { own, routineEnds } = addedSystems().find(({ id }) => id === scenario.system) ?? {};
   const ofConfig = own?.settings(seed, scenario.id);
-  return {
+  return presentPlan({
     version: PLAN_VERSION,
     system: scenario.system,
     scenario: scenario.id,
@@ -86,7 +87,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     ...deploymentOf({ ...scenario, deployment: chosen.deployment ?? scenario.deployment }),
     ...gatesOf(chosen.gates ?? scenario.gates),
     ...overrides,
-  };
+  });
 }
 
 function lossOf({ loses_data }: Scenario): Pick<RunPlan, 'budget' | 'loss'> {
@@ -131,7 +132,7 @@ function targetOf({ target, label }: ScenarioFault, seed: number, scenario: Scen
 export function faultOf(fault: ScenarioFault, seed: number, scenario: Scenario): FaultPlan {
   const label = (field: string): string => `${fault.label}/${field}`;
   const { until } = fault;
-  return {
+  return presentFault({
     label: fault.label,
     kind: fault.fault,
     trigger: triggerOf(fault, seed),
@@ -139,7 +140,7 @@ export function faultOf(fault: ScenarioFault, seed: number, scenario: Scenario):
     durationUs: fault.for === undefined ? 0 : draw(fault.for, seed, label('for')),
     ...(until === undefined ? {} : { endsOn: stateOf(until, seed, label('until')) }),
     params: drawAll(fault.params ?? {}, seed, label('params')),
-  };
+  });
 }
 
 function triggerOf(fault: ScenarioFault, seed: number): Trigger {

@@ -13,7 +13,6 @@ import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { HELD_CALL, LATE_ERROR, SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { CHANGING_CALLS } from '../../programs/kernel/file-requests.ts';
-import { RETIRED_KINDS } from './retired-endings.ts';
 
 export const CRASH = 'process.crash-in-call';
 export const POWER_LOSS = 'host.power-loss-in-call';
@@ -48,10 +47,15 @@ const placeParams = (...moments: string[]): ParamSpec[] => [
 /** The `only` of a sweep that keeps syncs from finishing, and lets a power loss follow each. */
 export const UNFINISHED_SYNC = 'unfinished-sync';
 
+/** With this parameter, only the calls on one kind of file count, also the asynchronous ones. */
+const FILE = number('file', -1, 2 ** 31 - 1, -1);
 const PAUSE = number('pauseUs', 0, HOUR_US, 0);
 const COPY_SITE = 'copy the fault from the plan of a run that has hit a crash point';
 
-function endingMistake({ site, when, state = 'random' }: FaultPlan['params']): string | null {
+function endingMistake({ site, call, when, file, state = 'random' }: FaultPlan['params']): string | null {
+  const isAtBeginning = when === (call === 'fsync' ? 'before' : call === 'write' && 'between-pages');
+  if (file !== -1)
+    return isAtBeginning ? null : 'a file needs the moment before an fsync, or between the pages of a write';
   const isPlain = (when === 'before' || when === 'after') && state === 'random';
   return site || isPlain ? null : `a state, or a moment inside the call, needs a site; ${COPY_SITE}`;
 }
@@ -66,7 +70,7 @@ const ENDINGS: readonly FaultKind[] = [
     excuses: [],
     isPlayed: true,
     isRepeatable: true,
-    params: [...placeParams('after', 'between-pages'), PAUSE],
+    params: [...placeParams('after', 'between-pages'), PAUSE, FILE],
     mistake: endingMistake,
   }),
   ownKind({
@@ -81,6 +85,7 @@ const ENDINGS: readonly FaultKind[] = [
     params: [
       ...placeParams('after', 'inside'),
       PAUSE,
+      FILE,
       choice(
         'state',
         ['random', 'all-lost', 'data-lost', 'one-lost', 'torn', 'end-lost', 'start-lost', 'middle-lost'],
@@ -90,7 +95,6 @@ const ENDINGS: readonly FaultKind[] = [
     ],
     mistake: endingMistake,
   }),
-  ...RETIRED_KINDS,
 ];
 
 const errorKind = (kind: string, words: string, traits: Pick<ClusterTraits, 'needs' | 'excuses'>): FaultKind =>

@@ -1,6 +1,6 @@
 import { faultKind } from '../../faults/kinds.ts';
 import { CODE_MARK, IO_MARK, RARE_MARK } from '../../faults/rare-points.ts';
-import { following, next, SETTING_LABEL } from '../../faults/script.ts';
+import { following, next } from '../../faults/script.ts';
 import type { Point } from '../../faults/search/branch.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
@@ -68,7 +68,8 @@ export class Aimed {
       // The plan may have lost faults since its own aimed ones were numbered.
       let number = faults.length + 1;
       while (faults.some(({ label }) => label === `a${number}`)) number++;
-      faults.push({ ...fault, label: `a${number}`, trigger, target });
+      const { purpose: _random, ...aimed } = fault;
+      faults.push({ ...aimed, label: `a${number}`, trigger, target });
       return faults.at(-1);
     };
     const holds = this.hasBadLinks && draw.chance(1, 2);
@@ -120,7 +121,8 @@ export class Aimed {
   private withEchoes(plan: RunPlan, draw: Stream): RunPlan {
     if (this.traffic === 'tcp' || !this.hasBadLinks || draw.chance(1, 2)) return plan;
     const echoes: FaultPlan = {
-      label: `${SETTING_LABEL}echoes`,
+      label: 'setting-echoes',
+      purpose: 'setting',
       kind: 'net.echo-on-change',
       trigger: { kind: 'at', atUs: this.baseline.fromUs },
       target: { kind: 'role', role: 'all-replicas', index: 0 },

@@ -91,6 +91,7 @@ export function withStrikes(plan: RunPlan, { strikes, services, clients }: Resol
     const id = Object.keys({ ...services, ...clients }).indexOf(host);
     const planned: FaultPlan = {
       label: `s${index + 1}`,
+      purpose: 'scheduled',
       kind: fault,
       trigger: after
         ? { kind: 'on', mark: dueMark(index), nth: 1, host: -1, delayUs: 0 }
@@ -130,6 +131,7 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
     const durationUs = recipe.durationUs === 0 ? 0 : draw.int(Math.ceil(ceilingUs / 2), ceilingUs);
     const fault: FaultPlan = {
       label: `f${index + 1}`,
+      purpose: 'random',
       kind: recipe.kind,
       trigger,
       target: { kind: 'hosts', hosts: [host] },
@@ -207,7 +209,7 @@ function onClient(fault: FaultPlan): FaultPlan {
 export function hastened(plan: RunPlan, { fromUs }: Baseline): RunPlan {
   const faults = plan.faults.map((fault, index) => {
     const { trigger } = fault;
-    if (trigger.kind !== 'at' || trigger.atUs < fromUs || !fault.label.startsWith('f')) return fault;
+    if (trigger.kind !== 'at' || trigger.atUs < fromUs || fault.purpose !== 'random') return fault;
     // However short the work is, it meets the first fault.
     const delayUs = index === 0 ? 0 : Math.floor((trigger.atUs - fromUs) / HASTE);
     return { ...fault, trigger: { ...trigger, atUs: fromUs + delayUs } };

@@ -25,14 +25,13 @@ export function withEpisodes(planOf: (seed: number) => RunPlan, seed: number, ep
   if (episodes === 1) return plan;
   const faults = [...plan.faults];
   for (let episode = 2; episode <= episodes; episode++) {
-    const drawn = planOf(mix1(seed, DOMAIN.program, episode) >>> 0).faults.filter(isRandom);
+    const all = planOf(mix1(seed, DOMAIN.program, episode) >>> 0).faults;
+    // `strikes` happen once, at their times.
+    const drawn = all.filter(({ purpose }) => purpose !== 'scheduled');
     faults.push(...drawn.map((fault) => labelled(moved(fault, episode), `e${episode}`)));
   }
   return { ...plan, faults, settings: { ...plan.settings, episodes } };
 }
-
-/** `strikes` happen once, at their times. */
-const isRandom = ({ label }: FaultPlan): boolean => !/^s\d/.test(label);
 
 /** Labels are unique in a plan, so they get a suffix, also where one fault waits for another. */
 function labelled(fault: FaultPlan, suffix: string): FaultPlan {

@@ -25,7 +25,7 @@ const FIRST_MID_MESSAGE_SEED = 64;
 const [WAIT_US_MAX, WAIT_WITH_TIMERS_US_MAX] = [65 * MINUTE, 16 * MINUTE];
 
 /** The pause in which the clients wait for an expiry. */
-export const WAIT_LABEL = 'f100';
+const WAIT_LABEL = 'f100';
 
 type Aim = (random: Stream, general: readonly FaultPlan[]) => RandomFault[];
 
@@ -73,10 +73,10 @@ export class Focused {
     ];
     let lot = random.int(0, 19);
     const faults = aims.find(([share]) => (lot -= share) < 0)?.[1](random, general) ?? [];
-    const labelled = (fault: RandomFault, index: number): FaultPlan => ({
-      ...fault,
-      label: 'label' in fault && fault.label === WAIT_LABEL ? WAIT_LABEL : labelOf(index),
-    });
+    const labelled = (fault: RandomFault, index: number): FaultPlan =>
+      fault.purpose === 'wait'
+        ? { ...fault, label: WAIT_LABEL }
+        : { ...fault, label: labelOf(index), purpose: 'random' };
     return faults.length === 0 ? null : faults.map(labelled);
   }
 
@@ -125,7 +125,7 @@ export class Focused {
    * No fault may last until an expiry that is minutes away. So the clients stand still until just before it, with their
    * timers, and then the sender of one of the next statements is held up across it.
    */
-  private atDistantExpiry(random: Stream): (RandomFault | FaultPlan)[] {
+  private atDistantExpiry(random: Stream): RandomFault[] {
     const { definition, passages } = this.ground;
     const { faults, services, clients = {} } = definition;
     const hosts = Object.keys(clients).map((_, index) => Object.keys(services).length + index);
@@ -145,7 +145,7 @@ export class Focused {
     return [
       {
         ...pause,
-        label: WAIT_LABEL,
+        purpose: 'wait',
         trigger: { kind: 'on', mark: markOf(passage), host: passage.host, nth, delayUs: 0 },
         durationUs,
       },

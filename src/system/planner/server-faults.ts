@@ -4,7 +4,7 @@ import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import { FIRST_AIMED_SEED } from './aimed.ts';
 import { endOf } from './draw.ts';
-import { Focused, WAIT_LABEL } from './focused.ts';
+import { Focused } from './focused.ts';
 import { choicesOf, crashChoices, type Ground, on, wantedOf } from './server-choices.ts';
 
 /** A quarter of the runs has only general faults, and a quarter only the servers', so that neither sort hides the other. */
@@ -26,14 +26,18 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?:
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     if (isScript) return { ...plan, faults: [...plan.faults, ...strikes] };
     const random = stream(plan.seed, 'servers');
-    const laidDown = plan.faults.filter(({ label }) => /^s\d/.test(label));
+    const laidDown = plan.faults.filter(({ purpose }) => purpose === 'scheduled');
     const general = plan.faults.filter((fault) => !laidDown.includes(fault) && reaches(fault));
     const mix = random.pick(MIXES);
     const count = groups.length === 0 || (mix === 'general' && general.length > 0) ? 0 : random.int(1, 3);
-    const own = Array.from({ length: count }, (_, index) => ({
-      label: `f${101 + index}`,
-      ...random.pick(random.pick(groups)).draw(random),
-    }));
+    const own = Array.from(
+      { length: count },
+      (_, index): FaultPlan => ({
+        label: `f${101 + index}`,
+        purpose: 'random',
+        ...random.pick(random.pick(groups)).draw(random),
+      }),
+    );
     const outage = longOutage(ground, stream(plan.seed, 'outage'));
     const isAlone = mayAimAlone && mix === 'servers' && count > 0;
     const mixed = outage === null ? [...(isAlone ? [] : general), ...own] : [outage];
@@ -41,7 +45,7 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan, isScript?:
     const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
     const phaseUs = count === 0 && outage === null ? 0 : baseline.untilUs + 2 * definition.faultMsMax * MS;
     // Clients that wait for an expiry do the rest of their work so much later.
-    const waitUs = drawn.find(({ label }) => label === WAIT_LABEL)?.durationUs;
+    const waitUs = drawn.find(({ purpose }) => purpose === 'wait')?.durationUs;
     return {
       ...plan,
       faults: [...drawn, ...laidDown, ...strikes],
@@ -69,6 +73,7 @@ function longOutage(ground: Ground, random: Stream): FaultPlan | null {
   const { faultMsMax } = definition;
   return {
     label: 'f101',
+    purpose: 'random',
     kind,
     trigger: { kind: 'at', atUs: random.int(baseline.fromUs, baseline.untilUs) },
     target: on(host),
@@ -87,6 +92,7 @@ function strikesOf({ definition, hosts }: Ground, random: Stream): FaultPlan[] {
     return [
       {
         label: `s${101 + index}`,
+        purpose: 'scheduled',
         kind: fault.kind,
         trigger: { kind: 'at', atUs },
         target: on(target.host),

@@ -25,7 +25,6 @@ import { heal } from '../../engine/liveness.ts';
 import type { Subject } from '../../engine/subject.ts';
 import { partOf } from '../../faults/kind.ts';
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
-import { SETTING_LABEL } from '../../faults/script.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { type FindingFacts, nonEmpty } from '../../plan/finding-facts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -355,7 +354,7 @@ export class Phases {
     const plan = this.subject.withChoices(engine.plan);
     // Actions and bursts that only set the scene for a fault prove nothing without it.
     const faults = plan.faults.filter(
-      ({ kind, label }) => !(definition.workload && (partOf(kind) === 'load' || label.startsWith(SETTING_LABEL))),
+      ({ kind, purpose }) => !(definition.workload && (partOf(kind) === 'load' || purpose === 'setting')),
     );
     return faults.length > 0 && !faults.some(({ label }) => engine.nemesis.fired.includes(label))
       ? 'no fault took effect before the clients had ended'

@@ -2,7 +2,7 @@
 
 import { kindIn, systemOf } from '../../../engine/systems/known.ts';
 import { partOf } from '../../../faults/kind.ts';
-import { EVERYBODY, LASTING_LABEL, type Moment, next } from '../../../faults/script.ts';
+import { EVERYBODY, type Moment, next } from '../../../faults/script.ts';
 import { STRUCK_MARK } from '../../../faults/triggers.ts';
 import { readCircumstance } from '../../../plan/circumstance.ts';
 import { isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
@@ -23,7 +23,7 @@ const WAIT_FOR_SITE_US = 4 * SECOND;
 const ADDED_US_MAX = 60 * SECOND;
 
 export function isRepeatable(fault: FaultPlan, plan: RunPlan): boolean {
-  if (fault.label.startsWith(LASTING_LABEL) || fault.params['mode'] === 'unreadable') return false;
+  if (fault.purpose === 'lasting' || fault.params['mode'] === 'unreadable') return false;
   return isAtSite(fault) || kindIn(plan, fault.kind)?.isRepeatable === true;
 }
 

@@ -24,8 +24,8 @@ const MILDER: Readonly<Record<string, readonly Ending[]>> = {
 };
 
 function milderThan(fault: FaultPlan): FaultPlan[] {
-  const { label, kind, trigger, target } = isAtSite(fault) ? atItsTime(fault) : fault;
-  const anywhere = (MILDER[kind] ?? []).map((ending) => ({ label, trigger, target, params: {}, ...ending }));
+  const { kind, endsOn: _endsOn, ...kept } = isAtSite(fault) ? atItsTime(fault) : fault;
+  const anywhere = (MILDER[kind] ?? []).map((ending) => ({ ...kept, params: {}, ...ending }));
   if (!isAtSite(fault) || kind !== 'host.power-loss-in-call') return anywhere;
   const { state: _state, change: _change, ...place } = fault.params;
   const params = { ...place, when: place['when'] === 'before' ? 'before' : 'after' };

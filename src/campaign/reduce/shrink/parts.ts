@@ -6,7 +6,7 @@ import { isOnlyCheck, NEXT_EPISODE, QUIET, withoutWaitFor } from '../../../plan/
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import { plannedLabel, ROUND } from '../../../plan/rounds.ts';
+import { ROUND } from '../../../plan/rounds.ts';
 
 /** The check of such a fault ends all faults that the plan lists before it. So it is the last of its part. */
 const endsPart = ({ kind }: FaultPlan): boolean => kind === ROUND || isOnlyCheck(kind);
@@ -39,8 +39,7 @@ export class Parts {
 
   /** The numbers of the parts that have one of these faults, in ascending order. The first part has the number 0. */
   having(labels: readonly string[]): number[] {
-    const planned = new Set([...labels, ...labels.map(plannedLabel)]);
-    const isNamed = (fault: FaultPlan): boolean => planned.has(fault.label) && !isOnlyCheck(fault.kind);
+    const isNamed = (fault: FaultPlan): boolean => labels.includes(fault.label) && !isOnlyCheck(fault.kind);
     return [...this.parts.keys()].filter((at) => this.parts[at]!.some(isNamed));
   }
 

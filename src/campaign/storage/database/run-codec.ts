@@ -1,5 +1,6 @@
 import { fromStoredMarks } from '../../../plan/facts/stored.ts';
 import { presentStrategy } from '../../../plan/older-files/names.ts';
+import { presentPlanJson } from '../../../plan/older-files/plans.ts';
 import type { RunRow } from './rows.ts';
 
 /** A row of `run`, joined with what was observed, its plan and its failure, as SQLite gives it. */
@@ -100,7 +101,7 @@ export function decodeRun(stored: StoredRun, markName: (id: number) => string): 
     expected: stored.expected === 1,
     coverage: unpackAscending(stored.coverage),
     ...fromStoredMarks(reached),
-    planJson: stored.json ?? '',
+    planJson: presentPlanJson(stored.json ?? ''),
     detail: stored.detail ?? '',
   };
 }

@@ -113,7 +113,6 @@ const RECIPES: Readonly<Record<string, (params: Params) => Recipe>> = {
   'process.crash-in-call': killAtCall,
   'host.power-loss': () => POWER_LOSS,
   'host.power-loss-in-call': () => POWER_LOSS,
-  'host.power-loss-at-sync': () => POWER_LOSS,
   'host.down': () => POWER_LOSS,
   'disk.error-in-call': ({ call }) => ioError(call),
   'disk.fsync-error': () => ioError('fsync'),

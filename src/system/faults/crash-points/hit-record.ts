@@ -6,7 +6,6 @@
 
 import { isAtFileCall, SWEEP, timeOfHit } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
-import { plannedLabel } from '../../../plan/rounds.ts';
 import type { Us } from '../../../sim/time.ts';
 
 const hostOf = ({ target }: FaultPlan): number | undefined => (target.kind === 'hosts' ? target.hosts[0] : undefined);
@@ -43,7 +42,7 @@ export class HitRecord {
     };
     this.hits.set(planned.label, [...earlier, hit]);
     // A round chooses its hits again in each run.
-    this.hasChosen ||= planned.kind === SWEEP && plannedLabel(planned.label) === planned.label;
+    this.hasChosen ||= planned.kind === SWEEP && planned.purpose !== 'inner';
     return hit;
   }
 

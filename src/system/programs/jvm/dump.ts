@@ -40,10 +40,9 @@ export interface Dump {
 
 function quietConditions(): Conditions {
   const nothing = (): undefined => undefined;
-  const retired = { passesLongWrite: nothing, passesSync: nothing };
   return {
     writesBack: false,
-    calls: { passes: nothing, visit: nothing, retired },
+    calls: { passes: nothing, visit: nothing, begins: nothing },
     lookupFailsUs: () => -1,
     threadDelayUs: () => 0,
     askForRepetition: nothing,
