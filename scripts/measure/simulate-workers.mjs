@@ -1,8 +1,9 @@
-// How many of N workers does a gate or a night keep busy? Usage: node scripts/measure/simulate-workers.mjs [WORKERS...]
+// How many of N workers does a gate or a night keep busy? Usage: node scripts/measure/simulate-workers.mjs [--trials 3] [WORKERS...]
 // Real: the gate's campaign, the coordinator of fuzz, the search, the scheduler, the pool, and the weights of a cluster's sources.
 // Simulated: the clock, the runs (all pass, and reach no targets), and the sources (each always has a plan).
 // Left out: the run without faults, the start of workers, failures, the corpus, canaries and the report.
 
+import { parseArgs } from 'node:util';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import { Coordinator } from '../../src/campaign/search/coordinator.ts';
 import { Search } from '../../src/campaign/search/search.ts';
@@ -16,7 +17,11 @@ import { OF_CLUSTERS } from '../../src/faults/search/weights.ts';
 import { WHOLE } from '../../src/plan/shard.ts';
 import { stream } from '../../src/sim/random.ts';
 
-const TRIALS = 3;
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { trials: { type: 'string', default: '3' } },
+});
+const TRIALS = Number(values.trials);
 const SECONDS = { min: 5, mean: 15, max: 25 };
 const PASSED = { verdict: 'passed', reason: '', property: '', findings: [], reached: [], faultsFired: [] };
 
@@ -136,7 +141,7 @@ const ROWS = {
 
 for (const [title, row] of Object.entries(ROWS)) {
   const cells = [];
-  for (const jobs of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [4, 16, 64]) {
+  for (const jobs of positionals.length > 0 ? positionals.map(Number) : [4, 16, 64]) {
     const trials = [];
     for (let trial = 0; trial < TRIALS; trial++) trials.push(await measure(row, jobs, trial));
     const [busy, runs, minutes] = [0, 1, 2].map((at) => trials.reduce((sum, each) => sum + each[at], 0) / TRIALS);

@@ -128,7 +128,7 @@ describe.each([
       skip(language === 'rust' && !isFetched('rust-log', 'cargo fetch'), 'run cargo fetch in examples/rust-log');
       skip(language === 'cpp' && kind === 'own', 'there is no kit for C++');
       const folder = userProject({ [sign]: text });
-      firedrillIn(folder, 'init', '--workload', kind);
+      await inProcess(folder, 'init', '--workload', kind);
       fillIn(folder);
       await expectLoss(folder, undefined, site);
     },

@@ -117,7 +117,7 @@ describe('a log on an object store', { timeout: 600_000 }, () => {
   });
 
   it('has errors that outlast the retries of an SDK, also in a recovery, and a rival that meets the old writer', async () => {
-    const { faults } = (await logCalled('scenes', setOnStore('scenes'))).derived(1);
+    const { faults } = (await logCalled('sound')).derived(1);
     const byLabel = (label = '') => faults.find((fault) => label === `struck:${fault.label}`);
     const repeated = faults.filter(({ params }) => params.retries >= 4);
     expect(repeated.map(({ trigger }) => byLabel(trigger.mark)?.kind)).toEqual(

@@ -12,6 +12,7 @@ import { runOn } from '../../src/system/prepare/system.ts';
 import { alone } from '../campaign/searches.ts';
 import { program } from '../programs/node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -93,16 +94,17 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
     ({ name }) => !['portfolio', 'swarm', 'uniform', 'crash-points'].includes(name),
   );
   expect(strategies.length).toBeGreaterThan(2);
+  const isAllowed = ({ kind, params }): boolean =>
+    kind === 'cluster.round'
+      ? [...faults, undefined].includes(params['awayFault'])
+      : kind.startsWith('load.') || [...faults, 'host.crash-points'].includes(ALLOWED_BY[kind] ?? kind);
+  // A heavy load breaks nothing, and must outlast a fault and the recovery from it.
+  const isShort = ({ kind, durationUs }): boolean => durationUs <= (kind === 'load.sustained' ? 2 : 1) * 700_000;
   for (const { draw } of strategies) {
     expect(draw(7)).toEqual(draw(7));
-    for (const fault of seeds(60).flatMap((seed) => draw(seed).faults)) {
-      expect(validateFault(fault, system.faults)).toBeNull();
-      if (fault.kind === 'cluster.round') expect([...faults, undefined]).toContain(fault.params['awayFault']);
-      else if (!fault.kind.startsWith('load.'))
-        expect([...faults, 'host.crash-points']).toContain(ALLOWED_BY[fault.kind] ?? fault.kind);
-      // A heavy load breaks nothing, and must outlast a fault and the recovery from it.
-      expect(fault.durationUs).toBeLessThanOrEqual((fault.kind === 'load.sustained' ? 2 : 1) * 700_000);
-    }
+    const planned = seeds(60).flatMap((seed) => draw(seed).faults);
+    expect(planned.flatMap((fault) => validateFault(fault, system.faults) ?? [])).toEqual([]);
+    expect(planned.filter((fault) => !isAllowed(fault) || !isShort(fault))).toEqual([]);
   }
 });
 
@@ -292,7 +294,7 @@ describe('the search', { timeout: 300_000 }, () => {
     expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
   });
 
-  it('a campaign goes on from the last one, with the same plans for any workers', () => {
+  it('a campaign goes on from the last one, with the same plans for any workers', async () => {
     const folder = userProject({
       'adapter.mjs': ADAPTER,
       'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
@@ -302,11 +304,10 @@ describe('the search', { timeout: 300_000 }, () => {
           faults: ['process.crash'], http: 'portable', durationMs: 500, timeoutMs: 5000,
         });`,
     });
-    const fuzz = (range: string, jobs: string) =>
-      firedrillIn(folder, 'fuzz', '--seeds', range, '--jobs', jobs, '--db', 'c.db').err;
-    expect(fuzz('1..4', '1')).not.toContain('goes on from');
-    expect(fuzz('101..104', '1')).toContain('goes on from');
-    fuzz('101..104', '2');
+    const fuzz = (range: string, jobs: string) => ['fuzz', '--seeds', range, '--jobs', jobs, '--db', 'c.db'];
+    expect((await inProcess(folder, ...fuzz('1..4', '1'))).err).not.toContain('goes on from');
+    expect((await inProcess(folder, ...fuzz('101..104', '1'))).err).toContain('goes on from');
+    firedrillIn(folder, ...fuzz('101..104', '2'));
     const stored = CampaignStore.read(join(folder, 'c.db'));
     const [second, repeated] = [2, 3].map((id) => stored.runs(id, 0, 4).map(({ planHash }) => planHash));
     stored.close();

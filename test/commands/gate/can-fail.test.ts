@@ -1,14 +1,13 @@
-import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { projectOf } from '../../programs/linux/code/kit.ts';
 import { compiled } from '../../programs/linux/kit.ts';
 import { lightKvStore } from '../../programs/linux/kv-store.ts';
+import { raftProject } from '../../programs/linux/raft-store.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { scratch } from '../../support/scratch.ts';
 import { REPETITION } from '../../support/sweep.ts';
-import { userProject } from '../../support/user-project.ts';
 
 const root = compiled({
   adapter: ['kv-adapter.c'],
@@ -97,9 +96,7 @@ it('an adapter that asks one node does not pass', REPETITION, async () => {
 describe('a log whose writes return offsets, and which has dumps', () => {
   /** The store of the benchmark, with these changes to its adapter and its definition. */
   function gateWith(changes: Record<string, [RegExp, string]>) {
-    const folder = userProject();
-    cpSync(join(import.meta.dirname, '../../fixtures/linux/regressions'), folder, { recursive: true });
-    execFileSync('sh', ['firedrill.build.sh'], { cwd: folder });
+    const folder = raftProject();
     for (const [file, [pattern, text]] of Object.entries(changes))
       writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(pattern, text));
     const policy =

@@ -14,7 +14,7 @@ function storeWith(bug: string): string {
   const config = `import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from 'firedrill/node';
     import { definitionOf } from './definition.mjs';
     const store = definitionOf({ bug: '${bug}', faults: [...USUAL_FAULTS, ...DISK_ERRORS] });
-    export default defineSystem({ ...store, durationMs: 1_000, workload: { ...store.workload, clients: 2, everyMs: 600, burstMax: 5 } });`;
+    export default defineSystem({ ...store, workload: { ...store.workload, clients: 2, everyMs: 600, burstMax: 5 } });`;
   writeFileSync(join(cwd, 'firedrill.config.mjs'), config);
   return cwd;
 }

@@ -1,12 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { builtOnce } from '../../support/built-once.ts';
 import { userProject } from '../../support/user-project.ts';
 
 export const RAFT_STORE = join(import.meta.dirname, '../../fixtures/linux/regressions');
 
-/** A project with the Raft store of the benchmark, which is built. Its config takes the name of a bug from `BUG`. */
+/**
+ * A project with the Raft store of the benchmark, which is built. Its config takes the name of a bug from `BUG`.
+ * Only scenarios keep their length: the run without faults and those of seeds have one second of work.
+ */
 export function raftProject(): string {
   const folder = userProject();
   cpSync(RAFT_STORE, folder, { recursive: true });
@@ -15,5 +18,7 @@ export function raftProject(): string {
     execFileSync('sh', ['firedrill.build.sh'], { cwd: folder });
     cpSync(join(folder, 'bin/store'), output);
   });
+  const path = join(folder, 'definition.mjs');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('timeoutMs:', 'durationMs: 1_000, $&'));
   return folder;
 }

@@ -1,13 +1,12 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inProcess } from '../../support/in-process.ts';
 import { REPETITION, sweep } from '../../support/sweep.ts';
-import { userProject } from '../../support/user-project.ts';
 import { needs } from './kit.ts';
+import { RAFT_STORE, raftProject } from './raft-store.ts';
 
-const STORE = join(import.meta.dirname, '../../fixtures/linux/regressions');
 const SCRIPT = join(import.meta.dirname, '../../../scripts/measure/regressions.mjs');
 
 function benchmark(words: string): string[] {
@@ -17,9 +16,7 @@ function benchmark(words: string): string[] {
 }
 
 function storeWith(bug: string): string {
-  const cwd = userProject();
-  cpSync(STORE, cwd, { recursive: true });
-  execFileSync('sh', ['firedrill.build.sh'], { cwd });
+  const cwd = raftProject();
   vi.stubEnv('BUG', bug);
   onTestFinished(() => void vi.unstubAllEnvs());
   return cwd;
@@ -35,17 +32,22 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ]);
   });
 
-  it.each(sweep([1], [1, 2]))('torn-writes stops a follower that answers before it syncs, with the seed %i', (seed) => {
+  // incidents.test.ts has this bug and that of the lease under a lighter load.
+  it.each([1, 2])('torn-writes stops a follower that answers before it syncs, with the seed %i', REPETITION, (seed) => {
     expect(benchmark(`ack-before-sync --runs 0 --incidents torn-writes --seed ${seed}`)[0]).toContain(
       'torn-writes failed',
     );
   });
 
-  it('interrupts elections, and reads from an old leader in clock-skew, which the correct store survives', () => {
-    const options = '--workload key-value --strategy takeover --seed 2 --runs 1 --incidents clock-skew';
-    expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
+  const ON_KEYS = '--workload key-value --strategy takeover --seed 2 --runs 1 --incidents clock-skew';
+
+  it('reads from an old leader in clock-skew', REPETITION, () => {
+    expect(benchmark(`lease-on-wall-clock ${ON_KEYS}`)[0]).toMatch(/^lease-on-wall-clock: clock-skew failed/);
+  });
+
+  it('interrupts elections, which the correct store survives, as it does clock-skew', () => {
+    expect(benchmark(`vote-sent-before-sync none ${ON_KEYS}`).slice(0, 2)).toEqual([
       expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
-      expect.stringMatching(/^lease-on-wall-clock: clock-skew failed/),
       'none: no incident failed, and the search finds nothing in 1 run',
     ]);
   });
@@ -90,7 +92,9 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   it('shows the line that answers before the sync, and the logs', async () => {
     const cwd = storeWith('ack-before-sync');
     vi.stubEnv('STATE', 'hook');
-    const line = readFileSync(join(STORE, 'store/raft.c'), 'utf8').split('"ack-before-sync"')[0]!.split('\n').length;
+    const line = readFileSync(join(RAFT_STORE, 'store/raft.c'), 'utf8')
+      .split('"ack-before-sync"')[0]!
+      .split('\n').length;
     await inProcess(cwd, 'run', 'witnesses/w-ack-before-sync.yaml', '--seed', '1', '--jobs', '1');
     const { out } = await inProcess(cwd, 'replay');
     expect(out).toMatch(
