@@ -221,8 +221,9 @@ const kindCells = Object.entries(OF_EACH_KIND)
 describe(`of ${kindCells.length} cells with each kind of workload`, () => {
   it.for(everyNth(19, kindCells))('$words.0: a $kind $bug, at one in $oneIn requests', async (cell) => {
     const { kind, bug, oneIn, words } = cell;
-    // Clients wait while they hold a lock, and few of the stock's writes are refused.
-    const durationMs = oneIn > 1 && (kind === 'lock' || kind === 'own') ? 4_000 : 1_200;
+    // Clients wait while they hold a lock, few of the stock's writes are refused, and a set is seldom listed.
+    const hasFewOccasions = kind === 'lock' || kind === 'own' || bug === 'lists a new value';
+    const durationMs = oneIn > 1 && hasFewOccasions ? 4_000 : 1_200;
     const config = configOf(kind, { everyMs: oneIn > 1 ? 15 : 200, durationMs });
     const file = JSON.stringify({ bug, oneIn, members: ALL });
     await expectNoPass(projectOf(kind, { 'firedrill.config.mjs': config, 'a.bug.json': file }), words);
