@@ -223,8 +223,12 @@ describe(`of ${kindCells.length} cells with each kind of workload`, () => {
     const { kind, bug, oneIn, words } = cell;
     // Clients wait while they hold a lock, few of the stock's writes are refused, and a set is seldom listed.
     const hasFewOccasions = kind === 'lock' || kind === 'own' || bug === 'lists a new value';
-    const durationMs = oneIn > 1 && hasFewOccasions ? 4_000 : 1_200;
-    const config = configOf(kind, { everyMs: oneIn > 1 ? 15 : 200, durationMs });
+    // The stock must run out again, because an error before a node's first success counts as part of its start.
+    const isRare = oneIn > 1 || bug === 'throws instead of refusing';
+    const config = configOf(kind, {
+      everyMs: isRare ? 15 : 200,
+      durationMs: isRare && hasFewOccasions ? 4_000 : 1_200,
+    });
     const file = JSON.stringify({ bug, oneIn, members: ALL });
     await expectNoPass(projectOf(kind, { 'firedrill.config.mjs': config, 'a.bug.json': file }), words);
   });
