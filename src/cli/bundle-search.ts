@@ -6,7 +6,8 @@ import { isSet, text } from './row.ts';
 export interface BundleSearch {
   readonly bundle: string;
   readonly runsMax: number;
-  readonly jobs: number;
+  /** Null: as many as are worth their start. */
+  readonly jobs: number | null;
   readonly seconds: number;
   /** Only if the user has given `--for`. It then covers the preparation and every run. */
   readonly forMs?: number | undefined;
@@ -20,7 +21,7 @@ export function readBundleSearch(values: Record<string, unknown>, usualRuns: num
   return {
     bundle: text(values, 'bundle') ?? '',
     runsMax: readInteger('--runs', text(values, 'runs') ?? String(usualRuns), 1, 10_000_000),
-    jobs: readJobs(text(values, 'jobs')) ?? 1,
+    jobs: readJobs(text(values, 'jobs')),
     seconds: us / 1_000_000,
     forMs: given === undefined ? undefined : us / 1_000,
     json: isSet(values, 'json'),

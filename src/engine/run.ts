@@ -39,6 +39,8 @@ export interface RunOptions {
   readonly pauses?: { readonly atUs: readonly Us[]; act(engine: Engine, atUs: Us): void };
   /** Hears of each system call of a Linux program, as a line with its time and host. */
   onSystemCall?(line: string, atUs: Us, host: number): void;
+  /** With this, the calls of a stall are heard only for as long as a recovery usually takes. It hears where each gap begins. */
+  onCallsLeftOut?: ((fromUs: Us) => void) | undefined;
 }
 
 export interface RunOutcome {
@@ -80,6 +82,7 @@ export function runSystem(
   const engine = begin(system, limited, options, decisions);
   if (options.pauses !== undefined) pause(engine, options.pauses);
   const hearFurther = options.onSystemCall && listenToCalls(engine, options.onSystemCall);
+  if (options.onCallsLeftOut) leaveOutStalls(engine, options.onCallsLeftOut);
   const ending = driveChecked(engine, plan, drive);
   if (engine.mustRepeat) {
     const again = runSystem(system, plan, hearFurther ? { ...options, onSystemCall: hearFurther } : options, drive);
@@ -137,6 +140,20 @@ function listenToCalls({ world }: Engine, hear: NonNullable<RunOptions['onSystem
   };
   return (...call) => {
     if (--heard < 0) hear(...call);
+  };
+}
+
+/** A busy stall can make more calls than all the rest of its run, and they only repeat themselves. */
+function leaveOutStalls({ world, recoveries }: Engine, onGap: (fromUs: Us) => void): void {
+  const [step, listener] = [world.step.bind(world), world.onSystemCall];
+  let isInGap = false;
+  world.step = () => {
+    if (recoveries.isOverdue !== isInGap) {
+      isInGap = !isInGap;
+      world.onSystemCall = isInGap ? null : listener;
+      if (isInGap) onGap(world.nowUs);
+    }
+    return step();
   };
 }
 

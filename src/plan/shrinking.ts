@@ -2,14 +2,15 @@
 import type { FaultPlan, RunPlan } from './plan.ts';
 
 /**
- * How far a failed run is made smaller. `cut` keeps the rounds that its failure needs, as a gate does. `faults` drops and
- * simplifies faults, as `fuzz` does. `coarse` also shrinks decisions, load and numbers, as `explore` does. `whole` shrinks
+ * How far a failed run is made smaller. `cut` keeps the rounds and kinds of faults that its failure needs, as a gate does.
+ * `faults` drops and simplifies single faults, as `fuzz` does. `coarse` also shrinks decisions, load and numbers, as `explore` does. `whole` shrinks
  * numbers in small steps too, and looks for the nearest plans that pass.
  */
 export const DEPTHS = ['none', 'cut', 'faults', 'coarse', 'whole'] as const;
 export type Depth = (typeof DEPTHS)[number];
 
-/** The depth `faults` makes at most so many runs. */
+/** The depths `cut` and `faults` make at most so many runs. */
+export const CUT_RUNS_MAX = 6;
 export const SHRINKING_RUNS_MAX = 40;
 
 /** How long a cluster's trial run waits for a recovery. A failing run spends up to half of its cost on the whole wait. */

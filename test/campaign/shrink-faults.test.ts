@@ -2,6 +2,7 @@
 
 import { afterAll, expect, it } from 'vitest';
 import { Runner } from '../../src/campaign/reduce/runner.ts';
+import { dropKinds } from '../../src/campaign/reduce/shrink/big-cuts.ts';
 import { shrinkFaults } from '../../src/campaign/reduce/shrink/faults-only.ts';
 import { attemptIn, Search } from '../../src/campaign/reduce/shrink/search.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
@@ -85,4 +86,25 @@ it('simplifies faults one at a time if the failure does not survive all changes 
   const changed = plan.faults.map((fault) => ({ ...fault, params: { how: 'plain' } }));
   expect(await search.simplifyFaults(changed)).toBe(true);
   expect(search.best.plan.faults).toEqual([changed[0], plan.faults[1]]);
+});
+
+it('whole kinds of faults are left out, the most frequent first, until few faults are left', async () => {
+  const faults = ['a1', 'b1', 'c1', 'b2', 'c2', 'b3', 'd1', 'c3', 'c4', 'e1'].map((label) => ({
+    ...ROUNDS[0],
+    label,
+    kind: label[0],
+  }));
+  const outcomeOf = (plan: RunPlan) => {
+    const said = { plan, faultsFired: plan.faults.map(({ label }) => label) };
+    return { result: said.faultsFired.includes('a1') ? failedResult(['P'], said) : sampleResult(said) };
+  };
+  const tried: string[] = [];
+  const runner = new Runner(async (plan) => {
+    tried.push(labelsOf(plan.faults));
+    return outcomeOf(plan);
+  });
+  const first = outcomeOf(samplePlan({ system: 'own', variant: 'swarm', faults }));
+  const failure = failureAt(first.result.findings[0]);
+  await dropKinds(new Search(attemptIn(first, first.result.plan, failure), failure, runner, {}));
+  expect(tried).toEqual(['a1 b1 b2 b3 d1 e1', 'a1 d1 e1']);
 });

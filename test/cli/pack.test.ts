@@ -113,11 +113,12 @@ describe.skipIf(!needs())('a pack', () => {
     expect(both.err).toMatch(
       /With --pack it runs.*the first run here .* has passed.*only after `corpus add`.*the retest needs about 2 runs/s,
     );
-    expect(both.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
     const packed = JSON.parse((await replayIn(folder, '--pack', '--json')).out);
     expect(packed).toMatchObject({ reproduced: true, fromPack: ['/app/libanswer.so'] });
     const own = JSON.parse((await replayIn(folder, '--no-pack', '--json', '--runs', '2')).out);
-    const single = JSON.parse((await replayIn(folder, '--json', '--runs', '1')).out);
+    const once = await replayIn(folder, '--json', '--runs', '1');
+    expect(once.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
+    const single = JSON.parse(once.out);
     for (const { verdict, onPack } of [own, single]) expect([verdict, onPack]).toEqual(['passed', undefined]);
   });
 

@@ -21,13 +21,13 @@ const quiet = (script: Script, trigger, writes = 'sent') =>
   script.setting('load.quiet', trigger, onHost(0), { writes });
 
 /** The sketches misbehave only from their tenth second on, which the run without faults does not reach. */
-async function resultOf(sketch: Sketch, write: (script: Script) => void): Promise<RunResult> {
+async function resultOf(sketch: Sketch, write: (script: Script) => void, changes = {}): Promise<RunResult> {
   const more = { faults: ['net.partition'], timeoutMs: 3_000, finalRestart: false, ...sketch.more };
   const system = await systemOf(sketched({ state: () => false, ...sketch, more }));
   const script = new FaultScript<string>(stream(1, 'test'));
   write(script);
   const plan = { ...system.draw(1), faults: script.faults, faultPhaseUs: 25e6, settings: { calmUs: 12e6 } };
-  return (await runOn(system, plan, { recording: false })).result;
+  return (await runOn(system, { ...plan, ...changes }, { recording: false })).result;
 }
 
 const isLate = ({ upMs, hasRestarted }: Moment): boolean => upMs > 10_000 && !hasRestarted;
@@ -73,6 +73,26 @@ describe('a quiet stretch', () => {
     expect(endingOf(result)).toBe(ending);
     expect(loggedOf(result).some(({ line }) => line.includes('promises.idleCatchUp'))).toBe(!idleCatchUp);
     if (ending !== 'passed') expect(result.findings[0]!.args['hint']).toContain('promises.idleCatchUp');
+  });
+
+  it('waits for a follower only while it makes progress, unless its catch-up is promised or the plan is older', async () => {
+    /** Without a write, n3 needs twelve seconds. */
+    const noticed = async (showsProgress: boolean, promises = {}, changes = {}) => {
+      const state = ({ node, upMs }: Moment) => {
+        const isBehind = node === 'n3' && upMs < 23_000;
+        const step = showsProgress ? Math.floor(upMs / 4_000) : 0;
+        return { commit_number: upMs < 10_000 ? 0 : isBehind ? step : 9, op_number: 9 };
+      };
+      const more = { timeoutMs: 20_000, properties: { 'positions move': false }, promises };
+      const write = (script: Script) => quiet(script, endOf(script.cut(at(9), onHost(2), 2e6)), 'withheld');
+      const result = await resultOf({ state, more }, write, changes);
+      expect(endingOf(result)).toBe('passed');
+      return loggedOf(result).some(({ line }) => line.includes('promises.idleCatchUp'));
+    };
+    expect(await noticed(false)).toBe(true);
+    expect(await noticed(true)).toBe(false);
+    expect(await noticed(false, { idleCatchUp: true })).toBe(false);
+    expect(await noticed(false, {}, { endsEarly: true })).toBe(false);
   });
 });
 

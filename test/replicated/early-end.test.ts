@@ -10,7 +10,7 @@ import { QUIET } from '../../src/plan/cluster-episodes.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { clusterOf } from '../../src/replicated/run/cluster.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { type Sketch, sketched } from './members-store.ts';
+import { SILENCE, type Sketch, sketched } from './members-store.ts';
 import { LEASE_MS, storeSystem } from './stores.ts';
 
 afterAll(() => register());
@@ -54,6 +54,17 @@ describe('a run ends when its history is wrong', () => {
     const { early } = await bothRuns(forgetsAt(at * 1_000), stretches);
     expect([early.property, early.faultsFired]).toEqual(['INV-WORKLOAD', [stretches[0].label]]);
     expect(early.virtualUs).toBeLessThan((at + 1.25) * 1e6);
+  });
+
+  it('while it waits for a cluster that has stalled too, unless its plan is older', async () => {
+    const answer: Sketch['answer'] = ({ op }, { upMs }) => {
+      if (upMs < 19_500) return undefined;
+      return op === 'get' ? null : SILENCE;
+    };
+    const { early, resultOf } = await bothRuns({ answer }, [quietAt(19), quietAt(19.6)]);
+    const older = await resultOf({ ...early.plan, endsEarly: true });
+    expect([early, older].map(({ findings }) => findings[0]?.site)).toEqual(['not linearizable', 'not linearizable']);
+    expect(early.virtualUs).toBeLessThan(older.virtualUs - 5e6);
   });
 
   it('and is made again to its end if that failure is accepted', async () => {

@@ -155,7 +155,7 @@ describe('in a project', () => {
 
   it('a gate gives its verdict before it explains a failure', async () => {
     const { err } = await gate('noisy.yaml');
-    expect(err).toContain('gate: the verdict is FAILED, because 1 run failed');
+    expect(err).toContain('gate: the verdict is FAILED, because a run has failed');
   });
 
   it("a run that passes shows and keeps the nodes' logs", async () => {

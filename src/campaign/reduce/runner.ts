@@ -84,10 +84,12 @@ export class Runner {
     this.runs++;
     noteWork();
     if (this.limits.signal) await setImmediate();
-    // Only the result of a run is kept.
-    for (const isHasty of options.recording || options.recordDecisions || options.pauses ? [] : [false, true]) {
+    // Only the result of a run is kept. That is enough for a candidate of shrinking that has passed.
+    const isEnough = ({ verdict }: RunResult): boolean =>
+      !options.recordDecisions || (options.stopAt !== undefined && verdict === 'passed');
+    for (const isHasty of options.recording || options.pauses ? [] : [false, true]) {
       const result = this.known(plan, isHasty ? options.waitUs : undefined);
-      if (result !== undefined) return { result, records: [], isHasty };
+      if (result !== undefined && isEnough(result)) return { result, records: [], isHasty };
     }
     const mustStop = (): boolean => this.limits.signal?.aborted === true || this.isLate();
     const made = mustStop() ? undefined : await this.inWorkers(plan, options, next);

@@ -56,6 +56,8 @@ export interface CampaignTask {
   readonly plans: { readonly strategy: string; readonly unrestricted: boolean; readonly profile?: string };
   /** Asked before each range: whether no more are to be handed out, since the time is over. */
   readonly isOver: () => boolean;
+  /** Whether nobody waits for the first runs that are under way. */
+  readonly isAnswered?: () => boolean;
   /** The end of the time, by `performance.now()`. Soon after it, the runs under way are cut off, unless one is owed. */
   readonly endsMs?: number;
   readonly news?: FailureNews;
@@ -75,7 +77,7 @@ export interface CampaignEnd {
   readonly complete: boolean;
   /** The time ran out while ranges waited for a worker. */
   readonly isAbandoned?: true;
-  /** The time ran out while runs were under way. The engine is closed then. */
+  /** The time ran out, or the answer came, while runs were under way. The engine is closed then. */
   readonly isCutOff?: true;
   /** Plans that are not stored, because the run behind their accepted failure had not ended. */
   readonly owed?: number | undefined;
@@ -208,6 +210,7 @@ export class Coordinator {
       this.unfinished ||= this.firstRunsUnderWay;
       this.mayHang ||= [...this.jobsUnderWay].some(({ beganMs, isFirst }) => isFirst && beganMs < suspectBeforeMs);
     }
+    this.isCutOff ||= this.task.isAnswered?.() === true && this.owing.size + this.failedOnce.size === 0;
     if (this.isAbandoned || this.isCutOff) this.broken.abort();
   }
 
@@ -366,6 +369,7 @@ export class Coordinator {
     if (reason === 'sample' && run.wallMs >= SLOW_MS)
       announceWait(`running ${runTitle(result.plan)} a second time, to check that runs repeat`);
     const explain = reason === 'first' ? this.task.news?.found({ ...run, result }) : undefined;
+    if (explain !== undefined && this.task.isOver()) this.task.engine.withdraw?.();
     return secondRun(result, explain, (plan, request) => this.furtherRun(index, plan, request));
   }
 

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -137,13 +138,15 @@ export class Pool {
     }
     this.begunMs.delete(task);
     if (this.isClosed) return;
-    this.idle.push(worker);
     if (tried.kind === 'done') settle(tried.run);
     else if (tried.kind === 'refused') fail(errorOfRun(refusalError(tried.text), plan));
     else {
       announceWait(lossText(plan, tried.text, 'that was its second try'));
       settle({ result: lostResult(plan, tried.reason, tried.text), wallMs: 0 });
     }
+    // The caller may answer a failure with an urgent run, which must not find the worker taken by one that has waited.
+    if (tried.kind === 'done' && tried.run.result.verdict === 'failed') await setImmediate();
+    this.idle.push(worker);
     this.handOut();
   }
 }

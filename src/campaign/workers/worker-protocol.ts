@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
@@ -15,6 +14,7 @@ import { collectFor, type SentNews } from '../code-coverage/reached.ts';
 import { type PackedCalls, packedCalls } from '../settle/differing-call.ts';
 import { sendStepsWith } from './first-steps.ts';
 import { endWithParent } from './parent-watch.ts';
+import { runClockMs } from './run-clock.ts';
 
 /** Runs one plan; as a type, so that nothing is loaded for it and tests can hand in another. */
 export type RunPlanFunction = typeof runPlan;
@@ -48,9 +48,11 @@ export interface ExplainRequest {
   readonly versions: { readonly firedrill: string; readonly node: string };
   /** What the run without faults has shown. A worker may not have made that run. */
   readonly shown: Pick<System, 'digest' | 'environment' | 'heads' | 'firstRun'>;
-  /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. With 0 the run is not cut short either. */
+  /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
   readonly allowedMs: number;
   readonly endsAtMs?: number;
+  /** Asks to explain a smaller plan, if a few runs find one within `forMs`. `first` is the run that has failed. */
+  readonly cut?: { readonly first: Pick<RunOutcome, 'result' | 'faultsInForce'>; readonly forMs: number } | undefined;
   /** Asks to shrink a confirmed failure, and to explain the result. The plan runs first unless its run is given. */
   readonly shrink?: {
     /** How long a recorded run of the whole plan is expected to take. */
@@ -145,12 +147,12 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
     const runPlan = await loaded;
     const plan = JSON.parse(planJson) as RunPlan;
     const takeReached = collectFor(request.reachedFor);
-    const startedMs = performance.now();
+    const startedMs = runClockMs();
     const how = { recording: false, coverage: coverage ?? false, mustStop, ...until, ...request.trial };
     const outcome: Awaited<ReturnType<Explainer>> & Partial<RunOutcome> =
       request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
     const { result, explained, calls, records: _, ...trial } = outcome;
-    const wallMs = Math.round(performance.now() - startedMs);
+    const wallMs = Math.round(runClockMs() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
     const rewritten = result.plan !== plan && { plan: result.plan };
     return {

@@ -55,7 +55,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 1000 from a random one)'),
     value('for', 'end after this time, such as 30m or 8h, instead of at a last seed'),
     value('runs', 'end after this many runs, of seeds or derived from them; shards divide this number'),
-    flag('fail-fast', 'begin no further run after the first failure that is not accepted'),
+    flag('fail-fast', 'end with the first failure that is not accepted, and do not shrink it'),
     value(
       'window',
       'runs that may be under way at first, best three for each worker (default: 4, or a sixth of --runs)',

@@ -68,16 +68,10 @@ function testOf({ bundle, putOff }: ReportedSignature): string | undefined {
   return commandOn('shrink', bundle) + shrinkOptions(putOff.minutes);
 }
 
-const costText = (failure: ReportedSignature): string =>
-  testOf(failure) === undefined ? '' : `, which \`shrink\` does in at most ${failure.putOff!.minutes} min`;
-
-function noTimeRemarks(failure: ReportedSignature, left: readonly FurtherWork[]): string[] {
-  const words = {
-    shrinking: failure.shrunk ? 'shrink it further' : 'shrink it',
-    recording: 'explain it',
-    checks: 'test its causes',
-  };
-  return [`no time was left to ${listText(left.map((work) => words[work]))}${costText(failure)}`];
+function offerRemarks(failure: ReportedSignature, left: readonly FurtherWork[]): string[] {
+  const words = { shrinking: 'try smaller plans', recording: 'explain it', checks: 'test its causes' };
+  const cost = testOf(failure) === undefined ? '' : `, in at most ${failure.putOff!.minutes} min`;
+  return [`\`shrink\` can ${listText(left.map((work) => words[work]))}${cost}`];
 }
 
 function shrinkingRemarks(failure: ReportedSignature): string[] {
@@ -87,7 +81,7 @@ function shrinkingRemarks(failure: ReportedSignature): string[] {
     ...(shrunk
       ? [`shrunk from ${countText(shrunk.before[`${measure}s`], measure)} to ${shrunk.after[`${measure}s`]}`]
       : []),
-    ...(putOff ? noTimeRemarks(failure, putOff.work) : []),
+    ...(putOff ? offerRemarks(failure, putOff.work) : []),
   ];
 }
 
@@ -99,7 +93,7 @@ function plainShrinkingRemarks(failure: ReportedSignature): string[] {
     before === after
       ? 'shrunk, with as many faults'
       : `shrunk from ${countText(before, 'planned fault')} to ${after}, and it still fails`;
-  return [...(shrunk ? [smaller] : []), ...(left.length > 0 ? noTimeRemarks(failure, left) : [])];
+  return [...(shrunk ? [smaller] : []), ...(left.length > 0 ? offerRemarks(failure, left) : [])];
 }
 
 function documentOf({ bundle, headline, signature }: ReportedSignature): FailureDocument {

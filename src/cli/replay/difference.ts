@@ -1,12 +1,20 @@
 /** What a replay of Linux programs says beside its own run: how it differs from its recording, and how the pack's run ended. */
 
-import { differenceInReruns, differingLineOf } from '../../campaign/settle/differing-call.ts';
-import type { RunOptions } from '../../engine/run.ts';
+import {
+  differenceInReruns,
+  differingCallLines,
+  differingLineOf,
+  packedCalls,
+} from '../../campaign/settle/differing-call.ts';
+import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { countText } from '../../plan/count-text.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { withoutData } from '../../report/recording/calls.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
+import { SECOND } from '../../sim/time.ts';
+import type { CommandOutput } from '../terminal/output.ts';
 
 export interface OnPack {
   readonly reproduced: boolean;
@@ -21,12 +29,29 @@ export async function callDifference(
   rerun: ((options: RunOptions) => Promise<unknown>) | undefined,
 ): Promise<string[]> {
   if (saved === undefined) return rerun === undefined ? [] : differenceInReruns(rerun);
-  const { items, leftOut } = saved.calls();
-  return differingLineOf(
-    items.map(({ line }) => withoutData(line)),
+  const {
+    items,
     leftOut,
-    heard.map(withoutData),
-  );
+    gapsUs: [gapUs = Infinity],
+  } = saved.calls();
+  // Behind a gap, the numbers of the calls no longer agree.
+  const beforeGap = (lines: readonly string[]): string[] =>
+    lines.filter((line) => Math.round(Number.parseFloat(line) * SECOND) < gapUs).map(withoutData);
+  return differingLineOf(beforeGap(items.map(({ line }) => line)), leftOut, beforeGap(heard));
+}
+
+const compared = (outcome: RunOutcome) => ({ result: outcome.result, ...packedCalls(outcome) });
+
+/** For two runs of one replay that differ from each other. */
+export function showUnsteady(first: RunOutcome, second: RunOutcome, out: CommandOutput): number {
+  const [one, other] = [first, second].map(({ result }) => `${result.verdict} with the hash ${result.traceHash}`);
+  const lines = [
+    `The plan ran twice here. The first run ended as ${one}, and the second as ${other}.`,
+    ...differingCallLines(compared(first), compared(second)),
+    'NOT REPRODUCED: the same build gave another run',
+  ];
+  out.stdout(`${lines.map(plainText).join('\n')}\n`);
+  return EXIT.nondeterminism;
 }
 
 export function packLines(

@@ -14,6 +14,7 @@ export interface ReplayOptions extends InspectOptions, PartOptions {
   /** The most runs in which another build is searched for the failure. */
   readonly runs?: number | undefined;
   readonly forMs?: number | undefined;
+  readonly jobs?: number | undefined;
   readonly resume?: boolean;
   readonly json: boolean;
   /** Writes what the clients called and were answered to this file. */

@@ -7,6 +7,7 @@ import type { Engine } from '../../commands/runner/engine.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Account, isAccount } from '../../report/account.ts';
+import { durationText } from '../../report/duration.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import { runWords } from '../../report/failure.ts';
 import { type Painter, painter } from '../../report/paint.ts';
@@ -36,7 +37,7 @@ interface Shown {
   readonly logs?: readonly OutputLine[];
   readonly systemCalls?: readonly string[];
   readonly trace?: readonly TraceLine[];
-  /** A sentence for each list that lacks its beginning. */
+  /** A sentence for each part that a list lacks. */
   readonly gaps: readonly string[];
 }
 
@@ -49,11 +50,16 @@ function shownOf(saved: SavedRun, given: ReplayOptions): Shown {
     if (leftOut > 0) gaps.push(`The recording had no room for the first ${leftOut} ${what}. --rerun shows all.`);
     return items;
   };
+  const calls = options.strace ? saved.calls() : undefined;
+  for (const fromUs of calls?.gapsUs ?? [])
+    gaps.push(
+      `The recording lacks the calls of a long wait, from ${durationText(fromUs)} to its end. --rerun shows all.`,
+    );
   const name = node === null ? null : hosts[node]!;
   const wantsRecords = options.json ? !options.logs : !isView(options) && (options.raw || asksForPart(options));
   return {
-    ...(options.strace && {
-      systemCalls: itemsOf(saved.calls(), 'system calls')
+    ...(calls && {
+      systemCalls: itemsOf(calls, 'system calls')
         .filter(({ atUs, host }) => isWithin(options, atUs, host))
         .map(({ line }) => line),
     }),

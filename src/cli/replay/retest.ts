@@ -10,6 +10,7 @@ import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts'
 import { isVariationOf } from '../../campaign/reduce/retest/variations.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../../campaign/target-words.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { withWorkers } from '../../commands/runner/retest-workers.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -33,6 +34,7 @@ interface Replayed extends RetestLimits {
   readonly result: RunResult;
   /** The real time of that run. */
   readonly ownMs: number;
+  readonly jobs?: number | undefined;
 }
 
 function howToMeasure(file: string, { project }: BundleContent): string[] {
@@ -66,7 +68,7 @@ export function tellFirstRun(bundle: BundleContent, result: RunResult, out: Comm
 
 /** For a bundle of another build. Returns undefined where its replay is the whole answer. */
 export async function retestBundle(
-  { file, bundle, result, ownMs, runs, forMs, resume }: Replayed,
+  { file, bundle, result, ownMs, runs, forMs, resume, jobs }: Replayed,
   out: CommandOutput,
   engine: Engine,
 ): Promise<Retested | undefined> {
@@ -78,7 +80,8 @@ export async function retestBundle(
     ({ entry }) =>
       entry.measured && (planText(entry.plan) === planText(plan) || isVariationOf(plan, entry.measured.plan)),
   )?.entry.measured;
-  const setting = { width: 1, runs, forMs, resume, say: (text: string) => out.stderr(`replay: ${text}\n`) };
+  const width = jobs ?? defaultJobs();
+  const setting = { width, runs, forMs, resume, say: (text: string) => out.stderr(`replay: ${text}\n`) };
   if (!measured) setting.say('further runs may find the failure again, but a fix is proved only after `corpus add`');
   let progress: Progress | undefined;
   const watched = { ownMs, onProgress: (now: Progress) => (progress = now) };

@@ -1,10 +1,13 @@
-/** The one run of a replay, with everybody who listens to it. */
+/** A run of a replay, with everybody who listens to it. */
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { runForRecording } from '../../report/recording/save.ts';
 import type { TracedRun } from '../../report/recording/trace-of-run.ts';
+import { isInspecting } from './inspect.ts';
 import type { HostOptions } from './options.ts';
+import { asksForPart } from './part.ts';
+import { needsRun } from './recorded.ts';
 import { type Stopped, Stopper } from './stopped.ts';
 import { collectCalls } from './system-calls.ts';
 
@@ -13,6 +16,8 @@ interface Purpose {
   readonly records: boolean;
   /** Its system calls are compared with those of a recording. */
   readonly compares: boolean;
+  /** Only its result is needed. Without a trace it costs less than half as much. */
+  readonly isPlain: boolean;
   /** It ends at `--until`. */
   readonly stops: boolean;
 }
@@ -22,18 +27,25 @@ export interface Ran {
   readonly traced?: TracedRun | undefined;
   /** The calls that `--strace` shows. */
   readonly calls: readonly string[];
-  /** All calls, if they are compared. */
-  readonly heard: readonly string[];
+  /** All calls, if they are compared. A plain run has no such lines. */
+  readonly heard?: readonly string[];
   /** Absent if the run has come to its end. */
   readonly stopped?: Stopped | undefined;
+}
+
+/** Whether a replay with these options prints no more than the screen of its failure, and may make a second run for that. */
+export function showsOnlyScreen(options: HostOptions): boolean {
+  const { json, raw, strace, runs } = options;
+  return !(needsRun(options) || isInspecting(options) || asksForPart(options) || json || raw || strace || runs === 1);
 }
 
 export async function runOnce(
   plan: RunPlan,
   options: HostOptions,
   runPlan: RunPlanFunction,
-  { records, compares, stops }: Purpose,
+  { records, compares, isPlain, stops }: Purpose,
 ): Promise<Ran> {
+  if (isPlain) return { outcome: await runPlan(plan, { recording: false }), calls: [] };
   const [calls, heard]: [string[], string[]] = [[], []];
   const collect = options.strace ? collectCalls(plan, options, calls) : undefined;
   const stopper = stops ? new Stopper(options) : undefined;
@@ -46,7 +58,7 @@ export async function runOnce(
       collect?.(line, atUs, host);
       how.onSystemCall?.(line, atUs, host);
     };
-    return runPlan(each, compares || collect ? { ...how, onSystemCall } : how);
+    return runPlan(each, compares || collect ? { ...how, onSystemCall, onCallsLeftOut: undefined } : how);
   };
   if (stopper !== undefined) return { ...(await stopper.run(plan, listened)), calls, heard };
   if (options.history !== undefined) {

@@ -18,7 +18,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
       'for',
       'the limit of real time for the whole command, such as 5m (default: no smaller plan is begun after 60s)',
     ),
-    value('jobs', 'worker processes that try smaller plans (default: 1); the plan does not depend on their number'),
+    value('jobs', 'worker processes (default: one for each core if runs are slow); the plan does not depend on it'),
     value('out', 'file for the bundle of the small plan (default: reports/runs/...-shrunk.json)'),
     value('save-scenario', 'write the small plan as a scenario file, too'),
     value('reports', 'folder of the reports (default: reports)'),

@@ -24,7 +24,7 @@ import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { investigate } from '../../commands/investigate/investigate.ts';
 import type { Budget, Investigation, Shown } from '../../commands/investigate/investigation.ts';
-import { withKnownRuns } from '../../commands/runner/beside-bundle.ts';
+import { jobsFor, withKnownRuns } from '../../commands/runner/beside-bundle.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { recordingFor } from '../../commands/runner/explained.ts';
 import { lastMsOf } from '../../commands/runner/time-limit.ts';
@@ -111,7 +111,8 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     );
   const inquire = async (runs: Runner) =>
     [runs, await search(whole, bundle, options, { runs, untilMs: endsMs, lastMs, recordingMs }, out)] as const;
-  const [runs, investigated] = await withKnownRuns(options.bundle, bundle.plan.system, engine, inquire, options.jobs);
+  const jobs = options.jobs ?? jobsFor(whole.result);
+  const [runs, investigated] = await withKnownRuns(options.bundle, bundle.plan.system, engine, inquire, jobs);
   if (investigated === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;
@@ -127,7 +128,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   return EXIT.expected;
 }
 
-/** The depth `cut` has no search. */
+/** For a cut that has gained nothing. */
 function withoutSearch(whole: RunOutcome, { recorded, finding }: Shown, runs: number): Shrunk {
   const failure = { property: finding.property, site: finding.site };
   const minimal = attemptIn(recorded, recorded.result.plan, failure)!;

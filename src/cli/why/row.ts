@@ -12,7 +12,7 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
   options: [
     value('for', 'the limit of real time, such as 30s or 5m (default: 60s, and up to 10m until there is a result)'),
     value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same result`),
-    value('jobs', 'worker processes for the runs of a cluster (default: 1)'),
+    value('jobs', 'worker processes for the runs of a cluster (default: one for each core if runs are slow)'),
     JSON_FLAG,
   ],
   examples: [

@@ -12,7 +12,7 @@ import { investigate } from '../../commands/investigate/investigate.ts';
 import { findOdds } from '../../commands/investigate/why/jumps.ts';
 import { findNoReturn } from '../../commands/investigate/why/no-return.ts';
 import { shareOf } from '../../commands/investigate/why/odds.ts';
-import { withKnownRuns } from '../../commands/runner/beside-bundle.ts';
+import { jobsFor, withKnownRuns } from '../../commands/runner/beside-bundle.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { recordingFor } from '../../commands/runner/explained.ts';
 import { lastMsOf } from '../../commands/runner/time-limit.ts';
@@ -81,7 +81,8 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     const failed = { system, first: recorded, recording: { recorded, traced }, finding, odds, isWatched: false };
     return { ...(await investigate(failed, 'none', { runs, untilMs }))!.shown!, odds, saved, runs: runner.runs };
   };
-  const { explanation, account, odds, saved, runs } = await withKnownRuns(path, system.id, engine, inquire, given.jobs);
+  const jobs = given.jobs ?? jobsFor(result);
+  const { explanation, account, odds, saved, runs } = await withKnownRuns(path, system.id, engine, inquire, jobs);
   if (saved !== null && parted.length === 0) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, account, engine);

@@ -1,5 +1,6 @@
 /** Measures what the start of a system and its work cost in `firedrill boot`, and finds the changes that would save most. */
 
+import { cpuSecondsOfRuns } from '../../campaign/workers/run-clock.ts';
 import type { FactLog } from '../../plan/facts/fact-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { masked } from '../../plan/secrets/masking.ts';
@@ -10,7 +11,6 @@ import { resolved } from '../../system/definition/defaults.ts';
 import { clientNames } from '../../system/definition/hosts.ts';
 import { companionsOf, type Pod } from '../../system/definition/pods.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import { cpuSecondsOfRuns } from '../../system/programs/cpu-time.ts';
 import type { ProgramsSubject } from '../../system/run/programs-subject.ts';
 
 /** A shorter run has hardly room for a fault and the recovery from it. */

@@ -18,7 +18,7 @@ import type { FurtherWork } from '../investigate/investigation.ts';
 import type { Engine } from '../runner/engine.ts';
 import { type ExplainedNow, explainAgain, explainTraced } from '../runner/explained.ts';
 import { violationText } from '../runner/found-failure.ts';
-import type { HandedOver } from '../runner/handed-over.ts';
+import { type HandedOver, smallestRow } from '../runner/handed-over.ts';
 import { engineUntil } from '../runner/time-limit.ts';
 import type { CampaignSummary, OddRun } from '../totals/campaign-summary.ts';
 import type { FuzzBundles } from './bundles.ts';
@@ -116,7 +116,7 @@ function reportOf(
   const lacksRecording = bundle !== null && isRecorded(JSON.parse(first!.planJson)) && !hasRecording(bundle);
   const firstRun = earliest.index < 0 ? earliest.origin : derivedName(earliest);
   const work = bundle === null ? [] : workLeft(first!, handed);
-  const minutes = minutesFor(work, first?.wallMs ?? 0);
+  const minutes = minutesFor(work, first ? smallestRow(first, handed).wallMs : 0);
   return {
     ...row,
     ...(firstRun && { firstRun }),

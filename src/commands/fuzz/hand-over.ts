@@ -16,7 +16,7 @@ import { ignoreUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { SentShrunk } from '../runner/explaining-run.ts';
 import { EXPLAINING_MS_MIN } from '../runner/explaining-time.ts';
-import { CUTTING_RUNS, type HandedOver } from '../runner/handed-over.ts';
+import { CUTTING_RUNS, type HandedOver, recordingIn, type Shrinkage, smallestRow } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 export interface HandOver {
@@ -34,6 +34,8 @@ export interface HandOver {
 
 /** The rest of a failure's time is for the work after its last run, which cannot be cut off. */
 const SHARE_OF_RUNS = 0.9;
+/** A run that is cut short already gains only if there is time to repeat it, to try a few plans, and to record the best. */
+const RUNS_AFTER_CUT_MIN = 6;
 
 /** A model's failures, races and a failed run without faults are only explained, and need no worker for that. */
 export function needsHandOver({ planJson }: RunRow): boolean {
@@ -45,9 +47,11 @@ export function needsHandOver({ planJson }: RunRow): boolean {
 export async function handOver(rows: readonly RunRow[], setting: HandOver): Promise<void> {
   const { store, id, workers, untilMs } = setting;
   const leftMs = (): number => untilMs - performance.now();
+  const handedOf = ({ index }: RunRow) => store.explained<HandedOver>(id, index);
   const waiting = rows
-    .filter((row) => needsHandOver(row) && store.explained<HandedOver>(id, row.index)?.putOff === undefined)
-    .filter(({ wallMs }) => wallMs < leftMs())
+    .filter((row) => needsHandOver(row) && handedOf(row)?.putOff === undefined)
+    .map((row) => smallestRow(row, handedOf(row)))
+    .filter((row) => (handedOf(row)?.shrunk ? RUNS_AFTER_CUT_MIN : 1) * row.wallMs < leftMs())
     .sort((one, other) => one.wallMs - other.wallMs);
   if (waiting.length === 0 || setting.signal.aborted) return;
   if (leftMs() > EXPLAINING_MS_MIN)
@@ -75,10 +79,16 @@ async function shrinkOne(row: RunRow, allowedMs: number, setting: HandOver): Pro
   const run = await runSingle(workers, JSON.parse(row.planJson), job).catch(ignoreUserError);
   if (run?.explained === undefined || signal.aborted) return;
   const { account, recording, knownRuns = [], ...sent } = run.explained as SentShrunk;
+  const earlier = store.explained<HandedOver>(id, row.index);
   // An original with its steps tells a reader more than a smaller plan without them.
-  if (sent.detail === undefined && (sent.shrunk === undefined || store.explained(id, row.index) !== undefined)) return;
-  const handed = { ...sent, bundle: { ...bundleOf(run.result, versions), account } };
+  if (sent.detail === undefined && (sent.shrunk === undefined || earlier !== undefined)) return;
+  const shrunk = joined(earlier?.shrunk, sent.shrunk);
+  const handed = { ...sent, shrunk, bundle: { ...bundleOf(run.result, versions), account } };
   store.setExplained(id, row.index, handed);
-  const path = bundles.keep(handed, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
+  const path = bundles.keep(handed, recordingIn({ recording }));
   if (path !== null) keepKnownRuns(path, run.result.plan.system, knownRuns);
+}
+
+function joined(first: Shrinkage | undefined, further: Shrinkage | undefined): Shrinkage | undefined {
+  return first && further ? { ...further, before: first.before, runs: first.runs + further.runs } : (further ?? first);
 }

@@ -1,4 +1,4 @@
-/** What happens to a new failure while a campaign goes on: it is printed and saved, and then recorded by its second run. */
+/** What happens to a new failure while a campaign goes on: it is printed and saved, and then confirmed and recorded. */
 
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { failuresOf, narrowSignatureOf } from '../../campaign/known-failures/failure-key.ts';
@@ -10,7 +10,7 @@ import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { GRACE_MS, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
-import { awaitSteps } from '../../campaign/workers/first-steps.ts';
+import { awaitSteps, isCostly } from '../../campaign/workers/first-steps.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
@@ -23,7 +23,7 @@ import type { TextOutput } from '../../report/text-output.ts';
 import { ExplainRequests } from '../runner/explain-requests.ts';
 import { EXPLAINING_MS_MIN, EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
 import { foundText } from '../runner/found-failure.ts';
-import { CUTTING_RUNS, type HandedOver } from '../runner/handed-over.ts';
+import { CUTTING_RUNS, type HandedOver, recordingIn, type SentSteps, type Shrinkage } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 interface Setting {
@@ -37,6 +37,8 @@ interface Setting {
   readonly endsMs: number;
   readonly beganMs: number;
   readonly jobs: number;
+  /** The command ends with the screen of its first failure, which is therefore neither cut short nor shown twice. */
+  readonly failFast?: boolean | undefined;
 }
 
 export class FuzzNews implements FailureNews {
@@ -48,6 +50,10 @@ export class FuzzNews implements FailureNews {
   private readonly firsts = new Map<string, Pick<PoolRun, 'result' | 'faultsInForce'>>();
   /** By symptom: the time of its run, or 0 if the campaign sets no time aside for it. */
   private readonly runMs = new Map<string, number>();
+  /** The symptoms that have had their big cuts. */
+  private readonly cut = new Set<string>();
+  /** Whether a failure that is not accepted has its steps. */
+  hasExplained = false;
   private longestFailureMs = 0;
   /** The time of the start, and each worker's part of the runs that only check that runs repeat. */
   private overheadMs: number;
@@ -67,7 +73,7 @@ export class FuzzNews implements FailureNews {
     const unusedMs = shareMs - (usedMs + repeatingMs) / jobs;
     // Shrinking pays for the overhead, so that the search keeps its share. A short command would then shrink nothing.
     const freeMs = Math.max(unusedMs - this.overheadMs, Math.min(unusedMs, EXPLAINING_MS_MIN));
-    const shrinkingMs = Math.min(SHRINKING_RUNS_MAX * this.oneRunEachMs, freeMs);
+    const shrinkingMs = Math.min(SHRINKING_RUNS_MAX * this.oneRunEachMs([...this.runMs.keys()]), freeMs);
     const lastStepsMs = Math.min(shareMs, (1 + recordingFactor) * this.longestFailureMs - GRACE_MS);
     return endsMs - Math.max(0, shrinkingMs, lastStepsMs);
   }
@@ -76,13 +82,14 @@ export class FuzzNews implements FailureNews {
   get handOverEndsMs(): number {
     const { beganMs, endsMs, jobs } = this.setting;
     const nowMs = performance.now();
-    const shareMs = explainingMs(nowMs - beganMs, this.requests.usedMs / jobs);
-    return Math.min(endsMs + GRACE_MS / 2, nowMs + Math.max(shareMs, CUTTING_RUNS * this.oneRunEachMs));
+    const shareMs = explainingMs(nowMs - beganMs, this.requests.usedMs / jobs, this.requests.leastMs);
+    const uncut = [...this.runMs.keys()].filter((symptom) => !this.cut.has(symptom));
+    return Math.min(endsMs + GRACE_MS / 2, nowMs + Math.max(shareMs, CUTTING_RUNS * this.oneRunEachMs(uncut)));
   }
 
-  /** How long the workers need to run each new failure once. */
-  private get oneRunEachMs(): number {
-    const times = [...this.runMs.values()];
+  /** How long the workers need to run each of these failures once. */
+  private oneRunEachMs(symptoms: readonly string[]): number {
+    const times = symptoms.map((symptom) => this.runMs.get(symptom)!);
     return Math.max(...times, times.reduce((sum, each) => sum + each, 0) / this.setting.jobs);
   }
 
@@ -100,12 +107,12 @@ export class FuzzNews implements FailureNews {
 
   /** Saves and prints the first failure of each signature, unless it is expected or accepted. */
   tell(result: RunResult): void {
-    const { out, bundles } = this.setting;
+    const { out, bundles, failFast } = this.setting;
     const signature = narrowSignatureOf(result);
     if (!this.isOpen(result) || this.printed.has(signature)) return;
     this.printed.add(signature);
     out.stderr(foundText(result, bundles.save(result)));
-    awaitSteps(result, (text) => out.stderr(text));
+    if (!failFast) awaitSteps(result, (text) => out.stderr(text));
   }
 
   heard(run: PoolRun): void {
@@ -121,7 +128,7 @@ export class FuzzNews implements FailureNews {
 
   found(run: PoolRun): ExplainRequest | undefined {
     const { result, wallMs, faultsInForce = [] } = run;
-    const { bundles, endsMs } = this.setting;
+    const { bundles, endsMs, failFast } = this.setting;
     const name = narrowSignatureOf(result);
     const isOpen = this.isOpen(result);
     // The report shows the run with the lowest index, which may end later. There may be no time to make it again.
@@ -136,16 +143,30 @@ export class FuzzNews implements FailureNews {
     // Where only a plain run would end in time, confirming the failure matters more than its steps.
     const leftMs = endsMs + GRACE_MS - performance.now();
     const request = this.requests.recordingFactor * wallMs > leftMs ? undefined : this.requests.of(run, 0);
+    const hasRoom = (CUTTING_RUNS + 1 + this.requests.recordingFactor) * wallMs <= leftMs;
+    // A cheap failure is shrunk within seconds after the search, and cutting it now would only add a recorded run.
+    const isCut = request !== undefined && isOpen && !failFast && hasRoom && isCostly(result);
+    if (isCut) this.cut.add(name + symptomOf(result));
+    const cut = isCut ? { first: { result, faultsInForce }, forMs: CUTTING_RUNS * wallMs } : undefined;
     // The checks come after shrinking, so that the search does not wait for them.
-    return request && { ...request, allowedMs: 0 };
+    return request && { ...request, allowedMs: 0, cut };
   }
 
   explained(index: number, first: PoolRun, sent: unknown): void {
-    const { detail, account, recording } = this.requests.answered(sent, first);
-    const bundle = { ...bundleOf(first.result, this.setting.versions), account };
-    this.setting.store.setExplained(this.id, index, { detail, bundle });
+    const { store, bundles, versions } = this.setting;
+    const { short, ...whole } = this.requests.answered(sent, first);
+    const handedOf = (result: RunResult, { detail, account }: Partial<SentSteps>, shrunk?: Shrinkage): HandedOver => ({
+      detail,
+      bundle: { ...bundleOf(result, versions), account },
+      shrunk,
+    });
+    const original = handedOf(first.result, whole);
+    const shortest = short ? handedOf(short.result, short, short.shrunk) : original;
+    store.setExplained(this.id, index, shortest);
     if (!this.isOpen(first.result)) return;
-    this.setting.bundles.keep({ bundle }, recording ? Buffer.from(recording, 'base64') : undefined);
+    this.hasExplained = true;
+    if (whole.detail) bundles.keep(original, recordingIn(whole));
+    if (short) bundles.keep(shortest, recordingIn(short));
     // The search gives up no time for a failure that an earlier campaign has had.
     const name = narrowSignatureOf(first.result);
     if (this.setting.triage.signatures().some((row) => row.signature === name && row.triage.seen === 'earlier'))

@@ -18,7 +18,7 @@ export interface FuzzOptions {
   readonly shard?: Shard | undefined;
   /** The folders of the shards that are merged. Nothing is searched then. */
   readonly merge?: readonly string[] | undefined;
-  /** No further run begins after the first failure that is not accepted. */
+  /** The command ends as soon as its first failure that is not accepted is confirmed and recorded. */
   readonly failFast?: boolean;
   /** One part only: the search for races in the journeys, or the seeds. */
   readonly only?: 'races' | 'seeds' | undefined;

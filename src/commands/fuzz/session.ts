@@ -86,7 +86,7 @@ export async function runSession(
       nothingTested: whyNoRun(end),
     };
     const left = interrupted || end.isCutOff ? null : workers;
-    const untilMs = session.news.handOverEndsMs;
+    const untilMs = hasFailedFast(session) ? 0 : session.news.handOverEndsMs;
     const shrink = (rows: readonly RunRow[]): Promise<void> =>
       shrinkLocally(rows, workers, { ...session, id: record.id, untilMs });
     const again = {
@@ -97,7 +97,7 @@ export async function runSession(
       endsMs,
       untilMs,
       signal,
-      shrink,
+      ...(!hasFailedFast(session) && { shrink }),
       traces: session.firstRuns.traces,
     };
     return await conclude(record, context, ending, again, session.totals);
@@ -131,13 +131,14 @@ async function shrinkLocally(
 function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionContext): Session {
   const { options, store, engine } = context;
   const { versions, beganMs = performance.now() } = engine;
+  const { failFast } = options;
   const seen = store.signatures(record.id).map(({ signature }) => signature);
   const bundles = new FuzzBundles(options.reports, versions, seen);
   const endsMs = searchEndsMs(options.forMs ?? Infinity, engine.beganMs);
   const seeds = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
   const triage = new Triage(store, record.id, context.kept, context.accepted);
   const meter = new FuzzMeter(store, record.id, triage, { seeds, runsMax, endsMs }, performance.now());
-  const news = new FuzzNews({ ...context, triage, bundles, beganMs, endsMs, versions }, record.id);
+  const news = new FuzzNews({ ...context, triage, bundles, beganMs, endsMs, versions, failFast }, record.id);
   return { ...context, bundles, endsMs, meter, news, totals: new CampaignTotals(), firstRuns: new FailedFirstRuns() };
 }
 
@@ -223,6 +224,7 @@ async function run(
         hasFailedFast(session) ||
         options.only === 'races' ||
         system?.firstRun?.isFutile === true,
+      isAnswered: () => options.failFast === true && session.news.hasExplained,
       endsMs,
       news: session.news,
       signal,

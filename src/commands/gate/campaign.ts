@@ -52,6 +52,7 @@ export class GateCampaign {
   private readonly controlled: readonly number[];
   private readonly total: number;
   private readonly estimate: Estimate | undefined;
+  private hasFailed = false;
   private done = 0;
   private latest = '';
   /** The `time` of a policy begins when the scenarios have ended. */
@@ -77,6 +78,9 @@ export class GateCampaign {
       onFailure: (result) => {
         this.estimate?.addFailure(signatureOf(result));
         setting.onFailure(result);
+        // No second run can make the gate pass after this, and explaining the failure takes several runs.
+        if (!this.hasFailed && shard.count === 1) this.say('the verdict is FAILED, because a run has failed');
+        this.hasFailed = true;
       },
       onRun: ({ wallMs }, purpose) => {
         this.estimate?.addRun(purpose, wallMs);
@@ -130,10 +134,6 @@ export class GateCampaign {
       huntCanaries({ work, stream, records, passes, searches }),
     ]);
     await Promise.all([others, retestCorpus(work, stream, records, others, () => this.estimate?.endRetest())]);
-    if (stream.failures > 0 && records.shard.count === 1)
-      this.say(
-        `the verdict is FAILED, because ${countText(stream.failures, 'run')} failed; each new failure now runs again, to be explained`,
-      );
     await stream.confirmed();
     const further = searches.reduce((sum, each) => sum + each.further, 0);
     if (further > 0)

@@ -256,7 +256,8 @@ export class GateLedger {
     const plan = this.plans.get(run.id);
     if (plan === undefined || run.verdict !== 'failed') return null;
     const sent = this.explained[run.traceHash];
-    if (sent !== undefined) return shortDetail(sent, run, this.context) ?? { ...sent.detail, run };
+    const detail = sent && (shortDetail(sent, run, this.context) ?? (sent.detail && { ...sent.detail, run }));
+    if (detail !== undefined) return detail;
     this.checksEndMs ??= checksEndMs(this.searchedMs);
     const explained = await explainBundled(plan, run, this.context.engine, this.checksEndMs);
     return explained && { ...explained.detail, run };

@@ -5,6 +5,7 @@ import { unlessUserError } from '../../plan/user-error.ts';
 import type { ReportDetail, ReportRun } from '../../report/model.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { SentExplanation } from '../runner/explaining-run.ts';
+import { recordingIn } from '../runner/handed-over.ts';
 
 /** Saves the run that was cut from a failure beside its original, and shows it. Undefined if there is none, or no room for it. */
 export function shortDetail(
@@ -13,12 +14,12 @@ export function shortDetail(
   { reports, engine }: ReportContext,
 ): ReportDetail | undefined {
   if (short === undefined || found.bundle === null) return undefined;
-  const { result, detail, account, recording } = short;
+  const { result, detail, account } = short;
   const { traceHash, events, virtualUs } = result;
   const bundle = shrunkPath(bundlePath(reports, result));
   return unlessUserError(() => {
     const content = { ...bundleOf(result, engine.versions), account };
-    writeBundle(bundle, content, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
+    writeBundle(bundle, content, recordingIn(short));
     const cutFrom = { traceHash: found.traceHash, replay: found.replay };
     const replay = commandFor('replay', bundle);
     return { ...detail, run: { ...found, traceHash, events, virtualUs, bundle, replay, cutFrom } };

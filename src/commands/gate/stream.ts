@@ -58,7 +58,6 @@ export class RunStream {
   private readonly waiting: (() => void)[] = [];
   /** The plans with a new failure. Nobody waits for their second runs before the end. */
   private readonly confirming: Promise<unknown>[] = [];
-  private readonly othersEnded = Promise.withResolvers<void>();
   private underWay = 0;
   private count = 0;
 
@@ -122,14 +121,8 @@ export class RunStream {
     this.setting.records.settled[hash] = packRuns([gated]);
   }
 
-  /** The number of plans that have failed unexpectedly. No second run can make the gate pass after one of them. */
-  get failures(): number {
-    return this.confirming.length;
-  }
-
-  /** To be called when all other runs have ended. It makes the second runs that explain failures, and waits for all. */
+  /** To be called when all other runs have ended. It waits for the second runs that explain failures. */
   async confirmed(): Promise<void> {
-    this.othersEnded.resolve();
     await Promise.all(this.confirming);
   }
 
@@ -162,7 +155,7 @@ export class RunStream {
           if (!isBehindAccepted) goOn();
         }
         const reason = this.seconds.reasonFor(place, result, isAccepted);
-        return reason === undefined ? null : this.again(first, isOpen && reason === 'first', !isBehindAccepted);
+        return reason === undefined ? null : this.again(first, isOpen && reason === 'first');
       },
     });
     this.ahead.delete(hash);
@@ -175,10 +168,8 @@ export class RunStream {
     return { isAccepted, known };
   }
 
-  private async again({ run, result }: FirstRun, isNew: boolean, canWait: boolean): Promise<PoolRun> {
+  private async again({ run, result }: FirstRun, isNew: boolean): Promise<PoolRun> {
     const { records, explaining } = this.setting;
-    // Explaining takes several times as long as a run, and the verdict must not wait for it.
-    if (isNew && canWait && explaining !== undefined) await this.othersEnded.promise;
     const searchMs =
       ((explaining?.requests.usualMs ?? run.wallMs) * (explaining?.plans ?? 0)) / Math.max(1, this.workers);
     const explain = isNew ? explaining?.requests.of({ ...run, result }, searchMs) : undefined;

@@ -2,6 +2,7 @@
 
 import { readConfig } from '../../campaign/config.ts';
 import { windowFor } from '../../campaign/search/window.ts';
+import { runClockMs } from '../../campaign/workers/run-clock.ts';
 import { countText } from '../../plan/count-text.ts';
 import { RANDOM_RUNS_MIN } from '../../report/screen/tested.ts';
 import { runOn } from '../../system/prepare/system.ts';
@@ -17,9 +18,9 @@ const OTHER_RUNS = 7;
 /** The real time of one run with random faults, which is longer than one without. */
 export async function measuredRunMs(config: string): Promise<number> {
   const system = await systemOf((await readConfig(config))[0]!);
-  const startedMs = performance.now();
+  const startedMs = runClockMs();
   await runOn(system, system.draw(1), { recording: false });
-  return performance.now() - startedMs;
+  return runClockMs() - startedMs;
 }
 
 /** `runMs` is undefined if the cluster does not run yet. */

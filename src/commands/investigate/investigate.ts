@@ -2,6 +2,7 @@
 
 import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
 import { during } from '../../campaign/workers/tasks.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
 import { type Depth, TRIAL_WAIT_US } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
@@ -9,7 +10,16 @@ import { accountOf } from '../../replicated/explain/listings/account.ts';
 import { showFirstSteps } from '../../report/explain/first-steps.ts';
 import { checkCauses, uncheckedNote } from './causes/checks.ts';
 import { Inquiry } from './inquiry.ts';
-import type { Budget, FailedPlan, FurtherWork, Investigation, Recording, Reduced, Shown } from './investigation.ts';
+import type {
+  Budget,
+  Cut,
+  FailedPlan,
+  FurtherWork,
+  Investigation,
+  Recording,
+  Reduced,
+  Shown,
+} from './investigation.ts';
 import { REDUCTIONS } from './reduce.ts';
 import { listingOf, namedAfterOpenFailure } from './same-listing.ts';
 
@@ -25,12 +35,7 @@ export async function investigate(failed: FailedPlan, depth: Depth, budget: Budg
   budget.runs.keep(first.plan, first);
   const { records = [] } = failed.first;
   if (records.length > 0 && (budget.isMidway || budget.untilMs > performance.now()))
-    showFirstSteps(
-      failed.system,
-      { result: named, records },
-      inquiry.finding,
-      depth === 'cut' ? (budget.lastMs ?? budget.untilMs) : budget.untilMs,
-    );
+    showFirstSteps(failed.system, { result: named, records }, inquiry.finding, budget.untilMs, failed.cutFrom);
   // A hasty result is lost unless there is time to record it.
   const hasRoom = budget.untilMs - performance.now() > 2 * (budget.recordingMs ?? 0);
   const waitUs = failed.system.hasWorkload && hasRoom ? TRIAL_WAIT_US : undefined;
@@ -43,6 +48,20 @@ export async function smallestPlans(failed: FailedPlan, budget: Budget): Promise
   budget.runs.keep(result.plan, result);
   const reduce = () => REDUCTIONS.faults(new Inquiry(failed, budget, result, undefined));
   return (await during('looking for the fewest faults', { untilMs: budget.untilMs }, reduce))?.plans ?? [];
+}
+
+/** The first two stages of the depth `cut`, for a caller that has more to do before the third. Undefined if no smaller plan has the failure. */
+export async function cutRun(failed: FailedPlan, budget: Budget): Promise<Cut | undefined> {
+  const { result } = failed.first;
+  const listing = await listingOf(result);
+  const inquiry = new Inquiry(failed, budget, listing.named, listing);
+  // A caller who has the recording already has tried the hasty runs before it.
+  const reduce = () => REDUCTIONS.cut(inquiry, failed.recording === undefined ? TRIAL_WAIT_US : undefined);
+  const { plans, search } = (await during('cutting a failure short', { untilMs: budget.untilMs }, reduce))!;
+  if (search === undefined) return undefined;
+  const isSmaller = ({ faults }: RunPlan): boolean => faults.length < result.plan.faults.length;
+  const recording = await firstAlike(plans.filter(isSmaller), inquiry);
+  return recording && { ...recording, runs: search.runs - 1 };
 }
 
 async function concluded(inquiry: Inquiry, depth: Depth, waitUs?: number): Promise<Investigation | null> {
@@ -71,12 +90,18 @@ async function concluded(inquiry: Inquiry, depth: Depth, waitUs?: number): Promi
   };
 }
 
-/** Undefined if the time ends first. */
-async function recordSmallest({ plans }: Reduced, inquiry: Inquiry): Promise<Recording | undefined> {
-  for (const plan of plans.slice(0, -1)) {
+async function firstAlike(plans: readonly RunPlan[], inquiry: Inquiry): Promise<Recording | undefined> {
+  for (const plan of plans) {
     const recording = await inquiry.record(plan).catch(ignoreUserError);
     if (recording !== undefined && inquiry.isSame(recording.recorded.result)) return recording;
   }
+  return undefined;
+}
+
+/** Undefined if the time ends first. */
+async function recordSmallest({ plans }: Reduced, inquiry: Inquiry): Promise<Recording | undefined> {
+  const smaller = await firstAlike(plans.slice(0, -1), inquiry);
+  if (smaller !== undefined) return smaller;
   return inquiry.record(plans.at(-1)!).catch((error: unknown) => {
     if (inquiry.recorder.isCutShort) return undefined;
     throw error;

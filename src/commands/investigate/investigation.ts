@@ -14,6 +14,11 @@ export interface Recording {
   readonly traced?: TracedRun | undefined;
 }
 
+export interface Cut extends Recording {
+  /** The smaller plans that were tried. */
+  readonly runs: number;
+}
+
 export interface FailedPlan {
   readonly system: System;
   /** The run that has failed. For the depths `coarse` and `whole` it must have recorded its decisions. */
@@ -21,6 +26,8 @@ export interface FailedPlan {
     Partial<Pick<RunOutcome, 'records'>>;
   /** The same run, if it has been recorded already. */
   readonly recording?: Recording | undefined;
+  /** The longer run whose first steps a reader waits for, and who gets those of this one. */
+  readonly cutFrom?: RunResult | undefined;
   /** The default is the first failure of the run that is not accepted. */
   readonly finding?: Finding | undefined;
   /** What an earlier explanation has shown: the labels of the faults in its steps, and the fewest faults that failed. */
@@ -58,7 +65,7 @@ export interface Reduced {
   /** Plans to record. The first whose run has the failure is shown, and the last has it unless its run was hasty. */
   readonly plans: readonly RunResult['plan'][];
   readonly recording?: Recording | undefined;
-  /** Of the depths from `faults` on. */
+  /** Absent if nothing was tried, or if the depth `cut` has gained nothing. */
   readonly search?: Shrunk;
   /** Of a reduction without a search. */
   readonly runs?: number;

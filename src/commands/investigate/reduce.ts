@@ -1,16 +1,16 @@
 /** Makes a failed run smaller, as far as each depth goes. Null stands for a plan that no longer fails. */
-import { cut } from '../../campaign/reduce/shrink/cut.ts';
+import { cutBig } from '../../campaign/reduce/shrink/big-cuts.ts';
 import { shrinkFaults } from '../../campaign/reduce/shrink/faults-only.ts';
 import { begunFaults } from '../../campaign/reduce/shrink/last-faults.ts';
 import { type Attempt, attemptIn, Search } from '../../campaign/reduce/shrink/search.ts';
 import { shrink } from '../../campaign/reduce/shrink/shrink.ts';
 import { costOf } from '../../campaign/search/cost.ts';
+import { isCostly } from '../../campaign/workers/first-steps.ts';
+import { systemOf } from '../../engine/systems/known.ts';
 import { areOneStep, stepNameOf } from '../../plan/acts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { RunResult } from '../../plan/result.ts';
 import { failureAt } from '../../plan/same-failure.ts';
-import { type Depth, isShrinkable, SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
+import { CUT_RUNS_MAX, type Depth, isShrinkable, SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { faultsInSteps } from '../../report/explanation.ts';
 import type { Inquiry } from './inquiry.ts';
@@ -25,7 +25,7 @@ const WHOLE_WAIT_FACTOR = 2;
 export const REDUCTIONS: Record<Depth, (inquiry: Inquiry, waitUs?: number) => Promise<Reduced | null>> = {
   none: async ({ failed }) => unchanged(failed),
   cut: cutShort,
-  faults: fewerFaults,
+  faults: (inquiry, waitUs) => searched(inquiry, waitUs, shrinkFaults, SHRINKING_RUNS_MAX),
   coarse: (inquiry, waitUs) => shrunk(inquiry, waitUs, true),
   whole: (inquiry, waitUs) => shrunk(inquiry, waitUs, false),
 };
@@ -40,24 +40,26 @@ function namedIn({ failed: { named, recording, system }, finding }: Inquiry): re
   return named ?? (recording && faultsInSteps(explain(system, recording.recorded, finding)));
 }
 
-/** The first cut usually has the failure, so each is recorded at once. */
-async function cutShort(inquiry: Inquiry): Promise<Reduced> {
-  let shortest = unchanged(inquiry.failed);
-  let runs = 1;
-  const trial = async (plan: RunPlan): Promise<RunResult | undefined> => {
-    runs++;
-    const recording = await inquiry.record(plan).catch(ignoreUserError);
-    const result = recording?.recorded.result;
-    if (result === undefined || !inquiry.isSame(result)) return undefined;
-    shortest = { result, plans: [plan], recording };
-    return result;
-  };
-  await cut(inquiry.result, trial, { named: namedIn(inquiry), isOnlyForFailure: true });
-  return { ...shortest, runs };
+/** Whether the depth `cut` applies. */
+const canBeCut = (plan: RunPlan): boolean => isShrinkable(plan) && systemOf(plan.system).hasWorkload === true;
+
+async function cutShort(inquiry: Inquiry, waitUs?: number): Promise<Reduced> {
+  const { result } = inquiry.failed.first;
+  if (!canBeCut(result.plan)) return unchanged(inquiry.failed);
+  const reduced = await searched(inquiry, waitUs, cutBig, CUT_RUNS_MAX);
+  const isCut = reduced.result.traceHash !== result.traceHash;
+  // A cheap run gains too little by losing the faults that never began.
+  if (isCut || (reduced.plans.length > 1 && isCostly(result))) return reduced;
+  return { ...unchanged(inquiry.failed), runs: reduced.search!.runs };
 }
 
-/** Its candidates run to their ends, so that the tests of causes need not repeat them. */
-async function fewerFaults(inquiry: Inquiry, waitUs?: number): Promise<Reduced> {
+/** The candidates run to their ends, so that the tests of causes need not repeat them. */
+async function searched(
+  inquiry: Inquiry,
+  waitUs: number | undefined,
+  passes: (search: Search, named?: readonly string[]) => Promise<void>,
+  runsMax: number,
+): Promise<Reduced> {
   const { failed, budget, finding } = inquiry;
   const { plan } = failed.first.result;
   const failure = failureAt(finding);
@@ -66,13 +68,13 @@ async function fewerFaults(inquiry: Inquiry, waitUs?: number): Promise<Reduced> 
     untilMs: budget.untilMs,
     signal: budget.signal,
     waitUs,
-    runsMax: Math.min(budget.runsMax ?? Infinity, SHRINKING_RUNS_MAX) + 1,
+    runsMax: Math.min(budget.runsMax ?? Infinity, runsMax) + 1,
     runsToEnd: true,
     keeps: ({ result }: Attempt) => inquiry.isSame(result),
     reservedMs: reserveFor(original, inquiry),
   };
   const search = new Search(original, failure, budget.runs, rules);
-  if (isShrinkable(plan)) await shrinkFaults(search, namedIn(inquiry));
+  if (isShrinkable(plan)) await passes(search, namedIn(inquiry));
   const { best, runner, over } = search;
   const { runs } = runner;
   // The recorded run also shows whether the faults that never began can go. They seldom matter, but a run may wait for one.

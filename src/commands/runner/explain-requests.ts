@@ -11,6 +11,7 @@ import { slowdown } from '../../plan/slowdown.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import type { SentExplanation } from './explaining-run.ts';
 import { EXPLAINING_MS_MIN, explainingMs } from './explaining-time.ts';
+import { CUTTING_RUNS } from './handed-over.ts';
 
 /** What a recording is expected to add to the time of a run, until one has been measured. */
 const RECORDING_SURCHARGE = 0.5;
@@ -18,6 +19,8 @@ const RECORDING_SURCHARGE = 0.5;
 export class ExplainRequests {
   /** The time of all workers that recordings and checks have taken, beyond that of repeating the runs. */
   usedMs = 0;
+  /** The time that the second runs would have taken without a recording. */
+  repeatingMs = 0;
   private checksMs = 0;
   /** The times of the recorded runs, and of the same runs without a recording. */
   private readonly measured = { recordedMs: 0, plainMs: 0 };
@@ -34,9 +37,9 @@ export class ExplainRequests {
     return this.passed.runs === 0 ? undefined : this.passed.wallMs / this.passed.runs;
   }
 
-  /** The time that the recorded runs would have taken without a recording. */
-  get repeatingMs(): number {
-    return this.measured.plainMs;
+  /** What is left of the time that even the shortest command gives to its failures. */
+  get leastMs(): number {
+    return EXPLAINING_MS_MIN * slowdown() - this.checksMs;
   }
 
   /** How many times longer a run of this system takes when it is recorded. */
@@ -52,14 +55,15 @@ export class ExplainRequests {
   }
 
   /** Undefined if a plain run is to confirm the failure. Its steps come in any case, and the checks of all failures get a share of `searchMs`. */
-  of({ result, wallMs }: PoolRun, searchMs: number): ExplainRequest | undefined {
+  of({ result, wallMs, faultsInForce }: PoolRun, searchMs: number): ExplainRequest | undefined {
     // A model's run takes milliseconds, so it is explained at the end.
     if (isBuiltIn(result.plan.system)) return undefined;
     const name = narrowSignatureOf(result) + symptomOf(result);
     if (!this.asked.has(name) && this.asked.size >= DETAILS_MAX) return undefined;
-    const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN * slowdown() - this.checksMs);
+    const leftMs = explainingMs(searchMs + wallMs, this.usedMs, this.leastMs);
     this.asked.add(name);
-    return this.within(result, wallMs + leftMs);
+    const cut = { first: { result, faultsInForce }, forMs: Math.max(leftMs, CUTTING_RUNS * wallMs) };
+    return { ...this.within(result, wallMs + leftMs), cut };
   }
 
   within({ plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>, allowedMs: number): ExplainRequest {
@@ -75,8 +79,11 @@ export class ExplainRequests {
 
   answered(sent: unknown, first: PoolRun): SentExplanation {
     const explanation = sent as SentExplanation;
-    this.measured.recordedMs += explanation.recordingMs;
-    this.measured.plainMs += first.wallMs;
+    if (explanation.short === undefined || explanation.detail !== undefined) {
+      this.measured.recordedMs += explanation.recordingMs;
+      this.measured.plainMs += first.wallMs;
+    }
+    this.repeatingMs += first.wallMs;
     this.checksMs += explanation.checksMs;
     this.usedMs += explanation.checksMs + Math.max(0, explanation.recordingMs - first.wallMs);
     return explanation;

@@ -1,9 +1,10 @@
-/** In a worker: investigates a new failure for `fuzz` or a gate. Its second run is the one that is recorded. */
+/** In a worker: investigates a new failure for `fuzz` or a gate. It is confirmed, cut short and recorded. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { setActiveConfig } from '../../campaign/active-config.ts';
 import { needSystem } from '../../campaign/config.ts';
 import { type KnownRuns, Runner } from '../../campaign/reduce/runner.ts';
+import { isCostly } from '../../campaign/workers/first-steps.ts';
 import { workerEntry } from '../../campaign/workers/pool.ts';
 import { reportFurtherRun } from '../../campaign/workers/run-progress.ts';
 import type { ExplainRequest, RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
@@ -12,20 +13,16 @@ import { addedSystems, register, systemOf } from '../../engine/systems/known.ts'
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runPlan } from '../../scenarios/selection/run-any.ts';
-import { investigate } from '../investigate/investigate.ts';
+import { cutRun, investigate } from '../investigate/investigate.ts';
 import { type Engine, engineWith } from './engine.ts';
-import { type Explained, type ExplainedNow, explainedOf, explainTraced, failedIn, traceAgain } from './explained.ts';
-import { CUTTING_RUNS, type HandedOver, type Shrinkage } from './handed-over.ts';
+import { type ExplainedNow, explainedOf, explainTraced, failedIn, traceAgain } from './explained.ts';
+import type { HandedOver, SentSteps, Shrinkage } from './handed-over.ts';
 
-/** It travels as JSON, so the recording is in base64. */
-interface SentSteps extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
-  readonly recording?: string | undefined;
-}
-
-export interface SentExplanation extends SentSteps {
+/** It has the steps of the whole run, of a short one, or of both. */
+export interface SentExplanation extends Partial<SentSteps> {
   /** The run that was cut from this one. The checks of the explanation were then made on it. */
-  readonly short?: (SentSteps & { readonly result: RunResult }) | undefined;
-  /** The real time that the recorded run took, and that the cut and the checks of the explanation took. */
+  readonly short?: (SentSteps & { readonly result: RunResult; readonly shrunk: Shrinkage }) | undefined;
+  /** The real time that the second run took, and that the cut and the checks of the explanation took. */
   readonly recordingMs: number;
   readonly checksMs: number;
 }
@@ -42,37 +39,58 @@ const sent = ({ detail, bundle, recording }: ExplainedNow): SentSteps => ({
 
 export async function explainingRun(
   plan: RunPlan,
-  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity, shrink }: ExplainRequest,
+  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity, cut, shrink }: ExplainRequest,
 ): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation | SentShrunk }> {
   await needSystem(plan.system);
   register(...addedSystems().map((each) => (each.id === plan.system ? { ...each, ...shown } : each)));
   const file = process.env['FIREDRILL_CONFIG'];
   if (file !== undefined) setActiveConfig({ file, isFound: true });
-  const startedMs = performance.now();
-  const untilMs = startedMs + Math.min(allowedMs, endsAtMs - Date.now());
+  const untilMs = performance.now() + Math.min(allowedMs, endsAtMs - Date.now());
   const run: RunPlanFunction = (each, options) => {
     reportFurtherRun(each);
     return runPlan(each, options);
   };
   const engine = { ...engineWith(workerEntry(), versions), runPlan: async () => run };
   if (shrink !== undefined) return shrinkingRun(plan, { ...shrink, traceHash }, run, engine, untilMs);
-  const traced = await traceAgain(plan, run);
-  if (traced.result.traceHash !== traceHash || traced.result.verdict !== 'failed') return traced.recorded;
-  const endedMs = performance.now();
+  return confirmingRun(plan, { traceHash, cut }, run, engine, untilMs);
+}
+
+/**
+ * Recording costs more than the run itself. So a costly failure is cut short first, and only its short run is recorded.
+ * Where that does not succeed, the steps of the whole run may still name the rounds that matter.
+ */
+async function confirmingRun(
+  plan: RunPlan,
+  { traceHash, cut }: Pick<ExplainRequest, 'traceHash' | 'cut'>,
+  run: RunPlanFunction,
+  engine: Engine,
+  untilMs: number,
+): Promise<RunOutcome & { readonly explained?: SentExplanation }> {
   const runs = new Runner(run);
-  const lastMs = Math.max(untilMs, endedMs + CUTTING_RUNS * (endedMs - startedMs));
-  const depth = allowedMs === 0 ? 'none' : 'cut';
-  const { shown: smallest = { traced }, result } = (await investigate(failedIn(traced), depth, {
-    runs,
-    untilMs,
-    lastMs,
-    isMidway: true,
-  }))!;
-  const steps = sent(await explainedOf(smallest, engine));
-  const isCut = smallest.traced !== traced;
-  const whole = isCut ? sent(await explainTraced(traced, runs, engine, 0)) : steps;
-  const times = { recordingMs: endedMs - startedMs, checksMs: performance.now() - endedMs };
-  return { ...traced.recorded, explained: { ...whole, short: isCut ? { ...steps, result } : undefined, ...times } };
+  const startedMs = performance.now();
+  const first = cut && { ...cut.first, result: { ...cut.first.result, plan } };
+  const unrecorded = first && isCostly(first.result) && { system: systemOf(plan.system), first, isWatched: true };
+  const early = unrecorded ? await cutRun(unrecorded, { runs, untilMs: startedMs + cut!.forMs }) : undefined;
+  const repeatedMs = performance.now();
+  const whole = early ? undefined : await traceAgain(plan, run);
+  // A plan that lacks only the faults which never began may give the very same run, and has then repeated it.
+  const repeated = early?.recorded.result.traceHash === traceHash ? early.traced : whole;
+  const second = repeated?.recorded ?? (await run(plan, { recording: false }));
+  if (second.result.traceHash !== traceHash || second.result.verdict !== 'failed') return second;
+  const recordingMs = performance.now() - repeatedMs;
+  const budget = cut && { runs, untilMs: performance.now() + cut.forMs / 2 };
+  const short = (budget && repeated && (await cutRun(failedIn(repeated), budget))) ?? early;
+  const failed = { ...failedIn(short?.traced ?? whole!), cutFrom: second.result };
+  const { shown, result } = (await investigate(failed, 'none', { runs, untilMs, isMidway: true }))!;
+  const steps = sent(await explainedOf(shown!, engine));
+  const ofWhole = short ? whole && sent(await explainTraced(whole, runs, engine, 0)) : steps;
+  const shortSteps = short && { ...steps, result, shrunk: shrinkage(first!.result, result, short.runs) };
+  const checksMs = performance.now() - startedMs - recordingMs;
+  return {
+    ...second,
+    result: { ...second.result, plan },
+    explained: { ...ofWhole, short: shortSteps, recordingMs, checksMs },
+  };
 }
 
 /** The result is that of the smallest plan. Nothing is explained if the plan's own run was cut off, or has differed. */
@@ -91,7 +109,7 @@ async function shrinkingRun(
   if (investigated === null) return { result: first.result };
   const { result, runs, shown, putOff } = investigated;
   const isOriginal = result.traceHash === traceHash && isDeepStrictEqual(result.plan.faults, plan.faults);
-  const shrunk = isOriginal ? undefined : { before: sizeOf(first.result), after: sizeOf(result), runs: runs - 1 };
+  const shrunk = isOriginal ? undefined : shrinkage(first.result, result, runs - 1);
   return {
     result,
     explained: {
@@ -107,4 +125,10 @@ const sizeOf = ({ plan, events, virtualUs }: RunResult): Shrinkage['after'] => (
   faults: plan.faults.length,
   events,
   virtualUs,
+});
+
+const shrinkage = (before: RunResult, after: RunResult, runs: number): Shrinkage => ({
+  before: sizeOf(before),
+  after: sizeOf(after),
+  runs,
 });

@@ -13,7 +13,7 @@ type Line = (result: number) => string;
 export class Strace implements Endings {
   private readonly surroundings: Surroundings;
   /** The lines of the calls and holds that are under way. */
-  private readonly lines = new WeakMap<Thread, { readonly line: Line; readonly isCall: boolean }>();
+  private lines: WeakMap<Thread, { readonly line: Line; readonly isCall: boolean }> | undefined;
   private readonly ended = new WeakSet<Thread | Process>();
 
   constructor(surroundings: Surroundings) {
@@ -25,31 +25,33 @@ export class Strace implements Endings {
   }
 
   begin(thread: Thread, line: Line): void {
-    this.lines.set(thread, { line, isCall: true });
+    (this.lines ??= new WeakMap()).set(thread, { line, isCall: true });
   }
 
   /** The thread waits outside a call. The line is printed only if that wait comes to its end. */
   hold(thread: Thread, words: () => string): void {
-    if (this.isOn) this.lines.set(thread, { line: () => `[${thread.tid}] --- ${words()} ---`, isCall: false });
+    if (!this.isOn) return;
+    (this.lines ??= new WeakMap()).set(thread, { line: () => `[${thread.tid}] --- ${words()} ---`, isCall: false });
   }
 
   /** Shows that a call goes on while other lines are printed. */
   suspend(thread: Thread): void {
-    const line = this.lines.get(thread)?.line;
+    const line = this.lines?.get(thread)?.line;
     if (line !== undefined) this.print(unfinished(line));
   }
 
   finish(thread: Thread, result: number): void {
-    if (!this.isOn) return;
-    const line = this.lines.get(thread)?.line;
-    this.lines.delete(thread);
+    // A line that outlasted a gap would get the result of a later call.
+    if (!this.isOn) this.lines = undefined;
+    const line = this.lines?.get(thread)?.line;
+    this.lines?.delete(thread);
     if (line !== undefined) this.print(line(nextSignal(thread)?.number === SIGNAL.SIGKILL ? NO_RESULT : result));
   }
 
   endThread(thread: Thread, status: number): void {
     if (!this.isOn || this.ended.has(thread)) return;
     this.ended.add(thread);
-    if (!this.lines.get(thread)?.isCall) this.lines.delete(thread);
+    if (!this.lines?.get(thread)?.isCall) this.lines?.delete(thread);
     this.finish(thread, NO_RESULT);
     const signal = status & 0x7f;
     const fate = signal === 0 ? `exited with ${status >> 8}` : `killed by ${signalName(signal)}`;

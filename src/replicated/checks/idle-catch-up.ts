@@ -19,7 +19,7 @@ export const IDLE_CATCH_UP: ClusterCheck = {
   failures: [NEEDS_A_WRITE],
   monitor(run, cluster) {
     let lag: Lag | undefined;
-    /** Showing it again would take the whole `timeoutMs` again. */
+    /** Showing it again would take the whole wait again. */
     let hasListedLag = false;
     return {
       onQuiet(withholdsWrites, isHit) {
@@ -57,7 +57,11 @@ function lagWithoutWrites(
   const term = termNow();
   const lagging = (): Machine | undefined => followers.find((node) => commitOf(node) < committed);
   const isVoid = (): boolean => isHit() || states.leader !== leader.id || termNow() !== term;
-  const hasEnded = demands.insist(() => isVoid() || lagging() === undefined);
+  const isOver = (): boolean => isVoid() || lagging() === undefined;
+  const positions = (): string =>
+    followers.map((node) => [commitOf(node), states.current.get(node.name)?.op_number]).join();
+  const mayEndSooner = engine.plan.endsEarly === 'in-waits' && !definition.promises?.idleCatchUp;
+  const hasEnded = mayEndSooner ? demands.observe(isOver, positions) : demands.insist(isOver);
   const node = lagging();
   if (definition.promises?.idleCatchUp && !isVoid() && committed > 0)
     for (const { name } of followers) countPromise(engine, NEEDS_A_WRITE, name);

@@ -31,7 +31,7 @@ import type { Order, Result } from '../adapters/messages.ts';
 import { furtherLanes } from '../faults/further-lanes.ts';
 import { type Action, Circumstances } from '../findings/circumstances.ts';
 import { FindingDetails } from '../findings/finding-details.ts';
-import { HistoryChecks } from '../history/history-checks.ts';
+import { HistoryChecks, type Occasion } from '../history/history-checks.ts';
 import { afterRestore, beforeIncident, type Loss } from '../history/restored-history.ts';
 import type { Membership } from '../members/membership.ts';
 import { MODEL_REMEDY, nextOf, withChecker } from '../own/workload.ts';
@@ -287,7 +287,7 @@ export class WorkloadClients {
     this.checks.check(history, isLast);
   }
 
-  checkEarly(when: 'now' | 'if-grown'): void {
+  checkEarly(when: Occasion): void {
     this.checks.checkEarly(this.history, when);
   }
 

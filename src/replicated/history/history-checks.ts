@@ -17,6 +17,11 @@ import type { Circumstances } from '../findings/circumstances.ts';
 
 /** Checks of a history that grows by this factor between them cost together about as much as five checks of all of it. */
 const GROWTH = 1.25;
+/** A wait checks the history after so many events and system calls for each of its operations, which bounds the checks' share. */
+const COST_PER_OPERATION = 20;
+
+/** In a wait the history hardly grows, while a busy cluster may cost much. */
+export type Occasion = 'now' | 'if-grown' | 'in-a-wait';
 
 export class HistoryChecks {
   private readonly engine: Engine;
@@ -27,6 +32,7 @@ export class HistoryChecks {
   private readonly reported = new Set<string>();
   /** The answers that the latest early check has seen. Infinity if no further one is to be made. */
   private checkedAnswers: number;
+  private checkedInWait = { cost: 0, atUs: 0 };
 
   constructor({ engine, evidence }: ClusterRun, workload: WorkloadKind, circumstances: Circumstances) {
     this.engine = engine;
@@ -43,15 +49,27 @@ export class HistoryChecks {
    * Ends the run if its history is wrong already. An operation that is under way counts as unknown, so it may take effect
    * at any time or never, and no later answer can make an anomaly go away.
    */
-  checkEarly(history: readonly Attempt[], when: 'now' | 'if-grown'): void {
+  checkEarly(history: readonly Attempt[], when: Occasion): void {
     const { engine } = this;
-    if (!engine.running || engine.acknowledged <= this.checkedAnswers * (when === 'now' ? 1 : GROWTH)) return;
+    if (!engine.running || engine.acknowledged <= this.checkedAnswers * (when === 'if-grown' ? GROWTH : 1)) return;
+    if (when === 'in-a-wait' && !this.isWorthChecking(history)) return;
     const found = checkData(this.workload, history);
     // Only the usual checks decide that a history is too large. A run that only records its findings goes on after one.
     this.checkedAnswers = found === null ? engine.acknowledged : Infinity;
     if (!isAnomaly(found)) return;
     factsIn(engine.world).flags.add('hasEndedEarly');
     this.report(found, history);
+  }
+
+  /** A busy wait is checked by its cost, and a quiet one whenever it has lasted as long as recoveries usually take. */
+  private isWorthChecking({ length }: readonly Attempt[]): boolean {
+    const { world, plan, recoveries } = this.engine;
+    if (plan.endsEarly !== 'in-waits') return false;
+    const cost = world.events + factsIn(world).totals.systemCalls;
+    const isStalled = recoveries.isOverdue && world.nowUs - this.checkedInWait.atUs >= recoveries.usualUs;
+    if (!isStalled && cost - this.checkedInWait.cost < COST_PER_OPERATION * length) return false;
+    this.checkedInWait = { cost, atUs: world.nowUs };
+    return true;
   }
 
   /** Whether the history would pass its checks if these reads had to lack nothing. */

@@ -62,9 +62,22 @@ export class Demands {
   /** As `wait`, for a check that fails if the time is over. */
   insist(isOver: () => boolean): boolean {
     const { engine } = this.run;
-    const hasEnded = this.wait(isOver, engine.patienceUs);
+    const hasEnded = engine.recoveries.await(() => this.wait(isOver, engine.patienceUs));
     if (!hasEnded) engine.losePatience();
     return hasEnded;
+  }
+
+  /** As `insist`, for a wait that can only lead to a notice. It also ends if `progress` stands still for longer than recoveries take. */
+  observe(isOver: () => boolean, progress: () => string): boolean {
+    const { world, subject, recoveries } = this.run.engine;
+    const untilUs = world.nowUs + subject.restUsMax;
+    return recoveries.await(() => {
+      for (let before: string | undefined; before !== progress() && world.nowUs < untilUs;) {
+        before = progress();
+        if (this.wait(isOver, Math.min(recoveries.usualUs, untilUs - world.nowUs))) return true;
+      }
+      return false;
+    });
   }
 
   /** Returns false if the time is over while the run goes on. That time begins anew after each crash of a node. */

@@ -32,10 +32,14 @@ export class FinalChecks {
   }
 
   runAll(): this {
-    while (this.run.engine.running) {
+    const { engine } = this.run;
+    while (engine.running) {
       const check = [...this.outcomes.keys()].find((each) => this.pending(each).length > 0);
       if (check === undefined) break;
-      this.retry(check);
+      engine.recoveries.await(() => {
+        this.retry(check);
+        return engine.running;
+      });
     }
     return this;
   }

@@ -68,7 +68,10 @@ export class QuietStretches {
     while (!this.hasEndedPlan) {
       waitFor(() => this.due !== undefined || isOver(), untilUs);
       const hasRounds = (): boolean => [...engine.nemesis.inForce].some(({ fault }) => fault.kind === ROUND);
-      waitFor(() => this.due !== undefined || !hasRounds(), Infinity);
+      waitFor(
+        this.checking(() => this.due !== undefined || !hasRounds()),
+        Infinity,
+      );
       const { due } = this;
       if (due === undefined || !engine.running) return;
       const beganUs = engine.world.nowUs;
@@ -79,6 +82,14 @@ export class QuietStretches {
       untilUs += engine.world.nowUs - beganUs;
     }
   };
+
+  /** Wrong data often stalls a cluster too, and nobody should wait for the end of that stall to hear of it. */
+  private checking(isOver: () => boolean): () => boolean {
+    return () => {
+      this.clients.checkEarly('in-a-wait');
+      return this.run.engine.failed || isOver();
+    };
+  }
 
   /** These are the demands that follow the last fault. Any fault that comes in between calls them off. */
   check(label: string, withholdsWrites = false, comparesDumps = false): void {
@@ -95,7 +106,7 @@ export class QuietStretches {
     // Writes would only cost time while nodes are starting. The demand for a write lets the clients go on.
     this.clients.isWorking = false;
     for (const each of this.cluster.monitors) each.onQuiet?.(withholdsWrites, isHit);
-    demandRecovery(isHit);
+    demandRecovery(this.checking(isHit));
     if (comparesDumps && engine.running) this.cluster.ending.compareDumps(isHit);
     this.clients.isWorking = true;
     if (!engine.running || isHit()) return;

@@ -15,12 +15,17 @@ function outlookText(leftMs: number): string {
 }
 
 /** `untilMs` is when the further runs end, by `performance.now()`. If it has passed, they come at the end of the command. */
-export function showFirstSteps(system: System, recorded: Recorded, finding: Finding, untilMs: number): void {
-  const { result } = recorded;
-  if (!areStepsAwaited(result)) return;
-  const { plan, traceHash } = result;
+export function showFirstSteps(
+  system: System,
+  recorded: Recorded,
+  finding: Finding,
+  untilMs: number,
+  awaited = recorded.result,
+): void {
+  if (!areStepsAwaited(awaited)) return;
+  const { plan, traceHash } = recorded.result;
   const document = failureOf({ ...plan, traceHash }, maskedData(explain(system, recorded, finding)));
   const verdict = { tone: 'doubtful', text: outlookText(untilMs - performance.now()) } as const;
   const screen = { failures: [{ label: 'FAILED', document } as const], rows: [], details: [], verdict };
-  showSteps(traceHash, screenText({ ...screen, linesMax: LINES_MAX.failure }, { colour: false }));
+  showSteps(awaited.traceHash, screenText({ ...screen, linesMax: LINES_MAX.failure }, { colour: false }));
 }

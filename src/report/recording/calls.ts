@@ -21,6 +21,8 @@ export class CallList {
   readonly kept: Part<'calls'> = { leftOut: 0, items: [] };
   private length = 0;
 
+  readonly addGap = (fromUs: number): void => void (this.kept.gapsUs ??= []).push(fromUs);
+
   readonly add = (whole: string, atUs: number, host: number): void => {
     const { kept } = this;
     const line = withoutData(whole);

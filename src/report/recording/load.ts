@@ -40,9 +40,11 @@ export class SavedRun {
     return { leftOut, items: items.map(([atUs, node, kind, text]) => ({ atUs, node, kind, text }) as OutputLine) };
   }
 
-  calls(): Kept<{ readonly atUs: number; readonly host: number; readonly line: string }> {
-    const { items, leftOut } = this.file.part('calls');
-    return { leftOut, items: items.map(([atUs, host, line]) => ({ atUs, host, line })) };
+  calls(): Kept<{ readonly atUs: number; readonly host: number; readonly line: string }> & {
+    readonly gapsUs: readonly number[];
+  } {
+    const { items, leftOut, gapsUs = [] } = this.file.part('calls');
+    return { leftOut, gapsUs, items: items.map(([atUs, host, line]) => ({ atUs, host, line })) };
   }
 
   records(): Kept<TraceLine> {

@@ -40,7 +40,7 @@ export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise
   const recorded = await runPlan(plan, {
     recording: true,
     watcher: recorder,
-    ...(calls && { onSystemCall: calls.add }),
+    ...(calls && { onSystemCall: calls.add, onCallsLeftOut: calls.addGap }),
   });
   if (recorded.wasRepeated) return traceRun(plan, runPlan);
   const { result } = recorded;

@@ -2,6 +2,7 @@
 
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { preparing } from '../../campaign/workers/run-clock.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOME } from '../../programs/kernel/calls.ts';
@@ -110,9 +111,11 @@ export class OwnBinary implements UserBinary {
     const key = `${Math.max(...build)} ${JSON.stringify([this.binary.key, this.packages, this.isOfSystem])}${query}`;
     const known = readCached<Value>(kind, key);
     if (known !== undefined) return known;
-    const value = read();
-    writeCached(kind, key, value);
-    return value;
+    return preparing(() => {
+      const value = read();
+      writeCached(kind, key, value);
+      return value;
+    });
   }
 }
 

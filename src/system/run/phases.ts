@@ -367,7 +367,11 @@ export class Phases {
   demand(hosts: readonly number[], site: string, isCalledOff = () => false): boolean {
     const { subject } = this;
     const { engine, world } = subject;
-    this.waitFor(() => isCalledOff() || subject.pending(hosts) === '', world.nowUs + engine.patienceUs);
+    const isOver = (): boolean => isCalledOff() || subject.pending(hosts) === '';
+    engine.recoveries.await(() => {
+      this.waitFor(isOver, world.nowUs + engine.patienceUs);
+      return isOver();
+    });
     if (isCalledOff()) return false;
     const pending = subject.pending(hosts);
     if (engine.running) checksIn(world).compared('recovery', site, '', hosts.length);

@@ -4,7 +4,7 @@ import { emptyRecords, unpackRuns } from '../../../src/commands/gate/records.ts'
 import { RunStream } from '../../../src/commands/gate/stream.ts';
 import { failedResult } from '../../support/sample-plan.ts';
 
-it('a gate makes its other runs first, and then one run confirms and explains a failure', async () => {
+it('a gate goes on while one run confirms and explains a failure', async () => {
   const plan = systemOf('kimberlite').draw(1);
   const result = failedResult(['INV-RECOVERS'], { plan });
   const [held, explained] = [Promise.withResolvers<void>(), { detail: 'why' }];
@@ -27,7 +27,7 @@ it('a gate makes its other runs first, and then one run confirms and explains a 
   } as never);
   expect((await stream.settle(plan, 0)).result.verdict).toBe('failed');
   await new Promise(setImmediate);
-  expect([asked, stream.failures]).toEqual([[undefined], 1]);
+  expect([asked, records.explained]).toEqual([[undefined, 'please'], {}]);
   const confirmed = stream.confirmed();
   setImmediate(held.resolve);
   await confirmed;

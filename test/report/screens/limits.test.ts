@@ -114,10 +114,10 @@ it('a night says what it has shrunk and put off, and lists each symptom of a sig
   const screenOf = (failure: object): string =>
     fuzzText({ ...report, signatures: [failure] }, PLAIN).replace(/\s+/g, ' ');
   expect(screenOf(first)).toMatch(
-    /from 12 planned faults to 2, and it still fails; no time was left to shrink it further.* Next npx firedrill shrink /,
+    /from 12 planned faults to 2, and it still fails; `shrink` can try smaller plans.* Next npx firedrill shrink /,
   );
   expect(screenOf({ ...first, putOff: { work: ['checks'], minutes: 9 } })).toMatch(
-    /test its causes, which `shrink` does in at most 9 min To test npx firedrill shrink \S+ --depth faults --for 9m .*Next npx firedrill replay/,
+    /`shrink` can test its causes, in at most 9 min To test npx firedrill shrink \S+ --depth faults --for 9m .*Next npx firedrill replay/,
   );
   const large = screenOf({ ...first, putOff: { work: ['shrinking', 'checks'], minutes: 9 } });
   expect(large.match(/(To test|Next) npx firedrill \w+ \S+ --depth faults --for 9m/g)).toEqual([

@@ -5,8 +5,8 @@ import type { RunResult } from '../../../plan/result.ts';
 import { Parts } from './parts.ts';
 import type { Search } from './search.ts';
 
-/** Runs a plan, and gives its result only if it has the same failure. */
-type Trial = (plan: RunPlan) => Promise<RunResult | undefined>;
+/** Runs a plan, and gives its result only if it has the same failure. `next` would follow if it has not. */
+type Trial = (plan: RunPlan, next?: readonly RunPlan[]) => Promise<RunResult | undefined>;
 
 export interface CutOptions {
   /** The labels of the faults among the failure's steps. Without them, the part that began last is the suspect. */
@@ -24,8 +24,9 @@ export async function cut(failed: RunResult, trial: Trial, options: CutOptions =
   if (plan.variant !== 'swarm' || plan.isBaseline || !systemOf(plan.system).hasWorkload) return failed;
   const mayEndSooner = property === 'INV-WORKLOAD' && !plan.endsEarly;
   const ended = (mayEndSooner && (await trial({ ...plan, endsEarly: true }))) || failed;
-  for (const shorter of cutsOf(ended, options)) {
-    const result = await trial(shorter);
+  const cuts = cutsOf(ended, options);
+  for (const [at, shorter] of cuts.entries()) {
+    const result = await trial(shorter, cuts.slice(at + 1));
     if (result !== undefined) return result;
   }
   return ended;
@@ -51,6 +52,6 @@ function cutsOf(failed: RunResult, { named = [], isOnlyForFailure = false }: Cut
 export async function cutFirst(search: Search, named?: readonly string[]): Promise<void> {
   // The plan in the result of an attempt has the tighter limits of that run.
   const best = (): RunResult => ({ ...search.best.result, plan: search.best.plan });
-  const trial: Trial = async (plan) => ((await search.weaken(plan)) ? best() : undefined);
+  const trial: Trial = async (plan, next) => ((await search.weaken(plan, next)) ? best() : undefined);
   await cut(best(), trial, { named, isOnlyForFailure: true });
 }

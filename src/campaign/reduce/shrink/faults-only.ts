@@ -1,6 +1,7 @@
 /** How a campaign shrinks. It may have only ten runs, so it leaves the random decisions, the load and the numbers as they are. */
 import { withOnly } from '../../../faults/dropping.ts';
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
+import { dropKinds } from './big-cuts.ts';
 import { resetChoices } from './choices.ts';
 import { cutFirst } from './cut.ts';
 import { reduceTargets } from './fewer-nodes.ts';
@@ -12,6 +13,7 @@ import type { Search } from './search.ts';
 export async function shrinkFaults(search: Search, named?: readonly string[]): Promise<void> {
   await cutFirst(search, named);
   await keepLastFaults(search);
+  await dropKinds(search);
   if (episodesIn({ ...search.best.plan, faults: begunFaults(search.best) }).length > 1) await tighten(search);
   await dropLastFaults(search);
   const begun = () => begunFaults(search.best);

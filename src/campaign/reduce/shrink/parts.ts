@@ -9,7 +9,7 @@ import type { RunResult } from '../../../plan/result.ts';
 import { ROUND } from '../../../plan/rounds.ts';
 
 /** The check of such a fault ends all faults that the plan lists before it. So it is the last of its part. */
-const endsPart = ({ kind }: FaultPlan): boolean => kind === ROUND || isOnlyCheck(kind);
+export const endsPart = ({ kind }: FaultPlan): boolean => kind === ROUND || isOnlyCheck(kind);
 
 export class Parts {
   private readonly failed: RunResult;

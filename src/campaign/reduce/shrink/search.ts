@@ -92,8 +92,8 @@ export class Search {
   }
 
   /** For a candidate whose faults do less harm. That matters more to a reader than the length of its run. */
-  async weaken(plan: RunPlan): Promise<boolean> {
-    return this.consider(plan, () => true);
+  async weaken(plan: RunPlan, next?: Iterable<RunPlan>): Promise<boolean> {
+    return this.consider(plan, () => true, next);
   }
 
   /** As {@link improve}, for a plan with rates again: no more faults, and at most so many operations, within `untilUs`. */

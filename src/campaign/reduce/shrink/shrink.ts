@@ -30,6 +30,7 @@ import { type Failure, failureAt, mainFinding } from '../../../plan/same-failure
 import type { Counts, Ended, Neighbour } from '../../../plan/shrinking.ts';
 import type { RunOutcome } from '../../../scenarios/run.ts';
 import type { Runner } from '../runner.ts';
+import { dropKinds } from './big-cuts.ts';
 import { resetChoices } from './choices.ts';
 import { cutFirst } from './cut.ts';
 import { moveToEarlierOperations } from './earlier.ts';
@@ -141,6 +142,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   await cutFirst(search, options.named);
   const isCluster = options.hasSlowRuns || systemOf(plan.system).hasWorkload;
   if (isCluster) await pass('last faults', () => keepLastFaults(search));
+  if (isCluster) await pass('kinds of faults', () => dropKinds(search));
   await pass('what never happened', () => dropUnfired(search));
   if (episodesIn(search.best.plan).length > 1) await pass('episodes', () => tighten(search));
   await keepLastHits(search);

@@ -78,7 +78,10 @@ export const RECORDING_PARTS = {
   logs: listOf(
     rowsOf<[atUs: number, node: string, kind: string, text: string]>('number', 'string', 'string', 'string'),
   ),
-  calls: listOf(rowsOf<[atUs: number, host: number, line: string]>('number', 'number', 'string')),
+  calls: listOf(rowsOf<[atUs: number, host: number, line: string]>('number', 'number', 'string')).extend({
+    /** The times from which the calls of a long wait are missing. */
+    gapsUs: z.array(count).optional(),
+  }),
   records: listOf(
     rowsOf<[event: number, atUs: number, host: number, kind: string, detail: string]>(
       ...['number', 'number', 'number', 'string', 'string'],

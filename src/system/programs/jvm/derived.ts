@@ -1,6 +1,7 @@
 /** Values that are made from the real files that programs see. A kept one serves only while all those files are unchanged. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { preparing } from '../../../campaign/workers/run-clock.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { resolveLinks } from '../../../programs/containers/images/layers.ts';
 import type { Entry } from '../../../programs/linux/files/open-file.ts';
@@ -8,7 +9,6 @@ import { LOADER_CACHE } from '../../../programs/linux/files/real-tree.ts';
 import type { Tree } from '../../../programs/linux/files/tree.ts';
 import { readCached, writeCached } from '../../../programs/node/cache-file.ts';
 import { installation } from '../cached-result.ts';
-import { preparing } from '../cpu-time.ts';
 import { digestOf } from '../digests.ts';
 
 /** A process keeps so many values of each kind, those that it used last. */

@@ -1,4 +1,7 @@
-/** The real processor time of this process and of the Linux programs that it runs. No run depends on it. */
+/**
+ * The real time and the processor time by which runs are measured for estimates. Both stand still during work that is done
+ * only once for a build. No run depends on them.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { attempt } from '../../plan/attempt.ts';
 
@@ -7,6 +10,7 @@ const TICKS_PER_SECOND = 100;
 const FIELD = { parent: 1, user: 11, system: 12, childrensUser: 13, childrensSystem: 14 };
 
 let preparingSeconds = 0;
+let preparingMs = 0;
 
 const read = (path: string): string => attempt(() => readFileSync(path, 'utf8'), '');
 const fieldsOf = (pid: string): number[] => read(`/proc/${pid}/stat`).split(') ').at(-1)!.split(' ').map(Number);
@@ -27,15 +31,19 @@ function allSeconds(): number {
   return (user + system) / 1e6 + (ended || 0) + pids.reduce((sum, pid) => sum + ofChild(pid), 0);
 }
 
-/** The seconds so far, without those that later runs will not spend again. */
+export const runClockMs = (): number => performance.now() - preparingMs;
+
+/** Those of this process, and of the Linux programs that it runs. */
 export const cpuSecondsOfRuns = (): number => allSeconds() - preparingSeconds;
 
 /** Does work within a run whose result is cached for all later ones. */
 export function preparing<Result>(work: () => Result): Result {
-  const before = allSeconds();
+  // Such work may contain more of it, which must not count twice.
+  const [before, beforeMs] = [cpuSecondsOfRuns(), runClockMs()];
   try {
     return work();
   } finally {
-    preparingSeconds += allSeconds() - before;
+    preparingSeconds = allSeconds() - before;
+    preparingMs = performance.now() - beforeMs;
   }
 }
