@@ -212,8 +212,11 @@ async function expectNoPass(cwd: string, words: readonly string[]): Promise<void
   expect([1, 2], screen).toContain(code);
 }
 
+/** Clients list a set less and less often, so no node gets `ONE_IN` such requests. */
+const rarityOf = (bug: string): number => (bug === 'lists a new value' ? 8 : ONE_IN);
+
 const kindCells = Object.entries(OF_EACH_KIND)
-  .flatMap(([kind, names]) => names.flatMap((bug) => [ONE_IN, 1].map((oneIn) => ({ kind, bug, oneIn }))))
+  .flatMap(([kind, names]) => names.flatMap((bug) => [rarityOf(bug), 1].map((oneIn) => ({ kind, bug, oneIn }))))
   // An operation that never works is an error of the config.
   .filter(({ bug, oneIn }) => oneIn > 1 || !/^(throws|throws at reads|sheds load)$/.test(bug))
   .map((cell, at) => ({ ...cell, words: SEARCHES[at % SEARCHES.length]! }));
@@ -221,8 +224,8 @@ const kindCells = Object.entries(OF_EACH_KIND)
 describe(`of ${kindCells.length} cells with each kind of workload`, () => {
   it.for(everyNth(19, kindCells))('$words.0: a $kind $bug, at one in $oneIn requests', async (cell) => {
     const { kind, bug, oneIn, words } = cell;
-    // Clients wait while they hold a lock, few of the stock's writes are refused, and a set is seldom listed.
-    const hasFewOccasions = kind === 'lock' || kind === 'own' || bug === 'lists a new value';
+    // Clients wait while they hold a lock, and few of the stock's writes are refused.
+    const hasFewOccasions = kind === 'lock' || kind === 'own';
     // The stock must run out again, because an error before a node's first success counts as part of its start.
     const isRare = oneIn > 1 || bug === 'throws instead of refusing';
     const config = configOf(kind, {
