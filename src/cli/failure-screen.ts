@@ -3,7 +3,7 @@ import { commandOn, isShrunk } from '../campaign/storage/bundles/short-hash.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { plantedIn, plantedText } from '../plan/planted.ts';
 import type { Explanation } from '../report/explanation.ts';
-import { failureOf } from '../report/failure.ts';
+import { type AccountJson, accountJson, failureOf } from '../report/failure.ts';
 import { plainText } from '../report/plain-text.ts';
 import { row } from '../report/screen/parts.ts';
 import { LINES_MAX, type Screen, type Verdict } from '../report/screen/screen.ts';
@@ -17,6 +17,17 @@ interface SavedFailure {
 }
 
 export const pageCommand = (path: string): string => `${commandOn('report', path)} --open`;
+
+/** For `replay --json`. Null for a run that did not fail. */
+export function savedAccount(
+  path: string,
+  run: Parameters<typeof failureOf>[0],
+  explanation: Explanation | null,
+): AccountJson | null {
+  return (
+    explanation && accountJson(failureOf(run, explanation), [commandOn('replay', path), commandOn('shrink', path)])
+  );
+}
 
 /** The next step is to shrink the run while it has faults that may not matter, and then to read its page. */
 export function failureScreen(failure: SavedFailure, notes: readonly string[], verdict: Verdict): Screen {

@@ -7,7 +7,7 @@ import { configFilesOf } from '../campaign/config-files.ts';
 import { randomId } from '../cluster/registry/random-id.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import { type BaselineUse, isOfOtherCopy } from '../engine/systems/defined.ts';
-import { INCIDENTS } from '../engine/systems/incidents.ts';
+import { INCIDENTS } from '../plan/incident-names.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { notKnown } from '../plan/unknown-name.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';

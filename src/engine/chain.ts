@@ -82,6 +82,8 @@ export interface Chain {
   readonly facts: readonly string[];
   /** What to change in the config if the failure is a false alarm. It comes before the facts, so that no screen cuts it. With '', the run speaks against the finding's hint. */
   readonly hint?: string;
+  /** A sentence about the functions that have reported the wrong state. It follows the facts, however many those are. */
+  readonly reportedIn?: string | undefined;
   readonly links: readonly Link[];
   /** The last step. Later links are left out. */
   readonly end: Link;
@@ -106,6 +108,8 @@ export interface Chain {
   readonly cause?: Cause | undefined;
   /** The acknowledged value that the failure lacks, because too few disks had it. */
   readonly lostValue?: string | undefined;
+  /** Of a node that has ended without a word: its status, and the failed call on which it has given up. */
+  readonly silentEnd?: string | undefined;
   /** The files on which a node has failed. */
   readonly failedFiles?: readonly string[];
 }

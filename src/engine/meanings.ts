@@ -6,7 +6,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-NO-FALSE-ALERT': 'an alert fired that has nothing to do with this incident',
   'INV-STEP-AS-EXPECTED': 'a step of the runbook had another exit code or output than the scenario expects',
   'INV-GATES-MET': 'an acknowledgement, update or escalation came later than its deadline, or not at all',
-  'INV-NO-EXCEPTION': 'a process died of an uncaught exception',
+  'INV-NO-EXCEPTION': 'a process crashed, or exited when it should not have',
   'INV-ALWAYS': 'a condition that must always hold is false',
   'INV-CHECK': 'a built-in check found that a service does not recover after the faults have ended',
   'INV-NO-RACE': 'two requests at once end in a way in which they never end one after the other',

@@ -106,11 +106,17 @@ export function judgeStuck(engine: Engine, core: readonly number[], pending: str
   return [pending, []];
 }
 
+function markWords(mark: string): string {
+  if (mark.startsWith(STRUCK_MARK)) return `the fault ${mark.slice(STRUCK_MARK.length)}`;
+  // What follows a colon is a name, such as that of a kind of fault.
+  return mark.includes(':') ? mark : mark.replaceAll('-', ' ');
+}
+
 /** What a plan must have shown to prove anything (R17); empty when it did. */
 export function vacuity({ plan, world, nemesis, acknowledged, acknowledgedBy }: Engine): string {
   const struck = nemesis.fired.map((label) => `${STRUCK_MARK}${label}`);
   const missing = plan.mustReach.filter((mark) => !world.marks.has(mark) && !struck.includes(mark));
-  if (missing.length > 0) return `not reached: ${missing.join(', ')}`;
+  if (missing.length > 0) return `required events that did not take place: ${missing.map(markWords).join(', ')}`;
   if (plan.variant !== 'swarm') return '';
   if (acknowledged < 50 || acknowledgedBy.size < Math.min(2, plan.cluster.clientCount)) {
     return `${acknowledged} operations of ${acknowledgedBy.size} clients acknowledged`;

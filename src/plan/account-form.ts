@@ -1,8 +1,15 @@
 import { z } from 'zod';
 
 const lines = z.array(z.string());
-const step = z.object({ atUs: z.number(), actor: z.string(), text: z.string(), details: lines });
-const briefStep = step.omit({ details: true }).extend({
+const standing = z.object({ name: z.string(), isUp: z.boolean(), reported: z.string().optional() });
+const step = z.object({
+  atUs: z.number(),
+  actor: z.string(),
+  text: z.string(),
+  details: lines,
+  states: z.array(standing).optional(),
+});
+const briefStep = step.omit({ details: true, states: true }).extend({
   source: z.string().optional(),
   mark: z.string().optional(),
   stack: lines.optional(),

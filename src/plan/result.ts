@@ -102,6 +102,8 @@ export interface AlertRecord {
 export interface ServiceTimes {
   /** The longest time without an acknowledged write, from the first fault on. */
   readonly outageUs: Us;
+  /** When that time began. Missing in documents of former releases. */
+  readonly outageFromUs?: Us;
   /** The longest time from the end of a fault to a healthy cluster; -1 if it did not recover by itself. */
   readonly recoveryUs: Us;
 }

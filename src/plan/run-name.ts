@@ -1,3 +1,4 @@
+import { INCIDENTS } from './incident-names.ts';
 import type { RunPlan } from './plan.ts';
 import { canaryWords } from './planted.ts';
 
@@ -21,23 +22,40 @@ export function runName({ seed, derived, isBaseline }: Named): string {
   return derived === undefined ? `seed ${seed}` : derivedWords(derived);
 }
 
-/** The same with its scenario. The id of random faults, `SYSTEM-swarm`, means nothing to a reader, so it is put in words. */
-export function runTitle(run: Named & { readonly scenario: string; readonly variant: string }): string {
-  const { scenario, variant, isBaseline } = run;
-  if (variant !== 'swarm') return `${scenario} ${variant} ${runName(run)}`;
+interface Scripted {
+  readonly scenario: string;
+  readonly variant: string;
+  readonly profile?: string | undefined;
+}
+
+/** A scenario by the name that people type. The id of random faults, `SYSTEM-swarm`, means nothing to a reader. */
+export function scenarioWords({ scenario, variant }: Scripted): string {
   const system = scenario.replace(/-?swarm$/, '');
-  if (isBaseline) return `${system} without faults`;
-  if (canaryWords(run) !== '') return `${system} ${canaryWords(run)}, ${runName(run)}`;
-  return `${system === '' ? '' : `${system} with `}random faults, ${runName(run)}`;
+  if (variant === 'swarm') return system === '' ? 'random faults' : `${system} with random faults`;
+  const [name = scenario] = [...INCIDENTS].find(([, id]) => id === scenario) ?? [];
+  return `scenario ${name}${variant === 'literal' ? ' with the runbook as written' : ''}`;
+}
+
+/** The same with the profile of a model, unless that is the usual one. */
+export function groupWords(group: Scripted): string {
+  const { profile = 'intended' } = group;
+  return scenarioWords(group) + (profile === 'intended' ? '' : ` in the profile ${profile}`);
+}
+
+/** A run with its scenario. */
+export function runTitle(run: Named & Scripted): string {
+  const system = run.scenario.replace(/-?swarm$/, '');
+  if (run.variant === 'swarm' && run.isBaseline) return `${system} without faults`;
+  if (run.variant === 'swarm' && canaryWords(run) !== '') return `${system} ${canaryWords(run)}, ${runName(run)}`;
+  return `${scenarioWords(run)}, ${runName(run)}`;
 }
 
 /** For lines of progress. A gate repeats its plans with canaries and on other releases, which must not look like a loop. */
 export function progressTitle(plan: RunPlan): string {
-  const { scenario, variant, system, faults, settings } = plan;
+  const { variant, system, faults, settings } = plan;
   const canary = canaryWords(plan);
   const release = settings?.['release'] ? `, on the release ${settings['release']}` : '';
   if (faults.length === 0 && canary === '') return `${system} without faults${release}`;
   if (variant === 'swarm') return runTitle(plan) + release;
-  const words = ['scenario', scenario, variant === 'literal' && 'with the runbook as written', canary];
-  return `${words.filter(Boolean).join(' ')}, ${runName(plan)}${release}`;
+  return `${scenarioWords(plan)}${canary && ` ${canary}`}, ${runName(plan)}${release}`;
 }

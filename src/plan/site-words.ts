@@ -34,6 +34,12 @@ export const bareName = (name: string): string => name.split(/\.(?=[\w(])|::/).a
 /** A method with its class, as Java writes it. Such methods often share a name like `close`. */
 const METHOD = /(?<=^|\.)[A-Z][\w$]*\.[\w$]+$/;
 
+const RUNTIME =
+  /^(runtime|syscall|reflect|sync|java|jdk|sun)\.|^<?&?(std|core|alloc)::|^(__|_start$|rust_begin_unwind$)/;
+
+/** A reader looks for the bug in the other functions, so lists leave these out. */
+export const isOfRuntime = (name: string): boolean => RUNTIME.test(name);
+
 /** Callers for a sentence, without their packages. Nothing is matched by this form. */
 export const callersText = (names: readonly string[]): string =>
   names.map((name) => METHOD.exec(name)?.[0] ?? bareName(name)).join(CALLER);

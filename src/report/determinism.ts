@@ -1,4 +1,5 @@
 import { countText } from '../plan/count-text.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { instantText } from './duration.ts';
 import type { TraceLine } from './trace-table.ts';
 
@@ -26,7 +27,7 @@ export function divergenceLines(divergences: readonly Divergence[], runs: number
   if (divergences.length === 0) return [`determinism: ${countText(runs, 'plan')} ran twice with equal hashes`];
   const lines = [`NONDETERMINISM: ${divergences.length} of ${countText(runs, 'plan')} differed between two runs`];
   for (const each of divergences) {
-    lines.push(`  ${each.scenario} ${each.variant} seed ${each.seed}: ${each.differences.join('; ')}`);
+    lines.push(`  ${runTitle(each)}: ${each.differences.join('; ')}`);
     lines.push(`    first difference ${windowText(each)}`);
     lines.push(...(each.calls ?? []).map((line) => `    ${line}`));
     if (each.records === null) continue;

@@ -8,7 +8,7 @@ import { plainText } from './plain-text.ts';
 
 /** Why a run failed, as every view shows it first. Plain data, made by `src/report/explain`. */
 export interface Explanation {
-  /** The failure, and what it needs. Further sentences may date its first symptom, or name the command that finds its cause. */
+  /** The failure with what it needs, and when it began. Views begin with {@link headlineOf}, which is shorter for a cluster. */
   readonly headline: string;
   /** At most {@link STEPS_MAX}, in the order of time. The last one is the violation. */
   readonly steps: readonly Step[];
@@ -31,13 +31,13 @@ export interface Explanation {
 export interface Brief {
   /** What failed, in one sentence. */
   readonly symptom: string;
-  /** At most three sentences about this run, the most important one first. A hint may come before them. */
+  /** A few sentences about this run, the most important one first. A hint may come before them. */
   readonly facts: readonly string[];
   /** At most {@link STEPS_MAX}, in the order of time. The last one is the symptom. */
   readonly steps: readonly BriefStep[];
   /** How many faults before the symptom are in no step, and were not ruled out by a further run. */
   readonly otherFaults: number;
-  /** A sentence for each of the faults that remain or were last in force, where its kind describes itself. */
+  /** The faults of the last round, each with its time. Older files have one sentence for the whole round. */
   readonly faults?: readonly string[];
   /** Of a broken rule: the logs of the nodes around its entry. */
   readonly logs?: LogsAround;
@@ -51,6 +51,9 @@ export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text'
   /** If it is a fault: the label of the fault of the plan that has brought it about. */
   readonly plannedAs?: string;
 }
+
+/** The sentence with which every view of a failure begins. */
+export const headlineOf = ({ brief, headline }: Explanation): string => brief?.symptom ?? headline;
 
 /** The labels of the plan's faults that are among the steps of a failure. */
 export const faultsInSteps = (explanation: Explanation | null | undefined): string[] =>
@@ -92,6 +95,8 @@ export interface Step {
   readonly isWhole?: boolean;
   /** Lines below the text, such as commands with their output. */
   readonly details: readonly string[];
+  /** Of a user's cluster: how its nodes stood just after this step. Older files do not have it. */
+  readonly states?: readonly NodeStanding[];
   /** `file:line` in the user's code. */
   readonly source?: string;
   /** Of one of the operations that contradict each other: its number, and the node that was asked. */
@@ -100,6 +105,14 @@ export interface Step {
   readonly jump?: string;
   /** The request of the `comparison` that it belongs to. */
   readonly lane?: number;
+}
+
+export interface NodeStanding {
+  readonly host: number;
+  readonly name: string;
+  readonly isUp: boolean;
+  /** What its present process has last reported, in words. */
+  readonly reported?: string;
 }
 
 /** How often the same failure follows when the run is kept up to a moment and continued at random. */
@@ -141,9 +154,17 @@ export function oddsText({ runs, failures }: OddsPoint): string {
 }
 
 /** A step in one line, without its number and details. */
-export function stepText({ actor, text, source, mark }: Step): string {
+export function stepText({ actor, text, source, mark }: BriefStep): string {
   return `${actor}: ${text}${source === undefined ? '' : ` (${source})`}${mark ? `  <- ${mark}` : ''}`;
 }
+
+/** The lines below a step, in the views that have room for them. */
+export function linesBelow({ details, states = [] }: Pick<Step, 'details' | 'states'>): readonly string[] {
+  const nodes = states.map(({ name, isUp, reported = 'up' }) => `${name} ${isUp ? reported : 'down'}`);
+  return nodes.length === 0 ? details : [...details, `nodes: ${nodes.join('; ')}`];
+}
+
+export const FAULTS_TITLE = 'The faults of the last round:';
 
 const ACTOR_WIDTH_MAX = 20;
 
@@ -161,18 +182,19 @@ export function explanationLines(explanation: Explanation, paint: Painter = pain
     const words = `${toneOf(step, paint)(oneLine(step.text))}${source}${step.mark ? `  <- ${oneLine(step.mark)}` : ''}`;
     return [
       `${String(index + 1).padStart(2)}. ${time}  ${oneLine(step.actor).padEnd(actorWidth)}  ${words}`,
-      ...step.details.map((detail) => `${indent}${oneLine(detail)}`),
+      ...linesBelow(step).map((detail) => `${indent}${oneLine(detail)}`),
       ...(step.jump === undefined ? [] : [`${indent}${paint.bad(`>>> ${step.jump}`)}`]),
     ];
   });
   const compared = comparison === undefined ? [] : [...comparisonLines(comparison), ''];
   return [
-    ...[headline, ...facts].map(oneLine),
+    ...[...new Set([headlineOf(explanation), headline]), ...facts].map(oneLine),
     '',
     ...compared,
     ...(brief?.logs ? [...logsAroundLines(brief.logs).map((line) => `  ${oneLine(line)}`), ''] : []),
     ...(brief?.objects ? [...brief.objects.map((line) => `  ${oneLine(line)}`), ''] : []),
     ...lines,
+    ...(brief?.faults ? ['', FAULTS_TITLE, ...brief.faults.map((fault) => `  ${oneLine(fault)}`)] : []),
     ...(notes.length === 0 ? [] : ['']),
     ...notes.map(oneLine),
   ];

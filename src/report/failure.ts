@@ -1,9 +1,8 @@
-/** A failure as the terminal, Markdown and the page show it. It is made when it is shown, and is never stored. */
-import { INCIDENTS } from '../engine/systems/incidents.ts';
+/** The account of a failure, which every view only renders. It is made from the stored explanation when it is shown. */
 import type { RunPlan } from '../plan/plan.ts';
 import { canaryWords } from '../plan/planted.ts';
-import { runTitle } from '../plan/run-name.ts';
-import { type Brief, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
+import { runTitle, scenarioWords } from '../plan/run-name.ts';
+import { type Brief, type BriefStep, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
 
 export interface FailureDocument extends Brief {
   /** The beginning of the run's hash, which commands take in place of a path. */
@@ -36,12 +35,29 @@ export function unexplained(symptom: string): FailureDocument {
   return { id: '', run: '', symptom, facts: [], steps: [], otherFaults: 0 };
 }
 
-/** A scenario by the name that people type. */
-export function scenarioWords({ scenario, variant }: Pick<NamedRun, 'scenario' | 'variant'>): string {
-  const system = scenario.replace(/-?swarm$/, '');
-  if (variant === 'swarm') return system === '' ? 'random faults' : `${system} with random faults`;
-  const [name = scenario] = [...INCIDENTS].find(([, id]) => id === scenario) ?? [];
-  return `scenario ${name}${variant === 'literal' ? ' with the runbook as written' : ''}`;
+/** The field `account` of the JSON of `run`, `fuzz`, `gate`, `replay` and `report`. */
+export interface AccountJson extends Pick<FailureDocument, 'run' | 'facts'> {
+  readonly hash: string;
+  readonly headline: string;
+  /** The failure with the faults that it needs. Null if it was not explained. */
+  readonly cause: string | null;
+  readonly steps: readonly (Step | BriefStep)[];
+  readonly faults: readonly string[];
+  readonly commands: readonly string[];
+}
+
+export function accountJson(document: FailureDocument, commands: readonly (string | null | undefined)[]): AccountJson {
+  const { id, run, symptom, facts, steps, faults = [], explanation } = document;
+  return {
+    hash: id,
+    run,
+    headline: symptom,
+    cause: explanation?.headline ?? null,
+    facts,
+    steps: explanation?.steps.length === steps.length ? explanation.steps : steps,
+    faults,
+    commands: commands.flatMap((line) => line || []),
+  };
 }
 
 /** A run that the search has derived from others has no seed that gives it again. */

@@ -9,6 +9,7 @@ export interface Incident {
   readonly targetUs: number;
   /** Of a system with a workload: the longest time without an acknowledged write. */
   readonly outageUs?: number;
+  readonly outageFromUs?: number | undefined;
   /** What this run has shown. A line that begins with spaces belongs to the one before it. */
   readonly shown: readonly string[];
   /** What a pass rests on, or what the reader of another verdict should also know. */

@@ -101,7 +101,7 @@ export function incidentOf(result: RunResult): Incident | undefined {
     recovery: recoveryText(result, course),
     ...(course.beganUs >= 0 && !recoversAlone(course) && { beganUs: course.beganUs }),
     targetUs: plan.mttrUs,
-    ...(course.service && { outageUs: course.service.outageUs }),
+    ...(course.service && { outageUs: course.service.outageUs, outageFromUs: course.service.outageFromUs }),
     shown: [...reachedLines(result, false), ...heldLines(result, course, true)],
     notes: [...new Set([...restsOn, ...incidentNotes(result)])],
   };

@@ -1,5 +1,5 @@
 /** The four scenarios of a replicated log with which a run of all scenarios opens. */
-import { scenarioNamed } from '../engine/systems/incidents.ts';
+import { scenarioNamed } from '../plan/incident-names.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { durationText } from './duration.ts';

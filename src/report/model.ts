@@ -369,6 +369,8 @@ interface ReportGate {
   readonly verdict: 'passed' | 'failed';
   readonly policy: string;
   readonly policySha256: string;
+  /** The last line of the terminal. Missing in reports of former releases. */
+  readonly closing?: string;
   /** Reports of former releases have these lines in the place of rows. */
   readonly basis?: readonly string[];
   /** In order of weight. */

@@ -15,6 +15,8 @@ export interface Verdict {
 export interface ListedFailure extends Omit<FailureDocument, 'explanation'> {
   /** The steps of models and of older files have their commands and their lines of code in `details`. */
   readonly steps: readonly (BriefStep & Partial<Pick<Step, 'details'>>)[];
+  /** What stands below each step of the explanation. */
+  readonly stepLines: readonly (readonly string[])[];
   /** Only a campaign or a gate knows whether a failure is new. */
   readonly status: 'new' | 'known' | 'accepted' | 'expected' | 'unexpected';
   /** The place of the failure in whose entry this one is listed, because they have one cause. */
@@ -31,6 +33,8 @@ export interface PageModel extends ReportModel {
   /** What the runs have exercised, in short and at length. */
   readonly tested: readonly string[];
   readonly counts: readonly string[];
+  /** The lines of `tested` that limit a pass. They stand directly below the verdict. */
+  readonly limits: readonly string[];
   readonly roundRows: readonly RoundRow[];
   /** The name that people know for each group, in their order. */
   readonly groupNames: readonly string[];

@@ -1,7 +1,7 @@
 /** One run of a scenario on one screen: its faults, alerts, commands and recovery, and the properties that held. */
 
 import type { CommandRecord, Course, RunResult } from '../plan/result.ts';
-import { scenarioWords } from './failure.ts';
+import { scenarioWords } from '../plan/run-name.ts';
 import { wrappedCell } from './fitted-table.ts';
 import { heldLines, incidentEvents, reachedLines } from './incident.ts';
 import type { IncidentEvent } from './incident-model.ts';

@@ -2,6 +2,7 @@
 
 import { findSystem } from '../engine/systems/known.ts';
 import { countText } from '../plan/count-text.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { type FoundRun, foundInstructions, type SystemSums, sumsBySystem, sumsOf } from './class-sums.ts';
 import { explanation, propertyMeaning } from './findings.ts';
 import { wrappedCell } from './fitted-table.ts';
@@ -102,9 +103,8 @@ function mostSerious(runs: readonly JudgedRun[], lead: string | undefined): Foun
 function unexpectedLines(runs: readonly JudgedRun[], paint: Painter): string[] {
   const odd = runs.filter(({ expected }) => !expected);
   const lines = odd.slice(0, UNEXPECTED_MAX).flatMap(({ result, again }) => {
-    const { scenario, variant, seed } = result.plan;
     const words = plainText([result.property, explanation(result)].filter((part) => part !== '').join(': '));
-    return [`${scenario} ${variant} seed ${seed}: ${paint.bad(result.verdict)} ${words}`.trimEnd(), `   ${again}`];
+    return [`${runTitle(result.plan)}: ${paint.bad(result.verdict)} ${words}`.trimEnd(), `   ${again}`];
   });
   if (odd.length > UNEXPECTED_MAX) lines.push(`... and ${odd.length - UNEXPECTED_MAX} more; --table shows them all`);
   return lines.length === 0 ? [] : ['', 'Not as expected:', ...lines];

@@ -1,4 +1,5 @@
 import type { RunResult } from '../plan/result.ts';
+import { durationText } from './duration.ts';
 
 export const tenthsText = (us: number): string => `${(us / 1e6).toFixed(1)} s`;
 
@@ -9,8 +10,8 @@ export function medianUs(times: readonly number[]): number {
 }
 
 function spreadText(times: readonly number[]): string {
-  const worst = tenthsText(Math.max(...times));
-  return times.length === 1 ? worst : `${worst} (median ${tenthsText(medianUs(times))})`;
+  const worst = durationText(Math.max(...times));
+  return times.length === 1 ? worst : `${worst} (median ${durationText(medianUs(times))})`;
 }
 
 /** For each scenario of a system with a workload: the longest time without service, and the longest time to recover. */

@@ -6,6 +6,8 @@ export type TextKind = 'plain' | 'painted' | 'document';
 
 /** Where a command writes; handed in so that tests can listen. */
 export interface TextOutput {
+  /** Whether stderr is a terminal that somebody watches, and no log. */
+  readonly terminal?: boolean;
   stdout(text: string, kind?: TextKind): void;
   stderr(text: string): void;
 }

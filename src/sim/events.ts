@@ -67,13 +67,21 @@ type ProgramStep =
   | { readonly type: 'sync-begin' | 'sync-end'; readonly path: string; readonly isRange?: boolean }
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
+  /** Any other call that has failed. `file` is '' unless it has named one. `reason` is what only the simulator knows. */
+  | {
+      readonly type: 'failed-call';
+      readonly call: string;
+      readonly file: string;
+      readonly errno: string;
+      readonly reason: string;
+    }
   | { readonly type: 'delay'; readonly tid: number; readonly call: string; readonly path: string; readonly us: number };
 
 /** What the supervisor sees of a program. */
 type LifeEvent =
   | { readonly type: 'print'; readonly line: string }
   /** An `exit` is that of a Linux program, with an error that nobody asked for. Any other with an error is an `error-exit`. */
-  | { readonly type: 'exit' | 'error-exit' | 'clean-exit' }
+  | { readonly type: 'exit' | 'error-exit' | 'clean-exit'; readonly code?: number; readonly signal?: string }
   | { readonly type: 'restart' | 'signal' | 'crash' | 'denial' | 'killed-in-call' | 'kubelet' | 'assertion' };
 
 /** What the runtime of a Node program sees. `quoted` is the end of its line, where that quotes the program's data. */
@@ -204,6 +212,8 @@ export type NoteEvent =
       readonly commit: number | undefined;
       readonly op: number | undefined;
       readonly voters: readonly string[] | undefined;
+      /** Of the thread that has reported it through a hook. */
+      readonly stack?: CodeStack | undefined;
     }
   /** The node reports this digest of its entries up to `position`. */
   | { readonly type: 'digest'; readonly position: number; readonly digest: string }

@@ -4,7 +4,7 @@ import { factsIn } from '../../src/plan/facts/fact-log.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
 import { needs } from '../programs/linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
-import { inProcess } from '../support/in-process.ts';
+import { inProcess, onTerminal } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
 needs('perl');
@@ -31,13 +31,19 @@ const project = (calls: number) =>
 
 const STEPS = /^FAILED .*^These steps are from one run\. Further runs now refine them, for at most \d+ s\.$/ms;
 
-it('a costly failure shows its steps before the runs that refine them, and --json stays one document', async () => {
-  const folder = project(5_000);
-  // A worker sends them, because this command has further runs to make.
-  const ran = firedrillIn(folder, 'run', 'db-swarm', '--seeds', '1..3', '--jobs', '1', '--json');
-  expect(ran.err).toMatch(/^FAILED .*^These steps are from one run.*the failures are saved/ms);
-  expect(ran.err.match(/^FAILED/gm)).toHaveLength(1);
-  expect(JSON.parse(ran.out).runs).toHaveLength(3);
+const RUN = ['run', 'db-swarm', '--seeds', '1..3', '--jobs', '1'];
+
+it('a terminal shows the steps of a costly failure before the runs that refine them, and --json stays one document', async () => {
+  const { out, err } = await onTerminal(project(5_000), ...RUN, '--json');
+  expect(err).toMatch(/^FAILED .*^These steps are from one run.*the failures are saved/ms);
+  expect(err.match(/^FAILED/gm)).toHaveLength(1);
+  expect(JSON.parse(out).runs).toHaveLength(3);
+});
+
+it('a log has a costly failure once', () => {
+  const { out, err } = firedrillIn(project(5_000), ...RUN);
+  expect(err).toMatch(/^failure in .*: its account follows at the end\n {2}replay: /m);
+  expect((err + out).match(/^FAILED/gm)).toHaveLength(1);
 });
 
 it('shrink shows the steps first, and states its time', async () => {
@@ -55,6 +61,6 @@ it('shrink shows the steps first, and states its time', async () => {
 });
 
 it('a cheap failure has only its last screen', async () => {
-  const { out, err } = await inProcess(project(0), 'run', 'db-swarm', '--seed', '1');
+  const { out, err } = await onTerminal(project(0), 'run', 'db-swarm', '--seed', '1');
   expect([out, err]).toEqual([expect.stringMatching(/^FAILED/m), expect.not.stringMatching(/^FAILED/m)]);
 });

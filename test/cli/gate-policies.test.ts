@@ -193,7 +193,7 @@ describe('policies that keep it shut, each rule once', () => {
     writeFileSync(configFrom, 'fsync: false\n');
     const { code, rules, said, attestation } = await tryGate('random: {seeds: 1}', { configFrom });
     expect([code, new Set(rules)]).toEqual([1, new Set(['unexpected-failure'])]);
-    expect(said).toContain('unexpected-failure: config-steady swarm: INV-DURABLE-ACK @ ');
+    expect(said).toContain('unexpected-failure: config-steady with random faults: INV-DURABLE-ACK @ ');
     // No command line draws a configured plan: each line is one that shows it, or there is none.
     expect(said).not.toContain('npx firedrill run ');
     const lines = [...said.matchAll(/^ +npx firedrill replay (\S+)/gm)].map(([, bundle]) => bundle!);

@@ -89,7 +89,7 @@ describe('firedrill gate', () => {
     const { code, out, folder } = await tryGate(`${HEAD}[fake-broken, fake-loses]\n`);
     expect(code).toBe(1);
     expect(out).toMatch(
-      /unexpected-failure: fake-broken safe: INV-DURABLE-ACK @ [\s\S]*npx firedrill replay.*\ngate FAILED/,
+      /unexpected-failure: scenario fake-broken: INV-DURABLE-ACK @ [\s\S]*npx firedrill replay.*\ngate FAILED/,
     );
     const junit = await parse(readFileSync(join(folder, 'out', 'junit.xml'), 'utf8'));
     expect(junit).toMatchObject({ failures: 2 });
@@ -189,7 +189,7 @@ describe('firedrill gate', () => {
 
   it('exits 70 where a run was lost', async () => {
     const { code, out } = await tryGate(`${HEAD}[fake-crash]\n`);
-    expect(out).toContain('lost-run: fake-crash safe');
+    expect(out).toContain('lost-run: scenario fake-crash, seed');
     expect(code).toBe(70);
   });
 

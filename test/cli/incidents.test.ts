@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { answerOf, readAnswer } from '../../src/campaign/workers/bullmq/job.ts';
 import { runEnding } from '../../src/cli/run/ending.ts';
-import { scenarioNamed } from '../../src/engine/systems/incidents.ts';
+import { scenarioNamed } from '../../src/plan/incident-names.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { painter } from '../../src/report/paint.ts';
 import { runCourse } from '../../src/report/run-course.ts';

@@ -92,7 +92,7 @@ it('runs are named in plain words', () => {
   const run = { scenario: 'jraft-swarm', variant: 'swarm', seed: 7 };
   expect(runTitle(run)).toBe('jraft with random faults, seed 7');
   expect(runTitle({ ...run, seed: 0, isBaseline: true })).toBe('jraft without faults');
-  expect(runTitle({ ...run, scenario: 'clock-skew', variant: 'safe' })).toBe('clock-skew safe seed 7');
+  expect(runTitle({ ...run, scenario: 'clock-skew', variant: 'safe' })).toBe('scenario clock-skew, seed 7');
 });
 
 it('the first run of each failure is repeated, and a tenth of the others', () => {
@@ -132,7 +132,9 @@ describe.skipIf(!needs())('on Linux programs', () => {
     const { folder, places, db } = commandsOn(CRASHES_AT_RESTART, STRIKE);
     const { code, out, err } = await firedrill('fuzz', '--seeds', '1..3', ...places, ...db);
     expect(code, err).toBe(1);
-    expect(err.match(/^failure in .*\n {2}replay: .*/gm)).toEqual([expect.stringMatching(/seed 1: .*n1 crashed/)]);
+    expect(err.match(/^failure in .*\n {2}replay: .*/gm)).toEqual([
+      expect.stringMatching(/seed 1: its account follows/),
+    ]);
     // On a slow machine the shrinking is put off, and is then the next command.
     expect(out).toMatch(
       /^campaign 1: .*\nNEW .*n1\s+crashed.*\nNext .* (replay|shrink) .*\nfuzz FAILED: 1 new failure\n$/s,

@@ -284,7 +284,7 @@ describe('trouble of our own', () => {
     const { code, out } = await start({ checkDeterminism: true, seeds: seeds(1, 1) }, drifting);
     expect(code).toBe(3);
     expect(out).toMatch(
-      /NONDETERMINISM: 1 of 1 .*\n +fake-drifts safe seed 1: hash 0*\d+ and 0*\d+\n.*among events 1025 to 2048/,
+      /NONDETERMINISM: 1 of 1 .*\n +scenario fake-drifts, seed 1: hash 0*\d+ and 0*\d+\n.*among events 1025 to 2048/,
     );
     const json = await startJson({ checkDeterminism: true, seeds: seeds(1, 1) }, drifting);
     expect(json.document.determinism).toMatchObject({ checked: 1, divergences: [{ firstEvent: 1025, records: null }] });

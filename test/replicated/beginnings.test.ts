@@ -122,7 +122,7 @@ describe('a Linux program that restarts twice', () => {
 
   it('has an outage that is told from the last write, without the loss that it got over', async () => {
     const { text } = await explained('cut', 'process.crash');
-    expect(text).toMatch(/^The last write was acknowledged at 3\.\d+ s\./);
+    expect(text).toMatch(/^.+\nThe last write was acknowledged at 3\.\d+ s\./);
     expect(text).toMatch(/<- the last write.*process.crash.*truncates \/app\/set .* discards \d+ acknowledged/s);
     expect(text).not.toMatch(/hint|fault host.power-loss|life 2/);
   });

@@ -83,13 +83,13 @@ async function failure(
 
 it('says that a system has never served, and shows no later fault', async () => {
   const { text } = await failure("hangs = process.env.MODE === 'stuck';", POWER_LOSS, { 'chosen.mode': 'stuck' });
-  expect(text).toMatch(/^No write was ever acknowledged\. In the end, .*the first write fails/s);
+  expect(text).toMatch(/^[^\n]+\nNo write was ever acknowledged\. In the end, .*the first write fails/s);
   expect(text).not.toMatch(/fault host.power-loss|shrink/);
 });
 
 it('names the split read that an adapter takes for a whole answer', async () => {
   const { text } = await failure('', { durationMs: 4_000 }, {}, "once(socket, 'data')");
-  expect(text).toMatch(/^After a split read on workload-\d, .*only the first \d+ of \d+ bytes from n1/s);
+  expect(text).toMatch(/^[^\n]+\nAfter a split read on workload-\d, .*only the first \d+ of \d+ bytes from n1/s);
 });
 
 describe('a node that hangs after any restart, and loses a file that it does not need', () => {

@@ -147,7 +147,7 @@ resolve: [{id: restore, run: '${script}'}]`;
 
 it.each([
   ['3s', 'passed', ''],
-  ['10m', 'inconclusive', 'not reached: struck:second'],
+  ['10m', 'inconclusive', 'required events that did not take place: the fault second'],
 ])('a scenario needs its second action, which waits %s', { timeout: 120_000 }, async (after, verdict, pending) => {
   const yaml = `inject:
   - {label: first, fault: action.compact, target: n1}

@@ -119,7 +119,9 @@ describe('the table of runs', () => {
       expectedFailure: { property: 'INV-DURABLE-ACK', seeds: 'every', pinned: 0, reason: '' },
     });
     const text = runTable([judged({ result: sampleResult({ plan }), expected: false })], plain);
-    expect(text).toContain('sample literal seed 1: passed, expected to fail INV-DURABLE-ACK');
+    expect(text).toContain(
+      'scenario sample with the runbook as written, seed 1: passed, expected to fail INV-DURABLE-ACK',
+    );
   });
 
   it('counts verdicts and properties of many seeds, and seeds with gaps', () => {
@@ -211,7 +213,7 @@ describe('other tables', () => {
     };
     expect(divergenceLines([divergence], 4)).toEqual([
       'NONDETERMINISM: 1 of 4 plans differed between two runs',
-      '  s safe seed 3: hash a and b',
+      '  scenario s, seed 3: hash a and b',
       '    first difference after event 1024',
       '    first run:  event 1500 at 0.000001 s, host 2, draw: 7',
       '    second run: had already ended',

@@ -42,7 +42,7 @@ it('all three are there', () => {
 it('a scenario can demand that one of its faults takes effect', async () => {
   const plan = toPlan(scenarios[0]!, 'safe', SEED);
   const { pending } = await run({ ...plan, mustReach: [`struck:${plan.faults[0]!.label}`, 'standby-promoted'] });
-  expect(pending).toBe('not reached: standby-promoted');
+  expect(pending).toBe('required events that did not take place: standby promoted');
 });
 
 describe.each(scenarios)('$id', (scenario) => {

@@ -71,13 +71,19 @@ function enter(cwd: string): Undo {
  * Like `firedrillIn`, for a test of a verdict or a text. It cannot show what depends on separate processes: signals, lost
  * workers, `fuzz --coverage`, or that a hash, a secret or a file's digest is also known to another process.
  */
-export async function inProcess(cwd: string, ...argv: string[]): Promise<Ended> {
+export const inProcess = (cwd: string, ...argv: string[]): Promise<Ended> => dispatchIn(cwd, argv, false);
+
+/** The same for somebody who watches a terminal. */
+export const onTerminal = (cwd: string, ...argv: string[]): Promise<Ended> => dispatchIn(cwd, argv, true);
+
+async function dispatchIn(cwd: string, argv: string[], terminal: boolean): Promise<Ended> {
   const undos = [enter(cwd), reloadProjectFiles(), replaceWorkers()];
   const heard = listen();
   try {
     const code = await dispatch(argv, {
       ...heard,
       columns: 120,
+      terminal,
       stdout: (text, kind) => heard.stdout(printable(text, kind === 'painted' ? 'plain' : kind)),
       stderr: (text) => heard.stderr(printable(text)),
     });

@@ -36,7 +36,12 @@ const CLAIMS: readonly (readonly [words: RegExp, types: string, proof?: Proof])[
   [/^begins to sync (?:a range of )?([^\s,]+)/, 'sync-begin', (event, [file]) => isOfFile(event, file)],
   [/^renames (\S+)/, 'rename', (event, [file]) => isOfFile(event, file)],
   [/^(?:truncates|removes|creates) ([^\s,]+)/, 'truncate remove create', (event, [file]) => isOfFile(event, file)],
-  [/^\w+ of (\S+) fails: (\w+)/, 'failure', (event, [file, errno]) => isOfFile(event, file) && event.errno === errno],
+  [
+    /^\w+ of (\S+) fails: (\w+)/,
+    'failure failed-call',
+    (event, [file, errno]) => isOfFile(event, file) && event.errno === errno,
+  ],
+  [/^(\w+) fails: (\w+)/, 'failed-call', (event, [call, errno]) => event.call === call && event.errno === errno],
   [/^(sends|answers) /, 'send answer message'],
   [
     /^acknowledges (v\d+)/,

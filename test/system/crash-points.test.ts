@@ -309,8 +309,7 @@ describe('the table', () => {
     sum.add({ ...fromStoredMarks(reached), verdict: 'passed' });
     sum.add({ ...fromStoredMarks([...reached, ['work:tried a power-after', 1]]), verdict: 'inconclusive' });
     expect(crashPointLines(sum.result(), 3)).toEqual([
-      'Files: 1 of 2 crash points tried, at the one file call (site) that some run reached',
-      'Pairs: 1 of 2 pairs of a site and a kind of fault tried, and one sequence of two faults on one host',
+      'Files: 1 of 2 crash points tried, at the one file call (site) that some run reached, and one sequence of two faults on one host',
       'Not tried: fsync of log in save: a power loss after it',
     ]);
     const system = { id: 'log', runs: 2, faultsFired: 2, isRandom: true, noWork: '', crashPoints: sum.result() };

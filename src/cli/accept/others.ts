@@ -15,7 +15,7 @@ import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
 import { isAccount } from '../../report/account.ts';
-import { groupedByCause } from '../../report/causes.ts';
+import { groupedByCause, headedCause } from '../../report/causes.ts';
 import { countText } from '../../report/explain/words.ts';
 
 const SHOWN_MAX = 5;
@@ -71,7 +71,7 @@ function withSameCause(bundle: string, others: readonly Beside[]): string[] {
   const explained = [{ path: bundle, content: readIntact(bundle).content }, ...others].flatMap(
     ({ path, content: { account } }) => (isAccount(account) ? { path, ...account } : []),
   );
-  const entry = groupedByCause(explained, ({ explanation }) => explanation.cause).find(
+  const entry = groupedByCause(explained, ({ explanation }) => headedCause(explanation)).find(
     ([first]) => first!.path === bundle,
   );
   return [...Map.groupBy(entry ?? [], ({ signature }) => signature).values()].slice(1).map(([first]) => first!.path);

@@ -177,7 +177,7 @@ class Session {
         out.stderr(
           `There was no time to check whether the mistake causes this failure (step ${step.id}, ${mistake}).\n`,
         );
-        out.stderr(foundText(result, this.keep(result)));
+        out.stderr(foundText(out, result, this.keep(result)));
       },
       runInTime: (plans) => run(plans, Number.isFinite(endsAtMs) ? endsAtMs : undefined),
     });

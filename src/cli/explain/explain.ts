@@ -1,6 +1,6 @@
 import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
-import { scenarioNamed } from '../../engine/systems/incidents.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import { scenarioNamed } from '../../plan/incident-names.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';

@@ -12,10 +12,10 @@ import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isAccount } from '../../report/account.ts';
-import { groupedByCause } from '../../report/causes.ts';
+import { groupedByCause, headedCause } from '../../report/causes.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, listText } from '../../report/explain/words.ts';
-import { type FailureDocument, failureOf, unexplained } from '../../report/failure.ts';
+import { accountJson, type FailureDocument, failureOf, unexplained } from '../../report/failure.ts';
 import { painter } from '../../report/paint.ts';
 import { withoutClientText } from '../../report/rows.ts';
 import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
@@ -112,15 +112,18 @@ const isNew = ({ triage }: ReportedSignature): boolean => triage.seen === 'new' 
 const newFirst = (failures: readonly ReportedSignature[]): ReportedSignature[] =>
   failures.toSorted((one, other) => Number(isNew(other)) - Number(isNew(one)));
 
-/** Gives each unexpected failure the number of its entry in the list that the terminal shows. */
+/** Gives each unexpected failure its account, and the number of its entry in the list that the terminal shows. */
 export function withEntries({ signatures }: FuzzReport): ReportedSignature[] {
   const all = signatures.flatMap((first) => [first, ...(first.otherSymptoms ?? [])]);
   const unexpected = newFirst(all.filter((each) => each.unexpected));
-  const causes = new Map(unexpected.map((each) => [each, documentOf(each).explanation?.cause]));
-  const entries = groupedByCause(unexpected, (each) => causes.get(each));
+  const documents = new Map(unexpected.map((each) => [each, documentOf(each)]));
+  const entries = groupedByCause(unexpected, (each) => headedCause(documents.get(each)!.explanation));
   const numbered = (failure: ReportedSignature): ReportedSignature => ({
     ...failure,
-    ...(failure.unexpected && { entry: entries.findIndex((entry) => entry.includes(failure)) + 1 }),
+    ...(failure.unexpected && {
+      entry: entries.findIndex((entry) => entry.includes(failure)) + 1,
+      account: accountJson(documents.get(failure)!, [failure.replay, failure.shrink]),
+    }),
     ...(failure.otherSymptoms && { otherSymptoms: failure.otherSymptoms.map(numbered) }),
   });
   return signatures.map(numbered);

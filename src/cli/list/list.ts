@@ -1,10 +1,10 @@
 import { randomId } from '../../cluster/registry/random-id.ts';
 import { addedSystem, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
-import { INCIDENTS } from '../../engine/systems/incidents.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import { INCIDENTS } from '../../plan/incident-names.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
 import { plainTexts } from '../../report/plain-text.ts';

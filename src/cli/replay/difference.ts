@@ -10,6 +10,7 @@ import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { headlineOf } from '../../report/explanation.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { withoutData } from '../../report/recording/calls.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
@@ -59,7 +60,7 @@ export function packLines(
   { traceHash, events, verdict }: RunResult,
   saved: SavedRun | undefined,
 ): string[] {
-  const headline = reproduced ? saved?.summary.account.explanation.headline : undefined;
+  const headline = reproduced ? saved && headlineOf(saved.summary.account.explanation) : undefined;
   return [
     reproduced
       ? `reproduced with the bundle's own programs: hash ${traceHash}, ${countText(events, 'event')}. --pack shows that run.`

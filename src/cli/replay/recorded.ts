@@ -16,7 +16,7 @@ import type { Kept, SavedRun } from '../../report/recording/load.ts';
 import { screenText } from '../../report/screen/screen.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { type TraceLine, traceTable } from '../../report/trace-table.ts';
-import { failureScreen, pageCommand } from '../failure-screen.ts';
+import { failureScreen, pageCommand, savedAccount } from '../failure-screen.ts';
 import { logLines, logsWithin } from '../terminal/logs.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import type { ReplayOptions } from './options.ts';
@@ -150,6 +150,7 @@ export function documentOf(
     expected: isExpected,
     property: expected.property,
     explanation,
+    account: savedAccount(options.bundle, { ...plan, traceHash: expected.hash }, explanation),
     events: expected.events,
     virtualUs,
     trace: [],

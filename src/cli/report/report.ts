@@ -106,7 +106,7 @@ async function modelText(
     case 'github':
       return (await import('../../report/export/github.ts')).githubReport(model);
     default:
-      return `${JSON.stringify(model, null, 1)}\n`;
+      return (await import('../../report/listed-failures.ts')).jsonReport(model);
   }
 }
 

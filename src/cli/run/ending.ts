@@ -7,7 +7,7 @@ import { isBuiltIn } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { Explanation } from '../../report/explanation.ts';
-import { failureOf } from '../../report/failure.ts';
+import { type AccountJson, accountJson, failureOf } from '../../report/failure.ts';
 import { type JudgedRun, totalsOf } from '../../report/run-report.ts';
 import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
@@ -17,6 +17,11 @@ import { lackingOf } from './checks.ts';
 export const hasBlock = ({ result, expected }: JudgedRun): boolean => result.verdict === 'failed' && !expected;
 
 const replayOf = ({ bundle, again }: JudgedRun): string => (bundle === null ? again : commandOn('replay', bundle));
+
+export function accountOfRun(run: JudgedRun, explanation: Explanation): AccountJson {
+  const { plan, traceHash } = run.result;
+  return accountJson(failureOf({ ...plan, traceHash }, explanation), [replayOf(run)]);
+}
 
 export function runEnding(
   runs: readonly JudgedRun[],

@@ -1,4 +1,4 @@
-import { INCIDENTS } from '../../engine/systems/incidents.ts';
+import { INCIDENTS } from '../../plan/incident-names.ts';
 import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Without } from '../../plan/without.ts';

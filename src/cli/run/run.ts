@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { groupedByFailure } from '../../campaign/known-failures/symptoms.ts';
 import { bundleOf, saveBundle, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { commandFor } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
@@ -8,17 +7,15 @@ import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
 import { LoggedErrorSum } from '../../commands/totals/logged-errors.ts';
-import { INCIDENTS } from '../../engine/systems/incidents.ts';
-import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { INCIDENTS } from '../../plan/incident-names.ts';
 import { refuseOwnInput, removeFile } from '../../plan/input/write-file.ts';
 import { onUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { ExerciseSum, excusedLines } from '../../report/exercised.ts';
-import type { Explanation } from '../../report/explanation.ts';
 import { painter } from '../../report/paint.ts';
 import { readBackLines } from '../../report/read-back.ts';
 import { restsOnLines } from '../../report/rests-on.ts';
@@ -41,10 +38,11 @@ import {
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
+import { type Details, explainFailures, writePage } from './accounts.ts';
 import { findDivergences } from './check-determinism.ts';
 import { checkLines, lackingOf } from './checks.ts';
 import { type Described, describeRuns } from './classes.ts';
-import { hasBlock, runEnding } from './ending.ts';
+import { accountOfRun, hasBlock, runEnding } from './ending.ts';
 import { failedFirstJobs } from './first-runs.ts';
 import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
 
@@ -114,21 +112,22 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
   // The block of a single failure says all that its course would.
   const isOnlyBlock = judged.length === 1 && hasBlock(judged[0]!) && !options.table && !out.isVerbose;
-  if (options.json || !isOnlyBlock || divergences !== null) {
+  if (!options.json && (!isOnlyBlock || divergences !== null)) {
     // The name of an incident does not say which system ran, and neither does the table.
     const isUnclear = addedSystems().length > 0 || options.scenarios.some((name) => INCIDENTS.has(name));
-    if (course === null && !options.json && isUnclear)
-      out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
-    report(judged, divergences, { json: options.json, isBrief, course }, out);
+    if (course === null && isUnclear) out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
+    report(judged, divergences, { isBrief, course }, out);
   }
   if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
+  const details = await explainFailures(judged, engine, out);
+  if (options.json) out.stdout(jsonOf(judged, details, divergences));
   if (isBrief || options.html !== undefined) {
-    const line = await writePage(judged, scenarios.size, options, engine);
+    const line = await writePage(judged, details, options, engine);
     (options.json ? out.stderr : out.stdout)(`\n${line}${isBrief ? ' (--table prints every run)' : ''}\n`);
   }
   for (const line of runs.reduce((uses, { result }) => uses.addRun(result), new UnsupportedUses()).warning())
     out.stderr(`${line}\n`);
-  const explanations = await addAccounts(judged, options.json, engine, out);
+  const explanations = new Map([...details].map(([each, detail]) => [each, detail?.explanation]));
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   const exitCode = exitOf(judged, areRepeated && !divergences?.length, problem !== null);
   if (!options.json) out.stdout(runEnding(judged, explanations, { exitCode, isOnlyBlock }, out), 'painted');
@@ -146,18 +145,6 @@ async function withLogs(
   return (await import('./logs.ts')).showLogs(results, options, out, engine);
 }
 
-async function writePage(
-  judged: readonly JudgedRun[],
-  scenarioCount: number,
-  { html, reports }: RunCommandOptions,
-  engine: Engine,
-): Promise<string> {
-  const { writeOwnReport } = await import('../../commands/report/of-runs.ts');
-  const title = `runs of ${countText(scenarioCount, 'scenario')}`;
-  const about = { name: 'run', path: html, title, source: 'firedrill run' };
-  return writeOwnReport(judged.map(runReport), about, engine, reports);
-}
-
 function loggedLines(
   runs: readonly PoolRun[],
   { reports }: RunCommandOptions,
@@ -173,31 +160,6 @@ function loggedLines(
   // Any fault makes a real library log errors. Other kinds, such as a programming error, are rare and worth their lines.
   if (isVerbose || list.length <= 1 || list.some(({ kind }) => kind !== 'error line')) return lines;
   return ['The programs logged errors in runs that passed. --verbose lists them.'];
-}
-
-/** An account costs a further run, so only the first bundle of each failure gets one. A model's is made only to be printed. */
-async function addAccounts(
-  judged: readonly JudgedRun[],
-  json: boolean,
-  engine: Engine,
-  out: CommandOutput,
-): Promise<Map<JudgedRun, Explanation | undefined>> {
-  const isOwn = ({ result }: JudgedRun): boolean => addedSystems().some(({ id }) => id === result.plan.system);
-  const failed = judged.filter(
-    (run) => run.bundle !== null && run.result.verdict === 'failed' && (isOwn(run) || (hasBlock(run) && !json)),
-  );
-  const explanations = new Map<JudgedRun, Explanation | undefined>();
-  if (failed.length === 0) return explanations;
-  if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
-  const { checksEndMs, explainBundled } = await import('../../commands/runner/explained.ts');
-  const untilMs = checksEndMs(performance.now() - (engine.beganMs ?? performance.now()));
-  for (const alike of groupedByFailure(failed)) {
-    const first = alike.find(hasBlock) ?? alike[0]!;
-    const { plan, traceHash } = first.result;
-    const bundle = isOwn(first) ? first.bundle : null;
-    explanations.set(first, (await explainBundled(plan, { traceHash, bundle }, engine, untilMs))?.detail.explanation);
-  }
-  return explanations;
 }
 
 /** A single run of a scenario is shown step by step. Control runs and inconclusive runs keep their row of the table. */
@@ -306,25 +268,28 @@ function againText(
   return `${commandFor('run', file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
 }
 
+function jsonOf(judged: readonly JudgedRun[], details: Details, divergences: readonly Divergence[] | null): string {
+  const runs = judged.map((run) => {
+    const explanation = details.get(run)?.explanation;
+    return { ...runReport(run), ...(explanation && { account: accountOfRun(run, explanation) }) };
+  });
+  const document = {
+    version: RUNS_VERSION,
+    runs,
+    totals: totalsOf(judged),
+    systems: sumsBySystem(judged),
+    ...(lackingOf(judged).length > 0 && { lacking: lackingOf(judged) }),
+    ...(divergences !== null && { determinism: { checked: judged.length, divergences } }),
+  };
+  return `${JSON.stringify(document, null, 2)}\n`;
+}
+
 function report(
   judged: readonly JudgedRun[],
   divergences: readonly Divergence[] | null,
-  { json, isBrief, course }: { readonly json: boolean; readonly isBrief: boolean; readonly course: string | null },
+  { isBrief, course }: { readonly isBrief: boolean; readonly course: string | null },
   out: CommandOutput,
 ): void {
-  if (json) {
-    const determinism = divergences === null ? {} : { determinism: { checked: judged.length, divergences } };
-    const document = {
-      version: RUNS_VERSION,
-      runs: judged.map(runReport),
-      totals: totalsOf(judged),
-      systems: sumsBySystem(judged),
-      ...(lackingOf(judged).length > 0 && { lacking: lackingOf(judged) }),
-      ...determinism,
-    };
-    out.stdout(`${JSON.stringify(document, null, 2)}\n`);
-    return;
-  }
   if (course !== null) out.stdout(`${course}\n\n`);
   const isListed = (run: JudgedRun): boolean => out.isVerbose === true || !hasBlock(run);
   const layout: typeof runVerdicts = isBrief ? runSummary : runTable;

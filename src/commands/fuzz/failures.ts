@@ -11,7 +11,7 @@ import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isShrinkable, SHRINKING_RUNS_MAX } from '../../plan/shrinking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { headlineWithNode } from '../../report/headline.ts';
+import { headlineOf } from '../../report/explanation.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import { isRecorded, type TracedRun } from '../../report/recording/trace-of-run.ts';
 import type { FurtherWork } from '../investigate/investigation.ts';
@@ -120,7 +120,7 @@ function reportOf(
   return {
     ...row,
     ...(firstRun && { firstRun }),
-    headline: handed?.detail ? headlineWithNode(handed.detail) : violationOf(first),
+    headline: handed?.detail?.explanation ? headlineOf(handed.detail.explanation) : violationOf(first),
     unexpected: first !== undefined,
     bundle,
     replay: line('replay'),

@@ -10,7 +10,7 @@ import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../../campaign/storage/database/rows.ts';
 import { GRACE_MS, RECORDING_FACTOR } from '../../campaign/time-limit.ts';
-import { awaitSteps, isCostly } from '../../campaign/workers/first-steps.ts';
+import { isCostly } from '../../campaign/workers/first-steps.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { ExplainRequest } from '../../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../../engine/systems/known.ts';
@@ -22,7 +22,7 @@ import { DETAILS_MAX } from '../../report/model.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 import { ExplainRequests } from '../runner/explain-requests.ts';
 import { EXPLAINING_MS_MIN, EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
-import { foundText } from '../runner/found-failure.ts';
+import { foundText, showStepsEarly } from '../runner/found-failure.ts';
 import { CUTTING_RUNS, type HandedOver, recordingIn, type SentSteps, type Shrinkage } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
@@ -111,8 +111,8 @@ export class FuzzNews implements FailureNews {
     const signature = narrowSignatureOf(result);
     if (!this.isOpen(result) || this.printed.has(signature)) return;
     this.printed.add(signature);
-    out.stderr(foundText(result, bundles.save(result)));
-    if (!failFast) awaitSteps(result, (text) => out.stderr(text));
+    out.stderr(foundText(out, result, bundles.save(result)));
+    if (!failFast) showStepsEarly(out, result);
   }
 
   heard(run: PoolRun): void {

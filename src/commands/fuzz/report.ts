@@ -6,6 +6,7 @@ import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
 import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { Exercised } from '../../report/exercised.ts';
+import type { AccountJson } from '../../report/failure.ts';
 import type { LoggedLine } from '../../report/model.ts';
 import type { ReportRow } from '../../report/report-row.ts';
 import { type Bound, boundOf } from '../../report/rows.ts';
@@ -25,6 +26,8 @@ export type ReportedSignature = TriagedSignature & {
   /** The name of the first run, if no seed gives it. `firstSeed` is then only the seed of its random choices. */
   readonly firstRun?: string;
   readonly headline?: string | undefined;
+  /** Of an unexpected failure, in the output of `--json`. */
+  readonly account?: AccountJson;
   readonly bundle: string | null;
   readonly replay: string | null;
   readonly shrink: string | null;

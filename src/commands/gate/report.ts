@@ -11,12 +11,14 @@ import { systemReason, UserError, unlessUserError } from '../../plan/user-error.
 import { githubReport } from '../../report/export/github.ts';
 import { junitReport } from '../../report/export/junit.ts';
 import { markdownReport } from '../../report/export/markdown.ts';
+import { jsonReport } from '../../report/listed-failures.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { withoutClientText } from '../../report/rows.ts';
 import { reportLines } from '../../system/explain/race-summary.ts';
 import { htmlReport } from '../report/html.ts';
 import type { Attestation, Attested } from './attestation.ts';
 import { withPlace } from './canaries.ts';
+import { closingOf } from './closing.ts';
 import type { GateLedger } from './ledger.ts';
 import { failsFor, withNews } from './news.ts';
 import type { CanaryRow } from './records.ts';
@@ -40,7 +42,7 @@ export async function gateModel(
   const model = await ledger.assembly.model(
     {
       kind: 'gate',
-      title: `gate ${exitCode === EXIT.inconclusive ? 'inconclusive' : verdict}: ${cited.name}${caveat}`,
+      title: `gate ${exitCode === EXIT.inconclusive ? 'inconclusive' : verdict} with the policy "${cited.name}"${caveat}`,
       source: cited.file,
       coverage: features < 0 ? null : { features, points: [] },
       marks: ledger.totals
@@ -64,8 +66,10 @@ export async function gateModel(
     const note = noteOf(row.signature) || (row.unexpected ? '' : (ledger.notes.get(row.signature) ?? ''));
     return note === '' ? row : { ...row, known: true, note };
   });
+  const closing = closingOf(attestation, { ...model, signatures }).verdict;
   return {
     ...model,
+    gate: { ...model.gate!, closing: closing.plain ?? closing.text },
     signatures,
     rows,
     made: { ...model.made, commit, dirty },
@@ -100,7 +104,7 @@ export function writeGateReports(
   lcov: readonly string[] = [],
 ): WrittenReports {
   const files: [string, () => string][] = [
-    ['report.json', () => `${JSON.stringify(model, null, 1)}\n`],
+    ['report.json', () => jsonReport(model)],
     ['junit.xml', () => junitReport(publishedData(model))],
     ['summary.md', () => markdownReport(publishedData(model))],
     ['annotations.txt', () => githubReport(publishedData(model))],

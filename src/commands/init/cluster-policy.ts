@@ -1,7 +1,7 @@
 /** The policy that `init` writes for a project whose config has a workload or runs Linux programs. */
 
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
-import { STORE_INCIDENTS } from '../../engine/systems/incidents.ts';
+import { STORE_INCIDENTS } from '../../plan/incident-names.ts';
 import { projectScenarioIds } from '../../scenarios/selection/shelf.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { POLICY } from '../../system/project/names.ts';

@@ -5,8 +5,9 @@ import { packedJson } from '../../plan/input/packed-json.ts';
 import { publishedData } from '../../plan/publishing/data.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import type { ReportModel } from '../../report/model.ts';
-import type { PageModel } from '../../report/overview.ts';
+import { secondsText, stepText } from '../../report/explanation.ts';
+import { DETAILS_MAX, type ReportModel } from '../../report/model.ts';
+import type { ListedFailure, PageModel } from '../../report/overview.ts';
 import { pageModel } from './page-model.ts';
 
 /** Longer pages are slow to open and refused by what mails and stores them. */
@@ -85,7 +86,7 @@ function pageOf(model: PageModel, { script, style, chartStyle }: PageParts): str
     `<style>${style}</style>`,
     '</head>',
     '<body>',
-    `<noscript><p>${escaped(model.subject)}</p><h1>${escaped(model.verdict?.heading ?? model.title)}</h1><p>${sums}</p></noscript>`,
+    `<noscript><p>${escaped(model.subject)}</p><h1>${escaped(model.verdict?.heading ?? model.title)}</h1><p>${sums}</p>${model.failures.slice(0, DETAILS_MAX).map(plainAccount).join('')}</noscript>`,
     '<div id="page"></div>',
     `<script type="application/gzip" id="report">${data}</script>`,
     `<script>${script}</script>`,
@@ -93,6 +94,12 @@ function pageOf(model: PageModel, { script, style, chartStyle }: PageParts): str
     '</html>',
     '',
   ].join('\n');
+}
+
+/** The viewers of some CI services run no scripts. */
+function plainAccount({ symptom, facts, steps }: ListedFailure): string {
+  const items = steps.map((step) => `<li>${escaped(`${secondsText(step.atUs)} ${stepText(step)}`)}</li>`);
+  return `<h2>${escaped(symptom)}</h2><p>${escaped(facts.join(' '))}</p><ol>${items.join('')}</ol>`;
 }
 
 function hashOf(text: string): string {

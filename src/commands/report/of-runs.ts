@@ -5,7 +5,7 @@ import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason } from '../../plan/user-error.ts';
 import type { DrillView } from '../../report/drill-model.ts';
 import { drillView } from '../../report/drill-view.ts';
-import type { ReportModel } from '../../report/model.ts';
+import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Engine } from '../runner/engine.ts';
 import { ReportAssembly } from './assemble.ts';
@@ -14,7 +14,14 @@ import { htmlReport } from './html.ts';
 import { runOfDocument } from './run.ts';
 
 type Parts = Pick<ReportModel, 'title'> &
-  Partial<Pick<ReportModel, 'mutants'>> & { readonly source: string; readonly drills?: readonly Drill[] | undefined };
+  Partial<Pick<ReportModel, 'mutants'>> & {
+    readonly source: string;
+    readonly drills?: readonly Drill[] | undefined;
+    /** By the place of each run: the number of its failure among those of the command, and its detail if it was explained. */
+    readonly failures?: ReadonlyMap<number, { readonly number: number; readonly detail?: Detail | undefined }>;
+  };
+
+type Detail = Omit<ReportDetail, 'run'>;
 
 export const viewOf = (drill: Drill): DrillView => drillView(drill, (bundle) => commandFor('replay', bundle));
 
@@ -25,12 +32,17 @@ export async function modelOfRuns(
   context: ReportContext,
 ): Promise<ReportModel> {
   const assembly = new ReportAssembly(context);
-  for (const run of runs) {
+  const details = new Map<ReportRun, Detail>();
+  for (const [place, run] of runs.entries()) {
     const row = runOfDocument(run);
-    assembly.add(row, run.finding);
+    const { number, detail } = parts.failures?.get(place) ?? {};
+    if (detail !== undefined) details.set(row, detail);
+    assembly.add(row, run.finding, number);
     if (run.incident) assembly.incidents.add(row, run.incident, run.commands ?? []);
   }
-  const model = await assembly.model({ kind: 'run', ...parts }, async () => null);
+  const model = await assembly.model({ kind: 'run', ...parts }, async (run) =>
+    details.has(run) ? { run, ...details.get(run)! } : null,
+  );
   return parts.drills === undefined ? model : { ...model, drills: parts.drills.map(viewOf) };
 }
 

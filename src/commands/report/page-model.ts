@@ -1,58 +1,57 @@
+import { SEEN_MARK } from '../../faults/rare-points.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { groupedByCause } from '../../report/causes.ts';
+import { groupWords } from '../../plan/run-name.ts';
 import { type Exercised, exercisedLines } from '../../report/exercised.ts';
 import { countText } from '../../report/explain/words.ts';
+import { linesBelow } from '../../report/explanation.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
-import { failureOf, scenarioWords, unexplained } from '../../report/failure.ts';
+import { documentOf, entriesOf } from '../../report/listed-failures.ts';
 import type { ReportModel, ReportSignature } from '../../report/model.ts';
 import { nightWords } from '../../report/night-words.ts';
 import type { ListedFailure, PageModel, Verdict } from '../../report/overview.ts';
 import { plainTexts } from '../../report/plain-text.ts';
 import { roundRows } from '../../report/round-table.ts';
-import { testedLines } from '../../report/rows.ts';
+import { rowLines, testedLines } from '../../report/rows.ts';
 import { exitOfReasons } from '../verdict/rules.ts';
 
 const NAMED_MAX = 3;
+const LIMITS: readonly string[] = ['Left out', 'Ignored', 'Caveats'];
 
 /** A browser obeys the marks that reverse text, and hides other control characters, so all of them are spelt out. */
 export function pageModel(model: ReportModel): PageModel {
-  const failures = withEntries(
-    model.signatures.map((signature) => listed(signature, model)),
-    model,
-  );
+  const failures = listedFailures(model);
   return plainTexts({
     ...model,
     verdict: gateVerdict(model) ?? campaignVerdict(model, failures),
     failures,
+    groupNames: model.groups.map(groupWords),
     ...(model.nights && { nightWords: nightWords(model.nights) }),
     tested: testedLines(model),
+    limits: rowLines((model.rows ?? []).filter(({ label }) => LIMITS.includes(label))),
+    marks: shownMarks(model),
     counts: model.exercised === undefined ? [] : countLines(model.exercised),
     roundRows: model.exercised?.rounds === undefined ? [] : roundRows(model.exercised.rounds),
-    groupNames: model.groups.map((group) => (group.variant === 'swarm' ? scenarioWords(group) : group.scenario)),
   });
 }
 
-/** As on the terminal, a new failure stands for its entry, and an accepted one joins none. */
-function withEntries(failures: readonly ListedFailure[], { signatures }: ReportModel): ListedFailure[] {
-  const placesOf = (status: ListedFailure['status']): number[] =>
-    [...failures.keys()].filter((place) => failures[place]!.status === status);
-  const open = [...placesOf('new'), ...placesOf('unexpected'), ...placesOf('known')];
-  const entries = groupedByCause(open, (place) => signatures[place]!.detail?.explanation?.cause);
-  return failures.map((failure, place) => {
-    const [first = place] = entries.find((entry) => entry.includes(place)) ?? [];
-    return first === place ? failure : { ...failure, sameCauseAs: first };
-  });
+/** The search keeps marks of its own, whose names are digests. Only the scenarios that ran say anything about this system. */
+function shownMarks({ marks, groups }: ReportModel): ReportModel['marks'] {
+  const ran = new Set(groups.map(({ scenario }) => scenario));
+  return marks
+    .filter(({ mark }) => !mark.startsWith(SEEN_MARK))
+    .map((mark) => ({ ...mark, scenarios: mark.scenarios.filter((id) => ran.has(id)) }));
 }
 
-function listed(signature: ReportSignature, model: ReportModel): ListedFailure {
-  const { detail, site } = signature;
-  // Many checks share a property, so its meaning alone says too little.
-  const meaning = site === '' ? signature.meaning : `${signature.meaning} (${site})`;
-  const status = statusOf(signature, model);
-  const run = detail?.run ?? model.runs.find((each) => each.signature === signature.signature);
-  if (run === undefined) return { ...unexplained(meaning), status };
-  const { explanation: _inTheDetail, ...failure } = failureOf(run, detail?.explanation ?? meaning);
-  return { ...failure, status };
+function listedFailures(model: ReportModel): ListedFailure[] {
+  const { signatures } = model;
+  const entries = entriesOf(model, (each) => each.unexpected && statusOf(each, model) !== 'accepted');
+  return signatures.map((signature) => {
+    const { explanation, ...failure } = documentOf(signature, model);
+    const stepLines = explanation?.steps.map(linesBelow) ?? [];
+    const first = entries.find((entry) => entry.includes(signature))![0]!;
+    const status = statusOf(signature, model);
+    return { ...failure, status, stepLines, ...(first !== signature && { sameCauseAs: signatures.indexOf(first) }) };
+  });
 }
 
 function statusOf({ signature, unexpected, known }: ReportSignature, model: ReportModel): ListedFailure['status'] {
@@ -82,7 +81,7 @@ function gateVerdict(model: ReportModel): Verdict | null {
   );
   const exitCode = exitOfReasons(gate.reasons);
   if (exitCode === EXIT.internal) return { ...OWN_FAILURE, reasons };
-  return { outcome: outcomeOf(exitCode), heading: title, reasons };
+  return { outcome: outcomeOf(exitCode), heading: gate.closing ?? title, reasons };
 }
 
 /** Reports of former releases have no conclusion, and too little to work it out. */

@@ -1,6 +1,7 @@
 /** What a command says at once about a failure, long before its summary. */
 
 import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
+import { awaitSteps } from '../../campaign/workers/first-steps.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
@@ -9,6 +10,7 @@ import { cut } from '../../report/explain/words.ts';
 import { runWords } from '../../report/failure.ts';
 import { hostNames } from '../../report/findings.ts';
 import { COLUMNS, clipped, shownText } from '../../report/screen/parts.ts';
+import type { TextOutput } from '../../report/text-output.ts';
 
 const SENTENCE_LENGTH_MAX = 400;
 
@@ -29,9 +31,15 @@ export function violationText(result: RunResult): string {
   return findingOf(result) === undefined ? result.property : `${result.property}: ${violationSentence(result)}`;
 }
 
-export function foundText(result: RunResult, bundle: string | null): string {
+/** Only a reader who waits at a terminal is told a failure before the last screen. A log has it once, at its end. */
+export function showStepsEarly(out: TextOutput, result: RunResult): void {
+  if (out.terminal) awaitSteps(result, (text) => out.stderr(text));
+}
+
+export function foundText(out: TextOutput, result: RunResult, bundle: string | null): string {
   const replay = bundle === null ? '' : `  replay: ${commandOn('replay', bundle)}\n`;
-  return `${clipped(shownText(`failure in ${runWords(result.plan)}: ${violationSentence(result)}`), COLUMNS)}\n${replay}`;
+  const what = out.terminal ? violationSentence(result) : 'its account follows at the end';
+  return `${clipped(shownText(`failure in ${runWords(result.plan)}: ${what}`), COLUMNS)}\n${replay}`;
 }
 
 /** Undefined unless the system's run without faults has failed, and other runs follow it. */

@@ -3,7 +3,6 @@ import { firedrill } from '../../campaign/project.ts';
 import { saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../../campaign/storage/bundles/versions.ts';
 import { targetWords } from '../../campaign/target-words.ts';
-import { awaitSteps } from '../../campaign/workers/first-steps.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -11,7 +10,7 @@ import { runName } from '../../plan/run-name.ts';
 import { onUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { TextOutput } from '../../report/text-output.ts';
-import { foundText } from './found-failure.ts';
+import { foundText, showStepsEarly } from './found-failure.ts';
 
 /**
  * The unexpected failures of a command that reports only at its end. The first of each kind is printed and saved at once.
@@ -39,8 +38,8 @@ export class InterruptedFailures {
     this.firsts.set(name, first);
     if (first.runs > 1 || isQuiet) return;
     const bundle = attempt(() => this.save(result), null);
-    this.out.stderr(foundText(result, bundle));
-    awaitSteps(result, (text) => this.out.stderr(text));
+    this.out.stderr(foundText(this.out, result, bundle));
+    showStepsEarly(this.out, result);
   }
 
   /** The command has made its own report. */

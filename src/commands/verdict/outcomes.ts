@@ -3,16 +3,13 @@
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { exitOfOutcome, type Outcome, outcomeWords } from '../../plan/outcome.ts';
-import { runName, runTitle } from '../../plan/run-name.ts';
+import { groupWords, runName, scenarioWords } from '../../plan/run-name.ts';
 import type { NamedRun } from '../totals/named-outcomes.ts';
 import type { Preset } from './presets.ts';
 import type { Objection, Tested } from './tested.ts';
 
-export function nameOf({ name, scenario, variant, profile = 'intended', seed, derived }: NamedRun): string {
-  if (name !== undefined) return name;
-  if (profile === 'intended') return runTitle({ scenario, variant, seed, derived });
-  return `${scenario} ${variant} ${profile} ${runName({ seed, derived })}`;
-}
+export const nameOf = (run: NamedRun): string =>
+  run.name ?? `${groupWords(run)}, ${runName({ seed: run.seed, derived: run.derived })}`;
 
 export const whyOf = ({ why }: NamedRun): string => (why ? `: ${why}` : '');
 
@@ -40,8 +37,8 @@ export function unexpectedFailures({ outcomes }: Tested): Objection[] {
   return outcomes.unexpected
     .filter(({ first }) => first.verdict === 'failed')
     .map(({ first, runs }) => {
-      const { scenario, variant, signature, seed, derived, placed } = first;
-      const text = `${scenario} ${variant}: ${signature} (${countText(runs, 'run')}, first ${runName({ seed, derived })})`;
+      const { signature, seed, derived, placed } = first;
+      const text = `${scenarioWords(first)}: ${signature} (${countText(runs, 'run')}, first ${runName({ seed, derived })})`;
       return { text: placed === undefined ? text + whyOf(first) : `${text}: ${placed}`, replay: first.again };
     });
 }
@@ -50,7 +47,7 @@ export function unexpectedPasses({ outcomes }: Tested): Objection[] {
   return outcomes.unexpected
     .filter(({ first }) => first.verdict === 'passed')
     .map(({ first, runs }) => ({
-      text: `${first.scenario} ${first.variant} is expected to fail and passed (${countText(runs, 'run')})`,
+      text: `${scenarioWords(first)} is expected to fail and passed (${countText(runs, 'run')})`,
       replay: first.again,
     }));
 }

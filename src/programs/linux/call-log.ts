@@ -29,7 +29,7 @@ const ERROR_NAMES = new Map(
     .reverse(),
 );
 
-const errorName = (errno: number): string => ERROR_NAMES.get(errno) ?? `${errno}`;
+export const errorName = (errno: number): string => ERROR_NAMES.get(errno) ?? `${errno}`;
 const hex = (value: number): string => `0x${value.toString(16)}`;
 
 /** Letters in UTF-8 stay as they are, so that a secret which has some is still recognised and masked. */
@@ -70,6 +70,12 @@ function argumentText(view: View, kind: string, value: number, next: number): st
   if (kind !== 'f') return pointerText(view, kind, value, next);
   const file = view.files.find(value);
   return value === AT_FDCWD ? 'AT_FDCWD' : file === undefined ? `${value}` : `${value}<${file.name}>`;
+}
+
+/** The path that a call names, or ''. */
+export function pathIn({ memory }: Pick<View, 'memory'>, kinds: string, valueAt: (index: number) => number): string {
+  const index = kinds.indexOf('s');
+  return index < 0 ? '' : untilNul(memory.peek(valueAt(index), DATA_BYTES_MAX)).toString();
 }
 
 /** Reads the arguments of a call as it begins. Returns what completes the line when the call has ended. */

@@ -28,7 +28,7 @@ import { type FactLog, factsIn } from '../../plan/facts/fact-log.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { STATE_PATH } from '../kernel/state-file.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
-import { describe } from './call-log.ts';
+import { describe, errorName, pathIn } from './call-log.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, PROBED, type SystemCall, systemCall } from './calls/table.ts';
 import { DiskFile } from './files/disk-file.ts';
@@ -254,6 +254,7 @@ export class Scheduler {
       world.callResults.add(world.nowUs, machine.id, thread.tid, thread.call, outcome, world.trace.word);
       world.trace.fold(world.nowUs, RECORD.note, machine.id, thread.tid, thread.call, outcome | 0);
       this.strace.finish(thread, outcome);
+      if (outcome < 0 && thread.process.job.steps !== undefined) noteError(thread, outcome);
       return;
     }
     thread.wait = outcome;
@@ -274,6 +275,15 @@ const canRun = ({ hasEnded, process }: Thread): boolean => !hasEnded && !process
 function describeCall({ tid, tracee, process }: Thread, call: SystemCall): (result: number) => string {
   const values = [...call.kinds].map((_, index) => argumentOf(tracee, call, index));
   return describe({ tid, memory: tracee.memory, files: process.descriptors }, call.name, call.kinds, values);
+}
+
+/** For a recorded trace, in which the last failed call often says why a program has ended. */
+function noteError(thread: Thread, result: number): void {
+  if (result <= NO_RESULT || !canRun(thread)) return;
+  const { tracee, process } = thread;
+  const call = systemCall(thread.call);
+  const file = (): string => pathIn(tracee, call.kinds, (index) => argumentOf(tracee, call, index));
+  process.job.steps!.endsWithError(call.name, errorName(-result), file);
 }
 
 function resultOf({ process }: Thread, error: unknown): number {

@@ -22,6 +22,10 @@ const OF_RUNNING_THREAD = new Set<ProgramEvent['type']>([
   'wake',
 ]);
 
+/** These only say that a call has to wait, or that a feature is missing. The errors of a disk have an event of their own. */
+const NO_FAILURES = ['EAGAIN', 'EINTR', 'EINPROGRESS', 'ETIMEDOUT', 'ECHILD', 'ENOTTY', 'ENOSYS', 'EIO', 'ENOSPC'];
+const PROBES = ['ENOENT', 'EINVAL', 'EEXIST', 'EBADF', 'ESPIPE'];
+
 /** What a person can read of a message: its first line and its body for HTTP, its words for a text protocol, or ''. */
 function readable(bytes: Uint8Array): string {
   const text = Buffer.from(bytes.subarray(0, SAMPLE_BYTES)).toString('latin1');
@@ -94,6 +98,8 @@ export function sentenceOf(event: ProgramEvent): string {
       return `renames ${event.path} to ${event.to}`;
     case 'failure':
       return `${event.call} of ${event.path} fails: ${event.errno}`;
+    case 'failed-call':
+      return `${event.call}${event.file && ` of ${event.file}`} fails: ${event.errno}${event.reason && `, because ${event.reason}`}`;
     case 'failpoint':
       return `calls ${event.name}, the moment for which a fault was planned`;
     case 'hold': {
@@ -124,6 +130,8 @@ export class Steps {
   private readonly sought = new Set<string>();
   /** Of the many messages to peers, only the first after a write is worth reading a stack. */
   private hasWritten = false;
+  /** Why the running call is about to fail, if its error does not say that. */
+  private reason = '';
   /** Where the nodes report their states, any message may be the one that breaks a rule. */
   private readonly readsAllStacks: boolean;
 
@@ -186,6 +194,20 @@ export class Steps {
 
   fails(call: string, path: string, errno: string): void {
     this.note({ type: 'failure', call, path, errno });
+  }
+
+  refuses(reason: string): void {
+    this.reason = reason;
+  }
+
+  /** Loaders and runtimes look for many things that are not there. Such a call counts only if the user's code has made it. */
+  endsWithError(call: string, errno: string, file: () => string): void {
+    const { reason } = this;
+    this.reason = '';
+    if (NO_FAILURES.includes(errno)) return;
+    const stack = this.stack();
+    if (stack.length > 0 || !PROBES.includes(errno))
+      this.note({ type: 'failed-call', call, file: file(), errno, reason, stack });
   }
 
   isDelayed(tid: number, call: string, path: string, us: number): void {

@@ -276,7 +276,8 @@ export class LinuxProgram implements Running {
     if (unit.birth === undefined || this.isUnexpected(ending)) this.explain(ending);
     if (code !== 0 && unit.birth !== undefined) unit.intake?.inherit(ending.intake);
     this.watch.forget();
-    if (code !== 0) this.note(`exits with ${signal || code}`, '', { type: this.wasSignalled ? 'error-exit' : 'exit' });
+    const type = this.wasSignalled ? 'error-exit' : 'exit';
+    if (code !== 0) this.note(`exits with ${signal || code}`, '', { type, code, signal });
     if (signal !== '') unit.birth?.reports.send({ signal });
     this.hasEnded = true;
     this.closeAll();

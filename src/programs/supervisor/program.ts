@@ -318,7 +318,7 @@ export class Program implements Syscalls, Owner {
   exit(code: number): void {
     if (!this.isAlive) return;
     if (code !== 0) this.blame(this.denials.behindExit(this.host.world.nowUs), this.name);
-    if (code !== 0) this.note(`exits with ${code}`, '', { type: 'error-exit' });
+    if (code !== 0) this.note(`exits with ${code}`, '', { type: 'error-exit', code });
     if (this.isAlive) this.ending.report(this.boot, code);
     this.exitCode = code;
     this.isAlive = false;

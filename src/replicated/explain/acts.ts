@@ -3,7 +3,7 @@ import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { type Act, actsOf, type EnteredFunction, type Sending } from '../../plan/acts.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
-import { callersText } from '../../plan/site-words.ts';
+import { callersText, isOfRuntime } from '../../plan/site-words.ts';
 import { listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { callLink } from './calls.ts';
@@ -21,11 +21,19 @@ export function messageAt(scene: Scene, sending: Sending | undefined): Placed<Ev
 
 function functionText({ name, caller }: EnteredFunction): string {
   const place = caller?.source ? ` (${caller.source})` : '';
-  return callersText([name]) + (caller === undefined ? '' : ` from ${callersText([caller.name])}${place}`);
+  return (
+    callersText([name]) +
+    (caller === undefined || isOfRuntime(caller.name) ? '' : ` from ${callersText([caller.name])}${place}`)
+  );
 }
 
-function factsOf(scene: Scene, { host, atUs, isStart, sent, functions, rareCount }: Act): string[] {
+function factsOf(scene: Scene, act: Act): string[] {
+  const { host, atUs, isStart, sent } = act;
+  const functions = act.functions.filter(({ name }) => !isOfRuntime(name));
   if (functions.length === 0) return [];
+  // The rare functions come first.
+  const rareCount =
+    act.rareCount - act.functions.slice(0, act.rareCount).filter(({ name }) => isOfRuntime(name)).length;
   const when = isStart
     ? 'At its start'
     : sent

@@ -3,7 +3,7 @@
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { actsOf } from '../../plan/acts.ts';
-import { frameText } from '../../report/explain/words.ts';
+import { frameText, withoutRuntime } from '../../report/explain/words.ts';
 import type { CodeStack } from '../../sim/events.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -54,7 +54,8 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
   const { site, args } = scene.run.finding;
   const broken = scene.all('broken-rule').find(({ event }) => event.rule === site);
   if (broken === undefined) return undefined;
-  const { last, earlier, logs, stack } = broken.event;
+  const { last, earlier, logs } = broken.event;
+  const stack = withoutRuntime(broken.event.stack);
   const linkOf = ({ atUs, host, words }: typeof last): Link => {
     const link = scene.linkAfter({ ...broken, atUs, host }, `reports ${words}`, RANK.evidence);
     return { ...link, place: scene.on(host, atUs, atUs, 'state').at(-1)?.place ?? link.place };

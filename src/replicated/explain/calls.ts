@@ -5,7 +5,7 @@ import { type EventOf, isOfType, type Placed } from '../../engine/recorded-event
 import { addressOf } from '../../programs/kernel/packet.ts';
 import { sentenceOf } from '../../programs/linux/steps.ts';
 import { durationText } from '../../report/duration.ts';
-import { cut } from '../../report/explain/words.ts';
+import { cut, withoutRuntime } from '../../report/explain/words.ts';
 import type { CodeStack, TraceEvent } from '../../sim/events.ts';
 import { hasValue } from '../../system/explain/story.ts';
 import { withoutTransport } from './message-frames.ts';
@@ -27,7 +27,7 @@ export function fileName(path: string): string {
 
 export const holds = ({ event }: Call, value: string): boolean => 'values' in event && hasValue(event.values, value);
 
-const stackOf = ({ event }: Call): CodeStack => ('stack' in event && event.stack) || [];
+const stackOf = ({ event }: Call): CodeStack => withoutRuntime(('stack' in event && event.stack) || []);
 
 function wordsOf(scene: Scene, { event }: Call): string | undefined {
   if (isOfType(event, 'send', 'answer')) {
@@ -37,6 +37,7 @@ function wordsOf(scene: Scene, { event }: Call): string | undefined {
   if (event.type === 'hold') return `a thread is held for ${durationText(event.us)}`;
   if (isOfType(event, 'sleep', 'wake')) return event.type === 'sleep' ? 'a thread falls asleep' : 'the thread wakes up';
   if (event.type === 'failpoint') return sentenceOf(event);
+  if (event.type === 'failed-call') return sentenceOf({ ...event, file: fileName(event.file) });
   if (!('path' in event)) return undefined;
   const path = fileName(event.formerPath ?? event.path);
   if (event.type === 'write') return `writes ${path}`;

@@ -15,6 +15,7 @@ import type { Scene } from './scene.ts';
 
 /** A fault that lies further back counts only if it is among the steps. */
 const AFTERMATH_US = 3 * SECOND;
+const ENDS_WITHIN_US = SECOND / 100;
 /** Every entry passes through the same write, and every restart through the same start, whichever bug has struck. */
 const RARE_MOMENTS: readonly string[] = ['snapshot', 'truncation'];
 
@@ -62,6 +63,8 @@ function complaints(scene: Scene, { links }: Chain): WrongThing[] {
   return links.flatMap(({ host, atUs, place, isWhole }) => {
     const event = scene.run.records[place]?.event;
     if (!isWhole || event?.type !== 'print' || ABOUT_PEERS.test(event.line)) return [];
+    // A node that ends with its complaint has handled that error, and is stalled by something else.
+    if (scene.on(host, atUs, atUs + ENDS_WITHIN_US, 'exit').length > 0) return [];
     if (hasLevel(event.line) ? levelOf(event.line) === 'other' : !isErrorLine(event.line)) return [];
     return [{ host, atUs, words: `"${reduced(scene, event.line)}"`, hasPlace: false }];
   });
@@ -99,6 +102,11 @@ export function causeOf(scene: Scene, chain: Chain): Cause | undefined {
   const { crashStack = [], at, crashLine = at, lastWords, error, line } = readFacts(scene.run.finding.args);
   const stack = [...listIn(crashLine), ...crashStack].join(' < ');
   const said = reduced(scene, String(lastWords ?? error ?? line ?? ''));
+  // Such an exit has the same reason whichever check notices it, and only some checks know its stack.
+  if (chain.silentEnd !== undefined) {
+    const call = chain.links.find(({ place }) => scene.run.records[place]?.event?.type === 'failed-call');
+    return { exit: chain.silentEnd, ...(call?.frame && { stack: call.frame.source || call.frame.name }) };
+  }
   const beginning = beginningOf(scene, chain);
   const hasEnd = stack !== '' || saysWhy(said);
   if (beginning === undefined && !hasEnd) return undefined;

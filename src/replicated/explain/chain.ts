@@ -15,6 +15,7 @@ import { ofExit } from './exits.ts';
 import { markedCalls, withLosses } from './files.ts';
 import { installs } from './first-wrong/acts.ts';
 import { ofDigests, withFirstWrong } from './first-wrong/first-wrong.ts';
+import { withHookCallers } from './hook.ts';
 import { withLastDiskError } from './last-disk-error.ts';
 import { withMembers } from './members.ts';
 import { objectHistory } from './objects.ts';
@@ -128,7 +129,7 @@ export function chainOf(run: FailedRun, moments: readonly Moment[], hasWorkload:
       ...asides(scene, chain),
     ];
     const told = withOwnWords(scene, withMembers(scene, withActs(scene, { ...allowingHintOf(run), ...chain, links })));
-    const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, told)));
+    const whole = withLosses(scene, withFirstWrong(scene, withEvidence(scene, withHookCallers(scene, told))));
     return { ...withLastDiskError(scene, whole), ...objectHistory(scene, whole), cause: causeOf(scene, whole) };
   }
   return undefined;

@@ -39,15 +39,18 @@ function evidenceFor(scene: Scene, { lostValue, failedFiles = [], end, links }: 
   return isNeeded(scene, link) ? 'the failure went away in a run without that fault or loss' : undefined;
 }
 
-/** A suspect without evidence gets neither its arrow nor its sentences, and gives way to other steps. */
+/** A suspect without evidence gets neither its arrow nor its sentences. It gives way to other steps. */
 export function withEvidence(scene: Scene, chain: Chain): Chain {
   const facts: string[] = [];
   const links = chain.links.map((link): Link => {
     const { blame, rank, details = [] } = link;
     if (blame === undefined) return link;
     const evidence = evidenceFor(scene, chain, link);
+    // Every power loss takes some write, so that is a step only if the rule of this chain has asked for it.
+    const isBystander = rank > RANK.evidence && scene.run.records[link.place]?.event?.type === 'write';
+    const lowered = isBystander ? RANK.aside : Math.max(rank, RANK.context);
     if (evidence === undefined)
-      return { ...link, rank: Math.max(rank, RANK.context), details: [...details, ...(blame.mark ? [UNPROVED] : [])] };
+      return { ...link, rank: lowered, details: [...details, ...(blame.mark ? [UNPROVED] : [])] };
     facts.push(...(blame.facts ?? []));
     if (blame.mark === undefined) return link;
     return { ...link, rank: RANK.evidence, mark: blame.mark, details: [...details, `Marked because ${evidence}.`] };

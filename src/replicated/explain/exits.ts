@@ -5,7 +5,7 @@ import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { levelOf } from '../../plan/line-kinds.ts';
-import { callersText } from '../../plan/site-words.ts';
+import { callersText, isOfRuntime } from '../../plan/site-words.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, cut } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
@@ -16,20 +16,11 @@ import { electionBeforeUs } from '../../system/explain/notes.ts';
 import { programLines } from '../../system/explain/story.ts';
 import { callLink, fileName, kindOfName } from './calls.ts';
 import { electionsUntil } from './elections.ts';
+import { type Exit, endingOf } from './ending.ts';
 import { diskErrors, lossLinks, markedCalls, withFormerPaths } from './files.ts';
 import { messageIn, recoveryLines, unusualLines } from './printed.ts';
 import type { Scene } from './scene.ts';
 import { staleTail } from './stale-tail.ts';
-
-interface Exit {
-  readonly host: number;
-  readonly startedUs: number;
-  readonly toUs: number;
-  /** The node's error. */
-  readonly words: string;
-  /** It has failed at its start, before it has talked to anybody. */
-  readonly isLocal: boolean;
-}
 
 const SOURCE_LINE = /:\d+$/;
 const CALLERS_SHOWN = 4;
@@ -122,7 +113,7 @@ function removalFacts(scene: Scene, { host, startedUs, toUs }: Exit): string[] {
 }
 
 function callerFacts(what: string, stack: readonly string[] = [], isWhole = false): string[] {
-  const callers = stack.filter((name) => isWhole || !REPORTS.test(name));
+  const callers = stack.filter((name) => isWhole || !(REPORTS.test(name) || isOfRuntime(name)));
   return callers.length > 0 ? [`${what} in ${callersText(callers.slice(0, CALLERS_SHOWN))}.`] : [];
 }
 
@@ -143,8 +134,8 @@ function exitOf(scene: Scene, first: Placed<unknown> | undefined): Exit | undefi
 }
 
 /** Without an event of the node at that time, only the check says that it has failed. */
-function failureLink(scene: Scene, { host, toUs, words }: Exit): Link {
-  const text = words ? `fails: "${words}"` : 'fails';
+function failureLink(scene: Scene, { host, toUs, words }: Exit, status: string): Link {
+  const text = `fails${status && ` with ${status}`}${words && words !== status ? `: "${words}"` : ''}`;
   const event = scene.on(host, toUs, toUs, 'exit', 'error-exit', 'crash', 'fatal', 'print', 'stop').at(-1);
   return event ? scene.linkAfter(event, text, RANK.symptom) : scene.checkLink(`${scene.names(host)} ${text}`);
 }
@@ -155,8 +146,21 @@ function crashSource(scene: Scene, { host, toUs }: Exit): string | undefined {
   return programLines(records).find(({ site }) => SOURCE_LINE.test(site))?.site;
 }
 
-export function ofExit(scene: Scene): Chain | undefined {
+function endDetails(scene: Scene): string[] {
   const [first, ...later] = exitsMeant(scene.run);
+  const { crashStack = [], reporterStack = crashStack } = readFacts(scene.run.finding.args);
+  const callers = reporterStack.filter((name) => !isOfRuntime(name));
+  return [
+    ...(first ? [callLink(scene, first, RANK.aside).text] : []),
+    ...(callers.length > 0 ? [`in ${callers.join(', from ')}`] : []),
+    ...later
+      .slice(-1)
+      .map(({ atUs }) => `${countText(later.length, 'such exit')} followed, until ${secondsText(atUs)}`),
+  ];
+}
+
+export function ofExit(scene: Scene): Chain | undefined {
+  const [first] = exitsMeant(scene.run);
   const exit = exitOf(scene, first);
   if (exit === undefined) return undefined;
   const { host, startedUs, toUs, words, isLocal } = exit;
@@ -165,8 +169,10 @@ export function ofExit(scene: Scene): Chain | undefined {
   const named = filesNamed(opened, [words]);
   const paths = named.length > 0 ? named : opened.slice(-FILES_SHOWN);
   const electedUs = electionBeforeUs(scene.run, toUs);
+  const { status, failedCall, gaveUpOn } = endingOf(scene, exit);
+  const silentEnd = words === '' && status !== '' ? `${status}${gaveUpOn ? `, after ${gaveUpOn}` : ''}` : undefined;
   const lead = isLocal
-    ? { facts: [], links: ofFiles(scene, exit, paths) }
+    ? { facts: [], links: gaveUpOn ? [] : ofFiles(scene, exit, paths) }
     : electionsUntil(scene, electedUs, toUs, true);
   const tail = staleTail(scene, isLocal ? [] : [host], electionBeforeUs(scene.run, electedUs - 1), toUs);
   // Go prints the frames of a panic without an indent, as calls with their arguments.
@@ -183,33 +189,28 @@ export function ofExit(scene: Scene): Chain | undefined {
   const start = isLocal
     ? [`It had run for ${durationText(toUs - startedUs)}, and had sent nothing to any other node.`]
     : [];
-  const details = [
-    ...(first ? [callLink(scene, first, RANK.aside).text] : []),
-    ...(crashStack?.length ? [`in ${(reporterStack ?? crashStack).join(', from ')}`] : []),
-    ...later
-      .slice(-1)
-      .map(({ atUs }) => `${countText(later.length, 'such exit')} followed, until ${secondsText(atUs)}`),
-  ];
   return {
-    symptom: `${scene.names(host)} failed${isLocal ? ' at its start' : ''}${words && `: ${words}`}`,
+    symptom: `${scene.names(host)} failed${isLocal ? ' at its start' : ''}${silentEnd ? ` with ${silentEnd}` : words && `: ${words}`}`,
     opening: first && `${scene.names(host)} first failed at ${secondsText(toUs)}${words && ` (${cut(words, 160)})`}.`,
     facts: [...lead.facts, ...tail.facts, ...where, ...removalFacts(scene, exit), ...start],
     links: [
-      ...errorsBehind(scene, exit, paths),
+      ...(gaveUpOn ? [] : errorsBehind(scene, exit, paths)),
+      ...(failedCall ? [failedCall] : []),
       ...lead.links,
       ...tail.links,
       ...said,
       ...(isLocal ? [] : markedCalls(scene, [host], RANK.detail)),
     ],
     end: {
-      ...failureLink(scene, exit),
+      ...failureLink(scene, exit, status),
       afterFaultOn: isLocal && lead.links.length > 0 ? undefined : host,
       frame: at ? { name: '', source: String(at) } : undefined,
-      details,
+      details: endDetails(scene),
     },
     sinceUs: isLocal ? toUs : electedUs,
     hosts: [host],
     isLocal,
-    failedFiles: filesFailedOn(scene, exit, opened),
+    ...(gaveUpOn && { silentEnd }),
+    failedFiles: gaveUpOn ? [] : filesFailedOn(scene, exit, opened),
   };
 }

@@ -16,6 +16,7 @@ const PADDING = /(?<=(?<![\w/])[a-z])0{2,}(?=\d)(?!\w+(?:\/|\.\w))/g;
 const HEX_END = /(?<=\b(?=\d*[a-f])[\da-f]{4})[\da-f]{12}\b/g;
 /** A line of a backtrace says nothing by itself, even if its function is called `replyError`. */
 const FRAME = /\+0x[\da-f]+\)/;
+const STALL_LINES_SHOWN = 2;
 const ID = /\[[\d:.-]+\] /g;
 
 /** Without what a logger puts before each message. */
@@ -69,6 +70,33 @@ export function unusualLines(
       ...printLink(last, RANK.detail),
       mark: times > 2 ? `${times} such lines` : undefined,
     }));
+}
+
+/** The last line of each kind, the latest first. */
+function lastOfEachKind(lines: readonly Print[], count: number, rank: number): Link[] {
+  const kinds = [...Map.groupBy(lines, kindOf).values()].sort((one, other) => other.at(-1)!.place - one.at(-1)!.place);
+  return kinds.slice(0, count).map((same) => ({
+    ...printLink(same.at(-1)!, rank),
+    mark: same.length > 2 ? `${same.length} such lines` : undefined,
+  }));
+}
+
+/** What the leader of a stalled cluster has logged as an error. A lost connection is routine, and `lastError` has that. */
+export function leadersErrors(scene: Scene, leader: number | undefined, fromUs: number): Link[] {
+  const usual = usualKinds(scene, () => false);
+  const errors = scene
+    .on(leader ?? -1, fromUs, Infinity, 'print')
+    .filter((line) => levelOf(line.event.line) === 'error' && weightOf(line) > 0 && !usual.has(kindOf(line)));
+  return lastOfEachKind(errors, STALL_LINES_SHOWN, RANK.evidence);
+}
+
+/** What a stalled node has printed since then, at any level, that neither a passing run nor a healthy moment of any node has. */
+export function linesOfStall(scene: Scene, host: number | undefined, fromUs: number): Link[] {
+  const usual = usualKinds(scene, (line) => line.host !== host || line.atUs < fromUs || weightOf(line) < 0);
+  const lines = scene
+    .on(host ?? -1, fromUs, Infinity, 'print')
+    .filter((line) => /^\S/.test(line.event.line) && !usual.has(kindOf(line)));
+  return lastOfEachKind(lines, STALL_LINES_SHOWN, RANK.context);
 }
 
 /** What a node has first said about its data after its last restart between two times. */

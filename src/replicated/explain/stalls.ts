@@ -4,7 +4,7 @@ import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { levelOf } from '../../plan/line-kinds.ts';
 import { durationText } from '../../report/duration.ts';
-import { countText } from '../../report/explain/words.ts';
+import { countText, withoutRuntime } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { SECOND } from '../../sim/time.ts';
 import { termText } from '../../system/definition/terms.ts';
@@ -18,7 +18,7 @@ import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
 import { mayMapLog } from './first-wrong/acts.ts';
-import { lastError, lastTransfer, printLink, unusualLines } from './printed.ts';
+import { lastError, lastTransfer, leadersErrors, linesOfStall, printLink, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
 /** A shorter silence may be the pause between two attempts. */
@@ -30,7 +30,8 @@ function lockLinks(scene: Scene, hosts: readonly number[]): Link[] {
   const links = waits.flatMap((wait) =>
     wait.event.waiters
       .filter(({ isAtLock }) => isAtLock)
-      .map(({ stack }) => ({ ...scene.linkOf(wait, 'waits for a lock', RANK.evidence), stack, frame: stack[0] })),
+      .map(({ stack }) => withoutRuntime(stack))
+      .map((stack) => ({ ...scene.linkOf(wait, 'waits for a lock', RANK.evidence), stack, frame: stack[0] })),
   );
   return [...new Map(links.map((link) => [link.frame?.source, link])).values()].slice(0, 3);
 }
@@ -162,6 +163,8 @@ export function ofLag(scene: Scene): Chain | undefined {
       ...(isBehind ? [stops!, ...transfer.links] : []),
       ...lockLinks(scene, hosts),
       ...lastDiskError(scene, [host], sinceUs),
+      ...leadersErrors(scene, leader, ledUs),
+      ...linesOfStall(scene, host, sinceUs),
       // Once a transfer of this leader has failed, its predecessors say nothing.
       ...elections.links.filter(({ rank }) => transfer.facts.length === 0 || rank === RANK.evidence),
       ...lastError(scene, hosts, ledUs),
@@ -181,6 +184,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
   if (last === undefined) return undefined;
   const toUs = run.finding.atUs;
   const leader = leaderAtEnd(scene);
+  const stalled = leader ?? scene.leaderAt(toUs) ?? scene.hostOf(last.event.node);
   const voters = scene.votersAt(toUs);
   const elections = electionsUntil(scene, last.atUs, toUs, true);
   const states = [...Map.groupBy(voters, (host) => stateText(scene, host))].map(
@@ -216,6 +220,8 @@ export function ofOutage(scene: Scene): Chain | undefined {
       acknowledged,
       ...lockLinks(scene, voters),
       ...lastDiskError(scene, voters, last.atUs),
+      ...leadersErrors(scene, stalled, last.atUs),
+      ...linesOfStall(scene, namedHosts(run)[0] ?? stalled, last.atUs),
       ...elections.links,
       ...said,
       ...markedCalls(scene, voters, RANK.detail).filter(({ atUs }) => atUs >= last.atUs),

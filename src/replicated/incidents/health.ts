@@ -24,7 +24,7 @@ export class Health {
   private heldBackUs: Us = 0;
   /** What was committed when the first write after the disturbance was acknowledged. All nodes must reach that. */
   private committed: number | undefined;
-  private outageUs: Us = 0;
+  private outage = { outageUs: 0, outageFromUs: 0 };
   private recoveryUs: Us = 0;
 
   /** `lackOfPods` says why pods are not ready or not up to date. */
@@ -35,7 +35,7 @@ export class Health {
   }
 
   get times(): ServiceTimes {
-    return { outageUs: this.outageUs, recoveryUs: this.isHealthy ? this.recoveryUs : -1 };
+    return { ...this.outage, recoveryUs: this.isHealthy ? this.recoveryUs : -1 };
   }
 
   /** A node has stopped, or a fault has begun or ended. */
@@ -84,7 +84,8 @@ export class Health {
     const { world, nemesis } = this.engine;
     if (this.cluster.clients!.areHeldBack) this.heldBackUs = world.nowUs;
     const fromUs = Math.max(nemesis.firstFiredUs, this.heldBackUs, lastWrite?.returnUs ?? 0);
-    if (nemesis.firstFiredUs >= 0) this.outageUs = Math.max(this.outageUs, world.nowUs - fromUs);
+    if (nemesis.firstFiredUs >= 0 && world.nowUs - fromUs > this.outage.outageUs)
+      this.outage = { outageUs: world.nowUs - fromUs, outageFromUs: fromUs };
   }
 
   private findLack(): string {

@@ -143,12 +143,12 @@ export class NodeStates {
     const latest = this.latest.get(node);
     const before = latest?.life === life ? latest.state : {};
     this.invariants.checkAll(node, state, before);
-    this.show(node, life, state);
+    this.show(node, life, state, reading.stack);
     this.rules.take(node, life, state, reading);
   }
 
   /** Makes a state known to the faults and the views, without checking it. */
-  show(node: Machine, life: number, state: NodeState): void {
+  show(node: Machine, life: number, state: NodeState, stack?: Reading['stack']): void {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
@@ -156,7 +156,7 @@ export class NodeStates {
     this.positions.take(node.name, state, this.engine.world.nowUs);
     this.noteFields(node, state);
     this.noteFields(state.role, state);
-    noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {});
+    noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {}, stack);
     this.members.onState(node, state, before?.life === life);
     this.takeElection(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);

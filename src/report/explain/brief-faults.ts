@@ -56,6 +56,23 @@ function textOf(nameOf: FailedRun['nameOf'], fault: FaultMoment, atUs: number, s
   return `${words}; ${listText(down)} ${down.length > 1 ? 'stay' : 'stays'} down`;
 }
 
+/** The faults that a round has injected before the symptom, a line each. */
+export function roundLines(
+  { records, nameOf }: FailedRun,
+  round: FaultMoment | undefined,
+  faults: readonly FaultMoment[],
+  symptomUs: number,
+): string[] {
+  const own = faults.filter(
+    ({ plannedAs, place }) => plannedAs === round?.plannedAs && records[place]!.atUs <= symptomUs,
+  );
+  return own.map((fault) => {
+    const { atUs } = records[fault.place]!;
+    const hosts = fault.hosts.map(nameOf).join(' ');
+    return `${secondsText(atUs)} ${hosts && `${hosts}: `}${textOf(nameOf, fault, atUs, symptomUs)}`;
+  });
+}
+
 /** The effects of disk errors are steps of their own, and slow disks seldom matter. No event shows that a node has used its clock, so that is a step only after a further run, or on a deposed leader. */
 function isStrong({ traits }: FaultMoment, { isLocal }: Chain): boolean {
   if (traits.stops || traits.restarts) return true;

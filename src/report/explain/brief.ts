@@ -3,13 +3,14 @@
 import { type Chain, type Link, linkTo, RANK } from '../../engine/chain.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
-import { ROUND, storyOf } from '../../plan/rounds.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import { inFunction } from '../../plan/site-words.ts';
 import { type Brief, type BriefStep, STEPS_MAX, type Step, secondsText } from '../explanation.ts';
-import { type FaultLink, faultLinks, isHarmful, withAllHosts } from './brief-faults.ts';
+import { type FaultLink, faultLinks, isHarmful, roundLines, withAllHosts } from './brief-faults.ts';
 import { detailsOf } from './details.ts';
 import { eventsOf } from './events-of.ts';
 import type { FaultMoment } from './fault-moments.ts';
+import { standingsOf } from './standings.ts';
 import { cut, frameText } from './words.ts';
 import { CAUSE_WEIGHT, isFault } from './workload-faults.ts';
 
@@ -154,13 +155,19 @@ export function toldChain(run: FailedRun, chain: Chain, moments: readonly Moment
     left,
     moments.filter((each) => each !== round && !each.loss),
   );
+  const standingsAt = standingsOf(run);
+  const ofRound = roundLines(run, round, faults, end.atUs);
+  const facts = [...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length);
   return {
-    steps: steps.map((step, at) => ({ ...stepOf(run, shown[at]![0]!, step), ...details[at]! })),
+    steps: steps.map((step, at) => {
+      const link = shown[at]![0]!;
+      return { ...stepOf(run, link, step), ...details[at]!, states: standingsAt(link, step.kind === 'fault') };
+    }),
     otherFaults,
     brief: {
-      ...(round && { faults: [storyOf(round.fault.params)] }),
+      ...(ofRound.length > 0 && { faults: ofRound }),
       symptom: (chain.symptom ?? sentence).replace(/(?<![.?!])$/, '.'),
-      facts: [...hints, ...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
+      facts: [...hints, ...facts, ...(chain.reportedIn ? [chain.reportedIn] : []), ...caveats],
       steps,
       ...(chain.logs && { logs: chain.logs }),
       ...(chain.objects && { objects: chain.objects }),

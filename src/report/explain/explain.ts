@@ -84,6 +84,10 @@ function withProof(
   return [...proved, { place: split, host, kind: 'check', text, details, weight: CAUSE_WEIGHT, cause }];
 }
 
+/** Any run has writes that were not synced. A failed step of a runbook is shown with those only if a changed run blames them. */
+const mayBear = ({ blame, loss, cause }: Moment, { property }: Finding): boolean =>
+  property !== 'INV-STEP-AS-EXPECTED' || cause !== undefined || (blame === undefined && loss === undefined);
+
 function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
   const { passing, harmless, needed, needless, probes } = check;
   const run = { ...failedRun(system, recorded, finding), passing, harmless, needed, probes };
@@ -98,7 +102,7 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, check: P
   const weighed = system.hasWorkload ? withKeyFaults(early, needed) : early;
   const moments = chain ? weighed : withFewHits(run, weighed);
   // A chain has its own steps, so only what its headline may name is chosen.
-  const candidates = chain ? moments.filter(({ cause }) => cause !== undefined) : moments;
+  const candidates = moments.filter((each) => (chain ? each.cause !== undefined : mayBear(each, finding)));
   return {
     run,
     moments,

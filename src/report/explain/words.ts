@@ -1,3 +1,4 @@
+import { isOfRuntime } from '../../plan/site-words.ts';
 import type { CodeStack } from '../../sim/events.ts';
 
 // biome-ignore lint/performance/noBarrelFile: explanations take all their words from this file.
@@ -8,6 +9,8 @@ export function cut(text: string, lengthMax: number): string {
 }
 
 const FRAMES_PER_LINE = 3;
+
+export const withoutRuntime = (stack: CodeStack): CodeStack => stack.filter(({ name }) => !isOfRuntime(name));
 
 export const frameText = ({ name, source }: CodeStack[number]): string => (source ? `${name} (${source})` : name);
 

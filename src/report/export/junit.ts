@@ -2,7 +2,7 @@ import { countText } from '../../plan/count-text.ts';
 import { runName } from '../../plan/run-name.ts';
 import { isUnreliable } from '../../plan/run-record.ts';
 import { exercisedLines } from '../exercised.ts';
-import { type Explanation, explanationLines } from '../explanation.ts';
+import { explanationLines, headlineOf } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportRun } from '../model.ts';
 import { testedLines } from '../rows.ts';
@@ -125,22 +125,19 @@ function failureOf(
   const [first] = unexpected;
   if (first === undefined) return [];
   const passedInstead = first.verdict === 'passed';
-  const [explained, name] = explanationOf(model, unexpected) ?? [];
-  const words = name === runName(first) ? explained?.headline : undefined;
+  // A report explains one run of each failure, which may be one of these.
+  const details = model.signatures.flatMap(({ detail }) =>
+    detail?.explanation && unexpected.some(({ id }) => id === detail.run.id)
+      ? [{ run: detail.run, explanation: detail.explanation }]
+      : [],
+  );
+  const own = details.find(({ run }) => run.id === first.id);
+  const words = own && headlineOf(own.explanation);
   const what = passedInstead ? `passed, although it is expected to fail ${declared}` : (words ?? first.explanation);
   const message = `${unexpected.length} of ${countText(runs, 'run')} did not end as expected; ${runName(first)}: ${what}`;
   const type = passedInstead ? 'unexpected-pass' : first.property;
-  const steps = explained === undefined ? [] : [`${name}:`, ...explanationLines(explained), ''];
+  const steps = details.flatMap(({ run, explanation }) => [`${runName(run)}:`, ...explanationLines(explanation), '']);
   return [element('failure', { message, type }, [[...steps, ...linesOf(unexpected)].join('\n')])];
-}
-
-/** A report explains one run of each signature, which may be one of these. */
-function explanationOf(
-  { signatures }: ReportModel,
-  runs: readonly ReportRun[],
-): [Explanation, name: string] | undefined {
-  const detail = signatures.find((each) => runs.some(({ id }) => id === each.detail?.run.id))?.detail;
-  return detail?.explanation === undefined ? undefined : [detail.explanation, runName(detail.run)];
 }
 
 function errorOf(lost: readonly ReportRun[]): XmlElement[] {

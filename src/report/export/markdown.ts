@@ -1,11 +1,19 @@
 import { beginningText, countText } from '../../plan/count-text.ts';
+import { groupWords } from '../../plan/run-name.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
-import { groupedByCause } from '../causes.ts';
 import { durationText } from '../duration.ts';
-import { type BriefStep, comparisonLines, type Explanation, secondsText } from '../explanation.ts';
-import { type FailureDocument, failureOf, scenarioWords } from '../failure.ts';
+import {
+  type BriefStep,
+  comparisonLines,
+  type Explanation,
+  FAULTS_TITLE,
+  headlineOf,
+  linesBelow,
+  secondsText,
+} from '../explanation.ts';
+import type { FailureDocument } from '../failure.ts';
 import { errorLines } from '../first-run.ts';
-import { headlineWithNode } from '../headline.ts';
+import { documentOf, entriesOf } from '../listed-failures.ts';
 import { logsAroundLines } from '../logs-around.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { nightWords } from '../night-words.ts';
@@ -35,7 +43,7 @@ function bugReportParts(model: ReportModel): string[] | undefined {
   if (report === undefined) return undefined;
   const { document, origin, listings, signature, replay } = report;
   return [
-    `# ${safe(document.symptom)}`,
+    `# ${escaped(document.symptom)}`,
     document.facts.map(safe).join(' '),
     safe(origin),
     problemsPart(model),
@@ -49,17 +57,6 @@ function bugReportParts(model: ReportModel): string[] | undefined {
   ];
 }
 
-/** One entry for each cause. As on the terminal, a new failure stands for its entry, and an expected one joins none. */
-function entriesOf({ signatures }: ReportModel): ReportSignature[][] {
-  const open = signatures.filter(({ unexpected }) => unexpected);
-  const entries = groupedByCause(
-    open.toSorted((one, other) => Number(!!one.known) - Number(!!other.known)),
-    ({ detail }) => detail?.explanation?.cause,
-  );
-  const grouped = signatures.map((each) => (each.unexpected ? entries.find(([first]) => first === each) : [each]));
-  return grouped.filter((entry) => entry !== undefined);
-}
-
 function summaryParts(model: ReportModel): string[] {
   const entries = entriesOf(model);
   return [
@@ -70,7 +67,7 @@ function summaryParts(model: ReportModel): string[] {
     ...entries
       .filter(([first], place) => first!.unexpected || place === 0)
       .slice(0, EXPLAINED_MAX)
-      .map(stepsPart),
+      .map((entry) => stepsPart(entry, model)),
     signaturesPart(entries),
     linesPart('The upgrade', model.upgrade),
     linesPart('The search for races', model.races),
@@ -130,11 +127,12 @@ function headPart(model: ReportModel): string {
 function gatePart({ gate }: ReportModel): string {
   if (gate === null) return '';
   const reasons = gate.reasons.map(
-    ({ rule, text, replay }) => `- **${safe(rule)}**: ${safe(text)}${replay === null ? '' : `<br>${code(replay)}`}`,
+    ({ text, replay }) => `- ${safe(text)}${replay === null ? '' : `<br>${code(replay)}`}`,
   );
   return [
     `## Gate: ${gate.verdict}`,
     '',
+    ...(gate.closing === undefined ? [] : [safe(gate.closing), '']),
     `policy ${code(gate.policy)} (sha256 ${code(gate.policySha256)})`,
     '',
     ...capped(reasons, 'reasons'),
@@ -177,20 +175,16 @@ function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
   return parts.length === 0 ? '' : ['## What was exercised', ...parts].join('\n\n');
 }
 
-function stepsPart([first, ...others]: readonly ReportSignature[]): string {
-  const { detail } = first!;
-  if (detail?.explanation === undefined) return '';
-  const document = failureOf(detail.run, detail.explanation);
+function stepsPart([first, ...others]: readonly ReportSignature[], model: ReportModel): string {
+  const document = documentOf(first!, model);
+  if (document.explanation === undefined) return '';
   const { id, run, symptom, facts } = document;
   const title = `## Failure ${safe(id)} (${safe(run)})`;
-  return [title, [symptom, ...facts].map(safe).join(' '), ...failureParts(document), ...others.map(alsoPart)].join(
-    '\n\n',
-  );
+  const also = others.map((other) => alsoPart(documentOf(other, model), other.count));
+  return [title, [symptom, ...facts].map(escaped).join(' '), ...failureParts(document), ...also].join('\n\n');
 }
 
-/** Only a failure that was explained has a cause, and so joins an entry. */
-function alsoPart({ detail, count }: ReportSignature): string {
-  const { id, symptom } = failureOf(detail!.run, detail!.explanation!);
+function alsoPart({ id, symptom }: FailureDocument, count: number): string {
   return `Also as ${safe(id)} (seen in ${countText(count, 'run')}): ${safe(symptom)}`;
 }
 
@@ -207,7 +201,8 @@ function failureParts({ steps, faults = [], logs, objects, explanation }: Failur
   ];
   const drawn = logs ? ['The logs of the nodes:', verbatim(logsAroundLines(logs))] : [];
   if (objects) drawn.push('The history of the objects:', verbatim(objects));
-  return [items.join('\n'), ...drawn, ...faults.map((fault) => `Fault: ${safe(fault)}`), folded.join('\n\n')];
+  if (faults.length > 0) drawn.push(FAULTS_TITLE, faults.map((fault) => `- ${safe(fault)}`).join('\n'));
+  return [items.join('\n'), ...drawn, folded.join('\n\n')];
 }
 
 function stepItem({ atUs, actor, text, source, mark, isWhole }: BriefStep, index: number): string {
@@ -223,7 +218,9 @@ function verbatim(lines: readonly string[]): string {
 function explanationParts({ comparison, steps, notes }: Explanation): string[] {
   const compared = comparison === undefined ? [] : [verbatim(comparisonLines(comparison))];
   const items = steps.map((step, index) =>
-    [stepItem(step, index), ...step.details.map(code), ...(step.jump ? [`**${safe(step.jump)}**`] : [])].join('<br>'),
+    [stepItem(step, index), ...linesBelow(step).map(code), ...(step.jump ? [`**${safe(step.jump)}**`] : [])].join(
+      '<br>',
+    ),
   );
   return [...compared, items.join('\n'), ...notes.map(withCode)];
 }
@@ -238,7 +235,7 @@ function signaturesPart(entries: readonly (readonly ReportSignature[])[]): strin
     const { unexpected, note } = entry[0]!;
     const symptoms = entry.map(
       ({ signature, meaning, detail }) =>
-        `${code(signature)}<br>${safe((detail && headlineWithNode(detail)) ?? meaning)}`,
+        `${code(signature)}<br>${safe(detail?.explanation ? headlineOf(detail.explanation) : meaning)}`,
     );
     return row([
       entry.map(({ count }) => count).join(' + '),
@@ -257,7 +254,7 @@ function groupsPart({ groups }: ReportModel): string {
   const worst = [...groups].sort((one, other) => other.unexpected - one.unexpected);
   const rows = worst.map((group: ReportGroup) =>
     row([
-      `${safe(scenarioWords(group))}${group.profile === 'intended' ? '' : ` ${safe(group.profile)}`}`,
+      safe(groupWords(group)),
       `${group.seedFrom}..${group.seedTo}`,
       String(group.passed),
       `${group.failed}${group.declared === '' ? '' : ` (expected: ${safe(group.declared)})`}`,

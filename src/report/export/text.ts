@@ -1,6 +1,7 @@
 /** A bug report of about a page in plain text, for a mail or an issue. */
 import { countText } from '../../plan/count-text.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { FAULTS_TITLE } from '../explanation.ts';
 import type { FailureDocument } from '../failure.ts';
 import { wrappedCell } from '../fitted-table.ts';
 import type { ReportListing, ReportModel } from '../model.ts';
@@ -56,7 +57,7 @@ export function textReport(model: ReportModel): string {
     [
       'Steps',
       ...stepLines(steps, painter(false)),
-      ...faults.map((fault) => paragraph(`Planned: ${fault}`)),
+      ...(faults.length > 0 ? [section(FAULTS_TITLE, faults.map(paragraph))] : []),
       ...(otherFaults > 0 ? [`These steps leave out ${countText(otherFaults, 'fault')}.`] : []),
     ].join('\n'),
     ...listings.filter(({ kind }) => kind !== 'calls').map((each) => section(each.title, shortLines(each, document))),

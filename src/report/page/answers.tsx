@@ -1,12 +1,12 @@
 import * as Plot from '@observablehq/plot';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import { type ClientHistory, type ClientOperation, ENDINGS, isContradicting } from '../clients/history.ts';
 import type { ReportDetail } from '../model.ts';
 import { Backdrop, backdropOf, laneNames } from './backdrop.tsx';
 import { failedUsOf, type Period } from './cursor.ts';
 import { LEFT, MARGIN } from './operation-bars.tsx';
 import { ROW, spanText } from './timeline.tsx';
-import { durationOf } from './words.ts';
 
 const [RATE_HEIGHT, LATENCY_HEIGHT, AXIS_HEIGHT] = [96, 150, 22];
 const SECOND_US = 1e6;
@@ -82,7 +82,7 @@ function latencyPlot(history: ClientHistory, width: number, period: Period): Ele
     y: { type: 'log', domain: [ticks[0], ticks.at(-1)] },
     marks: [
       Plot.gridY(ticks),
-      Plot.axisY(ticks, { label: 'latency', labelArrow: 'none', tickSize: 0, text: durationOf }),
+      Plot.axisY(ticks, { label: 'latency', labelArrow: 'none', tickSize: 0, text: durationText }),
       Plot.dot(points, { x: 'callUs', y: 'tookUs', fill: 'ending', r: 2.2, fillOpacity: 0.8, className: 'latencies' }),
       Plot.dot(marked, { ...at, r: 5.5, stroke: 'var(--bad)', strokeWidth: 2 }),
       Plot.text(marked, { ...at, text, dy: -14, stroke: 'var(--paper)', fill: 'var(--bad)', className: 'numbers' }),

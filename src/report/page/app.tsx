@@ -7,6 +7,7 @@ import { Drills } from './drills.tsx';
 import { Failures } from './failures.tsx';
 import { Incident, Incidents } from './incident.tsx';
 import { isForPage } from './keys.ts';
+import { groupName } from './names.ts';
 import { Overview } from './overview.tsx';
 import { openForPrint } from './printing.ts';
 import { addressOf, type Route } from './route.ts';
@@ -73,7 +74,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
     case 'incidents':
       return <Incidents model={model} />;
     case 'incident':
-      return <Incident model={model} number={route.number} />;
+      return <Incident model={model} number={route.number} event={route.event} />;
     case 'coverage':
       return <Coverage model={model} />;
     case 'mutants':
@@ -92,6 +93,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
           signature={signature}
           failure={model.failures[route.number - 1]}
           kind={model.kind}
+          title={detail ? groupName(model, detail.run) : ''}
           chosen={{ event: route.event, step: route.step ?? -1 }}
           onChoose={onChoose}
         />
@@ -111,7 +113,7 @@ function tabsOf(model: PageModel): (readonly [name: string, to: Route])[] {
   if (model.runs.length > 0) tabs.push(['Runs', { view: 'runs' }]);
   if (model.scenarios.length > 0) tabs.push(['Scenarios', { view: 'scenarios' }]);
   if (model.runbookFindings.length > 0) tabs.push(['Runbook findings', { view: 'runbook' }]);
-  if (model.coverage !== null || model.binaries || model.marks.length > 0)
+  if (model.coverage?.features || model.binaries || model.marks.length > 0)
     tabs.push(['Coverage', { view: 'coverage' }]);
   if (model.mutants.length > 0) tabs.push([model.kind === 'gate' ? 'Canaries' : 'Mutants', { view: 'mutants' }]);
   if (model.incidents !== undefined) tabs.push(['Incidents', { view: 'incidents' }]);

@@ -1,7 +1,8 @@
 import * as Plot from '@observablehq/plot';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import type { ReportCoverage, ReportTiming } from '../model.ts';
-import { countOf, durationOf } from './words.ts';
+import { countOf } from './words.ts';
 
 /** Wider, a chart of so little says no more. */
 const WIDEST = 640;
@@ -50,7 +51,7 @@ export function RecoveryChart({ timing }: { timing: ReportTiming }) {
         Plot.ruleY([0]),
       ],
     });
-  const label = `Median ${durationOf(timing.medianUs)}, 95 of 100 within ${durationOf(timing.p95Us)}, target ${durationOf(timing.targetUs)}`;
+  const label = `Median ${durationText(timing.medianUs)}, 95 of 100 within ${durationText(timing.p95Us)}, target ${durationText(timing.targetUs)}`;
   return <Chart make={make} label={label} />;
 }
 

@@ -1,9 +1,10 @@
+import { durationText } from '../clients/duration.ts';
 import type { ReportModel } from '../model.ts';
 import { BinarySection } from './binary.tsx';
 import { CoverageChart } from './charts.tsx';
 import { useKept } from './kept.ts';
 import { Search, Section, Table } from './parts.tsx';
-import { countOf, durationOf, grouped, matches } from './words.ts';
+import { countOf, grouped, matches } from './words.ts';
 
 export function Coverage({ model }: { model: ReportModel }) {
   const [search, setSearch] = useKept('marks search', '');
@@ -17,24 +18,24 @@ export function Coverage({ model }: { model: ReportModel }) {
       {model.binaries?.map((each) => (
         <BinarySection key={each.binary} coverage={each} />
       ))}
-      {model.coverage === null ? null : (
+      {!model.coverage?.features ? null : (
         <Section title="Coverage">
           <p>{countOf(model.coverage.features, 'feature')} of the protocol's states covered.</p>
-          <CoverageChart coverage={model.coverage} />
+          {model.coverage.points.length > 1 && <CoverageChart coverage={model.coverage} />}
         </Section>
       )}
       {model.marks.length === 0 ? null : (
-        <Section title="Marks">
+        <Section title="Coverage points">
           <div class="filters">
-            <Search label="Search the marks" value={search} onValue={setSearch} />
+            <Search label="Search the coverage points" value={search} onValue={setSearch} />
             <label>
               <input type="checkbox" checked={rareOnly} onChange={() => setRareOnly(!rareOnly)} /> only rare ones
             </label>
             <span class="quiet" role="status">
-              {rows.length} of {countOf(model.marks.length, 'mark')}
+              {rows.length} of {countOf(model.marks.length, 'coverage point')}
             </span>
           </div>
-          <Table heads={['mark', 'runs', '', 'scenarios']}>
+          <Table heads={['coverage point', 'runs', '', 'scenarios']}>
             {rows.map((mark) => (
               <tr key={mark.mark}>
                 <td>{mark.mark}</td>
@@ -119,7 +120,7 @@ export function Mutants({ model }: { model: ReportModel }) {
                 {seeds < 0 ? '–' : grouped(seeds)}
               </td>
             ))}
-            <td class="number">{durationOf(each.medianVirtualUs)}</td>
+            <td class="number">{durationText(each.medianVirtualUs)}</td>
             <td class="number">
               {grouped(each.fired)} of {grouped(each.runs)}
             </td>

@@ -1,3 +1,4 @@
+import type { Step } from '../explanation.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceEntry, TraceModel } from '../trace-model.ts';
 
@@ -11,6 +12,8 @@ export interface Chosen {
 export interface Cursor extends Chosen {
   /** -1 in a run that did not fail, while nothing is chosen. */
   readonly atUs: number;
+  /** The step at which it stands, unless an event was chosen. */
+  readonly at?: Step | undefined;
 }
 
 /** When the failure that the page is about was found; -1 for a run without one. */
@@ -22,9 +25,9 @@ export function failedUsOf({ explanation, findings }: ReportDetail): number {
 export function cursorOf(detail: ReportDetail, { step, event }: Chosen): Cursor {
   const steps = detail.explanation?.steps ?? [];
   const chosen = steps[step - 1];
-  if (chosen !== undefined) return { step, event: chosen.event, atUs: chosen.atUs };
+  if (chosen !== undefined) return { step, event: chosen.event, atUs: chosen.atUs, at: chosen };
   const record = detail.trace.records.find(({ index }) => index === event);
-  if (record === undefined) return { step: steps.length, event, atUs: failedUsOf(detail) };
+  if (record === undefined) return { step: steps.length, event, atUs: failedUsOf(detail), at: steps.at(-1) };
   return { step: steps.findLastIndex(({ atUs }) => atUs <= record.atUs) + 1, event, atUs: record.atUs };
 }
 

@@ -1,10 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
 import type { ListedFailure } from '../overview.ts';
 import { Comparison } from './comparison.tsx';
 import { type Chosen, cursorOf, failedUsOf, instantOf } from './cursor.ts';
 import { Events } from './events.tsx';
-import { Facts } from './failures.tsx';
+import { Facts, RoundFaults } from './failures.tsx';
 import { History } from './history.tsx';
 import { isForPage } from './keys.ts';
 import { Commands, Logs, States } from './logs.tsx';
@@ -16,13 +17,15 @@ import { SpaceTime } from './space-time.tsx';
 import { Steps } from './steps.tsx';
 import { Timeline } from './timeline.tsx';
 import { Transactions } from './transactions.tsx';
-import { countOf, durationOf, grouped } from './words.ts';
+import { countOf, grouped } from './words.ts';
 
 interface DetailProps {
   readonly detail: ReportDetail | null;
   readonly signature: ReportSignature | undefined;
   readonly failure: ListedFailure | undefined;
   readonly kind: ReportModel['kind'];
+  /** The scenario of the run, in words. */
+  readonly title: string;
   readonly chosen: Chosen;
   readonly onChoose: (chosen: Chosen) => void;
 }
@@ -54,13 +57,13 @@ interface ShownProps extends Pick<DetailProps, 'signature' | 'failure' | 'chosen
   readonly detail: ReportDetail;
 }
 
-function Shown({ detail, signature, failure, chosen, onChoose }: ShownProps) {
+function Shown({ detail, signature, failure, title, chosen, onChoose }: ShownProps & Pick<DetailProps, 'title'>) {
   const { explanation, run } = detail;
   const panels = <Panels {...{ detail, chosen, onChoose }} />;
   if (explanation === undefined) {
     return (
       <>
-        <Head detail={detail} signature={signature} />
+        <Head {...{ detail, signature, title }} />
         {panels}
       </>
     );
@@ -83,16 +86,18 @@ function Shown({ detail, signature, failure, chosen, onChoose }: ShownProps) {
         <div class="spine">
           <Steps
             explanation={explanation}
+            lines={failure?.stepLines}
             current={cursorOf(detail, chosen).step}
             onChoose={(step) => onChoose({ step, event: -1 })}
           />
           <p class="quiet">
             Choose a step, or press <kbd>p</kbd> and <kbd>n</kbd>: all panels follow.
           </p>
+          <RoundFaults faults={failure?.faults} />
         </div>
         <div class="panels">
           {panels}
-          <Head detail={detail} signature={signature} />
+          <Head {...{ detail, signature, title }} />
         </div>
       </div>
     </>
@@ -193,18 +198,17 @@ function Trace({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'fai
   );
 }
 
-function Head({ detail, signature }: { detail: ReportDetail; signature: ReportSignature | undefined }) {
+function Head({ detail, signature, title }: Pick<DetailProps, 'signature' | 'title'> & { detail: ReportDetail }) {
   const { run } = detail;
   return (
-    <Section title={signature?.signature ?? `${run.scenario}, ${run.variant}, ${run.derived ?? `seed ${run.seed}`}`}>
+    <Section title={signature?.signature ?? title}>
       {signature === undefined ? null : <p>{signature.meaning}</p>}
       <Figures
         rows={[
-          ['scenario', run.scenario],
-          ['variant', run.variant],
+          ['run', title],
           run.derived === undefined ? ['seed', String(run.seed)] : ['derived run', run.derived],
           ['events', grouped(run.events)],
-          ['simulated time', durationOf(run.virtualUs)],
+          ['simulated time', durationText(run.virtualUs)],
         ]}
       />
       <p>

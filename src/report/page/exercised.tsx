@@ -26,7 +26,8 @@ export function LinesPart({ title, lines }: { title: string; lines: readonly str
 }
 
 /** What the verdict rests on. */
-export function Tested({ model: { tested, firstRunErrors = [] } }: { model: PageModel }) {
+export function Tested({ model: { tested: all, limits, firstRunErrors = [] } }: { model: PageModel }) {
+  const tested = all.filter((line) => !limits.includes(line));
   if (tested.length + firstRunErrors.length === 0) return null;
   return (
     <Section title="What was tested">
@@ -105,11 +106,11 @@ export function Logged({ lines = [] }: { lines: readonly LoggedLine[] | undefine
   );
 }
 
-function NotTried({ open, pairs }: NonNullable<Exercised['crashPoints']>) {
+function NotTried({ open, tried, reached }: NonNullable<Exercised['crashPoints']>) {
   return (
     <Folded title={`Not tried: faults at ${countOf(open.length, 'file call')}`}>
       <p>
-        The runs tried {grouped(pairs.tried)} of {countOf(pairs.reached, 'pair')} of a file call and a kind of fault.
+        The runs tried {grouped(tried)} of {countOf(reached, 'crash point')}.
       </p>
       <Table heads={['file call', 'faults that were not tried there']}>
         {open.map(({ site, faults }) => (

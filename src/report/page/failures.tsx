@@ -77,6 +77,11 @@ export function FirstFailures({ model }: { model: PageModel }) {
 
 const isTolerated = ({ status }: ListedFailure): boolean => status === 'accepted' || status === 'expected';
 
+export function FailureCard({ model, number }: { model: PageModel; number: number }) {
+  const own = { signature: model.signatures[number - 1]!, failure: model.failures[number - 1]! };
+  return <Card {...own} number={number} others={[]} runs={model.totals.runs} isOpen />;
+}
+
 function Card({ signature, failure, number, others, runs, isOpen }: Entry & { runs: number; isOpen: boolean }) {
   const { count, note, replay } = signature;
   const about = [
@@ -114,10 +119,10 @@ function Card({ signature, failure, number, others, runs, isOpen }: Entry & { ru
   );
 }
 
-export function Facts({ failure: { facts, faults = [] } }: { failure: ListedFailure }) {
+export function Facts({ failure: { facts } }: { failure: ListedFailure }) {
   return (
     <>
-      {[...facts, ...faults.map((fault) => `Fault: ${fault}`)].map((fact) => (
+      {facts.map((fact) => (
         <p key={fact} class="fact">
           {fact}
         </p>
@@ -126,7 +131,21 @@ export function Facts({ failure: { facts, faults = [] } }: { failure: ListedFail
   );
 }
 
-function Chain({ failure: { steps, otherFaults } }: { failure: ListedFailure }) {
+export function RoundFaults({ faults = [] }: { faults: ListedFailure['faults'] }) {
+  if (faults.length === 0) return null;
+  return (
+    <div class="round-faults">
+      <p>The faults of the last round:</p>
+      <ul>
+        {faults.map((fault, place) => (
+          <li key={place}>{fault}</li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+function Chain({ failure: { steps, faults, otherFaults } }: { failure: ListedFailure }) {
   return (
     <div class="scroll">
       <table class="brief">
@@ -146,6 +165,7 @@ function Chain({ failure: { steps, otherFaults } }: { failure: ListedFailure }) 
           ))}
         </tbody>
       </table>
+      <RoundFaults faults={faults} />
       {otherFaults === 0 ? null : (
         <p class="quiet">The run has {countOf(otherFaults, 'more fault')}, which may not be needed.</p>
       )}

@@ -1,16 +1,19 @@
+import { durationText } from '../clients/duration.ts';
 import type { IncidentEvent } from '../incident-model.ts';
-import type { ReportIncident, ReportModel } from '../model.ts';
+import type { ReportIncident } from '../model.ts';
+import type { PageModel } from '../overview.ts';
 import { Lines } from './exercised.tsx';
+import { FailureCard } from './failures.tsx';
 import { IncidentChart } from './incident-chart.tsx';
+import { groupName } from './names.ts';
 import { Figures, Section, ShellLine, Table, Verdict } from './parts.tsx';
 import { addressOf } from './route.ts';
-import { clockOf, countOf, durationOf } from './words.ts';
+import { clockOf, countOf, sentenceOf } from './words.ts';
 
-const nameOf = ({ run }: ReportIncident): string =>
-  `${run.variant}${run.profile === 'intended' ? '' : `, ${run.profile}`}, seed ${run.seed}`;
+const nameOf = (model: PageModel, { run }: ReportIncident): string => `${groupName(model, run)}, seed ${run.seed}`;
 
 /** The runs of scenarios that the report has in full, or those of one scenario. */
-export function Incidents({ model, scenario }: { model: ReportModel; scenario?: string }) {
+export function Incidents({ model, scenario }: { model: PageModel; scenario?: string }) {
   const { incidents = [], groups } = model;
   const isAsked = (each: { scenario: string }): boolean => (scenario ?? each.scenario) === each.scenario;
   const listed = incidents.filter(({ run }) => isAsked(run));
@@ -30,7 +33,7 @@ export function Incidents({ model, scenario }: { model: ReportModel; scenario?: 
           <tr key={incident.run.id}>
             <td>
               <a href={addressOf({ view: 'incident', number: incidents.indexOf(incident) + 1 })}>
-                {incident.run.scenario}, {nameOf(incident)}
+                {nameOf(model, incident)}
               </a>
             </td>
             <td>
@@ -45,31 +48,38 @@ export function Incidents({ model, scenario }: { model: ReportModel; scenario?: 
 }
 
 /** One run of a scenario: its faults, alerts, commands and recovery on one timeline. They count from 1. */
-export function Incident({ model, number }: { model: ReportModel; number: number }) {
+export function Incident({ model, number, event }: { model: PageModel; number: number; event?: number | undefined }) {
   const incident = model.incidents?.[number - 1];
   if (incident === undefined) return <p>This report has no such run.</p>;
   const { run, recovery, outageUs, shown, notes } = incident;
   const page = model.scenarios.find((each) => each.page.id === run.scenario)?.page;
   const title = run.variant === 'literal' ? page?.wrong?.title : page?.title;
   const hasPassed = run.verdict === 'passed';
-  const outage = outageUs === undefined ? [] : [['longest time without service', durationOf(outageUs)] as const];
+  const failure = model.signatures.findIndex(({ detail }) => detail?.run.id === run.id) + 1;
+  const outage = outageUs === undefined ? [] : [['longest time without service', durationText(outageUs)] as const];
+  const times = [['recovery', recovery] as const, ...outage];
   return (
     <>
-      <Section title={`${run.scenario}${title ? `: ${title}` : ''}`}>
+      <Section title={`${sentenceOf(groupName(model, run))}${title ? `: ${title}` : ''}`}>
         <p>
-          <Verdict {...run} /> {run.explanation} <span class="quiet">({nameOf(incident)})</span>{' '}
+          <Verdict {...run} /> {failure === 0 && run.explanation} <span class="quiet">(seed {run.seed})</span>{' '}
           {page && <a href={addressOf({ view: 'scenario', id: page.id })}>The scenario's script</a>}
         </p>
-        <Figures rows={[['recovery', recovery], ...outage]} />
+        {failure > 0 && <FailureCard model={model} number={failure} />}
+        {hasPassed ? (
+          <Figures rows={times} />
+        ) : (
+          <p class="quiet">{times.map((pair) => `${sentenceOf(pair.join(': '))}.`).join(' ')}</p>
+        )}
         <p class="quiet">
           A system has recovered when it is healthy again, with all the members and copies that it should have. It may
           answer its clients long before that.
         </p>
-        {run.replay !== '' && <ShellLine line={run.replay} />}
+        {failure === 0 && <ShellLine line={run.replay} />}
       </Section>
       <Section title="What happened">
-        <IncidentChart incident={incident} />
-        <Course incident={incident} />
+        <IncidentChart incident={incident} number={number} />
+        <Course incident={incident} chosen={event} />
       </Section>
       <Section title="What this run showed">
         <Lines lines={hasPassed ? shown : ['It did not pass, so it does not show that the procedure works.']} />
@@ -83,7 +93,7 @@ export function Incident({ model, number }: { model: ReportModel; number: number
   );
 }
 
-function Course({ incident: { events, commands } }: { incident: ReportIncident }) {
+function Course({ incident: { events, commands }, chosen }: { incident: ReportIncident; chosen: number | undefined }) {
   const has = (isMeant: (event: IncidentEvent) => boolean): boolean => events.some(isMeant);
   return (
     <>
@@ -95,7 +105,7 @@ function Course({ incident: { events, commands } }: { incident: ReportIncident }
       </p>
       <ol class="course">
         {events.map(({ atUs, kind, text, details = [], command }, place) => (
-          <li key={place} data-kind={kind}>
+          <li key={place} data-kind={kind} aria-current={place === chosen ? 'true' : undefined}>
             <span class="clock">{clockOf(atUs)}</span>
             <b>{kind}</b>
             <div>
@@ -119,7 +129,7 @@ function Command({ command }: { command: ReportIncident['commands'][number] }) {
     <>
       {step}{' '}
       <span class="quiet">
-        {endedUs > startedUs ? `took ${durationOf(endedUs - startedUs)}` : 'ended at once'}, exit code {code}
+        {endedUs > startedUs ? `took ${durationText(endedUs - startedUs)}` : 'ended at once'}, exit code {code}
       </span>{' '}
       {asExpected ? null : <b class="bad">✗ not what the scenario expects</b>}
       <pre>

@@ -1,9 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import type { LogEntry, ReplicaLogs, ReportDetail } from '../model.ts';
 import type { TraceEntry, TraceModel, TraceState } from '../trace-model.ts';
 import { type Cursor, instantOf } from './cursor.ts';
 import { Section, Table } from './parts.tsx';
-import { countOf, durationOf, grouped, momentOf } from './words.ts';
+import { countOf, grouped, momentOf } from './words.ts';
 
 /** The system's names for its hosts and for a view. */
 interface Names {
@@ -20,14 +21,15 @@ function isDown({ spans }: TraceModel, { status, host, atUs }: TraceState, until
   return status === 'down' && last?.name !== 'no state';
 }
 
-function statusText(trace: TraceModel, state: TraceState, untilUs: number): string {
-  if (state.status === 'down') return isDown(trace, state, untilUs) ? 'down' : 'no state';
+function statusText(state: TraceState, isUp: boolean): string {
+  if (state.status === 'down') return isUp ? 'no state' : 'down';
   return state.doing === '-' ? 'up' : (state.doing ?? state.status);
 }
 
 /** A state of the cursor's own instant counts only once its host has had the event that brings it about. */
 function statesAt(trace: TraceModel, cursor: Cursor): Map<number, TraceState> {
-  const { past, coming } = instantOf(trace, cursor);
+  // A fault is noted before the end of the process that it brings about.
+  const { past, coming } = instantOf(trace, cursor.at?.kind === 'fault' ? { ...cursor, event: -1 } : cursor);
   const isDue = ({ atUs, host, status }: TraceState): boolean => {
     const causes = (each: TraceEntry): boolean => each.host === host && (status !== 'down' || each.kind === 'crash');
     return atUs === cursor.atUs ? past.some(causes) || !coming.some(causes) : cursor.atUs < 0 || atUs < cursor.atUs;
@@ -40,7 +42,10 @@ export function States({ trace, cursor }: { trace: TraceModel; cursor: Cursor })
   const [last, untilUs] = [statesAt(trace, cursor), cursor.atUs];
   const rows = trace.hosts.flatMap(({ host, name }) => {
     const state = last.get(host);
-    return state === undefined ? [] : [{ name, state }];
+    if (state === undefined) return [];
+    // A host stays up when only its program has exited, so the step knows better than the samples.
+    const isUp = cursor.at?.states?.find((each) => each.host === host)?.isUp ?? !isDown(trace, state, untilUs);
+    return [{ name, isUp, state: isUp ? state : { ...state, status: 'down' as const } }];
   });
   const heads = trace.heads ?? { view: 'view', op: 'op', commit: 'commit' };
   const numbers = (['view', 'op', 'commit'] as const).filter((key) => trace.states.some((state) => state[key] !== 0));
@@ -51,9 +56,7 @@ export function States({ trace, cursor }: { trace: TraceModel; cursor: Cursor })
   if (numbers.length === 0 && !hasRoles) {
     return (
       <Section title={title}>
-        <p class="states">
-          {rows.map(({ name, state }) => `${name} is ${isDown(trace, state, untilUs) ? 'down' : 'up'}`).join(', ')}
-        </p>
+        <p class="states">{rows.map(({ name, isUp }) => `${name} is ${isUp ? 'up' : 'down'}`).join(', ')}</p>
       </Section>
     );
   }
@@ -61,11 +64,11 @@ export function States({ trace, cursor }: { trace: TraceModel; cursor: Cursor })
     <Section title={title}>
       <div class="states">
         <Table heads={[isReplicated ? 'replica' : 'service', 'role', 'status', ...numbers.map((key) => heads[key])]}>
-          {rows.map(({ name, state }) => (
+          {rows.map(({ name, isUp, state }) => (
             <tr key={name} class={state.status}>
               <td>{name}</td>
               <td>{state.status === 'down' ? '' : (state.role ?? (state.isPrimary ? 'primary' : 'backup'))}</td>
-              <td>{statusText(trace, state, untilUs)}</td>
+              <td>{statusText(state, isUp)}</td>
               {numbers.map((key) => (
                 <td key={key}>
                   {state.status === 'down' || (state.doing === '-' && state[key] === 0) ? '' : grouped(state[key])}
@@ -207,7 +210,7 @@ export function Commands({ commands }: { commands: ReportDetail['commands'] }) {
         <details key={`${command.step} ${command.startedUs}`} open={!command.asExpected}>
           <summary>
             <span class={`verdict ${command.asExpected ? 'good' : 'bad'}`}>{command.asExpected ? '✓' : '✗'}</span>{' '}
-            {command.step} at {momentOf(command.startedUs)}, {durationOf(command.endedUs - command.startedUs)}, exit
+            {command.step} at {momentOf(command.startedUs)}, {durationText(command.endedUs - command.startedUs)}, exit
             code {command.code}
           </summary>
           <pre>

@@ -1,4 +1,5 @@
 import { useEffect } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import { type ClientOperation, isContradicting, numberedText } from '../clients/history.ts';
 import type { ReportDetail } from '../model.ts';
 import { Backdrop, backdropOf, laneNames } from './backdrop.tsx';
@@ -6,7 +7,7 @@ import { type BarLayout, barLayout, labelOf, type OperationBar, type Pause } fro
 import { Names, useSideways } from './sideways.tsx';
 import { ROW, spanText } from './timeline.tsx';
 import { LETTER } from './timeline-layout.ts';
-import { durationOf, momentOf, secondsOf } from './words.ts';
+import { momentOf, secondsOf } from './words.ts';
 
 const LANE = 38;
 export const [LEFT, MARGIN] = [110, 16];
@@ -93,7 +94,7 @@ function Axis(props: { layout: BarLayout; labelled: readonly ClientOperation[]; 
       ))}
       {pauses.filter(isClear).map(({ fromUs, toUs }) => (
         <text key={`pause ${fromUs}`} x={(place(fromUs) + place(toUs)) / 2} y={bottom + 14} text-anchor="middle">
-          ‹ {durationOf(Math.round(toUs - fromUs))} ›
+          ‹ {durationText(Math.round(toUs - fromUs))} ›
         </text>
       ))}
     </g>
@@ -105,7 +106,7 @@ function Operation(props: { bar: OperationBar; y: number; left: number } & Pick<
   const { operation, x, width } = bar;
   const { client, callUs, endUs, ending } = operation;
   const later = ending === 'unknown' ? ' It may take effect at any later time.' : '';
-  const text = `${client}, ${momentOf(callUs)} to ${momentOf(endUs)} (${durationOf(endUs - callUs)}): ${numberedText(operation)}.${later}`;
+  const text = `${client}, ${momentOf(callUs)} to ${momentOf(endUs)} (${durationText(endUs - callUs)}): ${numberedText(operation)}.${later}`;
   const hidden = Math.max(0, left - x);
   const letters = Math.floor((width - hidden - 16) / LETTER);
   return (

@@ -1,15 +1,17 @@
+import { durationText } from '../clients/duration.ts';
 import type { ReportGroup } from '../model.ts';
 import type { PageModel } from '../overview.ts';
 import { ExercisedDetails, Lines, LinesPart, Logged, Tested } from './exercised.tsx';
 import { FirstFailures } from './failures.tsx';
 import { useKept } from './kept.ts';
+import { groupName } from './names.ts';
 import { NightsPart } from './nights.tsx';
 import { Figures, Folded, Search, Section, ShellLine, Table } from './parts.tsx';
 import { Rounds, UntestedPairs } from './rounds.tsx';
 import { addressOf } from './route.ts';
 import { Trend } from './trend.tsx';
 import { Reasons } from './verdict.tsx';
-import { countOf, durationOf, grouped, matches } from './words.ts';
+import { countOf, grouped, matches } from './words.ts';
 
 export function Overview({ model }: { model: PageModel }) {
   const { verdict, gate } = model;
@@ -28,6 +30,7 @@ export function Overview({ model }: { model: PageModel }) {
       {!hasFailed && why}
       <FirstFailures model={model} />
       {hasFailed && why}
+      {model.limits.length > 0 && <LinesPart title="What this verdict leaves out" lines={model.limits} />}
       <Problems problems={model.problems.filter((problem) => !reasons.some(({ text }) => text === problem))} />
       {model.nights && model.nightWords && <NightsPart nights={model.nights} words={model.nightWords} />}
       {rounds && <Rounds count={rounds} rows={model.roundRows} />}
@@ -71,7 +74,7 @@ function Totals({ totals }: Pick<PageModel, 'totals'>) {
           ['inconclusive', grouped(totals.inconclusive)],
           ['not as expected', grouped(totals.unexpected), totals.unexpected > 0 ? 'bad' : 'good'],
           ['events', grouped(totals.events)],
-          ['simulated time', durationOf(totals.virtualUs)],
+          ['simulated time', durationText(totals.virtualUs)],
         ]}
       />
       {reasons === '' ? null : <p class="quiet">By reason: {reasons}</p>}
@@ -96,7 +99,10 @@ function Groups({ model }: { model: PageModel }) {
     .filter(
       (group) =>
         (!worse || group.unexpected > 0) &&
-        matches(search, `${group.scenario} ${group.title} ${group.variant} ${group.profile} ${group.declared}`),
+        matches(
+          search,
+          `${group.scenario} ${groupName(model, group)} ${group.title} ${group.variant} ${group.profile} ${group.declared}`,
+        ),
     )
     .sort((one, other) => Number(other.unexpected > 0) - Number(one.unexpected > 0));
   return (
@@ -111,18 +117,7 @@ function Groups({ model }: { model: PageModel }) {
           {rows.length} of {countOf(model.groups.length, 'row')}
         </span>
       </div>
-      <Table
-        heads={[
-          'scenario',
-          'variant',
-          'runs',
-          'passed',
-          'failed',
-          'inconclusive',
-          'as expected',
-          'run the worst again',
-        ]}
-      >
+      <Table heads={['scenario', 'runs', 'passed', 'failed', 'inconclusive', 'as expected', 'run the worst again']}>
         {rows.map((group) => (
           <GroupRow key={`${group.scenario} ${group.variant} ${group.profile}`} group={group} model={model} />
         ))}
@@ -132,22 +127,15 @@ function Groups({ model }: { model: PageModel }) {
 }
 
 function GroupRow({ group, model }: { group: ReportGroup; model: PageModel }) {
-  const { scenario, title, variant, profile, runs, seedFrom, seedTo, unexpected, declared, replay } = group;
+  const { scenario, title, runs, seedFrom, seedTo, unexpected, declared, replay } = group;
+  const name = groupName(model, group);
   const paged = model.scenarios.some(({ page }) => page.id === scenario);
   const seeds = seedFrom === seedTo ? `seed ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
   return (
     <tr>
       <td>
-        {paged ? (
-          <a href={addressOf({ view: 'scenario', id: scenario })}>{scenario}</a>
-        ) : (
-          <b>{model.groupNames[model.groups.indexOf(group)]}</b>
-        )}
+        {paged ? <a href={addressOf({ view: 'scenario', id: scenario })}>{name}</a> : <b>{name}</b>}
         <div class="quiet">{title}</div>
-      </td>
-      <td>
-        {variant === 'swarm' ? null : variant}
-        <div class="quiet">{profile}</div>
       </td>
       <td class="number">
         {grouped(runs)}

@@ -14,13 +14,14 @@ export function Verdict({ verdict, expected }: { verdict: string; expected: bool
   );
 }
 
-/** A shell line with a button that copies it. */
+/** A shell line with a button that copies it. Many runs of a search have none, because no seed gives them again. */
 export function ShellLine({ line }: { line: string }) {
   const [copied, setCopied] = useState('');
   const copy = async () => {
     setCopied((await copyText(line)) ? 'copied' : 'select and copy it');
     setTimeout(() => setCopied(''), 2_000);
   };
+  if (line === '') return null;
   return (
     <span class="shell">
       <code>{line}</code>

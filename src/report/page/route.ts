@@ -1,7 +1,7 @@
 /** What the address after `#/` shows. Every place of the page has one, so that a link leads back to it. */
 export type Route =
   | { readonly view: 'overview' | (typeof PLAIN)[number] }
-  | { readonly view: 'incident'; readonly number: number }
+  | { readonly view: 'incident'; readonly number: number; readonly event?: number | undefined }
   | { readonly view: 'scenario'; readonly id: string }
   | { readonly view: 'failure'; readonly number: number; readonly event: number; readonly step?: number };
 
@@ -15,7 +15,10 @@ export function routeOf(hash: string): Route {
     const step = third === 'step' && /^\d+$/.test(fourth ?? '') ? { step: Number(fourth) } : {};
     return { view: 'failure', number: Number(second), event, ...step };
   }
-  if (first === 'incident' && /^\d+$/.test(second ?? '')) return { view: 'incident', number: Number(second) };
+  if (first === 'incident' && /^\d+$/.test(second ?? '')) {
+    const event = third === 'event' && /^\d+$/.test(fourth ?? '') ? { event: Number(fourth) } : {};
+    return { view: 'incident', number: Number(second), ...event };
+  }
   if (first === 'scenario' && second !== undefined) return { view: 'scenario', id: second };
   return { view: PLAIN.find((view) => view === first) ?? 'overview' };
 }
@@ -27,7 +30,7 @@ export function addressOf(route: Route): string {
       if ((route.step ?? 0) > 0) return `#/failure/${route.number}/step/${route.step}`;
       return `#/failure/${route.number}${route.event < 0 ? '' : `/event/${route.event}`}`;
     case 'incident':
-      return `#/incident/${route.number}`;
+      return `#/incident/${route.number}${route.event === undefined ? '' : `/event/${route.event}`}`;
     case 'scenario':
       return `#/scenario/${encodeURIComponent(route.id)}`;
     default:

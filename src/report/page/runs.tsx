@@ -1,16 +1,20 @@
-import type { ReportModel } from '../model.ts';
+import { durationText } from '../clients/duration.ts';
+import type { ReportRun } from '../model.ts';
+import type { PageModel } from '../overview.ts';
 import { useKept } from './kept.ts';
+import { groupName } from './names.ts';
 import { Choice, Search, Section, ShellLine, Table, useFirst, Verdict } from './parts.tsx';
-import { countOf, durationOf, grouped, matches } from './words.ts';
+import { addressOf } from './route.ts';
+import { countOf, grouped, matches } from './words.ts';
 
 /** Single runs, worst first. */
-export function Runs({ model }: { model: ReportModel }) {
+export function Runs({ model }: { model: PageModel }) {
   const [search, setSearch] = useKept('runs search', '');
   const [verdict, setVerdict] = useKept('runs verdict', '');
   const found = model.runs.filter(
     (run) =>
       (verdict === '' || run.verdict === verdict) &&
-      matches(search, `${run.scenario} ${run.variant} ${run.profile} ${run.seed} ${run.signature} ${run.explanation}`),
+      matches(search, `${run.scenario} ${groupName(model, run)} ${run.seed} ${run.signature} ${run.explanation}`),
   );
   const { first, more } = useFirst('runs', found);
   return (
@@ -27,19 +31,18 @@ export function Runs({ model }: { model: ReportModel }) {
         {first.map((run) => (
           <tr key={run.id}>
             <td>
-              <b>{run.scenario}</b>
-              <div class="quiet">
-                {run.variant} · {run.profile}
-              </div>
+              <b>{groupName(model, run)}</b>
             </td>
             <td class="number">{run.derived ?? run.seed}</td>
             <td>
               <Verdict verdict={run.verdict} expected={run.expected} />
               {run.reason === '' ? null : <div class="quiet">{run.reason}</div>}
             </td>
-            <td>{run.explanation}</td>
+            <td>
+              <Why run={run} model={model} />
+            </td>
             <td class="number">{grouped(run.events)}</td>
-            <td class="number">{durationOf(run.virtualUs)}</td>
+            <td class="number">{durationText(run.virtualUs)}</td>
             <td>
               <ShellLine line={run.replay} />
             </td>
@@ -49,4 +52,14 @@ export function Runs({ model }: { model: ReportModel }) {
       {more}
     </Section>
   );
+}
+
+/** A report shows one run of each failure. Where several failures have the signature of another run, the link leads to their list. */
+function Why({ run, model: { signatures, failures } }: { run: ReportRun; model: PageModel }) {
+  const own = signatures.findIndex(({ detail }) => detail?.run.id === run.id);
+  const alike = [...signatures.keys()].filter((place) => signatures[place]!.signature === run.signature);
+  if (alike.length === 0) return <>{run.explanation}</>;
+  const place = own < 0 && alike.length === 1 ? alike[0]! : own;
+  const to = addressOf(place < 0 ? { view: 'failures' } : { view: 'failure', number: place + 1, event: -1 });
+  return <a href={to}>{own < 0 ? run.explanation : failures[own]!.symptom}</a>;
 }

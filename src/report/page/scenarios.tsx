@@ -1,14 +1,17 @@
-import type { ReportModel, ReportScenario } from '../model.ts';
+import { durationText } from '../clients/duration.ts';
+import type { ReportScenario } from '../model.ts';
+import type { PageModel } from '../overview.ts';
 import { RecoveryChart } from './charts.tsx';
 import { Incidents } from './incident.tsx';
 import { useKept } from './kept.ts';
+import { groupName } from './names.ts';
 import { Search, Section, Table, WithCode } from './parts.tsx';
 import { addressOf } from './route.ts';
-import { countOf, durationOf, grouped, matches } from './words.ts';
+import { countOf, grouped, matches, sentenceOf } from './words.ts';
 
 type Page = ReportScenario['page'];
 
-export function Scenarios({ model }: { model: ReportModel }) {
+export function Scenarios({ model }: { model: PageModel }) {
   const [search, setSearch] = useKept('scenarios search', '');
   const rows = model.scenarios.filter(({ page }) => matches(search, `${page.id} ${page.title} ${page.severity}`));
   return (
@@ -28,10 +31,10 @@ export function Scenarios({ model }: { model: ReportModel }) {
             </td>
             <td>{page.severity}</td>
             <td class="number">{grouped(recovery.count)}</td>
-            <td class="number">{durationOf(recovery.medianUs)}</td>
-            <td class="number">{durationOf(recovery.p95Us)}</td>
-            <td class="number">{durationOf(recovery.maxUs)}</td>
-            <td class="number">{recovery.targetUs === 0 ? 'none' : durationOf(recovery.targetUs)}</td>
+            <td class="number">{durationText(recovery.medianUs)}</td>
+            <td class="number">{durationText(recovery.p95Us)}</td>
+            <td class="number">{durationText(recovery.maxUs)}</td>
+            <td class="number">{recovery.targetUs === 0 ? 'none' : durationText(recovery.targetUs)}</td>
             <td class="number">{grouped(recovery.overTarget)}</td>
           </tr>
         ))}
@@ -41,7 +44,7 @@ export function Scenarios({ model }: { model: ReportModel }) {
 }
 
 /** The page of one scenario: what breaks, what one sees, what one types, how it ended. */
-export function Scenario({ model, id }: { model: ReportModel; id: string }) {
+export function Scenario({ model, id }: { model: PageModel; id: string }) {
   const found = model.scenarios.find(({ page }) => page.id === id);
   if (found === undefined) return <p>This report has no scenario {id}.</p>;
   const { page } = found;
@@ -97,14 +100,14 @@ export function Scenario({ model, id }: { model: ReportModel; id: string }) {
   );
 }
 
-function Outcome({ model, found: { page, recovery } }: { model: ReportModel; found: ReportScenario }) {
+function Outcome({ model, found: { page, recovery } }: { model: PageModel; found: ReportScenario }) {
   const groups = model.groups.filter(({ scenario }) => scenario === page.id);
   return (
     <Section title="How it ended here">
       <ul>
         {groups.map((group) => (
           <li key={`${group.variant} ${group.profile}`}>
-            {group.variant}, {group.profile}: {grouped(group.passed)} passed, {grouped(group.failed)} failed,{' '}
+            {sentenceOf(groupName(model, group))}: {grouped(group.passed)} passed, {grouped(group.failed)} failed,{' '}
             {grouped(group.inconclusive)} inconclusive of {countOf(group.runs, 'run')};{' '}
             {group.unexpected === 0 ? 'all as expected' : `${grouped(group.unexpected)} not as expected`}
           </li>
@@ -115,10 +118,10 @@ function Outcome({ model, found: { page, recovery } }: { model: ReportModel; fou
       ) : (
         <>
           <p>
-            From alert to recovery over {countOf(recovery.count, 'run')}: median {durationOf(recovery.medianUs)}, 95 of
-            100 within {durationOf(recovery.p95Us)}, longest {durationOf(recovery.maxUs)}
+            From alert to recovery over {countOf(recovery.count, 'run')}: median {durationText(recovery.medianUs)}, 95
+            of 100 within {durationText(recovery.p95Us)}, longest {durationText(recovery.maxUs)}
             {recovery.targetUs > 0
-              ? `; target ${durationOf(recovery.targetUs)}, ${grouped(recovery.overTarget)} over it`
+              ? `; target ${durationText(recovery.targetUs)}, ${grouped(recovery.overTarget)} over it`
               : '; no target'}
             . {recovery.without > 0 ? `${countOf(recovery.without, 'run')} without such a time.` : ''}
           </p>
@@ -182,7 +185,7 @@ function List({ items }: { items: readonly string[] }) {
 }
 
 /** Procedures that fail when they are followed to the letter. */
-export function RunbookFindings({ model }: { model: ReportModel }) {
+export function RunbookFindings({ model }: { model: PageModel }) {
   return (
     <Section title="Procedures that fail when they are followed to the letter">
       <p class="quiet">

@@ -23,11 +23,16 @@ const SHORTEST_US = 20;
 export function startRange({ trace: { records, messages }, chain }: ReportDetail, failedUs: number): Range {
   const last = failedUs < 0 ? (records.at(-1)?.atUs ?? 1) : failedUs;
   const chained = new Set(chain);
-  const sent = messages.filter((each) => chained.has(each.sentIndex) && chained.has(each.endIndex)).slice(-FIRST_HOPS);
+  // The chain ends where the check has fired, which may be long after the last step.
+  const earlier = messages.filter(({ sentUs }) => sentUs <= last);
+  const sent = earlier.filter((each) => chained.has(each.sentIndex) && chained.has(each.endIndex)).slice(-FIRST_HOPS);
   const place = records.findLastIndex(({ atUs }) => atUs <= last);
-  const fromUs = sent[0]?.sentUs ?? records[Math.max(0, place - FIRST_RECORDS)]?.atUs ?? 0;
-  const pad = Math.max(SHORTEST_US, Math.ceil((last - fromUs) * 0.15));
-  return { fromUs: fromUs - pad, toUs: last + pad };
+  const wantedUs = sent[0]?.sentUs ?? records[Math.max(0, place - FIRST_RECORDS)]?.atUs ?? 0;
+  // A node that fails by itself may have had no message for long. The nearest one is then shown too.
+  const nearestUs = (earlier.at(-1) ?? messages[0])?.sentUs ?? last;
+  const [fromUs, toUs] = [Math.min(wantedUs, nearestUs, last), Math.max(nearestUs, last)];
+  const pad = Math.max(SHORTEST_US, Math.ceil((toUs - fromUs) * 0.15));
+  return { fromUs: fromUs - pad, toUs: toUs + pad };
 }
 
 /** The records just before and after a moment. */

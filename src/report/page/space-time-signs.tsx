@@ -1,7 +1,8 @@
+import { durationText } from '../clients/duration.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceMessage } from '../trace-model.ts';
 import type { ArrowShown, Range } from './space-time-layout.ts';
-import { durationOf, momentOf } from './words.ts';
+import { momentOf } from './words.ts';
 
 interface SignsProps {
   readonly detail: ReportDetail;
@@ -130,6 +131,6 @@ function Upright(props: { atUs: number; range: Range; place: (us: number) => num
 function messageText(message: TraceMessage, nameOf: (host: number) => string): string {
   const { kind, detail, from, to, sentUs, endUs, fate, cause } = message;
   const end =
-    endUs < 0 ? 'never handled (under way, or its host was down)' : `${fate} after ${durationOf(endUs - sentUs)}`;
+    endUs < 0 ? 'never handled (under way, or its host was down)' : `${fate} after ${durationText(endUs - sentUs)}`;
   return `${kind} from ${nameOf(from)} to ${nameOf(to)}, sent at ${momentOf(sentUs)}, ${end}${cause === '' ? '' : ` (${cause})`}: ${detail}`;
 }

@@ -1,4 +1,5 @@
 import { type Dispatch, type StateUpdater, useEffect, useMemo, useState } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceHost } from '../trace-model.ts';
 import { chainPlaces } from './chain.ts';
@@ -16,7 +17,7 @@ import {
 } from './space-time-layout.ts';
 import { Signs } from './space-time-signs.tsx';
 import { useWheel } from './wheel.ts';
-import { countOf, durationOf, momentOf } from './words.ts';
+import { countOf, momentOf } from './words.ts';
 
 const LANE = 30;
 const LEFT = 130;
@@ -190,7 +191,7 @@ function Controls({ range, setRange, chainOnly, setChainOnly, detail, onFailure 
         <input type="checkbox" checked={chainOnly} onChange={() => setChainOnly(!chainOnly)} /> only the causal chain (
         {chained})
       </label>
-      <span class="quiet">{durationOf(Math.round(range.toUs - range.fromUs))} shown</span>
+      <span class="quiet">{durationText(Math.round(range.toUs - range.fromUs))} shown</span>
     </div>
   );
 }

@@ -1,17 +1,20 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Explanation, Step } from '../explanation.ts';
+import type { ListedFailure } from '../overview.ts';
 import { isForPage } from './keys.ts';
 import { secondsOf } from './words.ts';
 
 interface StepsProps {
   readonly explanation: Explanation;
+  /** What stands below each step. */
+  readonly lines: ListedFailure['stepLines'] | undefined;
   /** From 1; 0 for a cursor before the first step. */
   readonly current: number;
   readonly onChoose: (step: number) => void;
 }
 
 /** The numbered steps. A click, or `n` and `p`, moves the cursor of all panels to one. */
-export function Steps({ explanation: { steps, brief }, current, onChoose }: StepsProps) {
+export function Steps({ explanation: { steps, brief }, lines, current, onChoose }: StepsProps) {
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent) => {
@@ -27,7 +30,7 @@ export function Steps({ explanation: { steps, brief }, current, onChoose }: Step
       {steps.map((step, index) => (
         <li key={index} class={step.kind} aria-current={index + 1 === current ? 'step' : undefined}>
           <button type="button" onClick={() => onChoose(index + 1)}>
-            <StepWords step={step} number={index + 1} />
+            <StepWords step={step} details={lines?.[index] ?? step.details} number={index + 1} />
           </button>
         </li>
       ))}
@@ -35,17 +38,14 @@ export function Steps({ explanation: { steps, brief }, current, onChoose }: Step
   );
 }
 
-function StepWords({ step, number }: { step: Step; number: number }) {
-  const { atUs, actor, text, details, source, mark, jump, event } = step;
+function StepWords({ step, details, number }: { step: Step; details: readonly string[]; number: number }) {
+  const { atUs, actor, text, source, mark, jump } = step;
   return (
     <>
       <span class="ordinal">{number}</span>
       <span class="who">
         <b>{actor}</b> {source === undefined ? null : <span class="source">{source}</span>}
-        <span class="when">
-          {secondsOf(atUs)}
-          {event < 0 ? '' : `, event ${event}`}
-        </span>
+        <span class="when">{secondsOf(atUs)}</span>
       </span>
       <span class="what">
         {text} {mark === undefined ? null : <b class="bad">← {mark}</b>}

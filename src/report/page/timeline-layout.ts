@@ -90,7 +90,7 @@ export function lanesOf(trace: TraceModel, endUs: number, place: (us: number) =>
 }
 
 /** As few rows as hold the bars with their names. The last row takes what is left, without names. */
-export function packed(label: string, bars: readonly Bar[], rightEdge: number): Lane[] {
+export function packed(label: string, bars: readonly Bar[], rightEdge: number, rowsMax = ROWS_MAX): Lane[] {
   const rows: { bars: Bar[]; endX: number }[] = [];
   for (const plain of bars) {
     const extra = plain.labelAt === 'inside' || plain.span.kind === 'pending' ? 0 : plain.label.length * LETTER + 8;
@@ -99,7 +99,7 @@ export function packed(label: string, bars: readonly Bar[], rightEdge: number): 
     const [fromX, endX] = isLeft ? [bar.x - extra, bar.x + bar.width] : [bar.x, bar.x + bar.width + extra];
     const free = rows.find((row) => row.endX <= fromX + 0.5);
     if (free !== undefined) Object.assign(free, { bars: [...free.bars, bar], endX });
-    else if (rows.length < ROWS_MAX) rows.push({ bars: [bar], endX });
+    else if (rows.length < rowsMax) rows.push({ bars: [bar], endX });
     else rows.at(-1)?.bars.push(plain);
   }
   return rows.map((row, index) => ({ label: index === 0 ? label : '', bars: row.bars }));

@@ -1,11 +1,12 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
+import { durationText } from '../clients/duration.ts';
 import type { Odds, Step } from '../explanation.ts';
 import type { ReportDetail } from '../model.ts';
 import type { TraceModel, TraceSpan } from '../trace-model.ts';
 import { type Cursor, failedUsOf, periodOfSteps } from './cursor.ts';
 import { Names, useSideways } from './sideways.tsx';
 import { type Bar, type Fold, foldedScale, LETTER, lanesOf } from './timeline-layout.ts';
-import { countOf, durationOf, momentOf } from './words.ts';
+import { countOf, momentOf } from './words.ts';
 
 export const ROW = 18;
 const WIDTH = 900;
@@ -96,7 +97,7 @@ function Axis(props: { folds: readonly Fold[]; place: Place; endUs: number; top:
         <g key={fromUs} class="fold">
           <rect x={place(fromUs)} y={top} width={place(toUs) - place(fromUs)} height={bottom - top} />
           <text x={(place(fromUs) + place(toUs)) / 2} y={bottom + 26} text-anchor="middle">
-            ‹ {durationOf(toUs - fromUs)} ›
+            ‹ {durationText(toUs - fromUs)} ›
           </text>
         </g>
       ))}
@@ -193,7 +194,7 @@ export function Span({ bar, y, onShow }: { bar: Bar; y: number; onShow: (span: T
 export function spanText(span: TraceSpan, trace: TraceModel): string {
   const host = trace.hosts.find((each) => each.host === span.host)?.name;
   const where = host === undefined ? '' : ` on ${host}`;
-  const when = `${momentOf(span.fromUs)} to ${momentOf(span.toUs)} (${durationOf(span.toUs - span.fromUs)})`;
+  const when = `${momentOf(span.fromUs)} to ${momentOf(span.toUs)} (${durationText(span.toUs - span.fromUs)})`;
   if (span.kind === 'down' && span.host < 0) return `${span.name}: ${span.detail}, ${when}`;
   if (span.kind === 'view' && span.host < 0) return `${span.name} reports that it leads, ${when}`;
   const nameOf = (number: string): string => trace.hosts[Number(number)]?.name ?? `host ${number}`;

@@ -1,6 +1,7 @@
+import { durationText } from '../clients/duration.ts';
 import type { PageModel, Verdict } from '../overview.ts';
 import { ShellLine } from './parts.tsx';
-import { countOf, durationOf, grouped, sentenceOf } from './words.ts';
+import { countOf, grouped, sentenceOf } from './words.ts';
 
 const SIGNS = { passed: '✓', failed: '✗', inconclusive: '?' } as const;
 
@@ -17,7 +18,7 @@ export function VerdictBanner({ verdict, totals }: { verdict: Verdict; totals: P
       <p>
         {totals.runs === 0
           ? 'No run has ended.'
-          : `${countOf(totals.runs, 'run')}, with ${durationOf(totals.virtualUs)} of simulated time: ${counts.join(', ')}.`}
+          : `${countOf(totals.runs, 'run')}, with ${durationText(totals.virtualUs)} of simulated time: ${counts.join(', ')}.`}
       </p>
     </div>
   );

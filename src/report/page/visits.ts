@@ -80,6 +80,7 @@ function stand(route: Route, left: number | undefined): void {
   const named = route.view === 'failure' && route.event >= 0;
   if (left === undefined && named) document.querySelector('.events')?.scrollIntoView({ block: 'center' });
   else scrollTo(0, left ?? 0);
+  if (left === undefined) document.querySelector('.course [aria-current]')?.scrollIntoView({ block: 'center' });
   // On a narrow screen, the list of steps is as long as it needs and scrolls with the page.
   if (left === undefined && route.view === 'failure' && (route.step ?? 0) > 0)
     document.querySelector('.steps [aria-current]')?.scrollIntoView({ block: 'nearest' });

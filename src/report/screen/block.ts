@@ -1,13 +1,13 @@
 /** A failure on the terminal: the block that all commands show. */
 import { countText } from '../../plan/count-text.ts';
 import { inFunction } from '../../plan/site-words.ts';
-import { groupedByCause } from '../causes.ts';
+import { groupedByCause, headedCause } from '../causes.ts';
 import { type BriefStep, explanationLines, secondsText, toneOf } from '../explanation.ts';
 import type { FailureDocument } from '../failure.ts';
 import { widthOf } from '../fitted-table.ts';
 import { logsAroundLines } from '../logs-around.ts';
 import type { Painter } from '../paint.ts';
-import { COLUMNS, clipped, GAP, type Part, row, shownText, table, within } from './parts.ts';
+import { COLUMNS, clipped, GAP, list, type Part, row, shownText, table, within } from './parts.ts';
 
 /** A failure, with what one command knows about it. */
 export interface ShownFailure {
@@ -27,21 +27,23 @@ export interface ShownFailure {
 
 /** One entry for each cause, which the first of its failures stands for. */
 export function entriesOf(failures: readonly ShownFailure[]): ShownFailure[] {
-  const groups = groupedByCause(failures, ({ document }) => document.explanation?.cause);
+  const groups = groupedByCause(failures, ({ document }) => headedCause(document.explanation));
   return groups.map(([first, ...others]) => ({ ...first!, others }));
 }
 
 /** Each keeps its hash, because a fix or an accepted entry may hold for one symptom only. */
-export function symptomParts({ others = [] }: ShownFailure): Part[] {
-  return others.flatMap(({ document: { id, symptom }, remarks = [] }, index) =>
-    row(index === 0 ? 'Also as' : '', [`${id} (${remarks[0] ?? 'seen once'}): ${symptom}`], { rank: 'fact', most: 2 }),
-  );
+export function symptomParts({ document, others = [] }: ShownFailure): Part[] {
+  return others.flatMap(({ document: { id, symptom }, remarks = [] }, index) => {
+    const text = `${id} (${remarks[0] ?? 'seen once'})${symptom === document.symptom ? '' : `: ${symptom}`}`;
+    return row(index === 0 ? 'Also as' : '', [text], { rank: 'fact', most: 2 });
+  });
 }
 
 const ACTOR_WIDTH_MAX = 12;
 const SOURCE_WIDTH_MAX = 32;
 const MARK_WIDTH_MAX = 30;
 const STEP_LINES_MAX = 2;
+const ROUND_LINES_MAX = 5;
 
 const padded = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
 const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(widthOf));
@@ -111,18 +113,17 @@ export function blockParts(
     ...(objects ?? []).flatMap((line, at) =>
       row(at === 0 ? 'Objects' : '', [line], { rank: 'fact', least: 1, most: 2 }),
     ),
-    ...row('Faults', faults, { rank: 'fact', least: 0, most: 3 }),
+    ...list('Round', faults, ROUND_LINES_MAX),
     ...row('Run', [id === '' ? run : `${id} (${run})`, ...plainRemarks, others], { rank: 'limit' }),
   ];
 }
 
 /** For `--verbose`: the long form, with all details, stacks and notes. */
 export function wholeBlock({ label, document, remarks = [], test }: ShownFailure, paint: Painter): string[] {
-  const { explanation, symptom, faults = [], id, run } = document;
+  const { explanation, symptom, id, run } = document;
   return [
     shownText([`${label} ${id} (${run})`, ...remarks].join('; ')),
     ...(explanation === undefined ? [shownText(symptom)] : explanationLines(explanation, paint)),
-    ...faults.map(shownText),
     ...(test === undefined ? [] : [`To test its causes: ${shownText(test)}`]),
     '',
   ];

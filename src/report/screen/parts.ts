@@ -93,6 +93,19 @@ export function row(label: string, list: readonly (string | false | undefined)[]
   return [{ rank, least, most: Math.min(most, heightOf(items.length)), lines }];
 }
 
+/** A label with one line for each item. The last ones stay, and those for which there is no room are counted. */
+export function list(label: string, items: readonly string[], most: number): Part[] {
+  const lines = (count: number): string[] => {
+    const left = items.length - count;
+    return items.slice(left).map((item, index) => {
+      const tail = index === 0 && left > 0 ? ` (and ${left} before it)` : '';
+      const [text] = within(shownText(item), COLUMNS - LABEL_WIDTH, 1, tail);
+      return (index === 0 ? label : '').padEnd(LABEL_WIDTH) + text;
+    });
+  };
+  return items.length === 0 ? [] : [{ rank: 'limit', least: 0, most: Math.min(most, items.length), lines }];
+}
+
 /** A label with lines whose columns must stay in place. */
 export function table(label: string, rowsIn: (width: number) => readonly string[]): Part {
   const lines = rowsIn(COLUMNS - LABEL_WIDTH).map(

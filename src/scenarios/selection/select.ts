@@ -1,6 +1,6 @@
 import { profilesOf } from '../../cluster/registry/profiles.ts';
-import { scenarioNamed } from '../../engine/systems/incidents.ts';
 import type { Expectation } from '../../plan/expected.ts';
+import { scenarioNamed } from '../../plan/incident-names.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { planWithout, type Without } from '../../plan/without.ts';

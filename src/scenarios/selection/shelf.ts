@@ -4,7 +4,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { addedSystems, findSystem, systemIds } from '../../cluster/registry/registry.ts';
-import { IN_MAINTENANCE, INCIDENTS, STORE_INCIDENTS, scenarioNamed } from '../../engine/systems/incidents.ts';
+import { IN_MAINTENANCE, INCIDENTS, STORE_INCIDENTS, scenarioNamed } from '../../plan/incident-names.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';

@@ -1,6 +1,6 @@
 /** Finds scenarios by what they are about, for `list` and for the error about an unknown name. */
 
-import { IN_MAINTENANCE, INCIDENTS } from '../../engine/systems/incidents.ts';
+import { IN_MAINTENANCE, INCIDENTS } from '../../plan/incident-names.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { ScenarioEntry } from './scenario-source.ts';
 

@@ -16,6 +16,7 @@ const REFUSAL = /^([345]\d\d [A-Z]|-[A-Z]+ |\W*(?:ERR|[Ee]rror))/;
 /** Whether a busy server has such events by the thousand. */
 export function isRoutine(event: TraceEvent | undefined): boolean {
   if (event !== undefined && 'excerpt' in event) return event.excerpt === '';
+  if (event?.type === 'failed-call') return event.reason === '';
   return isOfType(event, 'write', 'sync-begin', 'sync-end', 'delay', 'lookup', 'create', 'remove', 'truncate');
 }
 

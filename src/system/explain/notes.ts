@@ -9,7 +9,7 @@ import { masked } from '../../plan/secrets/masking.ts';
 import { eventsOf } from '../../report/explain/events-of.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { type Undone, undoneText } from '../../sim/disk/undone.ts';
-import type { OperationEvent, OutcomeEvent, TraceEvent } from '../../sim/events.ts';
+import type { CodeStack, OperationEvent, OutcomeEvent, TraceEvent } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { mixString } from '../../sim/mix.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -84,13 +84,27 @@ function stateText(state: NodeState): string {
   return [role, termText(standingOf(state)), ...numbers.map((pair) => pair.join(' '))].filter(Boolean).join(', ');
 }
 
-export function noteState({ trace, nowUs }: World, host: number, state: NodeState, before: NodeState): void {
+export function noteState(
+  { trace, nowUs }: World,
+  host: number,
+  state: NodeState,
+  before: NodeState,
+  stackOf?: () => CodeStack,
+): void {
   if (!trace.recording) return;
   const { role, commit_number: commit, op_number: op, voters } = state;
   const text = stateText(state);
   // A change of voters needs a note of its own, or a step would have the time of the next other change.
   if (text !== stateText(before) || `${voters?.toSorted()}` !== `${before.voters?.toSorted()}`)
-    trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, ...standingOf(state), commit, op, voters });
+    trace.note(nowUs, host, `reports ${text}`, {
+      type: 'state',
+      role,
+      ...standingOf(state),
+      commit,
+      op,
+      voters,
+      stack: stackOf?.(),
+    });
 }
 
 const leadsText = (standing: Standing): string => `leads${termText(standing, ' in ')}`;

@@ -5,9 +5,9 @@
 import type { DisksKey } from '../../campaign/workers/known-systems.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
-import { INCIDENTS } from '../../engine/systems/incidents.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { makesFirstBoot, makesFirstBootInIncident } from '../../plan/first-boot.ts';
+import { INCIDENTS } from '../../plan/incident-names.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { MS } from '../../sim/time.ts';

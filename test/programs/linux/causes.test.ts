@@ -57,7 +57,7 @@ it('ends at the first fatal line, and blames a fault and a file only after runs 
   const faults = [burst(100, 30), fault('host.power-loss', 700), fault('process.crash', 2_700, { target: ALL })];
   const { system, run, recorded, text } = await failure('snapshot-not-synced', faults);
   expect(text).toMatch(
-    /^n1 first failed at \S+ s \(FATAL the snapshot is corrupt\)\. In the end, .* It failed in load_snapshot/,
+    /^n1 failed at its start: .*\nn1 first failed at \S+ s \(FATAL the snapshot is corrupt\)\. In the end, .* It failed in load_snapshot/,
   );
   expect(text).toMatch(
     /snapshot.tmp, in save_snapshot.*<- no fsync yet.*fault host.power-loss.*FATAL.*such exits followed/s,
@@ -89,7 +89,7 @@ it('says which node has stopped advancing, when, and what hit it last', async ()
   const faults = [fault('host.down', 100, { target: FOLLOWER, durationUs: 1_500_000 }), burst(150, 70)];
   const { text } = await failure('transfer-never-retried', faults);
   expect(text).toMatch(
-    /^(n\d) stopped advancing at .*\1 +power loss.*fault host.down.*sending the snapshot at \d+ to \1/s,
+    /^[^\n]+\n(n\d) stopped advancing at .*\1 +power loss.*fault host.down.*sending the snapshot at \d+ to \1/s,
   );
 });
 

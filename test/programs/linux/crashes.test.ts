@@ -305,7 +305,9 @@ it('the steps of a node that stays down show the mildest fault, the restart, a r
   const { message } = await explore(defined, { seeds: 1, shrinkRuns: 8, shrinkMs: 180_000, reports: scratch() }).catch(
     (error) => error,
   );
-  expect(message).toMatch(/process.terminate.*fails: "ERROR cannot join: already a member target=raft.*exits with 1/s);
+  expect(message).toMatch(
+    /process.terminate.*fails with exit code 1: "ERROR cannot join: already a member target=raft.*exits with 1/s,
+  );
   expect(message).not.toMatch(/power|n1 is down|\[2m|timestamp/);
 });
 

@@ -60,7 +60,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
 
   it.each([
     ['sync-error-ignored', /fsync of \S+ fails: EIO.*<- (disk error|after the error)/s],
-    ...sweep([], [['truncation-leaves-segments', /writes \d+\.wal.*fails: "FATAL/s]]),
+    ...sweep([], [['truncation-leaves-segments', /writes \d+\.wal.*fails with [^:]+: "FATAL/s]]),
   ])('explains %s by what had happened to the files', async (bug, step) => {
     const cwd = storeWith(bug);
     const fails = async (seed: string) =>

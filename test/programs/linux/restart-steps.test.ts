@@ -39,7 +39,7 @@ it('a report has the steps of a replay, which leave out an exit that the first b
     const findings = recorded.result.findings.map((finding) => ({ ...finding, site }));
     const { steps } = explainRun(system, { ...recorded, result: { ...recorded.result, findings } })!;
     const text = steps.flatMap((step) => [stepText(step), ...step.details]).join('\n');
-    expect(text).toMatch(/killed; back at.*process.crash.*fails: "ERROR cannot join".*exits with 1/s);
+    expect(text).toMatch(/killed; back at.*process.crash.*fails with exit code 1: "ERROR cannot join".*exits with 1/s);
     expect(text).not.toMatch(/not up yet|stacktrace/);
   }
 });

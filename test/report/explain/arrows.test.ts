@@ -108,7 +108,7 @@ describe('a node that loses an unsynced write in a power loss', () => {
     ]);
 
   it('is not blamed for a stale read of a value that a majority has kept', () => {
-    expect(heldBy(N1, N3)).toMatch(/n2: writes wal\n/);
+    expect(heldBy(N1, N3)).not.toContain('n2: writes wal');
     expect(heldBy(N1, N3)).not.toMatch(/<- .*sync/);
   });
 

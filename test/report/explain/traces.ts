@@ -90,7 +90,11 @@ export const leads = (ms: number, host: number, term: number, more = {}): Row[] 
 export const fault = (ms: number, host: number, kind: string, params = {}): Row => [
   ms,
   host,
-  { type: 'fault', hosts: [host], fault: { label: `round/${ms}`, kind, durationUs: 0, params } },
+  {
+    type: 'fault',
+    hosts: [host],
+    fault: { label: `round/${ms}`, purpose: 'inner', round: 'round', kind, durationUs: 0, params },
+  },
 ];
 export const restarts = (ms: number, host: number): Row[] => [
   [ms, host, { type: 'stop', cause: 'power-loss' }],

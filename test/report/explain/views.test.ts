@@ -70,7 +70,7 @@ function expectSteps(view: string, shown: readonly string[], { brief }: Explanat
 it('a failure has one list of steps, and what has no room in it is among their details', () => {
   const { steps, brief } = made();
   expect(brief!.steps.map(({ stack, plannedAs, ...step }) => step)).toEqual(
-    steps.map(({ details, event, host, operation, ...step }) => step),
+    steps.map(({ details, event, host, operation, states, ...step }) => step),
   );
   expect(steps.map(({ text }) => text)).toContain(`"${OWN_WORDS}"`);
   expect(steps).toHaveLength(10);

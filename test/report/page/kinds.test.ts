@@ -142,7 +142,7 @@ describe('what the commands write opens in Chromium', () => {
     });
     expect(code).toBe(1);
     const { page, heard } = await opened(join(at, 'out', 'report.html'));
-    expect(await page.locator('h1').textContent()).toBe('✗ Gate failed: a test');
+    expect(await page.locator('h1').textContent()).toMatch(/^✗ Gate FAILED: 1 failure, so commit c0ffee does not meet/);
     expect(await page.locator('.card').first().textContent()).toMatch(/^new .*npx firedrill replay/);
     for (const part of await page.locator('nav a').allTextContents()) {
       await page.locator('nav a', { hasText: new RegExp(`^${part}$`) }).click();

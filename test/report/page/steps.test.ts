@@ -93,7 +93,7 @@ describe('the steps of a failure', () => {
     await page.getByRole('button', { name: 'power loss' }).click();
     await soon(panels).toMatch(/power loss on node1 \| node1down$/);
     await page.goBack();
-    await soon(() => page.locator('.steps [aria-current]').textContent()).toContain('event 10acknowledges');
+    await soon(() => page.locator('.steps [aria-current]').textContent()).toContain('5.000 sacknowledges');
 
     await page.getByLabel('Search the output').fill('node1 stores');
     await soon(() => page.locator('.filters [role=status]').textContent()).toBe('1 of 2 lines');
@@ -201,8 +201,8 @@ describe('the steps of a failure', () => {
     const rows = [{ label: 'Caveats', items: ['one', 'another'] }];
     const gate = { verdict: 'passed', policy: 'gate.yaml', policySha256: 'ab', reasons: [] } as const;
     const { page } = await opened({ ...model, kind: 'gate', gate, rows });
-    expect(await page.locator('main section', { hasText: 'What was tested' }).textContent()).toMatch(
-      /^What was testedCaveats: one; another$/,
+    expect(await page.locator('main section', { hasText: 'What this verdict leaves out' }).textContent()).toMatch(
+      /^What this verdict leaves outCaveats: one; another$/,
     );
   });
 });

@@ -28,7 +28,7 @@ describe.skipIf(!present)('the terminal view in tmux', () => {
 
   it('opens on the steps, jumps to one, goes to the failure and back, resizes, lists its keys, and gives the terminal back', async () => {
     open(80, 24);
-    await shows(/scn1-a-systemd literal seed 1 .* FAILED INV-.*\nAfter /);
+    await shows(/scn1-a-systemd with the runbook as written, seed 1 .* FAILED INV-.*\nAfter /);
     await shows(/^> 1\. /m);
     type('Down', 'Down');
     await shows(/^> 3\. /m);

@@ -7,6 +7,7 @@ import { startedAs } from '../../../campaign/started-as.ts';
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
 import type { CrashPointCount } from '../../../plan/crash-point-sum.ts';
+import { groupWords } from '../../../plan/run-name.ts';
 import { shardText } from '../../../plan/shard.ts';
 import { medianUs } from '../../../report/service-times.ts';
 import { NamedOutcomes } from '../../totals/named-outcomes.ts';
@@ -69,20 +70,15 @@ function missingRuns({ required, runs, systems = [] }: GateEvidence, isKnown: (r
   return required.flatMap(({ scenario, variant, profile }) => {
     const own = runs.filter((run) => run.scenario === scenario && run.variant === variant && run.profile === profile);
     if (own.some((run) => run.verdict !== 'inconclusive' && !isKnown(run))) return [];
+    const name = groupWords({ scenario, variant, profile });
     const known = own.find(isKnown);
     if (known !== undefined)
-      return [
-        reason(
-          'required-run-missing',
-          `${scenario} ${variant} ${profile}: no run got past a known failure`,
-          known.again,
-        ),
-      ];
+      return [reason('required-run-missing', `${name}: no run got past a known failure`, known.again)];
     const why =
       own.length === 0
         ? 'did not run'
         : `${countText(own.length, 'run')}, all inconclusive (${own[0]!.reason})${whyOf(own[0]!)}`;
-    return [reason('required-run-missing', `${scenario} ${variant} ${profile}: ${why}`, own[0]?.again ?? null)];
+    return [reason('required-run-missing', `${name}: ${why}`, own[0]?.again ?? null)];
   });
 }
 

@@ -19,7 +19,7 @@ const WAKE_US_MAX = 2 * MS;
 const CORK_US = 200 * MS;
 const CORKED =
   'a program left data under TCP_CORK or MSG_MORE. They were sent at once, and Linux may hold them for 200 ms.';
-const HELD = 'the address is already in use by an earlier connection, for up to a minute. SO_REUSEADDR allows it.';
+const HELD = 'is already in use by an earlier connection for up to a minute, and SO_REUSEADDR is not set';
 const DEFERRED = 'a server with TCP_DEFER_ACCEPT spoke first. Linux delays such a connection until the client sends.';
 
 const covers = (one: string, other: string): boolean =>
@@ -71,7 +71,7 @@ export class TcpSocket extends Socket implements StreamEvents {
       both(other, 'SO_REUSEPORT') || (both(other, 'SO_REUSEADDR') && !other.backlog);
     if (!this.othersAt({ address, port }).every(mayShare)) fail('EADDRINUSE');
     if (port !== 0 && this.isHeldByConnection({ address, port })) {
-      this.owner.launch.note(`cannot bind port ${port}: ${HELD}`);
+      this.owner.steps?.refuses(`port ${port} ${HELD}`);
       fail('EADDRINUSE');
     }
     this.local = { address, port: port || sockets.freePort() };

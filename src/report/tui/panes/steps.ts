@@ -1,4 +1,12 @@
-import { type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
+import {
+  type Explanation,
+  FAULTS_TITLE,
+  headlineOf,
+  linesBelow,
+  type Step,
+  secondsText,
+  stepText,
+} from '../../explanation.ts';
 import { type LogsAround, logsAroundLines } from '../../logs-around.ts';
 import { cellText, type Line, line, ruled, type Tone } from '../line.ts';
 import { contradictingRows } from '../recording/contradiction.ts';
@@ -20,14 +28,14 @@ export function stepsLines(
   width: number,
   { contradiction = [], otherBuild = '' }: Partial<RecordingFacts> = {},
 ): Line[] {
-  const { brief, headline, steps, notes } = explanation;
+  const { brief, steps, notes } = explanation;
   const timeWidth = Math.max(...steps.map(({ atUs }) => secondsText(atUs).length));
   const indent = ' '.repeat(timeWidth + 7);
   const linesOf = (step: Step, index: number, isWhole: boolean): Line[] => {
     const head = `${index === chosen ? '>' : ' '}${String(index + 1).padStart(2)}. ${secondsText(step.atUs).padStart(timeWidth)}  `;
     const tone = index === chosen ? 'cursor' : step.mark ? 'bad' : (TONES[step.kind] ?? 'plain');
     const words = stepText(step);
-    const details = brief === undefined || index === chosen ? step.details : [];
+    const details = brief === undefined || index === chosen ? linesBelow(step) : [];
     const wrap = (text: string): string[] => wrapped(cellText(text), width - indent.length);
     if (!isWhole) return [line(`${head}${cellText(words)}`, tone)];
     return [
@@ -38,17 +46,18 @@ export function stepsLines(
   };
   const top = [
     ...wrapped(cellText(otherBuild), width).map((text) => line(text, 'warn')),
-    ...wrapped(cellText(brief?.symptom ?? headline), width).map((text) => line(text, 'title')),
-    ...[...(brief?.facts ?? []), ...(brief?.faults ?? []).map((fault) => `Fault: ${fault}`)]
-      .flatMap((fact) => wrapped(cellText(fact), width))
-      .map((text) => line(text)),
+    ...wrapped(cellText(headlineOf(explanation)), width).map((text) => line(text, 'title')),
+    ...(brief?.facts ?? []).flatMap((fact) => wrapped(cellText(fact), width)).map((text) => line(text)),
     line(''),
     ...(brief?.objects ?? [])
       .flatMap((request) => wrapped(cellText(request), width))
       .map((text) => line(text, 'quiet')),
     ...(brief?.logs ? logLines(brief.logs, width) : []),
   ];
-  const foot = notes.flatMap((note) => wrapped(cellText(note), width)).map((text) => line(text, 'quiet'));
+  const round = brief?.faults ? [FAULTS_TITLE, ...brief.faults] : [];
+  const foot = [...round, ...notes]
+    .flatMap((note) => wrapped(cellText(note), width))
+    .map((text) => line(text, 'quiet'));
   const whole = steps.map((step, index) => linesOf(step, index, true));
   const spare = height - top.length - whole.flat().length;
   const operationsHeight = Math.max(spare, Math.ceil((height - top.length) * OPERATIONS_SHARE));

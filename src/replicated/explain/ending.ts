@@ -1,0 +1,56 @@
+/** How a node has ended: its status or signal, and the last call that failed before that. */
+import { type Link, RANK } from '../../engine/chain.ts';
+import { readFacts } from '../../plan/finding-facts.ts';
+import { SECOND } from '../../sim/time.ts';
+import { callLink } from './calls.ts';
+import type { Scene } from './scene.ts';
+
+export interface Exit {
+  readonly host: number;
+  readonly startedUs: number;
+  readonly toUs: number;
+  /** The node's error. */
+  readonly words: string;
+  /** It has failed at its start, before it has talked to anybody. */
+  readonly isLocal: boolean;
+}
+
+interface Ending {
+  /** Such as "exit code 1" or "SIGABRT". It is '' if the process goes on without one of its threads. */
+  readonly status: string;
+  readonly failedCall?: Link;
+  /** The call and its error, if the node has given up on that call, and the call was about no file. */
+  readonly gaveUpOn?: string;
+}
+
+/** A call that has failed earlier is only among the details. */
+const RECENT_US = SECOND;
+/** A program that goes on after one of these has only asked whether a file is there. */
+const ANSWERS = ['ENOENT', 'EEXIST'];
+
+function statusOf(scene: Scene, { host, toUs }: Exit): string {
+  const [exit] = scene.on(host, toUs, toUs + RECENT_US, 'exit', 'error-exit');
+  const { code = readFacts(scene.run.finding.args).code, signal = '' } = exit?.event ?? {};
+  return signal || (code === undefined ? '' : `exit code ${code}`);
+}
+
+export function endingOf(scene: Scene, exit: Exit): Ending {
+  const { host, startedUs, toUs, words } = exit;
+  const status = statusOf(scene, exit);
+  const last = scene
+    .on(host, startedUs, toUs, 'failed-call', 'failure', 'file-call', 'network-error')
+    .findLast(({ event }) => event.errno !== undefined);
+  if (last === undefined) return { status };
+  const { event, place, atUs } = last;
+  const goesOn = scene.on(host, atUs, toUs, 'lookup', 'write', 'send', 'answer').some((each) => each.place > place);
+  const isOver = toUs - atUs > RECENT_US || (goesOn && ANSWERS.includes(event.errno!));
+  if (isOver) return { status, failedCall: callLink(scene, last, RANK.aside) };
+  const link = callLink(scene, last, RANK.evidence);
+  if (event.type !== 'failed-call') return { status, failedCall: link };
+  const isReason = !goesOn && event.file === '' && (words === '' || event.reason !== '' || words.includes(event.call));
+  return {
+    status,
+    failedCall: { ...link, isWhole: true, ...(isReason && { afterFaultOn: host }) },
+    ...(isReason && { gaveUpOn: `${event.call} had failed with ${event.errno}` }),
+  };
+}
