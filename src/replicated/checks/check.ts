@@ -19,8 +19,6 @@ export interface Failure extends FailureTraits {
   readonly unserved?: 'cluster' | 'node' | 'reads';
   /** Its explanation does not blame a node for being a few commits behind. */
   readonly ignoresLag?: boolean;
-  /** Its explanation chooses among the moments of all hosts, as that of a service does. */
-  readonly keepsAllMoments?: true;
 }
 
 export type PromiseKey = keyof NonNullable<Definition<unknown>['promises']>;

@@ -10,7 +10,6 @@ const HAS_LEFT: Failure = {
   words: '{on} is reported as removed, although no action has removed it',
   switch: 'allow',
   isAfterWrites: true,
-  keepsAllMoments: true,
 };
 
 /** Some clusters evict a node that was away. In any other, a node that is outside without an action has lost its place. */

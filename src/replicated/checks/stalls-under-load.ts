@@ -33,7 +33,6 @@ const STALLS = {
     words: '{on} served no write for {waitedUs} under load, although no fault was in force',
     switch: 'promises.nodeOutageMs',
     unserved: 'node',
-    keepsAllMoments: true,
     listed: 'a healthy node that served no write under load',
   },
 } as const;

@@ -93,8 +93,7 @@ function installLinks(scene: Scene, { hosts, sinceUs, end }: Chain): Link[] {
 /** Whether a check of firedrill's own has found the nodes at fault, and no check that a user or a scenario has written. */
 export function isOfNodes(run: FailedRun, hasWorkload: boolean): boolean {
   const { property, site } = run.finding;
-  const failure = failureOf(run.finding);
-  if (failure !== undefined && !failure.keepsAllMoments) return true;
+  if (failureOf(run.finding) !== undefined) return true;
   if (Object.values<string>(READY).includes(site) || exitsMeant(run).length > 0) return true;
   const isOfLinux = property === 'INV-NO-EXCEPTION' && run.records.some(({ event }) => event?.type === 'write');
   return hasWorkload && (isOfLinux || OF_WORKLOAD.test(property));
