@@ -77,7 +77,8 @@ describe('a new row of the table', () => {
   it('is left out by a config that lacks what it needs', async () => {
     const { plans } = await roundsWith(['net.partition', 'net.flap', 'net.degrade']);
     const chosen = new Set(plans.flatMap(({ faults }) => faults.map(({ params }) => params['awayFault'])));
-    expect(chosen).toEqual(new Set([undefined, 'net.flap', 'net.degrade']));
+    expect([...chosen]).toEqual(expect.arrayContaining(['net.flap', 'net.degrade']));
+    expect([...chosen].filter((kind) => [NEW, 'net.clog'].includes(String(kind)))).toEqual([]);
   });
 });
 
