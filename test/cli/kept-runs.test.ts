@@ -93,7 +93,7 @@ describe.skipIf(!needs())('a retest', () => {
   });
 
   it('of replay does the same, but neither a gate nor a plain retest takes its runs', async () => {
-    const { err } = await interruptedAfter(3, `replay ${bundle}`);
+    const { err } = await interruptedAfter(3, `replay ${bundle} --jobs 1`);
     expect(err).toMatch(/the first run here .* has passed.*needs about.*made 4 of about/s);
     const { out } = await counted('gate --commit a --jobs 1');
     expect(out.replace(/\s+/g, ' ')).toMatch(/corpus file(?!.*came from an earlier retest)/);
