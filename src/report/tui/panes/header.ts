@@ -27,7 +27,8 @@ function titleParts({ facts }: Recording, title: string): Line {
     facts.reproduced === 'no'
       ? [{ text: ' NOT REPRODUCED: the bundle recorded another run ', tone: 'bad' as const }]
       : [];
-  return [{ text: cellText(title), tone: 'title' }, ...differs];
+  // In 80 columns, this word would push the seed out of the line.
+  return [{ text: cellText(title.replace(/^scenario /, '')), tone: 'title' }, ...differs];
 }
 
 function verdictOf(run: Recording, row: number): Segment {
