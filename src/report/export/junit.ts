@@ -126,9 +126,9 @@ function failureOf(
   if (first === undefined) return [];
   const passedInstead = first.verdict === 'passed';
   // A report explains one run of each failure, which may be one of these.
-  const details = model.signatures.flatMap(({ detail }) =>
+  const details = model.signatures.flatMap(({ detail, replay }) =>
     detail?.explanation && unexpected.some(({ id }) => id === detail.run.id)
-      ? [{ run: detail.run, explanation: detail.explanation }]
+      ? [{ run: detail.run, explanation: detail.explanation, replay }]
       : [],
   );
   const own = details.find(({ run }) => run.id === first.id);
@@ -136,7 +136,13 @@ function failureOf(
   const what = passedInstead ? `passed, although it is expected to fail ${declared}` : (words ?? first.explanation);
   const message = `${unexpected.length} of ${countText(runs, 'run')} did not end as expected; ${runName(first)}: ${what}`;
   const type = passedInstead ? 'unexpected-pass' : first.property;
-  const steps = details.flatMap(({ run, explanation }) => [`${runName(run)}:`, ...explanationLines(explanation), '']);
+  // The steps may be those of a shrunk run, which has a command of its own.
+  const steps = details.flatMap(({ run, explanation, replay }) => [
+    `${runName(run)}:`,
+    ...explanationLines(explanation),
+    ...(replay === null || replay === run.replay ? [] : [`Replay these steps: ${replay}`]),
+    '',
+  ]);
   return [element('failure', { message, type }, [[...steps, ...linesOf(unexpected)].join('\n')])];
 }
 
