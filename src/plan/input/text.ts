@@ -6,7 +6,7 @@
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { attempt } from '../attempt.ts';
-import { declareNames } from '../publishing/knowledge.ts';
+import { declareNames, quoted } from '../publishing/knowledge.ts';
 import { systemReason, UserError } from '../user-error.ts';
 import { InputError, wholeFile } from './diagnostics.ts';
 
@@ -27,6 +27,7 @@ export function readText(path: string, what: string): string {
   }
   // A policy has only names and numbers, which its attestation repeats.
   if (what === 'policy') declareNames(text);
+  if (what === 'runbook') for (const line of text.split('\n')) quoted(line);
   return text;
 }
 

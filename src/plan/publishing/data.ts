@@ -30,7 +30,7 @@ function visitTexts(value: unknown, visit: Visit, key = '', kind: FieldKind = 'w
 function visitFields(value: object, visit: Visit, key: string, kind: FieldKind): void {
   for (const [name, each] of Object.entries(value)) {
     if (kind === 'name') visit(name, kind);
-    const inner = kind === 'words' ? kindOfField(key, name, value) : kind;
+    const inner = kindOfField(key, name, value, kind);
     visitTexts(name === PLAN_JSON ? parsed(each) : each, visit, name, inner);
   }
 }
@@ -49,7 +49,7 @@ export function learnFrom(value: unknown): void {
   visitTexts(value, (text, kind) => {
     if (kind === 'name') declareNames(text);
     else if (kind === 'message') for (const line of text.slice(headOf(text).length).split('\n')) quoted(line);
-    else if (kind !== 'words') quoted(text.replace(LOG_TIME, ''));
+    else if (kind !== 'words') for (const line of text.split('\n')) quoted(line.replace(LOG_TIME, ''));
   });
 }
 
@@ -74,16 +74,16 @@ function publishedLine(line: string): string {
 function closed(value: unknown, key: string, kind: FieldKind): unknown {
   if (isPlan(value)) return publishedPlan(value);
   if (key === PLAN_JSON && typeof value === 'string') return published(value);
-  if (kind === 'name') return value;
   if (Array.isArray(value)) return kind === 'log' ? [] : value.map((each) => closed(each, key, kind));
   if (typeof value === 'string') {
+    if (kind === 'name') return value;
     if (kind === 'message') return value.split('\n').map(publishedLine).join('\n');
     return kind === 'words' || value === '' ? publishedText(value) : WITHHELD;
   }
   if (!isRecord(value)) return value;
   const fields = Object.entries(value).map(([name, each], at) => {
-    const shown = publishedText(name);
-    const inner = kind === 'words' ? kindOfField(key, name, value) : kind;
+    const shown = kind === 'name' ? name : publishedText(name);
+    const inner = kindOfField(key, name, value, kind);
     return [hasWithheld(shown) && shown !== name ? `${shown} ${at}` : shown, closed(each, name, inner)];
   });
   return Object.fromEntries(fields);

@@ -34,11 +34,18 @@ const MESSAGES = setOf(
 /** The same for texts that tell nothing apart, and so need no digest. */
 const OUTPUT = setOf('commands.stdout commands.stderr statements.text');
 
+/** A scenario's scripts and patterns. They stay private even inside a field of names. */
+const SCRIPTS = setOf(
+  'params.script commands.script steps.script prepare.run diagnose.run resolve.run expect.match expect.no_match',
+);
+
 export type FieldKind = 'name' | 'message' | 'output' | 'log' | 'words';
 
-/** `owner` is the object that has the field. */
-export function kindOfField(parent: string, key: string, owner: object): FieldKind {
+/** `owner` is the object that has the field, and `outer` the kind of the field in which that stands. */
+export function kindOfField(parent: string, key: string, owner: object, outer: FieldKind): FieldKind {
   const path = `${parent}.${key}`;
+  if (SCRIPTS.has(path)) return 'output';
+  if (outer !== 'words') return outer;
   const { kind, host } = owner as { kind?: unknown; host?: unknown };
   if (MESSAGES.has(path)) return kind === 'observation' ? 'words' : 'message';
   if (OUTPUT.has(path) || (path === 'output.text' && kind === 'output')) return 'output';

@@ -2,10 +2,10 @@
  * A plan repeats the scripts and the rule files of its scenario, which may hold a secret as any script may. A published
  * plan has none of them, and a run takes them from the project again, as it does the programs.
  */
+import { tagOf } from '../message-digest.ts';
 import type { RunPlan } from '../plan.ts';
 import { known } from './knowledge.ts';
 import { withholdsText } from './mode.ts';
-import { WITHHELD } from './text.ts';
 
 /** `place` says where the text stands, in words that fit into an error. */
 type Change = (text: string, place: string) => string;
@@ -45,11 +45,16 @@ export function scenarioTextsOf(plan: RunPlan): Map<string, string> {
   return texts;
 }
 
-export const lacksScenarioTexts = (plan: RunPlan): boolean => [...scenarioTextsOf(plan).values()].includes(WITHHELD);
+export const isReference = (text: string): boolean => /^\[withheld:[a-p]{4}\]$/.test(text);
+
+/** It shows whether the project still has the same text. */
+export const referenceTo = (text: string): string => (isReference(text) ? text : `[withheld:${tagOf(text)}]`);
+
+export const lacksScenarioTexts = (plan: RunPlan): boolean => [...scenarioTextsOf(plan).values()].some(isReference);
 
 /** Beside a config, the plans of the built-in models stay whole. */
 export const hasPrivateTexts = ({ system }: RunPlan): boolean =>
   withholdsText() && (known.systems.size === 0 || known.systems.has(system));
 
 export const publishedPlan = (plan: RunPlan): RunPlan =>
-  hasPrivateTexts(plan) ? withScenarioTexts(plan, () => WITHHELD) : plan;
+  hasPrivateTexts(plan) ? withScenarioTexts(plan, referenceTo) : plan;

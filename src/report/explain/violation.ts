@@ -95,7 +95,9 @@ function stepFacts(args: Finding['args']): string[] {
     .split(/\s*\n\s*/)
     .slice(-2)
     .join(' \u21b5 ');
-  const ending = end === '' ? [] : [`its output ends with: ${end.length > END_MAX ? '...' : ''}${end.slice(-END_MAX)}`];
+  // The rest of a cut word could be the end of a secret, which nothing would recognise.
+  const shown = end.length > END_MAX ? end.slice(-END_MAX).replace(/^[\p{L}\p{N}]*/u, '...') : end;
+  const ending = end === '' ? [] : [`its output ends with: ${shown}`];
   return [cut(factsOf(writeFacts({ output: undefined }, args)).join(', '), 600), ...ending];
 }
 

@@ -9,6 +9,7 @@ import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
 import { parseYaml } from '../../plan/input/yaml.ts';
+import { learnFrom } from '../../plan/publishing/data.ts';
 import { declareNames } from '../../plan/publishing/knowledge.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import type { RuleSet } from '../../platform/alerts/rule.ts';
@@ -175,6 +176,7 @@ export class OwnReader {
     const reading = quick?.ok ? quick : readScenario(text, file, known);
     if (!reading.ok) throw new InputError(reading.diagnostics);
     const { scenario } = reading;
+    learnFrom(scenario);
     declareNames(scenario.id, scenario.title, scenario.variants.literal?.title ?? '');
     const ids = [scenario, scenario.variants.safe, scenario.variants.literal].flatMap(
       (part) => part?.signals?.rules ?? [],

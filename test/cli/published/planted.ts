@@ -30,6 +30,7 @@ const UNTOLD = [
   'operator',
   'excluded',
   'step',
+  'mistake',
   'pattern',
   'runbook',
 ] as const;
@@ -73,7 +74,9 @@ export default defineSystem({
 
 const scenarioOf = (value: Planted): string => `id: look
 title: The operator reads the log and the settings
-inject: [{ label: cut, fault: host.power-loss, target: n1, on: { mark: cluster-healthy, after: 1s } }]
+inject:
+  - { label: cut, fault: host.power-loss, target: n1, on: { mark: cluster-healthy, after: 1s } }
+  - { label: oops, fault: operator.mistake, target: n1, at: 500ms, params: { script: 'echo ${value.mistake}' } }
 operator: { start: 7s, reaction: 1s }
 recovered: { within: 5s }
 resolve: [{ id: read, run: 'journalctl; echo $MOTTO ${value.step}', expect: { no_match: [${value.pattern}] } }]`;

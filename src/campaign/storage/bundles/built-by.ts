@@ -1,5 +1,8 @@
 import { addedSystems, usualSystemId } from '../../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import { isPlan } from '../../../plan/publishing/fields.ts';
 import { isLoader } from '../../../plan/real-files.ts';
+import { hasScenarioChanged } from '../../../scenarios/selection/withheld-texts.ts';
 import { variablesChange } from '../../project.ts';
 import { isOnPath } from '../../started-as.ts';
 import { buildWith } from '../../workers/bullmq/build.ts';
@@ -9,7 +12,7 @@ import type { Versions } from './versions.ts';
 type Written = Pick<Versions, 'firedrill'> &
   Partial<Versions> &
   Pick<BundleContent, 'environment' | 'project' | 'files' | 'tiedToMachine'> & {
-    readonly plan?: { readonly system: string };
+    readonly plan?: RunPlan | { readonly system: string };
   };
 
 /**
@@ -25,8 +28,11 @@ export function builtBy({ firedrill }: Pick<Versions, 'firedrill'>, system = usu
  * nothing about determinism. Bundles without a build were written before there was one.
  */
 export function isOtherBuild(bundle: Written, versions: Versions): boolean {
-  return bundle.firedrill !== builtBy(versions, bundle.plan?.system) || isOtherNode(bundle, versions);
+  const isOtherCode = bundle.firedrill !== builtBy(versions, bundle.plan?.system);
+  return isOtherCode || isOtherNode(bundle, versions) || isOtherScenario(bundle);
 }
+
+const isOtherScenario = ({ plan }: Written): boolean => isPlan(plan) && hasScenarioChanged(plan);
 
 /**
  * Whether a bundle of a user's system comes from another version of Node. Its programs run on Node's own library, so its
@@ -86,6 +92,7 @@ export function changedSince(bundle: Written & Versions, own: Versions, hasOther
   }
   const change = variablesChange(bundle.project);
   if (change !== undefined) return `${change}, so this is another run`;
+  if (isOtherScenario(bundle)) return 'the steps of the scenario have changed, so this is another run';
   if (environmentChanges(bundle).length > 0)
     return 'the binaries or the machine differ, and perhaps the definition too, so this is another run';
   if (hasOtherFiles) return "a file that the bundle's run has read is not the same here";
