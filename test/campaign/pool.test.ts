@@ -50,7 +50,9 @@ describe('the pool', () => {
     vi.advanceTimersByTime(60_000);
     expect(ends(await hanging)).toEqual(['fake-once-hang 1 passed']);
     expect(said).toHaveLength(4);
-    expect(said[3]).toMatch(/^scenario fake-once-hang.* lost its worker \(no result after 60 s of wall time\); it runs again/);
+    expect(said[3]).toMatch(
+      /^scenario fake-once-hang.* lost its worker \(no result after 60 s of wall time\); it runs again/,
+    );
   });
 
   it('records a run that is lost twice, with what the worker said', async () => {
