@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { during } from '../../src/campaign/workers/tasks.ts';
+import { during, openTasks, type Task } from '../../src/campaign/workers/tasks.ts';
 import { canDraw, wantsColour } from '../../src/cli/terminal/output.ts';
 import { Panel } from '../../src/cli/terminal/panel.ts';
 import { displayOf, progressOn } from '../../src/cli/terminal/progress.ts';
@@ -30,6 +30,8 @@ const stateAt = (done: number) => ({ label: 'running', total: 600, done, latest:
 
 describe('a command that takes long', () => {
   function waiting(name: string | undefined) {
+    // Other files interrupt commands in this process, whose tasks then never end.
+    (openTasks() as Task[]).length = 0;
     vi.useFakeTimers();
     const display = {
       hasOwnProgress: false,
