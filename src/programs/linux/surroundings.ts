@@ -70,7 +70,7 @@ export interface ProcessEnd extends Ending {
   readonly name: string;
   readonly command: string;
   readonly executable: string;
-  /** A `command` is a shell or a tool of the system, such as `grep`. A `client` has opened a connection. */
+  /** A `command` is a shell or a standard tool, such as `grep`. A `client` has opened a connection. */
   readonly role: 'server' | 'command' | 'client' | 'helper';
   readonly hasListened: boolean;
   readonly hasAccepted: boolean;

@@ -229,8 +229,8 @@ export class LinuxProgram implements Running {
     const isAskedWithin = end.wasAsked && (!isMain || end.code === 0);
     const wasAsked = isAskedWithin || this.wasSignalled || (end.isFirst && end.signal === this.lastSignal);
     if (!this.isWatched || this.host.around.crashes.isRoutine({ ...end, role })) return false;
-    // A master kills a worker that hangs. Only a fault can explain that.
-    if (end.signal === 'SIGKILL' && end.hasAccepted && this.isUndisturbed) return true;
+    // A master kills a worker that hangs, and no fault shows that the worker had a right to hang.
+    if (end.signal === 'SIGKILL' && end.hasAccepted && !end.isFirst && !this.wasSignalled) return true;
     if (wasAsked) return role === 'server' && end.signal === 'SIGPIPE';
     // A process that listens and then leaves the work to a daemon has not served.
     const sinceUs = isMain ? 0 : end.hasListened ? this.host.world.nowUs - end.livedUs : Infinity;

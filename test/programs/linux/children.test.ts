@@ -7,7 +7,7 @@ import { layerOf, workFolder, writeLayout } from '../containers/kit.ts';
 import { program } from '../node/programs.ts';
 import { compiled } from './kit.ts';
 
-const root = compiled({ ends: ['ends.c'], plain: ['-static', '-s', 'ends.c'], own: ['-static', '-g', 'ends.c'] });
+const root = compiled({ ends: ['ends.c'], plain: ['-static', '-s', 'ends.c'] });
 const images = workFolder();
 
 const CALLS = `import { connect } from 'node:net';
@@ -36,7 +36,18 @@ it.each([
   ],
   ['a worker that is replaced routinely', 'exec ./ends worker-retires', {}, ''],
   ['a worker that its master kills', 'exec ./ends master-kills', {}, 'ends dies of SIGKILL'],
-  ['a worker that its master kills after a pause', 'exec ./ends master-kills', PAUSED, ''],
+  [
+    'a worker that its master kills after a pause',
+    'exec ./ends master-kills',
+    PAUSED,
+    'givesUp: [/ends dies of SIGKILL$/]',
+  ],
+  [
+    'that worker, with the printed line',
+    'exec ./ends master-kills',
+    { ...PAUSED, logLines: { givesUp: [/ends dies of SIGKILL$/] } },
+    '',
+  ],
   ['a fork that never serves', 'exec ./ends fork-fails', {}, 'ends exits with 3'],
   ['a server that exits with 0 under a script', loop('retires'), {}, 'ends exits with 0'],
   ['a worker that stops at a failed write', 'exec ./ends worker-stops', FULL, ''],
@@ -56,14 +67,14 @@ it.each([
 });
 
 it.each([
-  ["a tool of the user's", 'own', 'checks-again', KILLED, 'failed'],
-  ['a tool of the distribution', 'plain', 'checks-again', KILLED, 'passed'],
-])('the error code of %s in /usr/bin', async (_, binary, mode, more, expected) => {
-  const layers = [layerOf({ 'usr/bin/ends': readFileSync(join(root, binary)) })];
-  const config = { Entrypoint: ['/usr/bin/ends', mode], WorkingDir: '/data' };
-  const image = writeLayout(join(images, `${binary}-${mode}`), { layers, config });
-  const { verdict, reason } = await run('', more, { image });
-  expect([verdict, reason.includes('ends exits with 3')], reason).toEqual([expected, expected === 'failed']);
+  ['a stripped tool that is no standard one', 'ends', 'failed'],
+  ['a standard tool', 'cmp', 'passed'],
+])('the error code of %s in /usr/bin', async (_, name, expected) => {
+  const layers = [layerOf({ [`usr/bin/${name}`]: readFileSync(join(root, 'plain')) })];
+  const config = { Entrypoint: [`/usr/bin/${name}`, 'checks-again'], WorkingDir: '/data' };
+  const image = writeLayout(join(images, name), { layers, config });
+  const { verdict, reason } = await run('', KILLED, { image });
+  expect([verdict, reason.includes('exits with 3')], reason).toEqual([expected, expected === 'failed']);
 });
 
 const HANDLER = "export default () => new Response('done');";

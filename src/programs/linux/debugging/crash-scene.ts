@@ -17,7 +17,7 @@ const OF_SCRIPTS =
 const RUNTIME = /^(lib(c|pthread|stdc\+\+|c\+\+(abi)?|gcc_s|[atl]san|ubsan)|ld)[.-]/;
 
 /** The programs of a distribution are outside the project, and have no debug information. */
-export function isOfDistribution({ executable, code }: Process): boolean {
+function isOfDistribution({ executable, code }: Process): boolean {
   const mapping = code.find(({ path }) => path === executable);
   const binary = mapping && binaryAt(mapping.real);
   if (binary === undefined || binary.launcher !== undefined) return true;

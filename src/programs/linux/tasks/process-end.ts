@@ -1,9 +1,10 @@
 /** What the kernel knows about a process that ends. */
 import { posix } from 'node:path';
 import { OTHER_THREADS_US } from '../../kernel/intake.ts';
-import { isOfDistribution, programOf } from '../debugging/crash-scene.ts';
+import { programOf } from '../debugging/crash-scene.ts';
 import type { ProcessEnd } from '../surroundings.ts';
 import { signalName } from './signals.ts';
+import { STANDARD_TOOLS } from './standard-tools.ts';
 import type { Process } from './tasks.ts';
 
 const OF_SYSTEM = /^\/(usr\/)?s?bin\//;
@@ -18,8 +19,8 @@ export const commandOf = (process: Process): string => `${nameOf(process)} ${pro
 function roleOf(process: Process): ProcessEnd['role'] {
   const { executable, parent } = process;
   if (process.hasListened || process.hasAccepted) return 'server';
-  const isCommand = (OF_SYSTEM.test(executable) && isOfDistribution(process)) || programOf(process) === '';
-  if (isCommand && !INTERPRETER.test(posix.basename(executable))) return 'command';
+  if (programOf(process) === '' && !INTERPRETER.test(posix.basename(executable))) return 'command';
+  if (OF_SYSTEM.test(executable) && STANDARD_TOOLS.has(process.startedAs)) return 'command';
   // A worker is a fork of its program, or gets its work from the server that has started it.
   const isFed = parent?.hasListened === true && process.intake.inputUs >= 0 && !process.hasConnected;
   if (isFed || (parent !== null && !process.hasTriedExec)) return 'server';
