@@ -19,3 +19,17 @@ export function assumed<Value>(core: WorldCore, value: Value | undefined, what: 
 export function broken(text: string): never {
   throw new SimulatorBug(`an invariant of firedrill is broken: ${text}`);
 }
+
+/** Returns an item that the caller's own logic guarantees. */
+export function itemAt<Item>(items: readonly Item[], index: number): Item {
+  return items[index] ?? broken(`a list of ${items.length} items has none at ${index}`);
+}
+
+export const firstItem = <Item>(items: readonly Item[]): Item => itemAt(items, 0);
+
+export const lastItem = <Item>(items: readonly Item[]): Item => itemAt(items, items.length - 1);
+
+/** Returns an entry that the caller's own logic guarantees. */
+export function valueAt<Key, Value>(map: { get(key: Key): Value | undefined }, key: Key): Value {
+  return map.get(key) ?? broken('a map lacks a key that it must have');
+}

@@ -1,9 +1,10 @@
 /** Holds a cluster to its promised `outageMs` throughout a run, also during actions. */
+
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { broken } from '../../sim/invariant.ts';
+import { broken, itemAt } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { ACTION, changesMembers } from '../../system/definition/hosts.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
@@ -197,7 +198,7 @@ class Outages implements Monitor {
       servers.findIndex(({ id }) => id === this.cluster.states?.leader),
     );
     for (let turn = first + place; servers.length > 0 && this.dueUs === dueUs && this.clients.isWorking; turn++) {
-      client.node = servers[turn % servers.length]!;
+      client.node = itemAt(servers, turn % servers.length);
       if (!isOk(yield* this.clients.script.write(client.draw))) yield RETRY_MS;
     }
     this.probing.delete(client);

@@ -1,8 +1,9 @@
 /** Notices writes that stay much slower after the faults than they were before the first one. */
 
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { returnOf } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
-import { broken } from '../../sim/invariant.ts';
+import { broken, firstItem } from '../../sim/invariant.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
@@ -36,7 +37,6 @@ export const SLOWDOWN: ClusterCheck = {
   },
 };
 
-const returnOf = ({ returnUs }: Attempt): Us => returnUs ?? broken('an acknowledged write has no answer');
 const medianOf = (writes: readonly Attempt[]): Us =>
   writes.map((each) => returnOf(each) - each.callUs).sort((one, other) => one - other)[writes.length >> 1] ??
   broken('there is no write to time');
@@ -85,7 +85,9 @@ class Slowdown {
   /** The first writes may have waited for the first election. */
   private usualLatency(): Us | undefined {
     const { writes } = this.clients;
-    const calm = writes.filter((each) => each.callUs >= returnOf(writes[0]!) && returnOf(each) < (this.firstUs ?? 0));
+    const calm = writes.filter(
+      (each) => each.callUs >= returnOf(firstItem(writes)) && returnOf(each) < (this.firstUs ?? 0),
+    );
     return calm.length < SAMPLES_MIN ? undefined : medianOf(calm);
   }
 
@@ -95,7 +97,7 @@ class Slowdown {
    */
   private isSuspect(limitUs: Us, isPromised: boolean): boolean {
     const since = this.clients.writes.filter(({ callUs }) => callUs >= this.lastUs);
-    const telling = since.filter(({ callUs }) => isPromised || callUs >= returnOf(since[0]!));
+    const telling = since.filter(({ callUs }) => isPromised || callUs >= returnOf(firstItem(since)));
     return telling.length > 0 && medianOf(telling.slice(-SAMPLES_MIN)) > limitUs;
   }
 

@@ -4,7 +4,7 @@
  * It looks back at the history whenever a fault begins or ends, and adds no event to the run.
  */
 
-import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, returnOf } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { partOf } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -158,7 +158,7 @@ function haveTakenTurns(writes: readonly Attempt[]): boolean {
 
 /** Whether a write has failed, none has succeeded for so long afterwards, and then each node has failed a further one. */
 function hasStalled(nodes: readonly Machine[], writes: readonly Attempt[], forUs: Us): boolean {
-  const timeOf = (write: Attempt): Us => (isOk(write) ? write.returnUs! : write.callUs);
+  const timeOf = (write: Attempt): Us => (isOk(write) ? returnOf(write) : write.callUs);
   const failing = new Set<string | undefined>();
   let sinceUs: Us | undefined;
   for (const write of writes.toSorted((one, other) => timeOf(one) - timeOf(other))) {

@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import type { Workload } from '../../system/definition/cluster.ts';
 import { ADMIN, clientNames, lanesOf, WATCHER } from '../../system/definition/hosts.ts';
@@ -36,7 +37,7 @@ export function clientsOf({ plan, world }: Engine, workload: Workload<unknown>, 
     .flatMap((name) => world.machine(name) ?? [])
     .flatMap((machine, at) =>
       Array.from({ length: lanesOf(workload, machine.name) }, (_, lane) =>
-        laneOf(plan.seed, machine, lane, nodes[(at + lane) % nodes.length]!),
+        laneOf(plan.seed, machine, lane, itemAt(nodes, (at + lane) % nodes.length)),
       ),
     );
 }

@@ -8,6 +8,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { processNumberOf } from '../../programs/supervisor/server-starts.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken, firstItem } from '../../sim/invariant.ts';
 import { mixString } from '../../sim/mix.ts';
 import { stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
@@ -43,15 +44,13 @@ import { Values } from '../workloads/values.ts';
 import { Watchers } from '../workloads/watchers.ts';
 import { type Client, clientsOf, laneOf } from './client.ts';
 import { quoteResult } from './quoted-results.ts';
-import { checkedResult } from './wrong-answers.ts';
+import { CAS_REMEDY, checkedResult, REMEDY } from './wrong-answers.ts';
 
 const IDLE_MS = 50;
 /** A change of members may take only a few round trips, and an action that overlaps it must begin within them. */
 const STANDBY_MS = 2;
 /** `fill` may take so many times as long as one operation. */
 const FILL_TIMEOUTS = 4;
-const REMEDY = 'docs/reference/adapters.md and workloads.md say what an adapter takes and returns';
-const CAS_REMEDY = `if the store has no compare-and-set, set \`cas: false\` in the workload; ${REMEDY}`;
 
 /** The clients of a workload in one run. They work from their start until `isWorking` is unset. */
 export class WorkloadClients {
@@ -92,7 +91,7 @@ export class WorkloadClients {
   constructor(run: ClusterRun, nodes: readonly Machine[], members: Membership) {
     const { engine, evidence } = run;
     const { plan, world, nemesis } = engine;
-    const workload = withChecker(run.definition.workload!);
+    const workload = withChecker(run.definition.workload ?? broken('clients lack a workload'));
     const shape = stream(plan.seed, 'workload');
     this.engine = engine;
     this.evidence = evidence;
@@ -126,7 +125,7 @@ export class WorkloadClients {
 
   /** The client that sends single requests, such as the final reads. */
   get first(): Client {
-    return this.clients[0]!;
+    return firstItem(this.clients);
   }
 
   get admin(): Client | undefined {
@@ -185,7 +184,7 @@ export class WorkloadClients {
   giveUp(loss: Loss): void {
     this.check(true, beforeIncident(this.history, loss));
     this.loss = loss;
-    this.watching?.tasks.push(this.watchers!.rewind());
+    if (this.watchers) this.watching?.tasks.push(this.watchers.rewind());
   }
 
   onFaultsOver(): void {
@@ -199,7 +198,7 @@ export class WorkloadClients {
 
   /** Takes the result of a client's last order, and gives the next. */
   next(host: number, result: Result = { outcome: 'unknown', error: 'the client was restarted' }, lane = 0): Order {
-    const client = this.on(host, lane)!;
+    const client = this.on(host, lane) ?? broken('an order is for no client');
     const { open } = client;
     client.open = undefined;
     if (result.outcome === 'malformed') this.reject(result.error, open?.input.op === 'cas' ? CAS_REMEDY : REMEDY);
@@ -207,7 +206,7 @@ export class WorkloadClients {
       this.finish(client, open, checkedResult(this.engine, this.workload, this.history, open, result));
     if (this.evidence.mistake !== null) return { pauseMs: IDLE_MS };
     client.steps ??= this.life(client);
-    const input = nextOf(client.steps, open!, (problem) => this.reject(problem, MODEL_REMEDY)) ?? IDLE_MS;
+    const input = nextOf(client.steps, open, (problem) => this.reject(problem, MODEL_REMEDY)) ?? IDLE_MS;
     if (typeof input === 'number') return { pauseMs: input };
     const node = client.node.name;
     client.open = this.evidence.attempt(host, input, node);
@@ -254,7 +253,7 @@ export class WorkloadClients {
 
   /** Makes the next operation of a client a write. */
   writeNext(): void {
-    const [client, script] = [this.clients[0]!, this.script];
+    const { first: client, script } = this;
     function* steps(): Steps {
       yield* script.write(client.draw);
     }
@@ -276,7 +275,7 @@ export class WorkloadClients {
 
   /** Without faults, nothing else may ever close a watch. */
   tryUnwatch(): void {
-    if (this.watching?.tasks.length === 0) this.watching.tasks.push(this.watchers!.closeAll());
+    if (this.watchers && this.watching?.tasks.length === 0) this.watching.tasks.push(this.watchers.closeAll());
   }
 
   passesAsFinal(reads: readonly Attempt[]): boolean {
@@ -305,7 +304,7 @@ export class WorkloadClients {
   private complaint(): string {
     const lines = this.evidence.logs(0);
     const line = lines.find((each) => COMPLAINT.test(each)) ?? lines.at(-1);
-    return line === undefined ? '' : `\n${this.engine.world.machines[0]!.name} printed: ${readableLine(line)}`;
+    return line === undefined ? '' : `\n${firstItem(this.engine.world.machines).name} printed: ${readableLine(line)}`;
   }
 
   /** Ends the run without a verdict, because the adapter is wrong. */
@@ -370,7 +369,7 @@ export class WorkloadClients {
   /** All clients send at the same times, because operations that do not overlap show few bugs. */
   private *life(client: Client): Steps {
     const { draw, tasks } = client;
-    const isWatcher = client === this.watching;
+    const watchers = client === this.watching ? this.watchers : undefined;
     const { everyMs, inFlight } = this.workload;
     const retryMs = Number(this.engine.plan.settings?.[RETRY] ?? 0);
     const readsBack = this.engine.plan.settings?.[READS_BACK] === 1;
@@ -379,11 +378,11 @@ export class WorkloadClients {
     for (;;) {
       const task = tasks.shift();
       const readBack = readsBack ? this.script.readBack?.() : undefined;
-      client.isIdle = task === undefined && (!this.isWorking || !(isWatcher || this.active.includes(client)));
+      client.isIdle = task === undefined && (!this.isWorking || !(watchers || this.active.includes(client)));
       if (task !== undefined) yield* task;
       else if (client.isIdle)
         yield client.isFurther && client.machine.name === ADMIN && this.isActing ? STANDBY_MS : IDLE_MS;
-      else if (isWatcher) yield* this.watchers!.turn(Number(this.engine.plan.settings?.[WATCH_SKIPS] ?? 0));
+      else if (watchers) yield* watchers.turn(Number(this.engine.plan.settings?.[WATCH_SKIPS] ?? 0));
       else if (this.pace.isBursting && !readBack)
         yield* this.pace.burstTurn(this.script, draw, this.workload.fill === true);
       else if (this.pace.isIdle) yield IDLE_MS;

@@ -1,12 +1,13 @@
-import { type Attempt, isOk, itemsOf, partitionOf } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, itemsOf, partitionOf, returnOf } from '../../engine/histories/workloads/attempt.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import { MS } from '../../sim/time.ts';
 
 /** So many successes in a row, with two changes of the node among them, do not come from changes of the leader. */
 const SUCCESSES_MIN = 4;
 
 export function takeTurns(successes: readonly Attempt[]): boolean {
-  const changes = successes.filter(({ node }, at) => at > 0 && node !== successes[at - 1]!.node);
+  const changes = successes.filter(({ node }, at) => at > 0 && node !== itemAt(successes, at - 1).node);
   return successes.length >= SUCCESSES_MIN && changes.length >= 2;
 }
 
@@ -38,7 +39,7 @@ function everAlternate(attempts: readonly Attempt[] = []): boolean {
   for (const attempt of attempts) {
     if (!isOk(attempt)) [last, changes] = [undefined, 0];
     else if (last === undefined || attempt.node === last.node) last = attempt;
-    else if (attempt.callUs - last.returnUs! > PAUSE_US_MAX) [last, changes] = [attempt, 0];
+    else if (attempt.callUs - returnOf(last) > PAUSE_US_MAX) [last, changes] = [attempt, 0];
     else if (attempt.callSeq > last.returnSeq) [last, changes] = [attempt, changes + 1];
     if (changes >= CHANGES_MIN) return true;
   }

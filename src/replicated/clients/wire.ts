@@ -1,6 +1,7 @@
 import type { Packet } from '../../programs/kernel/packet.ts';
 import type { Message } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 
@@ -41,9 +42,9 @@ export class Wire {
         const kind = kindOf(message);
         const isData = hasData(message);
         const closes = kind === 'fin' || kind === 'reset';
-        const sender = this.contacts[from]!;
+        const sender = itemAt(this.contacts, from);
         if (from === client.id && closes) this.abandoned.add((message as Packet).connection);
-        if (from === client.id && (isData || kind === 'syn')) this.contacts[to]!.askedUs = world.nowUs;
+        if (from === client.id && (isData || kind === 'syn')) itemAt(this.contacts, to).askedUs = world.nowUs;
         if (isData && from !== to) sender.spokeUs = world.nowUs;
         if (to !== client.id) return;
         if (kind === 'accept') sender.acceptedUs = world.nowUs;
@@ -55,6 +56,6 @@ export class Wire {
   }
 
   contactOf({ id }: Machine): Readonly<Contact> {
-    return { ...this.contacts[id]! };
+    return { ...itemAt(this.contacts, id) };
   }
 }

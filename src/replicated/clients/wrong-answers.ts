@@ -12,6 +12,8 @@ import type { Result } from '../adapters/messages.ts';
 import { recorded } from '../workloads/outputs.ts';
 
 const LENGTH_MAX = 200;
+export const REMEDY = 'docs/reference/adapters.md and workloads.md say what an adapter takes and returns';
+export const CAS_REMEDY = `if the store has no compare-and-set, set \`cas: false\` in the workload; ${REMEDY}`;
 
 interface WrongAnswer {
   readonly op: string;

@@ -1,4 +1,5 @@
 /** What the nodes did between their last good states and a broken rule, as a second look at the run has found it. */
+
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { type Act, actsOf, type EnteredFunction, type Sending } from '../../plan/acts.ts';
@@ -6,6 +7,7 @@ import { readFacts } from '../../plan/finding-facts.ts';
 import { callersText, isOfRuntime } from '../../plan/site-words.ts';
 import { listText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
+import { firstItem } from '../../sim/invariant.ts';
 import { callLink } from './calls.ts';
 import type { Scene } from './scene.ts';
 
@@ -45,7 +47,7 @@ function factsOf(scene: Scene, act: Act): string[] {
     return `${head}${listText([...functions.slice(0, count).map(functionText), ...further])}.`;
   };
   const all = functions.map((_, at) => sentenceOf(at + 1));
-  return [all.findLast(({ length }) => length <= FACT_MAX) ?? all[0]!];
+  return [all.findLast(({ length }) => length <= FACT_MAX) ?? firstItem(all)];
 }
 
 function linksOf(scene: Scene, { host, fromUs, atUs, read, sent }: Act): Link[] {

@@ -1,11 +1,13 @@
 /** The chains of answers that contradict each other, and of replicas that differ. */
 
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
+import type { Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { OperationEvent } from '../../sim/events.ts';
+import { broken, firstItem, itemAt } from '../../sim/invariant.ts';
 import { termText } from '../../system/definition/terms.ts';
 import { contradictionOf, notesOfFinding } from '../../system/explain/notes.ts';
 import { hasValue } from '../../system/explain/story.ts';
@@ -24,14 +26,21 @@ const OPERATIONS_SHOWN = 3;
 const isDuplicate = ({ run }: Scene): boolean => notesOfFinding(run, 'duplicate').length > 0;
 export const endOf = ({ callUs, returnUs }: OperationEvent): number => returnUs ?? callUs;
 
+/** Such notes are left at the end of the run, so the note gets the time of its operation. */
+export function noteOf({ run }: Scene, operation: OperationEvent): Placed<OperationEvent> {
+  const note = notesOfFinding(run, 'operation').find(({ event }) => event === operation);
+  return { ...(note ?? broken('an operation of the finding has no note')), atUs: endOf(operation) };
+}
+
 /** The workload sends each value once. An adapter, a client library or a node may repeat it. */
 function repeatsOf(scene: Scene): Part {
-  const { value, hasOnlyMoved } = notesOfFinding(scene.run, 'duplicate')[0]!.event;
+  const { value, hasOnlyMoved } = firstItem(notesOfFinding(scene.run, 'duplicate')).event;
   if (hasOnlyMoved) return { facts: [], links: [] };
   const sends = scene
     .all('send', 'message')
     .filter(
-      ({ host, place }) => !scene.nodes.includes(host) && scene.run.records[place]!.text.split(/\W+/).includes(value),
+      ({ host, place }) =>
+        !scene.nodes.includes(host) && itemAt(scene.run.records, place).text.split(/\W+/).includes(value),
     );
   const writes = scene.all('write').filter((write) => holds(write, value) && !isOfSnapshot(write));
   const copies = writes.flatMap((write) =>
@@ -126,10 +135,8 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const operations = contradictionOf(run).toSorted((one, other) => endOf(one) - endOf(other));
   const wrong = operations.pop();
   if (wrong === undefined || run.finding.property !== 'INV-WORKLOAD') return undefined;
-  // These notes are left at the end of the run, and have the time of their operation in them.
-  const notes = notesOfFinding(run, 'operation');
   const linkOf = (each: OperationEvent): Link => ({
-    ...scene.linkAfter({ ...notes.find(({ event }) => event === each)!, atUs: endOf(each) }, each.words, RANK.evidence),
+    ...scene.linkAfter(noteOf(scene, each), each.words, RANK.evidence),
     // A write is repeated because of what it has met, long before a read shows it twice.
     request: (isDuplicate(scene) ? each.isWrite : each === wrong) ? requestOf(scene, each.client, each) : undefined,
   });

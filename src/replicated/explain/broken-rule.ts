@@ -5,6 +5,7 @@ import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { actsOf } from '../../plan/acts.ts';
 import { frameText, withoutRuntime } from '../../report/explain/words.ts';
 import type { CodeStack } from '../../sim/events.ts';
+import { firstItem } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { STATE_RULES } from '../../system/definition/state-rules.ts';
@@ -64,7 +65,7 @@ export function ofBrokenRule(scene: Scene): Chain | undefined {
   const sent = message && callLink(scene, message, RANK.evidence);
   const sinceUs = Math.min(earlier?.atUs ?? Infinity, message?.atUs ?? Infinity, last.atUs);
   const hosts = [...new Set([broken.host, last.host, earlier?.host ?? last.host])];
-  const { meaning } = STATE_RULES.find(({ name }) => name === site)!;
+  const { meaning } = firstItem(STATE_RULES.filter(({ name }) => name === site));
   const failed = scene.on(broken.host, sinceUs - SECOND, last.atUs, 'failure', 'short-write').slice(-1);
   const { links: elections } = electionsUntil(scene, sinceUs - SECOND, last.atUs);
   return {

@@ -1,4 +1,5 @@
 /** The calls of programs as short steps, each with the line of code that says most about it. */
+
 import { posix } from 'node:path';
 import { type Link, RANK } from '../../engine/chain.ts';
 import { type EventOf, isOfType, type Placed } from '../../engine/recorded-events.ts';
@@ -7,6 +8,7 @@ import { sentenceOf } from '../../programs/linux/steps.ts';
 import { durationText } from '../../report/duration.ts';
 import { cut, withoutRuntime } from '../../report/explain/words.ts';
 import type { CodeStack, TraceEvent } from '../../sim/events.ts';
+import { itemAt, valueAt } from '../../sim/invariant.ts';
 import { hasValue } from '../../system/explain/story.ts';
 import { withoutTransport } from './message-frames.ts';
 import type { Scene } from './scene.ts';
@@ -52,7 +54,7 @@ const knownKinds = new WeakMap<Scene, Map<string | undefined, Set<string>>>();
 
 /** For each line of code, the kinds of files that it has changed. */
 function kindsByLine(scene: Scene): Map<string | undefined, Set<string>> {
-  if (knownKinds.has(scene)) return knownKinds.get(scene)!;
+  if (knownKinds.has(scene)) return valueAt(knownKinds, scene);
   const kinds = new Map<string | undefined, Set<string>>();
   for (const change of scene.all('write', 'sync-begin', 'rename', 'remove', 'truncate', 'create')) {
     const kind = kindOf(change);
@@ -79,14 +81,14 @@ export function callLink(scene: Scene, call: Call, rank: number, otherwise?: str
     (event.type === 'short-write' &&
       scene.on(host, 0, atUs, 'write').findLast((each) => each.place < place && each.event.path === event.path)) ||
     call;
-  const text = wordsOf(scene, call) ?? otherwise ?? scene.run.records[place]!.text.replace(/^.*?: /, '');
+  const text = wordsOf(scene, call) ?? otherwise ?? itemAt(scene.run.records, place).text.replace(/^.*?: /, '');
   return { ...scene.linkOf(call, text, rank), stack: stackOf(begun), frame: tellingFrame(scene, begun) };
 }
 
 /** Only the text of an outcome has the adapter's error, after the words of its label. */
 export function errorIn({ run }: Scene, { place, event }: Placed<EventOf<'outcome'>>): string {
   const ending = `${event.label[1]}: `;
-  return run.records[place]!.text.split(ending).slice(1).join(ending);
+  return itemAt(run.records, place).text.split(ending).slice(1).join(ending);
 }
 
 export function requestOf(

@@ -2,6 +2,7 @@ import { type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
 import { countText } from '../../report/explain/words.ts';
+import { firstItem, lastItem } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { termText } from '../../system/definition/terms.ts';
 import { contradictionOf } from '../../system/explain/notes.ts';
@@ -28,7 +29,7 @@ export function electionLink(scene: Scene, election: Election, rank: number): Li
   const { host, event } = election;
   const { op, commit, voters } = scene.stateOf(host, election.atUs) ?? {};
   // The first leader of a cluster whose members join one by one may be alone, so only its own list counts.
-  const knowsVoters = !!voters?.length || election.place > scene.all('election')[0]!.place;
+  const knowsVoters = !!voters?.length || election.place > firstItem(scene.all('election')).place;
   const numbers = [
     ...(knowsVoters ? [countText(scene.votersAt(election.atUs).length, 'voter')] : []),
     ...(op === undefined ? [] : [`log up to ${op}`]),
@@ -80,7 +81,7 @@ function lackOf(scene: Scene, election: Election, value: string | undefined): Fl
   const writes = scene.all('write').filter((write) => value && write.atUs <= election.atUs && holds(write, value));
   if (writes.length === 0 || writes.some((write) => write.host === host) || mayMapLog(scene, host)) return undefined;
   // A snapshot may hold the value in a form that cannot be recognised.
-  if (installs(scene, host).some((each) => each.atUs > writes[0]!.atUs && each.atUs < atUs)) return undefined;
+  if (installs(scene, host).some((each) => each.atUs > firstItem(writes).atUs && each.atUs < atUs)) return undefined;
   return {
     fact: `${scene.names(host)} was elected although none of its writes shows ${value}, which had been acknowledged.`,
     mark: `without ${value}`,
@@ -106,10 +107,11 @@ function olderLog(scene: Scene, election: Election): Flaw | undefined {
   const led = scene.on(former.host, 0, atUs, 'state').findLast(({ event }) => event.term === former.event.term)?.event;
   // The winner may have all older entries, so the former leader must have committed the log that it first reported.
   const firstOp = scene.stateOf(former.host, former.atUs)?.op ?? 0;
-  if ((led?.commit ?? 0) <= (own?.commit ?? Infinity) || led!.commit! < firstOp) return undefined;
+  const committed = led?.commit ?? 0;
+  if (committed <= (own?.commit ?? Infinity) || committed < firstOp) return undefined;
   const [winner, before] = [scene.names(election.host), scene.names(former.host)];
   return {
-    fact: `${winner} won with a log that had ended at ${since.op} since ${termText(since)}, and ${before} had committed ${led!.commit} in ${termText(former.event)}.`,
+    fact: `${winner} won with a log that had ended at ${since.op} since ${termText(since)}, and ${before} had committed ${committed} in ${termText(former.event)}.`,
     mark: `a log of ${termText(since)}`,
     markOf(vote) {
       const grown = lastGrowth(scene, vote.host, vote.atUs);
@@ -144,7 +146,7 @@ export function electionsUntil(scene: Scene, fromUs: number, toUs: number, shows
   if (former !== undefined) links.push({ ...electionLink(scene, former, RANK.context), afterFaultOn: undefined });
   if (main === undefined) return { facts: [], links };
   const votes = flaw || showsVote ? voteLinks(scene, main, flaw ? RANK.evidence : RANK.context, 'vote') : [];
-  if (flaw && main !== all.at(-1)) links.push(electionLink(scene, all.at(-1)!, RANK.context));
+  if (flaw && main !== all.at(-1)) links.push(electionLink(scene, lastItem(all), RANK.context));
   return {
     facts: flaw ? [flaw.fact] : [],
     links: [

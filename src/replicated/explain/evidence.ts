@@ -1,7 +1,9 @@
 /** The one rule for arrows that blame a failed call or a missing sync. Any run has many such calls, and most are harmless. */
+
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import { partOf } from '../../faults/kind.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
+import { broken } from '../../sim/invariant.ts';
 import { kindsOf } from '../../system/explain/losses.ts';
 import { hasValue } from '../../system/explain/story.ts';
 import { kindOfName } from './calls.ts';
@@ -20,16 +22,17 @@ function isNeeded(scene: Scene, { atUs, host, place, blame }: Link): boolean {
   const spared = moments.flatMap(({ loss, cause }) => (loss && cause ? loss.kind : []));
   if (kindsOf(run, blame.path).some((kind) => [...spared, ...(neededFilesOf(run.finding) ?? [])].includes(kind)))
     return true;
+  const kindOfFile = kindOfName(blame.path);
   const hasFailed = scene
     .on(host, 0, atUs, 'failure', 'short-write')
-    .findLast((each) => each.place <= place && kindOfName(each.event.path) === kindOfName(blame.path!));
+    .findLast((each) => each.place <= place && kindOfName(each.event.path) === kindOfFile);
   const ofDisk = faults.filter((each) => partOf(each.event.fault.kind) === 'disk');
   return hasFailed !== undefined && isTested(ofDisk.findLast((each) => each.atUs <= hasFailed.atUs));
 }
 
 /** What ties a suspect call to the failure: its value, its file, or a changed run. */
 function evidenceFor(scene: Scene, { lostValue, failedFiles = [], end, links }: Chain, link: Link): string | undefined {
-  const { path, values = [], isError } = link.blame!;
+  const { path, values = [], isError } = link.blame ?? broken('a suspect call has no blame');
   if (lostValue !== undefined && hasValue(values, lostValue))
     return `it is about ${lostValue}, which too few disks had`;
   const isOfFile = (file: string | undefined): boolean => !!file && !!path && kindOfName(file) === kindOfName(path);

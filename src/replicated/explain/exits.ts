@@ -9,6 +9,7 @@ import { callersText, isOfRuntime } from '../../plan/site-words.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, cut } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { isErrorLine } from '../../system/explain/excerpt.ts';
 import { exitsMeant } from '../../system/explain/exits-meant.ts';
@@ -79,7 +80,7 @@ function ofFiles(scene: Scene, { host, startedUs, toUs }: Exit, paths: readonly 
   const lostUs = losses[0]?.atUs ?? Infinity;
   const renamed = changes.filter(isConcerned).map(({ event }) => event.path);
   const marked = markedCalls(scene, [host], RANK.evidence).filter(({ place }) => {
-    const { event } = scene.run.records[place]!;
+    const { event } = itemAt(scene.run.records, place);
     return !event || !('path' in event) || renamed.includes(event.path);
   });
   const resumed = changes.find((each) => each.atUs > lostUs && isConcerned(each));
@@ -142,7 +143,7 @@ function failureLink(scene: Scene, { host, toUs, words }: Exit, status: string):
 
 /** The line at which a program has crashed. Without debug information, its record has only the name of the binary. */
 function crashSource(scene: Scene, { host, toUs }: Exit): string | undefined {
-  const records = scene.on(host, toUs, toUs, 'crash').map(({ place }) => scene.run.records[place]!);
+  const records = scene.on(host, toUs, toUs, 'crash').map(({ place }) => itemAt(scene.run.records, place));
   return programLines(records).find(({ site }) => SOURCE_LINE.test(site))?.site;
 }
 

@@ -6,6 +6,7 @@ import { type EventOf, isOfType, type Placed } from '../../engine/recorded-event
 import { readFacts } from '../../plan/finding-facts.ts';
 import { callersText } from '../../plan/site-words.ts';
 import { undoneText } from '../../sim/disk/undone.ts';
+import { broken, firstItem, lastItem } from '../../sim/invariant.ts';
 import { lossesOf } from '../../system/explain/losses.ts';
 import { programLines } from '../../system/explain/story.ts';
 import { callLink, fileName } from './calls.ts';
@@ -20,9 +21,9 @@ const AFTER_RESTART: readonly string[] = ['restart', 'lowered-term', 'lowered-co
 /** The calls that src/system/explain/suspect-calls.ts has found. */
 export function markedCalls(scene: Scene, hosts: readonly number[], rank: number): Link[] {
   return scene.moments.flatMap(({ place, host, text, blame }): Link[] => {
-    const { atUs, event } = scene.run.records[place] ?? {};
+    const { atUs = 0, event } = scene.run.records[place] ?? {};
     if (blame === undefined || event === undefined || (scene.nodes.includes(host) && !hosts.includes(host))) return [];
-    const link = callLink(scene, { place, host, atUs: atUs!, event }, rank, text);
+    const link = callLink(scene, { place, host, atUs, event }, rank, text);
     return [{ ...link, blame, beforeStop: true, ...(event.type === 'restart' && { afterFaultOn: host }) }];
   });
 }
@@ -93,13 +94,14 @@ function lostBy(scene: Scene, host: number, fromUs: number, toUs: number): Link[
   const notes = scene.on(host, fromUs, toUs, 'loss');
   if (notes.length === 0) return [];
   const ranked = lossesOf(scene.run, programLines(scene.run.records)).filter(
-    (loss) => loss.host === host && loss.atUs === notes.at(-1)!.atUs,
+    (loss) => loss.host === host && loss.atUs === lastItem(notes).atUs,
   );
   const sought = ranked.filter(({ lookup }) => lookup !== undefined);
   const files = Map.groupBy(sought.length > 0 ? sought : ranked, ({ file }) => file);
   return [...files.values()]
     .slice(0, LOSSES_SHOWN)
-    .map(([first]) => lossLink(scene, notes.find(({ place }) => place === first!.place)!));
+    .map((ofFile) => notes.find(({ place }) => place === firstItem(ofFile).place) ?? broken('a loss has no note'))
+    .map((note) => lossLink(scene, note));
 }
 
 /** A node whose state or data is wrong after a power loss gets what that has taken. A suspect rename gets its undoing. */

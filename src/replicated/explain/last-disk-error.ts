@@ -18,7 +18,7 @@ function lastOn(scene: Scene, host: number, { end, links }: Chain): Link[] {
 /** The last disk error of the node that has failed, or that a rule blames, is always a step. That alone earns it no arrow. */
 export function withLastDiskError(scene: Scene, chain: Chain): Chain {
   const { hosts, end, links } = chain;
-  const failed = hosts.length < scene.nodes.length ? hosts[0]! : end.host;
-  const errors = scene.nodes.includes(failed) ? lastOn(scene, failed, chain) : [];
+  const failed = hosts.length < scene.nodes.length ? hosts[0] : end.host;
+  const errors = failed !== undefined && scene.nodes.includes(failed) ? lastOn(scene, failed, chain) : [];
   return { ...chain, links: [...errors, ...links.filter(({ place }) => place !== errors[0]?.place)] };
 }

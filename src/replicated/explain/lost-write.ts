@@ -6,6 +6,7 @@ import { readFacts } from '../../plan/finding-facts.ts';
 import { countText, stackText } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { DurableCopy, OperationEvent } from '../../sim/events.ts';
+import { broken, firstItem, itemAt, lastItem } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { contradictionOf } from '../../system/explain/notes.ts';
@@ -121,14 +122,13 @@ function unsyncedOn(
       ],
     };
   const calls = [write, sent, sync].filter((each) => each !== undefined);
-  const [first, ...rest] = callLinks(scene, calls, RANK.evidence);
-  const links = [{ ...first!, ...written }, ...rest];
+  const links = callLinks(scene, calls, RANK.evidence).map((link, at) => (at === 0 ? { ...link, ...written } : link));
   if (end !== undefined) return { facts: [], links };
   if (sent === undefined) return { facts: [`${name} had written it, but no sync of that write had ended.`], links };
   const mark = sync !== undefined && sync.place < sent.place ? 'during the sync' : 'before the sync';
   return {
     facts: [`${name} had written it, and sent to a peer before any sync of that write had ended.`],
-    links: links.with(1, { ...links[1]!, blame: { mark, values: [value] } }),
+    links: links.with(1, { ...itemAt(links, 1), blame: { mark, values: [value] } }),
   };
 }
 
@@ -136,7 +136,7 @@ function unsyncedOn(
 function unwrittenOn(scene: Scene, hosts: readonly number[], { value, write }: Life, answeredUs: number): Part {
   const host = hosts.find((each) => scene.messages(each, scene.nodes, write.callUs, answeredUs).length > 0);
   if (host === undefined) return { facts: [], links: [] };
-  const sent = scene.messages(host, scene.nodes, write.callUs, answeredUs).at(-1)!;
+  const sent = lastItem(scene.messages(host, scene.nodes, write.callUs, answeredUs));
   const stoppedUs = scene.on(host, answeredUs, Infinity, 'stop')[0]?.atUs ?? Infinity;
   const late = scene.on(host, answeredUs, stoppedUs, 'write').find((each) => holds(each, value));
   const name = scene.names(host);
@@ -177,11 +177,11 @@ function unwrittenOn(scene: Scene, hosts: readonly number[], { value, write }: L
 function ofNodePrograms(scene: Scene, { value, write }: Life, lacking: readonly number[], answeredUs: number): Part {
   const links = lacking.flatMap((host): Link[] => {
     const writes = scene.on(host, write.callUs, answeredUs, 'file-call').filter(({ event }) => event.quoted);
-    const own = writes.find(({ event }) => event.quoted!.includes(value));
+    const own = writes.find(({ event }) => event.quoted?.includes(value));
     const call = own ?? writes.at(-1);
     if (call === undefined) return [];
     const { place, event } = call;
-    const frame = { name: '', source: programLines([scene.run.records[place]!])[0]!.site };
+    const frame = { name: '', source: firstItem(programLines([itemAt(scene.run.records, place)])).site };
     const text = `writes ${own ? `${value} ` : ''}to ${fileName(event.file)}`;
     const blame = own && { mark: 'not durable in time', values: [value] };
     return [{ ...scene.linkOf(call, text, RANK.evidence), frame, blame, beforeStop: true }];
@@ -212,7 +212,7 @@ function endOfCopy(scene: Scene, life: Life, failedUs: number): Link[] {
   const left = holdersAt(scene, life, failedUs);
   const ended = life.copies.filter(({ host, untilUs = Infinity }) => untilUs <= failedUs && !left.includes(host));
   const [first] = [...new Map(ended.map((copy) => [copy.host, copy])).values()].sort(
-    (one, other) => one.untilUs! - other.untilUs!,
+    (one, other) => (one.untilUs ?? Infinity) - (other.untilUs ?? Infinity),
   );
   if (first === undefined) return [];
   const { host, path, untilUs = 0 } = first;
@@ -232,15 +232,16 @@ function unrecordedAnswer(scene: Scene, { outcome, write }: Life, host: number):
     each.kind === RECORD.send && each.host === host && each.a >> 8 === write.client && each.atUs >= write.callUs;
   const place = scene.run.records.findLastIndex((each, at) => at < outcome.place && toClient(each));
   if (stop !== undefined && place >= 0 && place < stop.place)
-    return scene.linkOf({ ...outcome, host, place, atUs: scene.run.records[place]!.atUs }, '', RANK.evidence);
+    return scene.linkOf({ ...outcome, host, place, atUs: itemAt(scene.run.records, place).atUs }, '', RANK.evidence);
   return { ...scene.linkOf({ ...outcome, host }, '', RANK.evidence), place: -1 };
 }
 
 export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
   const { value, write } = life;
   const host = scene.hostOf(write.node) ?? write.client;
-  const answer = scene.answerTo(write.client, write.callUs, write.returnUs!);
-  const answeredUs = answer?.atUs ?? write.returnUs!;
+  const returnUs = write.returnUs ?? broken('an acknowledged write has no answer');
+  const answer = scene.answerTo(write.client, write.callUs, returnUs);
+  const answeredUs = answer?.atUs ?? returnUs;
   const voters = scene.votersAt(answeredUs);
   const [holders = [], left = []] = [answeredUs, failedUs].map((atUs) =>
     holdersAt(scene, life, atUs).filter((node) => voters.includes(node)),

@@ -25,8 +25,9 @@ const listsOf = (scene: Scene, host: number, toUs: number): Placed<EventOf<'stat
 function changesUntil(scene: Scene, toUs: number): Change[] {
   const changes = scene.nodes.flatMap((host) =>
     listsOf(scene, host, toUs).flatMap((state, at, lists) => {
-      const before = lists[at - 1]?.event.voters ?? state.event.voters!;
-      const moved = inOnlyOne(before, state.event.voters!);
+      const { voters = [] } = state.event;
+      const before = lists[at - 1]?.event.voters ?? voters;
+      const moved = inOnlyOne(before, voters);
       return moved.length === 0 ? [] : { state, before, moved };
     }),
   );

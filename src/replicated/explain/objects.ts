@@ -1,10 +1,12 @@
 /** The history of the objects that a failure is about: the requests to an outside host with their conditions, answers and faults. */
+
 import { posix } from 'node:path';
 import type { Chain } from '../../engine/chain.ts';
 import type { Placed } from '../../engine/recorded-events.ts';
 import { durationText } from '../../report/duration.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { RequestEvent } from '../../sim/events.ts';
+import { firstItem, lastItem } from '../../sim/invariant.ts';
 import { MS } from '../../sim/time.ts';
 import type { Scene } from './scene.ts';
 
@@ -26,13 +28,13 @@ function ofMissedObject(all: readonly Request[], isConcerned: (write: Request) =
   const misses = all.filter(({ event }) => event.isRead && event.status === 404);
   const byObject = [...Map.groupBy(misses, ({ event }) => event.objects[0]).values()];
   for (const same of byObject.sort((one, other) => other.length - one.length)) {
-    const changes = all.filter((each) => isChange(each) && hasSucceeded(each) && sharesObject(each, same[0]!));
-    const earlier = changes.filter(({ place }) => place < same.at(-1)!.place);
+    const changes = all.filter((each) => isChange(each) && hasSucceeded(each) && sharesObject(each, firstItem(same)));
+    const earlier = changes.filter(({ place }) => place < lastItem(same).place);
     // Several collectors may delete one object, and each of them succeeds.
     const [write, deletion] = earlier.slice(earlier.findLastIndex(({ event }) => !event.isDelete));
-    if (deletion === undefined || !isConcerned(write!)) continue;
-    const naming = all.filter(({ event }) => event.names.includes(write!.event.objects[0]!)).slice(-1);
-    return [write!, deletion, ...naming, same.find(({ place }) => place > deletion.place)!];
+    if (write === undefined || deletion === undefined || !isConcerned(write)) continue;
+    const naming = all.filter(({ event }) => event.names.includes(firstItem(write.event.objects))).slice(-1);
+    return [write, deletion, ...naming, firstItem(same.filter(({ place }) => place > deletion.place))];
   }
   return [];
 }

@@ -2,6 +2,7 @@ import { type Chain, type Link, linkTo, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { withoutColours } from '../../plan/log-line.ts';
+import { firstItem, lastItem } from '../../sim/invariant.ts';
 import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY, ABOUT_TRANSFER } from '../../system/explain/printed-words.ts';
 import { firstDisturbance } from '../../system/explain/suspect-times.ts';
 import type { Scene } from './scene.ts';
@@ -62,8 +63,8 @@ export function unusualLines(
     .flatMap((host) => scene.on(host, fromUs, toUs, 'print'))
     .filter((line) => /^\S/.test(line.event.line) && weightOf(line) > 0 && !usual.has(kindOf(line)));
   return [...Map.groupBy(lines, kindOf).values()]
-    .map((same) => same.filter(({ host }) => host === same[0]!.host))
-    .map((same) => ({ last: same.at(-1)!, times: same.length }))
+    .map((same) => same.filter(({ host }) => host === firstItem(same).host))
+    .map((same) => ({ last: lastItem(same), times: same.length }))
     .sort((one, other) => weightOf(other.last) - weightOf(one.last) || other.last.place - one.last.place)
     .slice(0, count)
     .map(({ last, times }) => ({
@@ -74,9 +75,11 @@ export function unusualLines(
 
 /** The last line of each kind, the latest first. */
 function lastOfEachKind(lines: readonly Print[], count: number, rank: number): Link[] {
-  const kinds = [...Map.groupBy(lines, kindOf).values()].sort((one, other) => other.at(-1)!.place - one.at(-1)!.place);
+  const kinds = [...Map.groupBy(lines, kindOf).values()].sort(
+    (one, other) => lastItem(other).place - lastItem(one).place,
+  );
   return kinds.slice(0, count).map((same) => ({
-    ...printLink(same.at(-1)!, rank),
+    ...printLink(lastItem(same), rank),
     mark: same.length > 2 ? `${same.length} such lines` : undefined,
   }));
 }

@@ -1,9 +1,10 @@
 /** The chain of a reply that a team's own model has rejected. */
+
 import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { OperationEvent } from '../../sim/events.ts';
-import { contradictionOf, notesOfFinding } from '../../system/explain/notes.ts';
-import { aroundAnswer, endOf, wasDeposed } from './answers.ts';
+import { contradictionOf } from '../../system/explain/notes.ts';
+import { aroundAnswer, endOf, noteOf, wasDeposed } from './answers.ts';
 import { markedCalls } from './files.ts';
 import { restartsOf, snapshotBefore } from './first-wrong/acts.ts';
 import { printedSnapshot } from './printed.ts';
@@ -28,9 +29,8 @@ export function ofWrongReply(scene: Scene): Chain | undefined {
   if (wrong === undefined || got === undefined || want === undefined) return undefined;
   const host = scene.answerTo(wrong.client, wrong.callUs, endOf(wrong))?.host ?? scene.hostOf(wrong.node);
   if (host === undefined) return undefined;
-  const notes = notesOfFinding(run, 'operation');
   const linkOf = (each: OperationEvent, text: string): Link => ({
-    ...scene.linkAfter({ ...notes.find(({ event }) => event === each)!, atUs: endOf(each) }, text, RANK.evidence),
+    ...scene.linkAfter(noteOf(scene, each), text, RANK.evidence),
     isWhole: true,
   });
   const sinceUs = Math.min(...[...operations, wrong].map(({ callUs }) => callUs));

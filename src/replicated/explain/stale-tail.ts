@@ -4,6 +4,7 @@ import { type Link, RANK } from '../../engine/chain.ts';
 import type { EventOf, Placed } from '../../engine/recorded-events.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { countText } from '../../report/explain/words.ts';
+import { firstItem, valueAt } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { termText } from '../../system/definition/terms.ts';
 import { fileName, kindOfName, writeLink } from './calls.ts';
@@ -38,21 +39,29 @@ export function tailsOf(scene: Scene, hosts: readonly number[], toUs: number): T
   }
   const lone = [...writesOf].filter(
     ([value, writes]) =>
-      !outcomes.get(value)!.some(({ event }) => event.isOk) && writes.every(({ host }) => host === writes[0]!.host),
+      !valueAt(outcomes, value).some(({ event }) => event.isOk) &&
+      writes.every(({ host }) => host === firstItem(writes).host),
   );
-  const byTerm = Map.groupBy(lone, ([, [first]]) => scene.on(first!.host, 0, first!.atUs, 'election').at(-1));
+  const byTerm = Map.groupBy(lone, ([, writes]) => {
+    const { host, atUs } = firstItem(writes);
+    return scene.on(host, 0, atUs, 'election').at(-1);
+  });
   return [...byTerm].flatMap(([election, values]) => {
     if (election === undefined || !hosts.includes(election.host)) return [];
+    const [, earliest] = firstItem(values);
     const [received] = [...writesOf.values()]
-      .filter(([first]) => first!.host !== election.host && first!.place > values[0]![1][0]!.place)
+      .filter(
+        (writes) => firstItem(writes).host !== election.host && firstItem(writes).place > firstItem(earliest).place,
+      )
       .flatMap((writes) => writes.find(({ host }) => host === election.host) ?? [])
       .sort((one, other) => one.place - other.place);
     return { election, values, received };
   });
 }
 
-export function loneLink(scene: Scene, [value, [first]]: Written): Link {
-  return { ...writeLink(scene, first!, value, 'on this node alone'), afterFaultOn: first!.host };
+export function loneLink(scene: Scene, [value, writes]: Written): Link {
+  const first = firstItem(writes);
+  return { ...writeLink(scene, first, value, 'on this node alone'), afterFaultOn: first.host };
 }
 
 /** The first report of a later term with a commit number that the node has never had. */
@@ -76,9 +85,10 @@ function storyOf(scene: Scene, tail: Tail, fromUs: number, toUs: number): Part |
   const { election, values, received } = tail;
   const quoted: readonly string[] = String(readFacts(scene.run.finding.args).problem).match(/\w+/g) ?? [];
   const kept = values.find(([value, writes]) => quoted.includes(value) || writes.slice(1).some(isOfSnapshot));
-  const [value, [first, ...later]] = kept ?? values[0]!;
-  const [again, advance] = [later.find(isOfSnapshot), advanceOf(scene, tail, toUs)];
-  if (kept ? !(received ?? advance ?? again) : first!.atUs < fromUs || advance === undefined) return undefined;
+  const [value, writes] = kept ?? firstItem(values);
+  const first = firstItem(writes);
+  const [again, advance] = [writes.slice(1).find(isOfSnapshot), advanceOf(scene, tail, toUs)];
+  if (kept ? !(received ?? advance ?? again) : first.atUs < fromUs || advance === undefined) return undefined;
 
   // Whether the newer values came as entries, as a snapshot or too late says which code should have dropped the tail.
   const isEarly = advance !== undefined || received === undefined || (again?.place ?? Infinity) < received.place;
@@ -87,7 +97,7 @@ function storyOf(scene: Scene, tail: Tail, fromUs: number, toUs: number): Part |
   const facts = [
     `${name}, the leader of ${termText(election.event)}, alone had written ${value}${more}, never acknowledged.`,
   ];
-  const links = [loneLink(scene, kept ?? values[0]!), ...(advance ? [advance] : [])];
+  const links = [loneLink(scene, kept ?? firstItem(values)), ...(advance ? [advance] : [])];
   if (again) links.push(writeLink(scene, again, value, 'as if committed'));
   if (isEarly) {
     const deed = advance
@@ -95,7 +105,7 @@ function storyOf(scene: Scene, tail: Tail, fromUs: number, toUs: number): Part |
       : `It put ${value} into a snapshot, as if committed,`;
     return { facts: [...facts, `${deed} before any newer value was seen in its writes.`], links };
   }
-  const [from, to] = [first!.event.path, received.event.path];
+  const [from, to] = [first.event.path, received.event.path];
   const other = kindOfName(from) === kindOfName(to) ? '' : `, not to ${fileName(from)}`;
   const line = lastTransfer(
     scene,

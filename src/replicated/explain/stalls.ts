@@ -6,6 +6,7 @@ import { levelOf } from '../../plan/line-kinds.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, withoutRuntime } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
+import { broken, lastItem } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { termText } from '../../system/definition/terms.ts';
 import { FAILS } from '../../system/explain/printed-words.ts';
@@ -124,7 +125,7 @@ export function ofLag(scene: Scene): Chain | undefined {
   if (property !== 'INV-RECOVERS' || site === NEEDLESS_ELECTION.site || host === undefined) return undefined;
   const leader = leaderAtEnd(scene) ?? host;
   const states = scene.on(host, 0, toUs, 'state');
-  const stuck = states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1];
+  const stuck = states[states.findLastIndex(({ event }) => event.commit !== lastItem(states).event.commit) + 1];
   const stuckUs = stuck?.atUs ?? 0;
   const isBehind =
     !failureOf(scene.run.finding)?.ignoresLag && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
@@ -160,7 +161,7 @@ export function ofLag(scene: Scene): Chain | undefined {
     }),
     facts: [...elections.facts, ...(isBehind ? [...transfer.facts, ...trafficFacts(scene, leader, host, calmUs)] : [])],
     links: [
-      ...(isBehind ? [stops!, ...transfer.links] : []),
+      ...(isBehind ? [stops ?? broken('a node that is behind has no state'), ...transfer.links] : []),
       ...lockLinks(scene, hosts),
       ...lastDiskError(scene, [host], sinceUs),
       ...leadersErrors(scene, leader, ledUs),
@@ -195,7 +196,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
     ...(scene.all('state').length > 0 ? [`As last reported: ${states.join('; ')}.`] : []),
   ];
   if (leader !== undefined && nodes.length > 1) {
-    const ledUs = toUs - wonUs(scene, scene.on(leader, 0, toUs, 'election').at(-1)!);
+    const ledUs = toUs - wonUs(scene, lastItem(scene.on(leader, 0, toUs, 'election')));
     const heard = scene.names(...scene.heardBy(leader, toUs - 2 * SECOND, toUs));
     facts.push(
       `${scene.names(leader)} had led for ${durationText(ledUs)}, and ${heard ? `still got packets from ${heard}` : 'got no packets from its peers'}.`,

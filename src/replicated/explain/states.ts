@@ -4,6 +4,7 @@ import { type Chain, type Link, RANK } from '../../engine/chain.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
 import { countText } from '../../report/explain/words.ts';
+import { firstItem, itemAt } from '../../sim/invariant.ts';
 import { SECOND } from '../../sim/time.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { BALLOT_HINT, termText } from '../../system/definition/terms.ts';
@@ -59,8 +60,8 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
     const heard = scene.heardBy(each.host, wonUs(scene, each) - SECOND / 2, wonUs(scene, each));
     return `${scene.names(each.host)} had ${countText(voters.length, 'voter')}, and in the 500 ms before its election got packets from ${scene.names(...heard) || 'no peer'}.`;
   });
-  const [first, second] = both.map((each) => electionLink(scene, each, RANK.evidence));
-  const falls = fallsBelow(scene, both[0]!.event.term ?? 0, both[1]!.atUs)
+  const elections = both.map((each) => electionLink(scene, each, RANK.evidence));
+  const falls = fallsBelow(scene, firstItem(both).event.term ?? 0, itemAt(both, 1).atUs)
     .filter(({ atUs }) => atUs >= sinceUs)
     .sort((one, other) => Number(other.host === leaders[1]) - Number(one.host === leaders[1]));
   const lead =
@@ -72,12 +73,12 @@ function ofTwoLeaders(scene: Scene): Chain | undefined {
           ...markedCalls(scene, [voter], RANK.context).filter(({ atUs }) => atUs >= sinceUs),
         ];
   return {
-    symptom: `${scene.names(...leaders)} both led in ${termText(both[0]!.event)}`,
+    symptom: `${scene.names(...leaders)} both led in ${termText(firstItem(both).event)}`,
     // A node that has restarted may have forgotten its term or its vote, and ballots would hide that.
     hint: ballot === undefined && restarted.length + falls.length === 0 ? BALLOT_HINT : '',
     facts: [`${scene.names(...restarted) || 'No node'} stopped during the two elections.`, ...reaches],
-    links: [{ ...first!, afterFaultOn: undefined }, ...falls.slice(0, ACTS_SHOWN), ...lead],
-    end: { ...second!, mark: 'the second leader' },
+    links: [{ ...firstItem(elections), afterFaultOn: undefined }, ...falls.slice(0, ACTS_SHOWN), ...lead],
+    end: { ...itemAt(elections, 1), mark: 'the second leader' },
     sinceUs,
     hosts: scene.nodes,
   };
@@ -102,7 +103,7 @@ export function ofWrongState(scene: Scene): Chain | undefined {
   const [before, now] = scene
     .on(host ?? -1, 0, atUs, 'state')
     .slice(-2)
-    .map((each) => scene.linkAfter(each, scene.run.records[each.place]!.text, RANK.evidence));
+    .map((each) => scene.linkAfter(each, itemAt(scene.run.records, each.place).text, RANK.evidence));
   const isReady = Object.values<string>(READY).includes(site) || failureOf(scene.run.finding)?.switch === 'properties';
   if (!isReady || before === undefined || now === undefined) return undefined;
   const { facts, links } = electionsUntil(scene, before.atUs, atUs);

@@ -1,5 +1,6 @@
 import { leaveNote } from '../../engine/narrator.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { type Definition, LYING_FSYNC } from '../../system/definition/definition.ts';
@@ -47,7 +48,7 @@ export class DamageBudget {
     if (!this.hasTakenQuorum) return undefined;
     const { machines } = this.world;
     return {
-      evidence: `the damage to ${[...this.hosts].map((host) => machines[host]!.name).join(' and ')}`,
+      evidence: `the damage to ${[...this.hosts].map((host) => itemAt(machines, host).name).join(' and ')}`,
       hosts: machines.map(({ id }) => id),
       fromUs: this.lastHostHitUs,
       untilUs: Infinity,
@@ -58,7 +59,7 @@ export class DamageBudget {
   /** Returns why this damage is not allowed, or '' after counting it. */
   refuses(host: number, file: string, sector: number): string {
     const { files } = this.definition.damage ?? {};
-    if (files === undefined ? this.given[host]!.has(file) : file.search(files) < 0)
+    if (files === undefined ? itemAt(this.given, host).has(file) : file.search(files) < 0)
       return `${file} is not among damage.files`;
     if (!this.hosts.has(host) && !this.hasRoomFor(host)) return 'damage.nodes allows no further node';
     if (!this.hosts.has(host)) this.lastHostHitUs = this.world.nowUs;

@@ -2,10 +2,12 @@
  * The steps of an election, as marks for triggers. States are read far too seldom for those, so they are guessed from the
  * messages and file writes of a cluster whose clients are idle. A wrong guess only moves a fault.
  */
+
 import type { Engine } from '../../engine/engine.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken, valueAt } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { hasData } from '../clients/wire.ts';
 
@@ -59,10 +61,10 @@ export class ElectionSteps {
     this.nodes = nodes;
     engine.world.network.taps.push({
       onSend: (from, to, message) => {
-        if (arePeers(from, to) && hasData(message)) this.onSend(nodes.get(from)!, nodes.get(to)!);
+        if (arePeers(from, to) && hasData(message)) this.onSend(valueAt(nodes, from), valueAt(nodes, to));
       },
       onDeliver: (from, to, message) => {
-        if (arePeers(from, to) && hasData(message)) this.onDeliver(nodes.get(from)!, nodes.get(to)!);
+        if (arePeers(from, to) && hasData(message)) this.onDeliver(valueAt(nodes, from), valueAt(nodes, to));
       },
     });
   }
@@ -100,7 +102,7 @@ export class ElectionSteps {
   }
 
   private countVote(voter: Node): void {
-    const { from, isStored, isAnswered } = voter.request!;
+    const { from, isStored, isAnswered } = voter.request ?? broken('a vote has no request');
     if (!isStored || !isAnswered) return;
     voter.request = undefined;
     this.engine.nemesis.onMark(ELECTION_STEPS.getsVote, from.machine.id);

@@ -128,9 +128,9 @@ export class Circumstances {
     if (between.length === 0) return { circumstance: WITHOUT_RESTART };
     const powerLossesUs = between.filter(({ losesPower }) => losesPower).map(({ atUs }) => atUs);
     const conditions = this.conditions.between({ callUs: fromUs, returnUs }, untilUs, powerLossesUs);
-    if (action !== undefined)
+    if (action !== undefined && when !== undefined)
       return {
-        circumstance: writeCircumstance({ restart: 'restart', action: { name: action, when: when! } }),
+        circumstance: writeCircumstance({ restart: 'restart', action: { name: action, when } }),
         ...conditions,
       };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };

@@ -10,6 +10,7 @@ import { quoted } from '../../plan/publishing/knowledge.ts';
 import { TRACEBACK } from '../../programs/linux/runtimes.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import { ABOUT_PEERS } from '../../system/explain/printed-words.ts';
 import type { Evidence } from '../../system/run/evidence.ts';
 import type { Circumstances } from './circumstances.ts';
@@ -67,7 +68,7 @@ export class FindingDetails {
     const hasError = levelOf(printed ?? '') === 'error';
     for (const log of logs) {
       const end = tracebackEndIn(log);
-      if (end < 0 || this.isRoutine(log[end]!)) continue;
+      if (end < 0 || this.isRoutine(itemAt(log, end))) continue;
       // The error that a logger prints before a traceback says less than that.
       if (
         hasError &&
@@ -77,7 +78,7 @@ export class FindingDetails {
           .includes(`${printed}`)
       )
         continue;
-      const line = shown(log[end]!);
+      const line = shown(itemAt(log, end));
       const former = formerly(() => ({ now: { printed: line }, beforeSecond: { printed } }));
       return { printed: line, ...former, ...nonEmpty({ linesAround: levelOf(line) === 'error' ? [] : [line] }) };
     }

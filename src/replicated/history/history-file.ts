@@ -119,6 +119,6 @@ export function readWorkloadHistory(file: string, lines: Iterable<string>): [Wor
       throw mistake(issue === undefined ? (error as Error).message : `${issue.path.join('.')}: ${issue.message}`);
     }
   }
-  if (attempts.length === 0) throw mistake('no operation to check');
-  return [workload!, attempts.sort((one, other) => one.callSeq - other.callSeq)];
+  if (workload === undefined || attempts.length === 0) throw mistake('no operation to check');
+  return [workload, attempts.sort((one, other) => one.callSeq - other.callSeq)];
 }

@@ -4,14 +4,14 @@
  */
 
 import type { Engine } from '../../engine/engine.ts';
-import { type Attempt, isOk, only } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, only, returnOf } from '../../engine/histories/workloads/attempt.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { Us } from '../../sim/time.ts';
 import { valuesOf } from '../copies/written.ts';
 
 /** The disks were saved at `savedUs`, and put back at `lostUs`. */
 export function noteRememberedReads({ world }: Engine, history: readonly Attempt[], savedUs: Us, lostUs: Us): void {
-  const gone = history.filter((each) => isOk(each) && each.callUs > savedUs && each.returnUs! <= lostUs);
+  const gone = history.filter((each) => isOk(each) && each.callUs > savedUs && returnOf(each) <= lostUs);
   const lost = new Set(gone.flatMap(valuesOf).map((value) => `v${value}`));
   const reads = only(history, 'get', 'read', 'list', 'transact', 'query', 'receive').filter(
     (each) => isOk(each) && each.callUs > lostUs,

@@ -1,4 +1,5 @@
 /** A restore from a backup splits a history in two, each of which the usual checkers can check. */
+
 import { NEVER_RETURNED } from '../../engine/histories/sequential-model.ts';
 import {
   type Attempt,
@@ -7,6 +8,7 @@ import {
   type LogEntry,
   only,
   partitionOf,
+  returnOf,
 } from '../../engine/histories/workloads/attempt.ts';
 import type { Us } from '../../sim/time.ts';
 
@@ -25,7 +27,7 @@ function unanswered(attempt: Attempt): Attempt {
 
 export function beforeIncident(history: readonly Attempt[], { incidentUs }: Loss): Attempt[] {
   const begun = history.filter(({ callUs }) => callUs < incidentUs);
-  return begun.map((each) => (isOk(each) && each.returnUs! >= incidentUs ? unanswered(each) : each));
+  return begun.map((each) => (isOk(each) && returnOf(each) >= incidentUs ? unanswered(each) : each));
 }
 
 /** The history in which the answers between the backup and the restore were never given. */
@@ -34,12 +36,12 @@ export function afterRestore(history: readonly Attempt[], loss: Loss): Attempt[]
   const oldWatches = only(history, 'watch').filter(({ callUs }) => callUs < loss.untilUs);
   const oldWatchers = new Set(oldWatches.map(({ input }) => input.watcher));
   return history.map((attempt) => {
-    const { input, callUs, returnUs } = attempt;
+    const { input, callUs } = attempt;
     const isEntry = input.op === 'append' || input.op === 'add';
     const keptUntilUs = (isEntry ? keptUntil.get(partitionOf(attempt)) : undefined) ?? loss.fromUs;
     // A client may still hold changes that an old watch has delivered.
     const isOld = callUs < loss.untilUs || (input.op === 'poll' && oldWatchers.has(input.watcher));
-    return isOk(attempt) && isOld && returnUs! >= keptUntilUs ? unanswered(attempt) : attempt;
+    return isOk(attempt) && isOld && returnOf(attempt) >= keptUntilUs ? unanswered(attempt) : attempt;
   });
 }
 
@@ -52,7 +54,7 @@ function survivorsOf(history: readonly Attempt[], { fromUs, incidentUs, untilUs 
     for (const value of values) seen.add(value);
   }
   const survivors = only(history, 'append', 'add').filter(
-    (write) => isOk(write) && write.callUs > fromUs && write.returnUs! < incidentUs && seen.has(write.input.value),
+    (write) => isOk(write) && write.callUs > fromUs && returnOf(write) < incidentUs && seen.has(write.input.value),
   );
   return new Map(survivors.map((write) => [partitionOf(write), write.callUs]));
 }

@@ -1,5 +1,7 @@
 /** What the answers to the actions `add`, `promote` and `remove` say about the lists that the nodes must report. */
+
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { valueAt } from '../../sim/invariant.ts';
 import { ADD, changesMembers, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 
 export type Listing = 'voter' | 'learner' | 'outside';
@@ -56,7 +58,7 @@ export class MemberChanges {
   /** The lists cannot show whether the adapter or the system has lost such a change. */
   undoneChange(listingOf: (node: string) => Listing): string | undefined {
     for (const [node, action] of this.contested) {
-      const { allowed, reason } = EFFECTS.get(action)!;
+      const { allowed, reason } = valueAt(EFFECTS, action);
       if ([...allowed, ...(this.possible.get(node) ?? [])].includes(listingOf(node))) continue;
       return `the leader's lists do not show the change of ${node}, although ${reason} while another action was under way`;
     }

@@ -1,9 +1,10 @@
 /** Who belongs to the cluster, from the definition, the adapter's actions and what the nodes report. */
+
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { broken } from '../../sim/invariant.ts';
+import { broken, firstItem } from '../../sim/invariant.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 import type { Definition } from '../../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, changesMembers, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
@@ -212,7 +213,7 @@ export class Membership {
    */
   onActionEnd(name: string, node: Machine, answer: Attempt['outcome']): void {
     const at = this.actions.findIndex((each) => each.name === name && each.node === node);
-    const { hasMet } = this.actions.splice(at, 1)[0]!;
+    const { hasMet } = firstItem(this.actions.splice(at, 1));
     const isContested = answer === 'ok' && changesMembers(name) && hasMet;
     const outcome = isContested ? 'unknown' : answer;
     const entry = this.entries.get(node);

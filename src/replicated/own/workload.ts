@@ -73,11 +73,11 @@ export const MODEL_REMEDY =
 /** Resumes a client's steps. If they need an answer that the model fails to give, `reject` is told, and nothing is returned. */
 export function nextOf(
   steps: Steps,
-  last: Attempt,
+  last: Attempt | undefined,
   reject: (problem: string) => void,
 ): WorkloadInput | number | undefined {
   try {
-    return steps.next(last).value ?? undefined;
+    return (last === undefined ? steps.next() : steps.next(last)).value ?? undefined;
   } catch (error) {
     if (!(error instanceof ModelError)) throw error;
     reject(error.message);

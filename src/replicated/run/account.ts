@@ -7,6 +7,7 @@ import { comparedIn, UNCOMPARED } from '../../engine/histories/workloads/compare
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { LEASE_NOT_WATCHED, leaseEventsIn } from '../../engine/histories/workloads/watched-leases.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
+import { firstItem } from '../../sim/invariant.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { CheckedCluster } from '../checks/context.ts';
 import { promiseOf } from '../checks/switches.ts';
@@ -57,7 +58,7 @@ function accountForAnswers({ engine }: ClusterRun, clients: WorkloadClients, has
     checks.compared('member', name, '', countIn(history));
   }
   for (const alike of Map.groupBy(compared, (each) => `${keyOf(each)} ${each.node}`).values()) {
-    const first = alike[0]!;
+    const first = firstItem(alike);
     checks.compared(
       'answers',
       nameOf(first.input),
@@ -68,11 +69,11 @@ function accountForAnswers({ engine }: ClusterRun, clients: WorkloadClients, has
   for (const op of operationsOf(workload))
     if (!UNCOMPARED.includes(op)) checks.leftOut('answers', op, 'no run had one that could be wrong');
   for (const alike of hasEnded ? Map.groupBy(history, keyOf).values() : []) {
-    const op = nameOf(alike[0]!.input);
+    const op = nameOf(firstItem(alike).input);
     // The data of a lock may be empty whenever it is dumped.
     const isDue = op === 'dump' ? kindOf(workload).hasData : alike.length >= REQUESTS_MIN && !UNCOMPARED.includes(op);
     const why = 'each request failed, was refused or returned nothing; correct the adapter, or turn the operation off';
-    if (isDue) checks.due('answers', op, why, { partition: partitionOf(alike[0]!) });
+    if (isDue) checks.due('answers', op, why, { partition: partitionOf(firstItem(alike)) });
   }
 }
 

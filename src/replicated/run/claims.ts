@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { ASKED, HELD } from '../../programs/supervisor/unit.ts';
+import { itemAt } from '../../sim/invariant.ts';
 import type { Property } from '../../system/definition/definition.ts';
 import type { Evidence } from '../../system/run/evidence.ts';
 
@@ -35,7 +36,7 @@ export class Claims {
     for (const claim of this.open) {
       const [name, { when }] = claim;
       if (when === 'always' && !this.holds(claim))
-        this.engine.report('INV-ALWAYS', name, { brokenOn: world.machines[host]!.name });
+        this.engine.report('INV-ALWAYS', name, { brokenOn: itemAt(world.machines, host).name });
       if (when !== 'sometimes' || !this.holds(claim)) continue;
       this.open.delete(claim);
       world.mark(HELD + name, host);

@@ -7,7 +7,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { assumed, broken } from '../../sim/invariant.ts';
+import { assumed, broken, firstItem } from '../../sim/invariant.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { clientNames, nodeHostsOf } from '../../system/definition/hosts.ts';
@@ -49,7 +49,7 @@ const testsRisks = ({ engine, definition: { faults } }: ClusterRun): boolean =>
 /** Values are followed for a fault that waits for a risk, for a search that may add one, and for an explanation. */
 function followsValues(run: ClusterRun): boolean {
   const { plan, world } = run.engine;
-  if (world.machines[0]!.disk.journal === null) return false;
+  if (firstItem(world.machines).disk.journal === null) return false;
   return hasKind(plan, POWER_CUT) || world.trace.recording || testsRisks(run);
 }
 
@@ -98,7 +98,7 @@ export class Cluster implements ClusterPhases {
     );
     this.demands = new Demands(run, this);
     this.ending = new Ending(run, this);
-    const hasClients = workload !== undefined && world.machine(clientNames(workload)[0]!) !== null;
+    const hasClients = workload !== undefined && world.machine(firstItem(clientNames(workload))) !== null;
     this.clients = hasClients ? new WorkloadClients(run, this.nodes, this.members) : undefined;
     this.states = state === undefined ? undefined : new NodeStates(run, this.members);
     if (this.clients !== undefined) this.clients.leaderHost = () => this.states?.leader ?? -1;
@@ -165,8 +165,9 @@ export class Cluster implements ClusterPhases {
 
   onOldDisks(savedUs: Us): void {
     const { engine, clients } = this;
+    const { history } = clients ?? broken('old disks come back without a workload');
     const lostUs = engine.world.nowUs;
-    engine.lastChecks.push(() => noteRememberedReads(engine, clients!.history, savedUs, lostUs));
+    engine.lastChecks.push(() => noteRememberedReads(engine, history, savedUs, lostUs));
   }
 
   mayRemove(node: Machine): boolean {

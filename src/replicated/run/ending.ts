@@ -199,7 +199,8 @@ export class Ending {
     facts.note('readBack', { proved: readBack.proved, members: readBack.members });
     for (const { node, item, excuse } of readBack.excused) {
       facts.note('unproved', { item, excuse, node });
-      const scope = excuses.waited([engine.world.machine(node)!.id], engine.world.nowUs - context.sinceUs);
+      const { id } = engine.world.machine(node) ?? broken(`${node} is no host`);
+      const scope = excuses.waited([id], engine.world.nowUs - context.sinceUs);
       const cover = { ...scope, evidence: `${node} ${EXCUSES[excuse]}` };
       excuses.coverOf({ ...scope, finding: `${node} has not proved its ${item}` }, [cover]);
     }

@@ -5,6 +5,7 @@ import { leaveNote } from '../../engine/narrator.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { listText } from '../../report/explain/words.ts';
+import { itemAt } from '../../sim/invariant.ts';
 
 /** The mark at which the lasting faults start. */
 export const QUORUM_HEALED = 'quorum-healed';
@@ -47,7 +48,7 @@ export function healQuorum(engine: Engine, voters: readonly number[]): boolean {
     .slice(0, faultyMax - faulty.size);
   nemesis.callOff(lasting.filter((fault) => !added.includes(fault)).map(({ label }) => label));
   if (faulty.size + added.length === 0) return false;
-  const names = [...faulty].map((host) => world.machines[host]!.name);
+  const names = [...faulty].map((host) => itemAt(world.machines, host).name);
   const kept = names.length === 0 ? '' : `keeps the faults of ${listText(names)} and `;
   leaveNote(world, 'phase', `${kept}heals only a quorum, which must be enough to accept writes`);
   world.mark(QUORUM_HEALED, -1);

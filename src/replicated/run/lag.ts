@@ -1,5 +1,5 @@
 /** Tells a node whose data is wrong from one that is only behind. */
-import { type Attempt, isOk, only, writtenValue } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk, only, returnOf, writtenValue } from '../../engine/histories/workloads/attempt.ts';
 import type { NodeCopy } from '../../engine/narrator.ts';
 
 export const isSame = (one: NodeCopy, other: NodeCopy): boolean =>
@@ -21,7 +21,7 @@ function beyondLag(one: NodeCopy, other: NodeCopy, history: readonly Attempt[]):
   const isOld = (name: string): boolean => {
     // A set has its values as names.
     const write = byValue.get(name) ?? byValue.get(ahead.get(name));
-    if (write !== undefined) return isOk(write) && write.returnUs! < reachedUs;
+    if (write !== undefined) return isOk(write) && returnOf(write) < reachedUs;
     // Nothing that is still to come can remove a value, or replace it by one that no client has sent.
     return !mayRemove && byValue.has(behind.get(name));
   };

@@ -1,9 +1,11 @@
 /** Runs the actions of the adapter on the administrator's host. */
+
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { partOf } from '../../faults/kind.ts';
 import { ASKED, HELD } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { broken } from '../../sim/invariant.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ADD, changesMembers, REMOVE } from '../../system/definition/hosts.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
@@ -59,7 +61,8 @@ export class Operator {
 
   /** An action that has not begun yet keeps the next one waiting, so that the members know of each before the next is allowed. */
   private laneBeside(request: Request): Client | undefined {
-    const lanes = this.clients.lanesOn(this.clients.admin!.machine);
+    const { machine } = this.clients.admin ?? broken('an action has no client');
+    const lanes = this.clients.lanesOn(machine);
     if (!request.overlaps || lanes.some(({ tasks }) => tasks.length > 0)) return undefined;
     return [...this.underWay].some((each) => conflicts(each, request))
       ? undefined

@@ -2,10 +2,11 @@
  * Reads the data that each node holds at one moment of a run, for an explanation. A request would change the timing of all
  * that follows, so this is done in a repetition of the failed run, which is the same up to that moment and ends here.
  */
+
 import { type Attempt, isOk, itemsOf, type LogEntry } from '../../engine/histories/workloads/attempt.ts';
 import type { NodeCopy } from '../../engine/narrator.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { broken } from '../../sim/invariant.ts';
+import { broken, firstItem } from '../../sim/invariant.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
@@ -78,7 +79,7 @@ export function probe(run: ClusterRun, { members, clients, states }: Probed): No
   engine.advance(world.nowUs + SETTLE_US);
   run.waitFor(areIdle, world.nowUs + 2 * clients.workload.timeoutMs * MS);
   const held = areIdle() ? nodes.flatMap(copyOf) : [];
-  if (held.every((copy) => isSame(copy, held[0]!))) return held;
+  if (held.every((copy) => isSame(copy, firstItem(held)))) return held;
   areApart = false;
   engine.advance(world.nowUs + CATCH_UP_US);
   return withoutLag(held, nodes.flatMap(copyOf), clients.history);

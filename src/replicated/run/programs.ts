@@ -6,7 +6,7 @@ import { type Closable, HOME } from '../../programs/kernel/calls.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { assumed } from '../../sim/invariant.ts';
+import { assumed, broken, firstItem, itemAt } from '../../sim/invariant.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { StateInMemory, StatusRequest } from '../../system/definition/cluster.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
@@ -42,10 +42,10 @@ function connectModel(
 ): void {
   const model = modelOf(workload);
   if (model === undefined) return;
-  const [adapter] = programsOf(workload.adapter);
-  const root = image.project.mounts.real(HOME)!;
+  const adapter = firstItem(programsOf(workload.adapter));
+  const root = image.project.mounts.real(HOME) ?? broken('an adapter has no project');
   const filled = <Texts extends object>(texts: Texts): Texts => withSettings(texts, definition, plan);
-  connect(model, { adapter: adapter!, root, entry: args[0], filled }, confiner());
+  connect(model, { adapter, root, entry: args[0], filled }, confiner());
 }
 
 export class ClusterPrograms {
@@ -72,13 +72,20 @@ export class ClusterPrograms {
     this.kernels = kernels;
     this.state = state;
     this.sleeping = new SleepingNodes(engine);
-    this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.given.workload!);
     const { clients, demands } = cluster;
+    const { workload } = definition.given;
+    this.onDenied = clients && watchDenials(engine.world, kernels, clients, workload ?? broken('no workload'));
     for (const machine of engine.world.machines) {
       const lanes = clients?.on(machine.id) && clients.addLanes(machine);
-      if (lanes !== undefined) setLanes(faults.installations[machine.id]!.units[0]!, lanes);
+      if (lanes !== undefined) setLanes(firstItem(itemAt(faults.installations, machine.id).units), lanes);
     }
-    if (clients) connectModel(clients, faults.installations[clients.first.machine.id]!.units[0]!, definition, engine);
+    if (clients)
+      connectModel(
+        clients,
+        firstItem(itemAt(faults.installations, clients.first.machine.id).units),
+        definition,
+        engine,
+      );
     if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
     if (state === undefined) return;
     if (typeof state === 'object' && 'memory' in state) {
@@ -91,7 +98,7 @@ export class ClusterPrograms {
     }
     const { afterEvent, machines } = engine.world;
     engine.world.afterEvent = (host) => {
-      this.states.expire(machines[host]!, this.lifeOf(machines[host]!));
+      this.states.expire(itemAt(machines, host), this.lifeOf(itemAt(machines, host)));
       afterEvent?.(host);
     };
     if (state === 'adapter') engine.world.network.observer = engine.world.machine(ADMIN)?.id ?? -1;
@@ -105,16 +112,16 @@ export class ClusterPrograms {
     const asked = JSON.parse(question);
     if (asked.unlessFaulted && this.engine.nemesis.fired.length > 0) return undefined;
     if ('replyType' in asked && isOfSystem(this.engine, asked.hasWorked)) {
-      const problem = `${this.engine.world.machines[host]!.name} ${asked.rejected}`;
+      const problem = `${itemAt(this.engine.world.machines, host).name} ${asked.rejected}`;
       return reportWrongAnswer(this.engine, { op: asked.replyType, problem });
     }
     if ('rejected' in asked) return this.rejectNode(host, asked.rejected);
     if ('service' in asked)
       return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
     if ('nodes' in asked) return nodes.map(({ name }) => name);
-    if ('lifeOf' in asked) return this.beginRequest(this.engine.world.machine(asked.lifeOf)!);
+    if ('lifeOf' in asked) return this.beginRequest(this.hostNamed(asked.lifeOf));
     if ('stateOf' in asked) {
-      this.takeResult(this.engine.world.machine(asked.stateOf)!, asked.life, asked.result);
+      this.takeResult(this.hostNamed(asked.stateOf), asked.life, asked.result);
       return this.states.haste;
     }
     if (!('exposed' in asked)) return clients?.on(host) && clients.next(host, asked.result, asked.lane);
@@ -126,13 +133,20 @@ export class ClusterPrograms {
     });
   }
 
+  private hostNamed(name: string): Machine {
+    return this.engine.world.machine(name) ?? broken(`${name} is no host`);
+  }
+
   private get states(): NodeStates {
     return assumed(this.engine.world, this.cluster.states, 'the table of states');
   }
 
   private rejectNode(host: number, problem: string): void {
     const { evidence } = this.cluster;
-    const lines = [`maelstrom: ${this.engine.world.machines[host]!.name} ${problem}`, ...evidence.logs(host).slice(-5)];
+    const lines = [
+      `maelstrom: ${itemAt(this.engine.world.machines, host).name} ${problem}`,
+      ...evidence.logs(host).slice(-5),
+    ];
     const remedy =
       'check `command`; a node prints one { src, dest, body } of JSON a line on stdout, and everything else on stderr';
     evidence.abandon(new UserError(lines.join('\n  '), remedy, { code: 'wrong-answer' }));
@@ -140,7 +154,8 @@ export class ClusterPrograms {
 
   /** `life` is that of the node when the adapter was asked for its state. */
   private takeResult(node: Machine, life: number, result: Result): void {
-    if (result.outcome === 'malformed') this.cluster.clients!.reject(result.error);
+    if (result.outcome === 'malformed')
+      (this.cluster.clients ?? broken('a state is read without a client')).reject(result.error);
     if (result.outcome === 'wrong') {
       const problem = `the adapter calls the state of ${node.name} wrong`;
       reportWrongAnswer(this.engine, { op: 'state', problem, reason: result.error });

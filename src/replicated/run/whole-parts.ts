@@ -1,6 +1,8 @@
 /** Checks a whole definition, and adds the hosts from which its clients work. */
+
 import { z } from 'zod';
 import { operationsForm } from '../../runbooks/form.ts';
+import { firstItem } from '../../sim/invariant.ts';
 import { checkForm } from '../../system/definition/form.ts';
 import { withWorkloadHosts, workloadHostsOf } from '../../system/definition/hosts.ts';
 import { withInstances } from '../../system/definition/instances.ts';
@@ -38,6 +40,6 @@ export function wholeParts(name: string, given: SystemDefinition, hasUsers: bool
       checkForm('defineSystem', FORM, users ? { ...general, clients: { ...general.clients, ...users } } : general);
       checkForm('defineSystem', clusterRules(true), given);
     },
-    place: (host, own) => (workloadHostsOf(whole).includes(host) ? [withDriver(own[0]!, host, given)] : own),
+    place: (host, own) => (workloadHostsOf(whole).includes(host) ? [withDriver(firstItem(own), host, given)] : own),
   });
 }

@@ -4,6 +4,7 @@ import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { partOf } from '../../faults/kind.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { ROUND } from '../../plan/rounds.ts';
+import { broken } from '../../sim/invariant.ts';
 import { stream } from '../../sim/random.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Workload } from '../../system/definition/cluster.ts';
@@ -14,7 +15,9 @@ import type { Baseline } from '../../system/planner/draw.ts';
 import { KEEPS_LEASE, WATCH_SKIPS } from '../../system/planner/strategy.ts';
 
 function onFirstClient(definition: Resolved): Pick<FaultPlan, 'target' | 'durationUs'> {
-  const host = partsOf(definition).findIndex(([name]) => name === clientNames(definition.workload!)[0]);
+  const host = partsOf(definition).findIndex(
+    ([name]) => name === clientNames(definition.workload ?? broken('load lacks a workload'))[0],
+  );
   return { target: { kind: 'hosts', hosts: [host] }, durationUs: 0 };
 }
 

@@ -24,7 +24,8 @@ export function forCluster({ plan, unaimed }: Generated, definition: Resolved, b
     if (isStorageFault(kind))
       return damaged.length > 0 ? revealed(fault, draw.pick(damaged), definition, draw) : [fault];
     if (target.kind !== 'hosts') return [fault];
-    if (!nodes.includes(target.hosts[0]!)) return [kind.startsWith(ACTION) ? onHost(fault, draw.pick(nodes)) : fault];
+    if (!nodes.some((node) => node === target.hosts[0]))
+      return [kind.startsWith(ACTION) ? onHost(fault, draw.pick(nodes)) : fault];
     if (!isAimed || !unaimed.has(fault) || draw.chance(1, 3)) return [fault];
     return [aimed(fault, plan.faults[at - 1], definition, baseline, draw)];
   });

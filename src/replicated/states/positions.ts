@@ -2,6 +2,7 @@
  * Follows the positions that the nodes report. Every rule holds for a position that stands still, so one that does not
  * move with acknowledged writes would turn its rules off in silence. checks/movement.ts demands that they do.
  */
+import { valueAt } from '../../sim/invariant.ts';
 import type { Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 
@@ -27,7 +28,7 @@ export function positionsOf(state: NodeState, peers: readonly string[]): Positio
     ['synced_number', synced_number],
     ['applied_number', applied_number],
     ['digest', digest === undefined ? undefined : String(digest)],
-    ['log_terms', log_terms && ((log_terms[0]?.[0] ?? Infinity) <= op_number! ? op_number : 0)],
+    ['log_terms', log_terms && ((log_terms[0]?.[0] ?? Infinity) <= (op_number ?? -1) ? op_number : 0)],
   ];
   if (matches !== undefined && role === 'leader')
     for (const peer of peers) all.push([matchName(peer), matches[peer] ?? 0]);
@@ -47,7 +48,7 @@ export class Positions {
   }
 
   take(node: string, state: NodeState, atUs: Us): void {
-    const courses = this.courses.get(node) ?? this.courses.set(node, new Map()).get(node)!;
+    const courses = this.courses.get(node) ?? valueAt(this.courses.set(node, new Map()), node);
     for (const [name, value] of positionsOf(state, this.names)) {
       const course = courses.get(name) ?? { value: 0, highest: 0, movedUs: -1, passedUs: -1 };
       courses.set(name, course);

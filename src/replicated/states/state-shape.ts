@@ -1,7 +1,9 @@
 /** The shape that the state of a node must have, and what another shape suggests. */
+
 import { inspect } from 'node:util';
 import { z } from 'zod';
 import { masked } from '../../plan/secrets/masking.ts';
+import { broken } from '../../sim/invariant.ts';
 import { NODE_ROLES, type NodeState } from '../../system/definition/cluster.ts';
 import { MissingSample } from './status-requests.ts';
 
@@ -82,7 +84,7 @@ function malformed(state: unknown, issues: readonly z.core.$ZodIssue[]): Malform
   if (fields.every((field) => OF_RULES.includes(field))) return new MalformedState(problem, 'name', LOG_REMEDY);
   if (issues.some(({ code }) => code === 'unrecognized_keys')) return new MalformedState(problem, 'name');
   // Null, NaN and '' come from a field that the node has left out.
-  const hasValues = fields.every((field) => NUMBERS.includes(field) && Boolean(Object(state)[field!]));
+  const hasValues = fields.every((field) => NUMBERS.includes(field) && Boolean(Object(state)[String(field)]));
   return new MalformedState(problem, hasValues ? 'value' : 'unclear');
 }
 
@@ -99,7 +101,7 @@ function parsed(given: unknown, names: readonly string[]): NodeState | null | z.
 
 /** A text says what is wrong with which field. */
 export function checkedState(given: object, names: readonly string[]): NodeState | string {
-  const state = parsed(given, names)!;
+  const state = parsed(given, names) ?? broken('an object is no state');
   return Array.isArray(state) ? problemsOf(state).join('; ') : state;
 }
 

@@ -4,6 +4,7 @@ import { factsIn } from '../../plan/facts/fact-log.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { valueAt } from '../../sim/invariant.ts';
 import type { Us } from '../../sim/time.ts';
 import type { NodeState } from '../../system/definition/cluster.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
@@ -93,7 +94,7 @@ export class NodeStates {
 
   /** Whether a node now leaves out a field that it has reported before, and that nodes in its role do report. */
   hasDropped(node: Machine, field: keyof NodeState): boolean {
-    const state = this.current.get(node.name)!;
+    const state = valueAt(this.current, node.name);
     const keys = state.role === undefined ? [node] : [node, state.role];
     return state[field] === undefined && keys.every((key) => this.fields.get(key)?.has(field));
   }
@@ -166,14 +167,14 @@ export class NodeStates {
   }
 
   private noteFields(key: Machine | NodeState['role'], state: NodeState): void {
-    const fields = this.fields.get(key) ?? this.fields.set(key, new Set()).get(key)!;
+    const fields = this.fields.get(key) ?? valueAt(this.fields.set(key, new Set()), key);
     for (const field in state) if (state[field as keyof NodeState] !== undefined) fields.add(field);
   }
 
   /** A leader that has been replaced may not know the latest change. */
   private takeLists(node: Machine, { voters, learners = [] }: NodeState): void {
     if (voters === undefined || voters.length === 0 || node.id !== this.leader) return;
-    const term = this.current.get(node.name)!.term ?? Infinity;
+    const term = valueAt(this.current, node.name).term ?? Infinity;
     if ([...this.invariants.leaders.values()].some((each) => each.term > term)) return;
     const { names } = this;
     const unknown = voters.find((name) => !names.includes(name));
@@ -194,7 +195,7 @@ export class NodeStates {
     const newest = Math.max(...[...current.values()].map(({ term = 0 }) => term));
     return this.nodes.map(({ name }) => {
       if (!current.has(name)) return 'away';
-      const { role = 'node', term = newest, commit_number = committed } = current.get(name)!;
+      const { role = 'node', term = newest, commit_number = committed } = valueAt(current, name);
       return `${role}${term < newest ? ' of an old term' : ''}${commit_number < committed ? ' behind' : ''}`;
     });
   }

@@ -3,6 +3,7 @@
 import { type Attempt, type InputOf, isOk, type ListStep } from '../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import { latestMs } from '../../engine/histories/workloads/overdue.ts';
+import { broken, itemAt } from '../../sim/invariant.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';
 import { OwnScript } from '../own/script.ts';
@@ -52,7 +53,7 @@ export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses, give
     case 'queue':
       return queueScript(workload.redeliveryMs, shape, fresh);
     case 'own':
-      return new OwnScript(modelOf(workload)!, shape, fresh, nowUs);
+      return new OwnScript(modelOf(workload) ?? broken('the workload has no model'), shape, fresh, nowUs);
   }
 }
 
@@ -146,7 +147,7 @@ function transactions(shape: Stream, fresh: () => string): Script {
   const stepsMax = shape.int(3, 5);
   const step = (draw: Stream, mayRead = true): ListStep => {
     const at = draw.int(0, lists.length - 1);
-    const list = lists[at]!;
+    const list = itemAt(lists, at);
     if (mayRead && draw.chance(1, 2)) return { op: 'read', key: list.key };
     if (++list.appends === APPENDS_MAX) lists[at] = newList();
     return { op: 'append', key: list.key, value: fresh() };

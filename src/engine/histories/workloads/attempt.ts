@@ -1,6 +1,7 @@
 /** The operations of the ready workloads, and what their checkers say about them. */
 
 import { firstIndex } from '../../../plan/first-index.ts';
+import { broken } from '../../../sim/invariant.ts';
 import type { Operation } from '../sequential-model.ts';
 
 /** One step of a transaction on lists. */
@@ -189,6 +190,9 @@ export function firstFrom<Item>(items: readonly Item[], from: number, positionOf
 export function isOk({ outcome }: Attempt<unknown>): boolean {
   return outcome === 'ok';
 }
+
+/** When an operation that has succeeded got its answer. */
+export const returnOf = ({ returnUs }: Attempt<unknown>): number => returnUs ?? broken('an operation has no answer');
 
 /** The operations that have succeeded, in the order of their answers. */
 export function answersOf<Each extends Attempt>(attempts: readonly Each[]): Each[] {

@@ -1,6 +1,8 @@
 /** What a node does that replaces a part of its data, so that it may differ from its peers afterwards. */
+
 import { type FirstWrong, type Link, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { firstItem, itemAt } from '../../../sim/invariant.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { callLink } from '../calls.ts';
 import { printLink } from '../printed.ts';
@@ -45,7 +47,7 @@ function newInSnapshots(scene: Scene, host: number): Map<number, string> {
   for (const write of scene.on(host, 0, Infinity, 'write')) {
     const found = write.event.values.map((each) => readingsOf(each).filter((value) => sent.has(value)));
     const fresh = found.find((values) => values.length > 0 && !values.some((value) => written.has(value)));
-    if (fresh !== undefined && isOfSnapshot(write)) news.set(write.place, fresh[0]!);
+    if (fresh !== undefined && isOfSnapshot(write)) news.set(write.place, firstItem(fresh));
     for (const value of found.flat()) written.add(value);
   }
   return news;
@@ -68,7 +70,7 @@ export function installs(scene: Scene, host: number): Act[] {
   };
   const links = calls.length > 0 ? calls.map(linkOf) : lines.map((line) => printLink(line, RANK.evidence));
   return links
-    .filter(({ atUs }, at) => at === 0 || atUs > links[at - 1]!.atUs + SECOND / 2)
+    .filter(({ atUs }, at) => at === 0 || atUs > itemAt(links, at - 1).atUs + SECOND / 2)
     .map((link) => ({ ...link, kind: 'snapshot' }));
 }
 

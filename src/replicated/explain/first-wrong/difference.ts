@@ -1,6 +1,7 @@
 /** Compares what nodes held at the same position of the log. A node that merely lags is at another position. */
 
 import type { Placed } from '../../../engine/recorded-events.ts';
+import { firstItem, valueAt } from '../../../sim/invariant.ts';
 import type { Scene } from '../scene.ts';
 import { type Act, actsOf } from './acts.ts';
 
@@ -43,18 +44,18 @@ function readingsIn(scene: Scene): Reading[] {
 export function firstDifference(scene: Scene): Difference | undefined {
   const readings = readingsIn(scene);
   const byKey = Map.groupBy(readings, ({ key }) => key);
-  const first = readings.find(({ key, data }) => data !== byKey.get(key)![0]!.data);
+  const first = readings.find(({ key, data }) => data !== firstItem(valueAt(byKey, key)).data);
   if (first === undefined) return undefined;
-  const group = byKey.get(first.key)!;
+  const group = valueAt(byKey, first.key);
   const isShared = ({ host, key, data }: Reading): boolean =>
-    key !== first.key && byKey.get(key)!.some((each) => each.host !== host && each.data === data);
+    key !== first.key && valueAt(byKey, key).some((each) => each.host !== host && each.data === data);
   const differenceOf = (own: Reading): Difference => {
     const agreed = readings.findLast((each) => each.host === own.host && each.atUs < own.atUs && isShared(each));
     const acts = actsOf(scene, own.host).filter(({ atUs }) => atUs > (agreed?.atUs ?? 0) && atUs <= own.atUs);
     const others = group.filter(({ data }) => data !== own.data);
-    return { own, other: others.find(({ host }) => host !== own.host) ?? others[0]!, agreed, acts };
+    return { own, other: others.find(({ host }) => host !== own.host) ?? firstItem(others), agreed, acts };
   };
   const sides = [...Map.groupBy(group, ({ data }) => data).values()].map((side) => side.map(differenceOf));
   const isIdle = (side: readonly Difference[]): number => Number(side.some(({ acts }) => acts.length === 0));
-  return sides.reverse().sort((one, other) => isIdle(one) - isIdle(other) || one.length - other.length)[0]![0];
+  return firstItem(sides.reverse().sort((one, other) => isIdle(one) - isIdle(other) || one.length - other.length))[0];
 }

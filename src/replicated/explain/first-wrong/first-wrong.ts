@@ -1,10 +1,12 @@
 /** Asks of any failure when a node first differed from the others, and what it did just then. */
+
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
 import { inFunction } from '../../../plan/site-words.ts';
 import { cut } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
+import { broken } from '../../../sim/invariant.ts';
 import { READY } from '../../../system/definition/cluster.ts';
 import { callLink, holds } from '../calls.ts';
 import type { Scene } from '../scene.ts';
@@ -21,10 +23,10 @@ const DEEDS: Partial<Record<Act['kind'], string>> = {
 };
 
 /** The first item in which two probed nodes differ, with their values. */
-function itemOf({ own: { items }, other }: Difference): (string | undefined)[] {
-  const names = [...(items?.keys() ?? []), ...(other.items?.keys() ?? [])];
-  const name = names.find((each) => items!.get(each) !== other.items!.get(each));
-  return name === undefined ? [] : [name, items!.get(name), other.items!.get(name)];
+function itemOf({ own: { items }, other: { items: others } }: Difference): (string | undefined)[] {
+  if (items === undefined || others === undefined) return [];
+  const name = [...items.keys(), ...others.keys()].find((each) => items.get(each) !== others.get(each));
+  return name === undefined ? [] : [name, items.get(name), others.get(name)];
 }
 
 function differenceLink(scene: Scene, difference: Difference): Link {
@@ -100,5 +102,11 @@ export function ofDigests(scene: Scene): Chain | undefined {
   const text = `has another digest up to ${position} than ${other} had`;
   const end = scene.linkOf(report, text, RANK.evidence);
   const sinceUs = firstDifference(scene)?.agreed?.atUs ?? 0;
-  return { facts: [], links: [], end, sinceUs, hosts: [report.host, scene.hostOf(other)!] };
+  return {
+    facts: [],
+    links: [],
+    end,
+    sinceUs,
+    hosts: [report.host, scene.hostOf(other) ?? broken(`${other} is no node`)],
+  };
 }

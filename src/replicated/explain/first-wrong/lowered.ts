@@ -3,6 +3,7 @@
 import type { Chain } from '../../../engine/chain.ts';
 import { linkTo, RANK } from '../../../engine/chain.ts';
 import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { lastItem } from '../../../sim/invariant.ts';
 import { termText } from '../../../system/definition/terms.ts';
 import type { Scene } from '../scene.ts';
 import { type Act, restartsOf } from './acts.ts';
@@ -23,8 +24,9 @@ export function fallsBelow(scene: Scene, term: number, toUs: number): Act[] {
         states.findLast((each) => each.place < place),
         states.find((each) => each.place > place),
       ];
-      const hasFallen = (before?.event.term ?? -1) >= term && (after?.event.term ?? term) < term;
-      return hasFallen ? lowered(after!, 'lowered-term', termText(after!.event), termText(before!.event)) : [];
+      if (before === undefined || after === undefined) return [];
+      const hasFallen = (before.event.term ?? -1) >= term && (after.event.term ?? term) < term;
+      return hasFallen ? lowered(after, 'lowered-term', termText(after.event), termText(before.event)) : [];
     }),
   );
 }
@@ -40,7 +42,7 @@ function loweredIn(before: State, life: readonly State[], isServing: boolean): A
   if ((event.term ?? term) < term) return act('lowered-term', `term ${event.term}`, `term ${term}`);
   if ((event.op ?? commit) < commit) return act('lowered-commit', `a log up to ${event.op}`, `commit ${commit}`);
   // Most logs learn their commit number again, so a lower one counts only if the node has answered with it.
-  const isStillLow = isServing && (life.at(-1)!.event.commit ?? commit) < commit;
+  const isStillLow = isServing && (lastItem(life).event.commit ?? commit) < commit;
   return isStillLow ? act('lowered-commit', `commit ${event.commit}`, `commit ${commit}`) : undefined;
 }
 

@@ -13,6 +13,7 @@ import { failedRun, type Recorded } from '../../../report/explain/explain.ts';
 import { cut } from '../../../report/explain/words.ts';
 import { type Explanation, secondsText } from '../../../report/explanation.ts';
 import type { ReportListing } from '../../../report/model.ts';
+import { firstItem } from '../../../sim/invariant.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { ABOUT_DATA, CRASH } from '../../../system/explain/printed-words.ts';
 import { fileListing } from './file-listing.ts';
@@ -102,7 +103,7 @@ export function listingsOf(
 const shortened = ({ text }: Printed): string => cut(masked(withoutTime(text)), LENGTH_MAX);
 
 function firstOfEachKind(lines: readonly Printed[]): Printed[] {
-  return [...Map.groupBy(lines, ({ text }) => kindOfLine(text)).values()].map(([first]) => first!);
+  return [...Map.groupBy(lines, ({ text }) => kindOfLine(text)).values()].map((same) => firstItem(same));
 }
 
 /** Each kind of error, the warnings and lines about the data in the time of the steps, the last lines, and the first crash. */

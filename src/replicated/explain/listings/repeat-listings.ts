@@ -1,4 +1,5 @@
 /** For a bug report: the requests and the faults with which a person can try to repeat a failure by hand. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { isOfWatch } from '../../../engine/histories/workloads/attempt.ts';
 import type { FailedRun } from '../../../engine/narrator.ts';
@@ -14,6 +15,7 @@ import { cut, listText } from '../../../report/explain/words.ts';
 import { type Explanation, secondsText } from '../../../report/explanation.ts';
 import { wrappedCell } from '../../../report/fitted-table.ts';
 import type { ReportListing } from '../../../report/model.ts';
+import { firstItem, itemAt, lastItem } from '../../../sim/invariant.ts';
 import { contradictionOf } from '../../../system/explain/notes.ts';
 import { Scene } from '../scene.ts';
 import { type Recipe, recipeOf } from './standard-tools.ts';
@@ -31,7 +33,7 @@ const wrapped = (text: string, indent = ''): string[] =>
 /** The requests that contradict each other, and the last ones before the symptom. Each kind has one with its message. */
 export function requestListing(run: FailedRun, symptomUs: number): ReportListing {
   const textOf = ({ place }: Placed<unknown>): string =>
-    cut(masked(run.records[place]!.text.replace(/^.*?: /, '')), LENGTH_MAX);
+    cut(masked(itemAt(run.records, place).text.replace(/^.*?: /, '')), LENGTH_MAX);
   const all = eventsOf(run, 'outcome')
     .filter(({ event }) => event.op !== 'action' && !isOfWatch(event))
     .sort((one, other) => one.event.callUs - other.event.callUs);
@@ -41,7 +43,7 @@ export function requestListing(run: FailedRun, symptomUs: number): ReportListing
   );
   const earlier = all.filter(({ event }) => event.callUs <= symptomUs);
   const examples = [...Map.groupBy(earlier, ({ event }) => event.op).values()].map(
-    (same) => same.findLast(({ event }) => event.isOk) ?? same[0]!,
+    (same) => same.findLast(({ event }) => event.isOk) ?? firstItem(same),
   );
   const ranked = [...new Set([...contradicting, ...examples, ...earlier.toReversed()])];
   const chosen = new Set(ranked.slice(0, Math.max(REQUESTS_MAX, contradicting.length)));
@@ -86,14 +88,14 @@ function failedCall(scene: Scene, { place, hosts, fault }: FaultMoment): Placed<
 function faultText(scene: Scene, moment: FaultMoment): string {
   const { place, hosts, words, endUs } = moment;
   const { records } = scene.run;
-  const { atUs } = records[place]!;
+  const { atUs } = itemAt(records, place);
   const until =
     endUs === atUs ? '' : `; the fault lasts until ${endUs === Infinity ? 'the failure' : secondsText(endUs)}`;
   const [hit] = hosts.flatMap((host) => scene.on(host, atUs, atUs, 'killed-in-call'));
   const failed = failedCall(scene, moment)?.event;
   return [
     `${secondsText(atUs)}  ${hosts.length === 0 ? '' : `${listText(hosts.map((host) => standingText(scene, host, atUs)))}: `}${words}${until}.`,
-    ...(hit ? [`${records[hit.place]!.text.replace(/^[^:]*: /, 'The process ')}.`] : []),
+    ...(hit ? [`${itemAt(records, hit.place).text.replace(/^[^:]*: /, 'The process ')}.`] : []),
     ...(failed ? [`The next ${failed.errno} is at the ${failed.call} of ${failed.path}.`] : []),
   ].join(' ');
 }
@@ -111,8 +113,8 @@ function recipeLines(faults: readonly { readonly text: string; readonly recipe: 
 export function faultListing(system: System, run: FailedRun, explanation: Explanation): ReportListing {
   const { tested, steps } = explanation;
   const scene = new Scene(run, []);
-  const symptomUs = steps.at(-1)!.atUs;
-  const timeOf = ({ place }: FaultMoment): number => run.records[place]!.atUs;
+  const symptomUs = lastItem(steps).atUs;
+  const timeOf = ({ place }: FaultMoment): number => itemAt(run.records, place).atUs;
   const isNeeded = ({ plannedAs }: FaultMoment): boolean => tested?.needed.includes(plannedAs) ?? false;
   const isPossible = ({ plannedAs, traits }: FaultMoment): boolean =>
     traits.ordinary !== 'load' && (tested?.faults.some(({ label }) => label === plannedAs) ?? true);
