@@ -2,6 +2,7 @@
  * The stored name of a site, such as `write of *.log in append < put, after the fsync of *.log`. Accepted failures, corpus
  * entries and databases have such names, so their form must not change. Only this file writes and reads it.
  */
+import { areOneName } from './publishing/file-names.ts';
 
 export interface SiteWords {
   /** All that comes before the functions. */
@@ -59,8 +60,8 @@ export function isUnderFunctionsOf(written: string, found: string): boolean {
   const wanted = readSiteWords(written);
   const { call, functions, after } = readSiteWords(found);
   // Only the call before it tells such a site from the others in its file.
-  if (wanted.after !== undefined && wanted.after !== after) return false;
+  if (wanted.after !== undefined && !areOneName(wanted.after, after ?? '')) return false;
   let matched = 0;
   for (const name of functions) if (name === wanted.functions[matched]) matched++;
-  return call === wanted.call && matched === wanted.functions.length;
+  return areOneName(call, wanted.call) && matched === wanted.functions.length;
 }

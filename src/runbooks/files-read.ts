@@ -6,7 +6,7 @@ import { CHANGED, isLookup, MISSING, RESOLVED } from '../plan/attested-keys.ts';
 import type { Image } from '../programs/node/realm/image.ts';
 import { digestOf } from '../system/programs/digests.ts';
 import type { Prepared } from './layout.ts';
-import { answerTo, lookupsOf } from './lookups.ts';
+import { answerTo, lookupsOf, publishedPath } from './lookups.ts';
 import { foundByPackages, moduleAnswers, moduleQuestionsOf } from './modules.ts';
 
 /** A project remembers the contents of its files, so each is hashed once. */
@@ -47,11 +47,14 @@ export function fileReaderOf(prepared: Prepared): (release: string, also?: Files
   const covered = new Set(atStart.filter((path) => path.includes('/node_modules/')));
   const services = imagesOf(prepared, '', Object.keys(prepared.definition.services));
   const digested = new Map(services.map(([, image]) => [image, new Set(foundByPackages(image))]));
-  const pathsOf = ({ commands, code, project }: Image): string[] => [
-    ...Object.keys(commands?.files() ?? {}),
-    ...(commands?.container?.lookups() ?? []),
-    ...(commands?.argv ? [] : [...code.loadedFiles, ...project.read].filter((path) => !covered.has(path))),
-  ];
+  const pathsOf = (image: Image): string[] => {
+    const { commands, code, project } = image;
+    return [
+      ...Object.keys(commands?.files() ?? {}),
+      ...(commands?.container?.lookups() ?? []).map((path) => publishedPath(image, path)),
+      ...(commands?.argv ? [] : [...code.loadedFiles, ...project.read].filter((path) => !covered.has(path))),
+    ];
+  };
   return (release, also = {}) => {
     const files: FilesRead = {};
     for (const [name, image] of imagesOf(prepared, release)) {

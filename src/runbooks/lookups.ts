@@ -1,6 +1,8 @@
 /** What programs have learned about real files apart from their contents. A marker file or a mode can turn a sync off. */
+
 import { posix } from 'node:path';
 import { ANSWER_PARTS, LISTED, LOOKED_FOR, MISSING } from '../plan/attested-keys.ts';
+import { areOneName, hasDigest, withoutSettings, withoutUnknownWords } from '../plan/publishing/file-names.ts';
 import { HOME } from '../programs/kernel/calls.ts';
 import type { Image } from '../programs/node/realm/image.ts';
 import { answerOf, kindWords, listingWords, pathIn, questionsTo } from '../system/programs/tree-answers.ts';
@@ -17,6 +19,9 @@ const OUTPUT = /\.(log|out|err|txt|json|xml|md|html|gz|zip)$/;
 /** The tree of Linux programs has the project too. */
 const exists = ({ commands, project }: Image, path: string): boolean =>
   (commands ? commands.tree.entry(path) : project.at(path)) !== null;
+
+const isFolderOfProject = ({ commands, project }: Image, path: string): boolean =>
+  !commands?.container && project.at(path)?.isFolder === true;
 
 const mayBeOutput = ({ project }: Image, path: string): boolean =>
   posix.dirname(path) === HOME && (OUTPUT.test(path) || project.at(path)?.isFolder === true);
@@ -46,9 +51,16 @@ export function lookupsOf(image: Image, read: ReadonlySet<string>): string[] {
     const absent = paths.filter((path) => !exists(image, path));
     // A program looks for its markers before it has made many files.
     if (absent.length > ABSENT_NAMES_MAX) listed.add(folder);
-    return [...present, ...absent.slice(0, ABSENT_NAMES_MAX)];
+    return [...present, ...absent.slice(0, ABSENT_NAMES_MAX).map((path) => publishedPath(image, path))];
   });
   return [...looked.map((path) => path + LOOKED_FOR), ...[...listed].map((folder) => folder + LISTED)];
+}
+
+/** A path without a file is a program's text. Only in the project can `answerTo` find a file by the digest of its name. */
+export function publishedPath(image: Image, path: string): string {
+  if (exists(image, path)) return path;
+  const { dir, base } = posix.parse(path);
+  return isFolderOfProject(image, dir) ? posix.join(dir, withoutUnknownWords(base)) : withoutSettings(path);
 }
 
 /** A missing folder stands for all paths below it. */
@@ -57,9 +69,18 @@ function firstAbsent(image: Image, path: string): string {
   return folder !== '/' && !exists(image, path) && !exists(image, folder) ? firstAbsent(image, folder) : path;
 }
 
+/** The lookup of the file whose name has this digest, if its folder has one now. */
+function withRealName(image: Image, lookup: string): string {
+  const { dir, base } = posix.parse(pathIn(lookup));
+  const names = isFolderOfProject(image, dir) ? image.project.names(dir) : [];
+  const name = names.find((each) => areOneName(each, base));
+  return name === undefined ? lookup : posix.join(dir, name) + LOOKED_FOR;
+}
+
 /** The present answer to one of those lookups. */
-export function answerTo(image: Image, lookup: string): string {
+export function answerTo(image: Image, stored: string): string {
   const { commands, project } = image;
+  const lookup = hasDigest(stored) ? withRealName(image, stored) : stored;
   const path = pathIn(lookup);
   const isCounted = (name: string): boolean => !mayBeOutput(image, `${path}/${name}`);
   if (commands && commands.tree.entry(path)?.target === undefined) return answerOf(commands.tree, lookup, isCounted);

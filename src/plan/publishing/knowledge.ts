@@ -12,6 +12,9 @@ interface Knowledge {
   readonly words: Set<string>;
   /** The phrases of each kind of text, as `phrasesOf` cuts them. */
   readonly phrases: Readonly<Record<'names' | 'quotes', Set<string>>>;
+  /** What programs get as settings, in small letters, and the real files whose text is among that. */
+  readonly settings: Set<string>;
+  readonly openedFiles: Set<string>;
 }
 
 const nothing = (): Knowledge => ({
@@ -20,6 +23,8 @@ const nothing = (): Knowledge => ({
   unread: { names: new Set(), quotes: new Set() },
   words: new Set(),
   phrases: { names: new Set(), quotes: new Set() },
+  settings: new Set(),
+  openedFiles: new Set(),
 });
 
 const shared = globalThis as unknown as Record<symbol, Knowledge | undefined>;

@@ -9,6 +9,7 @@ import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { beginOutage } from '../../engine/outage.ts';
 import { type InjectionResult, later, type Strike } from '../../faults/strike.ts';
+import { areOneName } from '../../plan/publishing/file-names.ts';
 import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -79,7 +80,7 @@ export class PowerCut {
     if (this.cut === undefined) return false;
     const { strike } = this.cut;
     if (strike.choice('moment') === 'any') return moment !== 'rename' && this.copies.seesValues;
-    return strike.choice('moment') === moment && ['', file].includes(strike.choice('file'));
+    return strike.choice('moment') === moment && ['', file].some((each) => areOneName(each, strike.choice('file')));
   }
 
   /** A host can be stopped only between two events. With a damaged disk, the system may need the nodes that would be late. */

@@ -1,5 +1,6 @@
 /** Tells published output which texts of a definition are names, and which are settings. */
 
+import { declareSetting } from '../../plan/publishing/file-names.ts';
 import { declareNames, quoted } from '../../plan/publishing/knowledge.ts';
 import { declareSystem } from '../../plan/publishing/mode.ts';
 import { declarePublic } from '../../plan/secrets/masking.ts';
@@ -22,7 +23,7 @@ export function declareTextsOf(name: string, definition: SystemDefinition): void
 /** The keys name hosts, files, variables and checks. */
 function declareParts(part: unknown, key: string, isSetting: boolean, depth: number): void {
   if (part instanceof URL && part.protocol === 'file:') declareNames(part.pathname);
-  else if (typeof part === 'string' && isSetting) for (const line of part.split('\n')) quoted(line);
+  else if (typeof part === 'string' && isSetting) for (const line of part.split('\n')) declareSetting(quoted(line));
   else if (typeof part === 'string' && NAMING_KEY.test(key)) declareNames(part);
   if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part) || depth > DEPTH_MAX) return;
   for (const [name, value] of Object.entries(part)) {

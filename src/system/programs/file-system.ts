@@ -5,11 +5,12 @@ import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
 import { listIn, SPARES, SPARES_DATA, SPARES_FROM_US } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { areOneName } from '../../plan/publishing/file-names.ts';
 import { type DiskRules, FILE_SYSTEMS } from '../../sim/disk/journal/file-systems.ts';
 import { stream } from '../../sim/random.ts';
 import type { World } from '../../sim/world.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import { kindOfFile } from '../faults/crash-points/sites.ts';
+import { wholeKindOfFile } from '../faults/crash-points/sites.ts';
 
 type Settings = NonNullable<RunPlan['settings']>;
 
@@ -99,7 +100,7 @@ function sparedBy(
     (kinds: readonly string[]) =>
     (path: string): boolean =>
       world.nowUs >= Number(settings[SPARES_FROM_US]) &&
-      [hostNames, none].some((names) => kinds.includes(kindOfFile(path, names)));
+      [hostNames, none].some((names) => kinds.some((kind) => areOneName(kind, wholeKindOfFile(path, names))));
   return { ...(whole.length > 0 && { spares: among(whole) }), ...(data.length > 0 && { sparesData: among(data) }) };
 }
 

@@ -1,6 +1,8 @@
 /** Shows the programs of a replay the files that its bundle lists, in the place of those of this machine. */
+
 import { basename, posix, resolve } from 'node:path';
 import type { Pack } from '../../campaign/storage/pack/pack.ts';
+import { areOneName } from '../../plan/publishing/file-names.ts';
 import type { SeenFile, SeenTree } from '../../plan/real-files.ts';
 import type { Entry } from '../../programs/linux/files/open-file.ts';
 import {
@@ -77,7 +79,7 @@ class PackedTree implements Replacement {
       this.replay.changes.set(path, { path, isOwn: true, isMissing: false, isInPack: true });
     // The user's own names are not hidden, because adding a file may be a fix.
     if (own !== null && !isInstalledAt(path)) return seen?.status.kind === own.status.kind ? seen : own;
-    return seen ?? (absent.includes(path) ? null : own);
+    return seen ?? (absent.some((each) => areOneName(each, path)) ? null : own);
   }
 
   private file(path: string, { size, mode, timeMs, digest }: SeenFile, own: Entry | null): Entry | null {

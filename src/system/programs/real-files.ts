@@ -2,8 +2,9 @@
 
 import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
+import { withoutSettings } from '../../plan/publishing/file-names.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
-import { FOLDER_MODE } from '../../programs/linux/files/real-tree.ts';
+import { FOLDER_MODE, isInstalledAt } from '../../programs/linux/files/real-tree.ts';
 import type { Commands } from '../../programs/linux/surroundings.ts';
 import type { PodCommands } from './pods.ts';
 
@@ -49,7 +50,8 @@ class Group {
     const [folders, absent]: [string[], string[]] = [[], []];
     for (const path of [...new Set([...looked, ...read])].sort()) {
       const entry = tree.entry(path);
-      if (entry === null) absent.push(path);
+      // A replay hides only installed files, and any other path may be a program's text.
+      if (entry === null) absent.push(...(isInstalledAt(path) ? [withoutSettings(path)] : []));
       else if (entry.target !== undefined) links[path] = entry.target;
       else if (entry.status.kind === 'folder') folders.push(path);
       else {

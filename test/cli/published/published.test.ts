@@ -1,6 +1,7 @@
 /**
- * A node prints its settings, answers with them and crashes with them. Every command then runs as CI runs it, and neither
- * its output nor any file that it writes may have a part of them. FIREDRILL_PLANTING chooses other random values.
+ * A node prints its settings, names files after them, answers with them and crashes with them. Every command then runs as
+ * CI runs it, and neither its output nor any file that it writes may have a part of them. FIREDRILL_PLANTING chooses other
+ * random values.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,6 @@
 /** Opening and changing what is at a path. A real file is first copied to the simulated disk, and never changed itself. */
 
+import { declareOpenedFile } from '../../../plan/publishing/file-names.ts';
 import type { ChangingCall, Instead } from '../../kernel/file-requests.ts';
 import { PASSED } from '../../kernel/overlay.ts';
 import { checked, fail, unsupported } from '../abi.ts';
@@ -132,7 +133,10 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   if (opened !== undefined && onDisk(opened)) return job.storage.change(['open', opened.name, forKernel], addHandle);
   if (opened !== undefined) return kind === 'device' ? add(opened) : descriptors.add(opened, flags & FLAG.O_CLOEXEC);
   if (kind === 'pipe') return openNamedPipe(viewer, { path, entry }, flags);
-  if (entry.real !== undefined && !entry.isDerived) viewer.process.job.tree.opened.set(path, entry.real);
+  if (entry.real !== undefined && !entry.isDerived) {
+    job.tree.opened.set(path, entry.real);
+    declareOpenedFile(entry.real);
+  }
   if (!entry.isOnDisk && !changes) return add(new ReadOnlyFile(job.storage, path, entry));
   if (!entry.isOnDisk || flags & FLAG.O_TRUNC) return changeAt(viewer, ['open', path, forKernel], addHandle);
   return addHandle(job.storage.now(['open', path, kind === 'folder' ? FLAG.O_RDONLY : FLAG.O_RDWR]) as number);

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HOME } from '../../../programs/kernel/calls.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { kindOfFile } from '../../../system/faults/crash-points/sites.ts';
+import { wholeKindOfFile } from '../../../system/faults/crash-points/sites.ts';
 import type { HeldCall } from '../machine/program.ts';
 import { type Aim, aimOf, callName, isFault, type Step, type StepOf } from '../schedule.ts';
 import type { Cluster } from './cluster.ts';
@@ -91,7 +91,7 @@ export class Aims {
   kindOf(path: string): string {
     if (path.endsWith(' (deleted)')) return 'a deleted file';
     // The simulation ends the path of a folder with a slash, which makes a difference only for this one.
-    return kindOfFile(path === HOME ? `${HOME}/` : path, this.hostNames);
+    return wholeKindOfFile(path === HOME ? `${HOME}/` : path, this.hostNames);
   }
 
   nextStopOf(node: RealNode): StepOf<'stop'> | undefined {

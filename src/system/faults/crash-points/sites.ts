@@ -1,5 +1,6 @@
 /** Names the site of a file call. The name has no address and no line, so it outlasts a new build of the program. */
 
+import { withoutSettings } from '../../../plan/publishing/file-names.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
 import { bareName, writeSiteWords } from '../../../plan/site-words.ts';
 import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
@@ -32,7 +33,7 @@ function isGenerated(word: string): boolean {
 }
 
 /** Paths that differ only in numbers, ids, names of hosts and the suffixes of temporary files are of one kind. */
-export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string {
+export function wholeKindOfFile(path: string, hostNames: ReadonlySet<string>): string {
   if (isOrphan(path)) return 'a deleted file';
   return (path.startsWith(`${HOME}/`) ? path.slice(HOME.length + 1) || '.' : path)
     .replace(/(?<=.)\/$/, '')
@@ -40,6 +41,10 @@ export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string
     .replace(/[\da-z]+/gi, (word) => (isGenerated(word) || hostNames.has(word) ? '*' : word))
     .replace(/\*([-_.]*\*)+/g, '*');
 }
+
+/** The form that may be published. */
+export const kindOfFile = (path: string, hostNames: ReadonlySet<string>): string =>
+  withoutSettings(wholeKindOfFile(path, hostNames));
 
 /** A function is shown without its package and type if the one that it calls has the same package. */
 function shownFunctions(names: readonly string[]): string[] {
@@ -68,7 +73,11 @@ function siteOf(call: string, before: string | undefined, callers: Callers): Sit
   const shown = withInlined(names.slice(0, SHOWN_CALLERS), callers);
   return {
     id: (mixString(0, [call, before, ...withInlined(names, callers)].join('\n')) >>> 0).toString(36),
-    words: writeSiteWords({ call, functions: shownFunctions(shown), after: before }),
+    words: writeSiteWords({
+      call: withoutSettings(call),
+      functions: shownFunctions(shown),
+      after: before && withoutSettings(before),
+    }),
     functions: names.slice(0, SHOWN_CALLERS).map(bareName),
   };
 }
@@ -94,7 +103,7 @@ export class Sites {
   of({ name, path, owner }: CallInProgress, thread: Thread | undefined): Site | undefined {
     const callers = thread === undefined ? UNKNOWN_CALLERS : this.stacks.callersOf(thread);
     const shown = masked(path);
-    if (!this.kinds.has(shown)) this.kinds.set(shown, kindOfFile(shown, this.hostNames));
+    if (!this.kinds.has(shown)) this.kinds.set(shown, wholeKindOfFile(shown, this.hostNames));
     const call = `${name} of ${this.kinds.get(shown)}`;
     const before = callers.areKnown ? undefined : this.latest.get(thread ?? owner);
     this.latest.set(thread ?? owner, call);
