@@ -55,7 +55,8 @@ describe('a quiet stretch', () => {
 
   it.each([
     [['n3'], true, 'catch-up-needs-a-write'],
-    [['n3'], undefined, 'passed'],
+    [['n3'], undefined, 'catch-up-needs-a-write'],
+    [['n3'], false, 'passed'],
     [['n2', 'n3'], true, 'passed'],
   ])('in which %j wait for the next write, with idleCatchUp %s, ends as %s', async (waiting, idleCatchUp, ending) => {
     let lengthThen = 0;
@@ -65,19 +66,19 @@ describe('a quiet stretch', () => {
       const hasHeard = !waiting.includes(now.node) || length > lengthThen;
       return { commit_number: Number(isLate(now) && hasHeard) };
     };
-    const more = { properties: { 'positions move': false }, ...(idleCatchUp && { promises: { idleCatchUp } }) };
+    const more = { properties: { 'positions move': false }, promises: { idleCatchUp } };
     const result = await resultOf({ state, more }, (script) => {
       script.setting('load.idle', at(9), onHost(3), { forUs: 5e6 });
       quiet(script, endOf(script.cut(at(9), onHost(2), 2e6)), 'withheld');
     });
     expect(endingOf(result)).toBe(ending);
-    expect(loggedOf(result).some(({ line }) => line.includes('promises.idleCatchUp'))).toBe(!idleCatchUp);
-    if (ending !== 'passed') expect(result.findings[0]!.args['hint']).toContain('promises.idleCatchUp');
+    expect(loggedOf(result).some(({ line }) => line.includes('promises.idleCatchUp'))).toBe(idleCatchUp === false);
+    if (ending !== 'passed') expect(result.findings[0]!.args['hint']).toContain('promises: { idleCatchUp: false }');
   });
 
   it('waits for a follower only while it makes progress, unless its catch-up is promised or the plan is older', async () => {
     /** Without a write, n3 needs twelve seconds. */
-    const noticed = async (showsProgress: boolean, promises = {}, changes = {}) => {
+    const noticed = async (showsProgress: boolean, promises = { idleCatchUp: false }, changes = {}) => {
       const state = ({ node, upMs }: Moment) => {
         const isBehind = node === 'n3' && upMs < 23_000;
         const step = showsProgress ? Math.floor(upMs / 4_000) : 0;
@@ -92,7 +93,7 @@ describe('a quiet stretch', () => {
     expect(await noticed(false)).toBe(true);
     expect(await noticed(true)).toBe(false);
     expect(await noticed(false, { idleCatchUp: true })).toBe(false);
-    expect(await noticed(false, {}, { endsEarly: true })).toBe(false);
+    expect(await noticed(false, undefined, { endsEarly: true })).toBe(false);
   });
 });
 
@@ -111,7 +112,7 @@ describe('while a node is cut off', () => {
     ['a healthy quorum', outage, { outageMs: 2_000 }, 'quorum-makes-no-progress', [1, 2]],
   ])('%s is listed, and fails only a promise', async (words, sketch, promises, site, excusing) => {
     const sum = new LoggedErrorSum();
-    const observed = await resultOf(sketch, cutting(2));
+    const observed = await resultOf({ ...sketch, more: { promises: { outageMs: false } } }, cutting(2));
     sum.add(observed);
     sum.offer(observed);
     const bundles: string[] = [];
@@ -122,7 +123,7 @@ describe('while a node is cut off', () => {
     const promised = { ...sketch, more: { promises } };
     expect((await resultOf(promised, cutting(2))).findings[0]).toMatchObject({
       site,
-      args: { hint: expect.stringContaining(`promises.${Object.keys(promises)}`) },
+      args: { hint: expect.stringContaining(`${Object.keys(promises)}`) },
     });
     expect(endingOf(await resultOf(promised, cutting(...excusing)))).toBe('passed');
     expect(endingOf(await resultOf({ more: { promises } }, cutting(2)))).toBe('passed');

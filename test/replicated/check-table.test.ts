@@ -14,7 +14,7 @@ const OF_CLIENTS = [
 const OF_STATES = ['nodes converge', 'voters agree'];
 const ONLY_SIMULATED = [
   ...['node has left', 'committed entries are applied', 'positions move', 'quorum-makes-no-progress'],
-  ...['catch-up-needs-a-write', 'needless-election', 'writes-stay-slow'],
+  ...['catch-up-needs-a-write', 'needless-election', 'writes-stay-slow', 'member-catches-up-late'],
   ...['connected-node-makes-no-progress', 'healthy-node-does-not-serve'],
 ];
 
@@ -37,7 +37,7 @@ describe('the table of checks', () => {
     ['voters agree', "set properties: { 'voters agree': false }"],
     ['node has left', "set allow: ['node has left'] in the workload"],
     ['needless-election', 'remove promises.stableLeader'],
-    ['writes-stay-slow', 'raise or remove promises.slowdownMax'],
+    ['writes-stay-slow', 'set promises: { slowdownMax: false }, or a higher bound there'],
     ['healthy-node-does-not-serve', 'raise or remove promises.nodeOutageMs'],
   ])('%s names its switch', (site, edit) => {
     expect(hintOf(failureOf({ property: 'INV-RECOVERS', site })!).hint).toBe(`if your design allows this, ${edit}`);

@@ -42,7 +42,7 @@ describe('the evidence of a run', () => {
     expect(leftOut).toEqual(
       expect.arrayContaining([
         'the rule "term never falls", because the config has false under "properties"',
-        'the promise "stableLeader", because no run had an occasion',
+        'the promises "idleCatchUp", "outageMs", "slowdownMax" and "stableLeader", because no run had an occasion',
         'the last restart, because finalRestart is false',
       ]),
     );

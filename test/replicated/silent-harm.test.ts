@@ -140,7 +140,10 @@ describe('writes that become slow in a fault', () => {
   }
 
   it('are listed if they stay so, and fail only a promise', async () => {
-    expect(await outcomeOf(Infinity)).toEqual(['passed', expect.stringMatching(/as slow as before.*slowdownMax/)]);
+    expect(await outcomeOf(Infinity, { slowdownMax: false })).toEqual([
+      'passed',
+      expect.stringMatching(/as slow as before.*slowdownMax/),
+    ]);
     expect(await outcomeOf(Infinity, { slowdownMax: 10 })).toEqual(['writes-stay-slow']);
     expect(await outcomeOf(Infinity, { slowdownMax: 10_000 })).toEqual(['passed']);
   });

@@ -22,10 +22,11 @@ export function rejectHungAdapter(
   kernels: readonly (Kernel | undefined)[],
   clients: WorkloadClients,
   anyClientWillDo: boolean,
+  unreadUs: Us = engine.subject.restUsMax / 2,
 ): void {
   const hosts = kernels.flatMap((kernel) => (kernel && clients.on(kernel.machine.id) ? kernel : []));
   const needed = anyClientWillDo ? hosts.filter(({ machine }) => machine.name !== ADMIN) : hosts;
-  const hung = needed.filter((kernel) => unreadForUs(kernel) >= engine.subject.restUsMax / 2);
+  const hung = needed.filter((kernel) => unreadForUs(kernel) >= unreadUs);
   const [first] = hung;
   if (first === undefined || (anyClientWillDo && hung.length < needed.length)) return;
   const seconds = (unreadForUs(first) / SECOND).toFixed(1);

@@ -3,6 +3,7 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Failure } from './check.ts';
 import type { CheckedCluster, ClusterCheck } from './context.ts';
 import { CONVERGENCE } from './convergence.ts';
+import { promised } from './promises.ts';
 import { countPromise, hintOf, notice } from './switches.ts';
 
 type Lag = Readonly<Record<string, number | string>>;
@@ -29,7 +30,7 @@ export const IDLE_CATCH_UP: ClusterCheck = {
       afterQuiet() {
         if (lag === undefined) return;
         hasListedLag = true;
-        if (run.definition.promises?.idleCatchUp)
+        if (promised(run, 'idleCatchUp'))
           cluster.demands.stall(NEEDS_A_WRITE.site, { ...lag, ...hintOf(NEEDS_A_WRITE) });
         else notice(run.engine, 'a follower that caught up only after a new write', 'idleCatchUp');
       },
@@ -41,12 +42,10 @@ export const IDLE_CATCH_UP: ClusterCheck = {
  * A voter must get as far as the leader and another follower are. No more is demanded, because followers may hear of a
  * commit only with the next write, and a new leader may commit nothing until then.
  */
-function lagWithoutWrites(
-  { engine, definition }: ClusterRun,
-  cluster: CheckedCluster,
-  isHit: () => boolean,
-): Lag | undefined {
+function lagWithoutWrites(run: ClusterRun, cluster: CheckedCluster, isHit: () => boolean): Lag | undefined {
+  const { engine, definition } = run;
   const { states, members, demands } = cluster;
+  const isPromised = promised(run, 'idleCatchUp') === true;
   const leader = engine.world.machines[states?.leader ?? -1];
   if (states === undefined || leader === undefined || definition.properties?.[CONVERGENCE.name] === false)
     return undefined;
@@ -60,10 +59,10 @@ function lagWithoutWrites(
   const isOver = (): boolean => isVoid() || lagging() === undefined;
   const positions = (): string =>
     followers.map((node) => [commitOf(node), states.current.get(node.name)?.op_number]).join();
-  const mayEndSooner = engine.plan.endsEarly === 'in-waits' && !definition.promises?.idleCatchUp;
+  const mayEndSooner = engine.plan.endsEarly === 'in-waits' && !isPromised;
   const hasEnded = mayEndSooner ? demands.observe(isOver, positions) : demands.insist(isOver);
   const node = lagging();
-  if (definition.promises?.idleCatchUp && !isVoid() && committed > 0)
+  if (isPromised && !isVoid() && committed > 0)
     for (const { name } of followers) countPromise(engine, NEEDS_A_WRITE, name);
   if (hasEnded || node === undefined || commitOf(node) < 0) return undefined;
   return { on: node.name, has: commitOf(node), committed, waitedUs: engine.patienceUs };

@@ -13,7 +13,8 @@ import type { WorkloadClients } from '../clients/clients.ts';
 import type { Steps } from '../workloads/script.ts';
 import type { Failure } from './check.ts';
 import { type CheckedCluster, type ClusterCheck, downtimeOf, isUnattended, type Monitor } from './context.ts';
-import { isAbsence, LOOK_US, writesSince } from './steadiness.ts';
+import { defaultsAfter, promised } from './promises.ts';
+import { hasFaultInForce, isAbsence, LOOK_US, writesSince } from './steadiness.ts';
 import { countPromise, hintOf } from './switches.ts';
 
 const RETRY_MS = 50;
@@ -31,7 +32,7 @@ export const OUTAGES: ClusterCheck = {
   meaning: 'Throughout a run, a healthy quorum acknowledges a write within the promised time.',
   failures: [QUORUM_STALLS],
   monitor(run, cluster) {
-    const promisedMs = run.definition.promises?.outageMs;
+    const promisedMs = promised(run, 'outageMs');
     // An operator can stop nodes and cut links without any fault.
     if (promisedMs === undefined || !isUnattended(run.engine.plan)) return undefined;
     return cluster.clients && new Outages(run, cluster, cluster.clients, promisedMs);
@@ -48,7 +49,7 @@ class Outages implements Monitor {
   private readonly run: ClusterRun;
   private readonly cluster: CheckedCluster;
   private readonly clients: WorkloadClients;
-  private readonly promisedUs: Us;
+  private promisedUs: Us;
   private readonly probing = new Set<Client>();
   /** The voters that nothing has happened to since the cluster was last healthy, at `healthyUs`. */
   private well: readonly Machine[] = [];
@@ -72,6 +73,10 @@ class Outages implements Monitor {
   onAcknowledgement(): void {
     if (this.hasBegun) return;
     this.hasBegun = true;
+    // The settings of this run may give it longer timeouts than the run without faults had.
+    const { engine, definition } = this.run;
+    if (definition.promises?.outageMs === undefined && engine.nemesis.firstFiredUs < 0)
+      this.promisedUs = Math.max(this.promisedUs, defaultsAfter(this.clients.writes[0]?.returnUs ?? 0).outageMs * MS);
     this.look();
   }
 
@@ -117,35 +122,39 @@ class Outages implements Monitor {
 
   private look(): void {
     const { engine } = this.run;
-    const { isWorking, pace, lastError } = this.clients;
+    const { isWorking, pace } = this.clients;
     const servers = this.healthyServers();
     if (servers.length === 0 || pace.isIdle || !isWorking) this.excusedUs = this.nowUs;
     if (engine.nemesis.hasStopped && !isWorking) return;
     this.followNodes();
     if (this.excusedUs < this.nowUs) countPromise(engine, QUORUM_STALLS);
     if (this.isBroken(servers)) {
-      const args = { waitedUs: this.promisedUs, last: lastError, ...hintOf(QUORUM_STALLS) };
-      engine.report('INV-RECOVERS', QUORUM_STALLS.site, args);
+      this.report();
       return;
     }
     if (this.nowUs + LOOK_US >= this.dueUs) this.sendProbes();
     engine.appoint(this.nowUs + LOOK_US, () => this.look());
   }
 
+  /** Wrong data is the graver finding, and an adapter that hangs has asked nobody. Older plans end without that look. */
+  private report(): void {
+    const { engine } = this.run;
+    if (engine.plan.promises !== undefined) this.clients.check();
+    if (engine.running) this.cluster.demands.checkAdapter?.(true, this.promisedUs);
+    const args = { waitedUs: this.promisedUs, last: this.clients.lastError, ...hintOf(QUORUM_STALLS) };
+    if (engine.running) engine.report('INV-RECOVERS', QUORUM_STALLS.site, args);
+  }
+
   private followNodes(): void {
-    const { nemesis } = this.run.engine;
     const voters = this.cluster.members.activeGroups.flat();
     const stopped = voters.filter(
       (node) => downtimeOf(this.run, node) !== '' || node.startedUs > Math.max(this.healthyUs, this.disturbedUs),
     );
-    const hasFault = [...nemesis.inForce].some(
-      ({ fault }) => nemesis.kindOf(fault).ordinary === undefined && nemesis.fired.includes(fault.label),
-    );
-    if (hasFault || stopped.length > 0) this.lose(stopped);
+    if (hasFaultInForce(this.run.engine) || stopped.length > 0) this.lose(stopped);
     else if (voters.some((node) => !this.well.includes(node)) && this.haveRecovered(voters)) this.onHealthy();
   }
 
-  /** A node that is back needs time to start, to connect and to catch up, and no promise limits that time. */
+  /** A node that is back needs time to start, to connect and to catch up, which is not part of this promise. */
   private haveRecovered(voters: readonly Machine[]): boolean {
     const { engine, definition } = this.run;
     const { states } = this.cluster;

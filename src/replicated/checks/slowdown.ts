@@ -11,9 +11,9 @@ import type { Demands } from '../run/demands.ts';
 import type { Failure } from './check.ts';
 import { type ClusterCheck, isUnattended } from './context.ts';
 import { NO_PROGRESS } from './progress.ts';
+import { promised, USUAL_SLOWDOWN } from './promises.ts';
 import { countPromise, hintOf, notice } from './switches.ts';
 
-const LISTED_FACTOR = 10;
 /** Another leader, or another phase of a batching timer, can add this much to a fast write. */
 const NOISE_US: Us = 50 * MS;
 /** Without a promise, a run waits no longer than this for back-offs to end and for nodes to catch up. */
@@ -66,20 +66,26 @@ class Slowdown {
   check(): void {
     const { engine, definition } = this.run;
     const { restUsMax } = engine.subject;
-    const promised = definition.promises?.slowdownMax;
+    const factor = promised(this.run, 'slowdownMax');
+    const isPromised = factor !== undefined;
     const beforeUs = this.usualLatency();
     // The time to acquire a lock depends on its holder.
     if (beforeUs === undefined || !engine.running || !kindOf(this.clients.workload).hasData) return;
-    if (promised !== undefined) countPromise(engine, STAY_SLOW);
-    const limitUs = Math.max(beforeUs * (promised ?? LISTED_FACTOR), beforeUs + NOISE_US);
-    if (!this.isSuspect(limitUs, promised !== undefined)) return;
-    const waitedUs = promised === undefined ? Math.min(LISTED_AFTER_US, restUsMax) : restUsMax;
-    const afterUs = this.latencyAbove(limitUs, waitedUs, promised !== undefined);
+    const telling = this.tellingWrites(Boolean(definition.promises?.slowdownMax));
+    if (telling.length === 0) return;
+    if (isPromised) countPromise(engine, STAY_SLOW);
+    const limitUs = Math.max(beforeUs * (factor ?? USUAL_SLOWDOWN), beforeUs + NOISE_US);
+    if (medianOf(telling.slice(-SAMPLES_MIN)) <= limitUs) return;
+    const waitedUs = isPromised ? restUsMax : Math.min(LISTED_AFTER_US, restUsMax);
+    const afterUs = this.latencyAbove(limitUs, waitedUs, isPromised);
     if (afterUs === undefined) return;
-    if (promised !== undefined)
-      this.demands.stall(STAY_SLOW.site, { beforeUs, afterUs, waitedUs, ...hintOf(STAY_SLOW) });
+    if (isPromised) this.demands.stall(STAY_SLOW.site, { beforeUs, afterUs, waitedUs, ...hintOf(STAY_SLOW) });
     else
-      notice(engine, `writes that stayed over ${LISTED_FACTOR} times as slow as before the first fault`, 'slowdownMax');
+      notice(
+        engine,
+        `writes that stayed over ${USUAL_SLOWDOWN} times as slow as before the first fault`,
+        'slowdownMax',
+      );
   }
 
   /** The first writes may have waited for the first election. */
@@ -93,12 +99,11 @@ class Slowdown {
 
   /**
    * Further writes can hide what the last restart would lose, so they need a reason. The first writes after a fault are
-   * often slow, and are such a reason only with a promise.
+   * often slow, and are such a reason only if the config itself names the promise.
    */
-  private isSuspect(limitUs: Us, isPromised: boolean): boolean {
+  private tellingWrites(isNamed: boolean): Attempt[] {
     const since = this.clients.writes.filter(({ callUs }) => callUs >= this.lastUs);
-    const telling = since.filter(({ callUs }) => isPromised || callUs >= returnOf(firstItem(since)));
-    return telling.length > 0 && medianOf(telling.slice(-SAMPLES_MIN)) > limitUs;
+    return since.filter(({ callUs }) => isNamed || callUs >= returnOf(firstItem(since)));
   }
 
   /** Lets the clients work until their writes are fast again. Returns the latency if that does not happen in time. */

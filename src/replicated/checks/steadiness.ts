@@ -4,6 +4,7 @@
  * A promised `outageMs` is checked in outages.ts.
  */
 
+import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import type { FindingFacts } from '../../plan/finding-facts.ts';
@@ -16,10 +17,11 @@ import type { WorkloadClients } from '../clients/clients.ts';
 import { READER } from '../faults/further-lanes.ts';
 import type { Failure } from './check.ts';
 import type { CheckedCluster, ClusterCheck, Monitor } from './context.ts';
+import { OUTAGE_MS_MIN, promised } from './promises.ts';
 import { countPromise, hintOf, notice } from './switches.ts';
 
 export const LOOK_US: Us = 100 * MS;
-export const LISTED_OUTAGE_MS = 4_000;
+export const LISTED_OUTAGE_MS = OUTAGE_MS_MIN;
 /** A healthy cluster acknowledges each of these writes. */
 const WRITES = ['append', 'add', 'put', 'enqueue', 'write'];
 
@@ -48,6 +50,13 @@ interface Period {
 export function isAbsence({ kind, params }: FaultPlan, { excuses }: FaultKind): boolean {
   if (kind === 'net.partition') return params['shape'] === 'isolate-one' && params['clients'] !== 'reach-rest';
   return excuses.includes('absence');
+}
+
+/** Load and actions are no faults. */
+export function hasFaultInForce({ nemesis }: Engine): boolean {
+  return [...nemesis.inForce].some(
+    ({ fault }) => nemesis.kindOf(fault).ordinary === undefined && nemesis.fired.includes(fault.label),
+  );
 }
 
 /** The writes that were sent to these nodes from a time on, and have not succeeded. */
@@ -87,7 +96,7 @@ class Steadiness implements Monitor {
     };
     if (this.run.definition.promises?.stableLeader && this.period.leader !== undefined)
       countPromise(this.run.engine, NEEDLESS_ELECTION);
-    if (this.run.definition.promises?.outageMs === undefined) this.look(this.period);
+    if (promised(this.run, 'outageMs') === undefined) this.look(this.period);
   }
 
   onElection(host: number): void {

@@ -7,6 +7,7 @@ import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { broken } from '../../sim/invariant.ts';
 import type { Failure, PromiseKey } from './check.ts';
+import { isOnByDefault } from './promises.ts';
 
 /** The keys of a definition that switch checks off. */
 export interface Switches {
@@ -32,11 +33,16 @@ export function notice({ world }: Engine, text: string, promise?: string): void 
   leaveNote(world, 'phase', `notices ${text}`);
 }
 
-export function hintOf({ site, switch: key }: Failure): { readonly hint?: string } {
+export function hintOf(failure: Failure): { readonly hint?: string } {
+  const { site, switch: key } = failure;
   if (key === undefined) return {};
   if (key === 'properties') return propertyHint(site);
   if (key === 'allow') return isAllowance(site) ? allowHint(site) : broken(`${site} is missing in ALLOWANCES`);
-  return switchHint(`${/(Ms|Max)$/.test(key) ? 'raise or remove' : 'remove'} ${key}`);
+  const promise = promiseOf(failure);
+  const hasBound = /(Ms|Max)$/.test(key);
+  if (promise !== undefined && isOnByDefault(promise))
+    return switchHint(`set promises: { ${promise}: false }${hasBound ? ', or a higher bound there' : ''}`);
+  return switchHint(`${hasBound ? 'raise or remove' : 'remove'} ${key}`);
 }
 
 /** A promise is never off in this sense, because its check lists what it finds without it. */

@@ -10,6 +10,7 @@ import { CONVERGENCE } from './convergence.ts';
 import { DATA } from './data.ts';
 import { BACKLOG, DUMPS } from './dumps.ts';
 import { IDLE_CATCH_UP } from './idle-catch-up.ts';
+import { LATE_CATCH_UP } from './late-catch-up.ts';
 import { LEASES } from './leases.ts';
 import { HEALED_QUORUM } from './minority-faults.ts';
 import { MOVEMENT } from './movement.ts';
@@ -50,6 +51,7 @@ export const CLUSTER_CHECKS: readonly ClusterCheck[] = [
   SLOWDOWN,
   APPLIED,
   MOVEMENT,
+  LATE_CATCH_UP,
 ];
 
 export const FAILURES: readonly Failure[] = [...MEMBER_CHECKS, ...CLUSTER_CHECKS].flatMap(({ failures }) => failures);

@@ -38,8 +38,8 @@ export function* miss(round: Round, absence: Absence): Waiting {
 function* takeOver(round: Round, absence: Absence): Waiting {
   const { clients, timings, params } = round;
   const { states } = round.cluster;
-  if (round.definition.promises?.outageMs !== undefined && round.hasQuorum) {
-    // That promise is checked only under the usual load.
+  if (round.definition.promises?.outageMs && round.hasQuorum) {
+    // That promise is checked only under the usual load. Its default adds none, because writes make a tail harmless.
     const fromUs = round.nowUs + timings.writesUs(1);
     clients.isWorking = true;
     yield* round.until(() => clients.writes.at(-1)!.callUs > fromUs || !isAway(round, absence), timings.faultUs);

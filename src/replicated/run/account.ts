@@ -10,6 +10,7 @@ import { checksIn } from '../../plan/facts/check-log.ts';
 import { firstItem } from '../../sim/invariant.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { CheckedCluster } from '../checks/context.ts';
+import { whyUnchecked } from '../checks/promises.ts';
 import { promiseOf } from '../checks/switches.ts';
 import { FAILURES, isOfStates, isOn, MEMBER_CHECKS } from '../checks/table.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
@@ -30,8 +31,10 @@ export function accountForCluster(run: ClusterRun, cluster: CheckedCluster, hasE
     hasWrites && cluster.excuseOf(node) === undefined && !members.isPassive(node);
   if (states !== undefined || (clients !== undefined && cluster.nodes.length > 1))
     accountForRules(run, states, members.quorumGroup.filter(isDue));
-  for (const promise of FAILURES.flatMap((failure) => promiseOf(failure) ?? []))
-    if (definition.promises?.[promise]) checks.leftOut('promise', promise, 'no run had an occasion');
+  for (const promise of FAILURES.flatMap((failure) => promiseOf(failure) ?? [])) {
+    const why = whyUnchecked(run, promise);
+    if (why !== undefined) checks.leftOut('promise', promise, why);
+  }
   for (const check of states === undefined ? [] : MEMBER_CHECKS.filter(isOfStates))
     if (check.whyIdle !== undefined && isOn(check, definition)) checks.leftOut('rule', check.name, check.whyIdle);
   for (const [name, property] of Object.entries(definition.properties ?? {})) {

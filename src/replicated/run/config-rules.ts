@@ -5,7 +5,8 @@ import { READY } from '../../system/definition/cluster.ts';
 import { resolved } from '../../system/definition/defaults.ts';
 import type { Definition } from '../../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, nodeHostsOf, REMOVE, workloadHostsOf } from '../../system/definition/hosts.ts';
-import { CONVERGENCE } from '../checks/convergence.ts';
+import type { PromiseKey } from '../checks/check.ts';
+import { obstacleTo } from '../checks/promises.ts';
 import { FAILURES, isOfStates, MEMBER_CHECKS } from '../checks/table.ts';
 
 /** The failures of the checks that need no states. */
@@ -40,25 +41,10 @@ function* mistakesOfMembers(definition: Definition<unknown>): Generator<string> 
 
 /** A promise that no run could break would look as if it had been checked. */
 function* mistakesOfPromises(definition: Definition<unknown>): Generator<string> {
-  const { promises, workload, state, properties, faultMsMax, faults, groups } = resolved(definition);
-  if (promises === undefined) return;
-  if (workload === undefined || nodeHostsOf(definition).length < 3)
-    yield 'promises needs a `workload` and at least three nodes';
-  if (promises.stableLeader && state === undefined) yield 'promises: stableLeader needs `state`';
-  if (promises.idleCatchUp && (state === undefined || properties?.[CONVERGENCE.name] === false))
-    yield `promises: idleCatchUp needs \`state\` and the property "${CONVERGENCE.name}"`;
-  for (const key of ['slowdownMax', 'partialOutageMs', 'nodeOutageMs'] as const)
-    if (promises[key] !== undefined && workload !== undefined && !kindOf(workload).hasData)
-      yield `promises: ${key} cannot be checked with the workload ${workload.kind}`;
-  for (const key of ['outageMs', 'partialOutageMs', 'nodeOutageMs'] as const)
-    if ((promises[key] ?? 0) >= faultMsMax) yield `promises: ${key} must be below faultMsMax, which is ${faultMsMax}`;
-  if (promises.partialOutageMs !== undefined && (groups !== undefined || !faults.includes('net.partition')))
-    yield 'promises: partialOutageMs needs the fault net.partition, and cannot be checked with `groups`';
-  if (promises.nodeOutageMs !== undefined && (workload?.burstMax === 0 || !faults.includes('net.partition')))
-    yield 'promises: nodeOutageMs needs the fault net.partition, and a burstMax above 0';
-  if (promises.outageMs === undefined) return;
-  if (workload !== undefined && kindOf(workload).mayRefuse)
-    yield `promises: outageMs cannot be checked with the workload ${workload.kind}`;
+  for (const [key, bound] of Object.entries(definition.promises ?? {})) {
+    const obstacle = bound && obstacleTo(key as PromiseKey, bound, resolved(definition));
+    if (obstacle) yield `promises: ${key} ${obstacle}`;
+  }
 }
 
 function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {

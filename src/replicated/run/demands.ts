@@ -15,7 +15,7 @@ interface Demanded {
 /** Waits for a cluster to make progress, and reports it if none comes. */
 export class Demands {
   /** Ends the run as bad input if the adapter, and not the cluster, has stalled. */
-  checkAdapter: ((anyClientWillDo: boolean) => void) | undefined;
+  checkAdapter: ((anyClientWillDo: boolean, unreadUs?: Us) => void) | undefined;
   private readonly run: ClusterRun;
   private readonly cluster: Demanded;
 

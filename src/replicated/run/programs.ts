@@ -86,7 +86,7 @@ export class ClusterPrograms {
         definition,
         engine,
       );
-    if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
+    if (clients) demands.checkAdapter = (...how) => rejectHungAdapter(engine, kernels, clients, ...how);
     if (state === undefined) return;
     if (typeof state === 'object' && 'memory' in state) {
       new MemoryWatch(engine, cluster, definition, state).start(faults);

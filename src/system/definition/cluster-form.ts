@@ -103,10 +103,11 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
       .strictObject({
         stableLeader: z.boolean(),
         idleCatchUp: z.boolean(),
-        outageMs: z.int().min(1),
+        outageMs: orLiteral([false], z.int().min(1)),
+        catchUpMs: orLiteral([false], z.int().min(1)),
         partialOutageMs: z.int().min(1),
         nodeOutageMs: z.int().min(1),
-        slowdownMax: z.number().min(2),
+        slowdownMax: orLiteral([false], z.number().min(2)),
       })
       .partial(),
     finalRestart: z.boolean(),

@@ -166,20 +166,22 @@ export interface Definition<Part> {
   readonly damage?: Damage;
   /** Before all faults end, a minority stays faulty for a time, and the others must accept the workload's writes. */
   readonly healQuorum?: boolean;
-  /** Without such a promise, the search only lists the runs that would break it. */
+  /** What the cluster's service is held to. Those that are on by default take `false`. */
   readonly promises?: {
     /** No election comes while the leader and its quorum are healthy. */
     readonly stableLeader?: boolean;
-    /** A follower that has fallen behind catches up without a further write. */
+    /** A follower that has fallen behind catches up without a further write. It is on by default. */
     readonly idleCatchUp?: boolean;
-    /** A healthy quorum accepts writes within this time after the loss of the other nodes, also during actions. */
-    readonly outageMs?: number;
+    /** A healthy quorum accepts writes within this time after the loss of the other nodes, also during actions. The default is twice the time to the first write, and at least 4,000. */
+    readonly outageMs?: number | false;
+    /** A member catches up within this time, plus as long as faults have hindered it. The default is three times that of `outageMs`. */
+    readonly catchUpMs?: number | false;
     /** In a partial partition, writes are accepted within this time if one node still reaches a majority. */
     readonly partialOutageMs?: number;
     /** Under a heavy load, no healthy node fails all its writes for this long. */
     readonly nodeOutageMs?: number;
-    /** After the faults, writes take at most so many times as long as before the first one. */
-    readonly slowdownMax?: number;
+    /** After the faults, writes take at most so many times as long as before the first one. The default is 10. */
+    readonly slowdownMax?: number | false;
   };
   /** With `false` the services are not restarted at the end, for a system that keeps nothing on disk. */
   readonly finalRestart?: boolean;

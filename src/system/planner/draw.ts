@@ -32,6 +32,8 @@ export interface Baseline {
   readonly routineEnds?: readonly number[];
   /** Whether a node was seen to lead. */
   readonly hasLeader?: boolean;
+  /** When the first write was acknowledged, counted from the start of the nodes. */
+  readonly firstWriteUs?: Us | undefined;
   /** The timeouts that the workload names. */
   readonly timeoutsMs?: readonly number[] | undefined;
   /** The kinds of writes that several voters have taken at once. */

@@ -55,7 +55,8 @@ const LOCK = { kind: 'lock', leaseMs: TIMER_MS, renew: true } as const;
 const QUEUE = { kind: 'queue', redeliveryMs: TIMER_MS } as const;
 const lists = (isolation: string) => ({ kind: 'transactions', isolation, allow: ['read goes back'] }) as const;
 const LONG = { more: { durationMs: 10_000 } };
-const HOOK = { state: 'hook' };
+/** Only n1 ever leads, so nothing is written without it. */
+const HOOK = { state: 'hook', promises: { outageMs: false } };
 const restarted = (bug: string, ...members: string[]): Bug => ({
   bug,
   isAfterRestart: true,
@@ -77,7 +78,11 @@ const promise = (
   site: string,
   bug: Bug | string,
   how: Pick<Row, 'needs' | 'strategy'>,
-): Row => row(`promises.${name}, ${site}`, site, bug, LOG, { more: { ...HOOK, promises: { [name]: value } }, ...how });
+): Row =>
+  row(`promises.${name}, ${site}`, site, bug, LOG, {
+    more: { ...HOOK, promises: { ...HOOK.promises, [name]: value } },
+    ...how,
+  });
 
 function recital(rule: string, steps: readonly (readonly [string, NodeState | 'dies', unknown?])[]): Row {
   const named = JSON.stringify(steps).replace(/"([abc])"/g, (_, letter) => `"${NODES['abc'.indexOf(letter)]}"`);
@@ -91,6 +96,7 @@ export const ROWS: readonly Row[] = [
   promise('outageMs', 1_000, 'quorum-makes-no-progress', '', { needs: has('host.down', 'process.pause', 'net.partition') }),
   promise('stableLeader', true, 'needless-election', 'elects needlessly', { strategy: 'takeover' }),
   promise('idleCatchUp', true, 'catch-up-needs-a-write', 'repairs only with writes', { strategy: 'rounds', needs: beginsWithIdleRound }),
+  promise('catchUpMs', 1_000, 'member-catches-up-late', { bug: 'repairs late', members: ['n3'] }, { strategy: 'rounds' }),
   promise('partialOutageMs', 1_000, 'connected-node-makes-no-progress', { bug: 'needs all peers', members: ['n1'] }, UNDER_STRAIN),
   promise('nodeOutageMs', 1_000, 'healthy-node-does-not-serve', 'sulks', UNDER_STRAIN),
   promise('slowdownMax', 10, 'writes-stay-slow', restarted('writes slowly'), { needs: has('process.crash', 'host.power-loss') }),

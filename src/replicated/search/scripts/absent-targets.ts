@@ -27,7 +27,7 @@ const whileAway = (names: readonly string[], first: Target): CheckedScript => ({
 
 /** These scripts are long, and only a promise can fail in them. */
 const areWanted = ({ ground, absences }: Repertoire): boolean =>
-  ground.definition.promises?.outageMs !== undefined && absences.length > 0;
+  Boolean(ground.definition.promises?.outageMs) && absences.length > 0;
 
 export function actionsOnAbsentNodes(repertoire: Repertoire): CheckedScript[] {
   if (!areWanted(repertoire)) return [];
