@@ -108,6 +108,7 @@ export function judgeStuck(engine: Engine, core: readonly number[], pending: str
 
 function markWords(mark: string): string {
   if (mark.startsWith(STRUCK_MARK)) return `the fault ${mark.slice(STRUCK_MARK.length)}`;
+  if (mark.startsWith('fault:')) return `a fault of the kind ${mark.slice('fault:'.length)}`;
   // What follows a colon is a name, such as that of a kind of fault.
   return mark.includes(':') ? mark : mark.replaceAll('-', ' ');
 }

@@ -28,11 +28,20 @@ interface Scripted {
   readonly profile?: string | undefined;
 }
 
+const RANDOM = /(^|-)swarm$/;
+
 /** A scenario by the name that people type. The id of random faults, `SYSTEM-swarm`, means nothing to a reader. */
-export function scenarioWords({ scenario, variant }: Scripted): string {
-  const system = scenario.replace(/-?swarm$/, '');
-  if (variant === 'swarm') return system === '' ? 'random faults' : `${system} with random faults`;
+export function scenarioName(scenario: string, isRandom = RANDOM.test(scenario)): string {
+  const system = scenario.replace(RANDOM, '');
+  if (isRandom) return system === '' ? 'random faults' : `${system} with random faults`;
   const [name = scenario] = [...INCIDENTS].find(([, id]) => id === scenario) ?? [];
+  return name;
+}
+
+/** The same with its variant, for a sentence. */
+export function scenarioWords({ scenario, variant }: Scripted): string {
+  const name = scenarioName(scenario, variant === 'swarm');
+  if (variant === 'swarm') return name;
   return `scenario ${name}${variant === 'literal' ? ' with the runbook as written' : ''}`;
 }
 

@@ -81,6 +81,17 @@ function grouped<Check extends Fact['idleChecks']>(
   });
 }
 
+/** Each check by the name that its failure would have, with the number of its comparisons. */
+export function comparisonLines(summary: CheckSummary | undefined): string[] {
+  const items = KINDS.flatMap((kind) => {
+    const ofKind = summary?.counts.filter((check) => check.kind === kind) ?? [];
+    return [...Map.groupBy(ofKind, ({ name }) => name)].map(
+      ([name, same]) => `"${name}" ${same.reduce((sum, { count }) => sum + count, 0)}`,
+    );
+  });
+  return items.length === 0 ? [] : [`Comparisons by check: ${items.join(', ')}`];
+}
+
 export class CheckSum {
   private readonly sum = new FactLog();
 

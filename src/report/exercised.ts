@@ -10,8 +10,9 @@ import { type RareStepCount, RareStepSum, rareStepLines } from '../plan/rare-ste
 import type { RunResult } from '../plan/result.ts';
 import { type RoundCount, RoundSum } from '../plan/round-sum.ts';
 import { countsAsTried, type JudgedFacts } from '../plan/tried.ts';
-import { CheckSum, type CheckSummary } from './checked.ts';
+import { CheckSum, type CheckSummary, comparisonLines } from './checked.ts';
 import { crashPointLines } from './crash-points.ts';
+import { type ExercisedFault, faultsLine, someOf } from './exercised-faults.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
 
 /** Stands for the routes beyond the limit of a run or a campaign. */
@@ -56,13 +57,6 @@ interface ExercisedServer {
   readonly statements: number;
   /** Commits that wrote, or commands of Redis that write or run a script. */
   readonly commits: number;
-}
-
-interface ExercisedFault {
-  readonly kind: string;
-  readonly tookEffect: number;
-  /** How many of them met work in progress. It is absent where that was not measured, as for the built-in models. */
-  readonly metWork?: number;
 }
 
 interface ExcusedLine {
@@ -280,8 +274,7 @@ function serverText({ name, kind, statements, commits }: ExercisedServer): strin
 export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number): string[] {
   const { routes, operations, messages, fileWrites, servers, faults } = exercised;
   if (exercised.runs === 0) return [];
-  const some = (items: readonly string[]): string =>
-    [...items.slice(0, most), ...(items.length > most ? [`and ${items.length - most} more`] : [])].join(', ');
+  const some = (items: readonly string[]): string => someOf(items, most);
   const byRoute = some(routes.map(({ route, statuses }) => `${route} (${statusesText(statuses)})`));
   const requests = countText(sumOf(routes.map((each) => each.requests)), 'request');
   const work = [
@@ -307,7 +300,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
       ? []
       : [`Work: ${work.join('; ') || 'no request, operation or message was seen'}`]),
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
-    `Faults: ${faultsText(faults, some)}`,
+    faultsLine(faults, most),
     ...readBackLines(exercised),
     ...valueLines(exercised),
     ...roundLines(exercised),
@@ -318,6 +311,12 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...avoidedLines(exercised, some),
     ...excusedLines(exercised),
   ];
+}
+
+/** For `--verbose`, which names each kind of fault and each check. */
+export function wholeLines({ lines, faults, checks }: Exercised): string[] {
+  const short = faultsLine(faults, NAMED_MAX);
+  return [...lines.map((line) => (line === short ? faultsLine(faults, Infinity) : line)), ...comparisonLines(checks)];
 }
 
 export function excusedLines(exercised: Pick<Exercised, 'excusedCrashes' | 'excusedLines'>): string[] {
@@ -364,15 +363,4 @@ function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {
   return [
     `Overlaps: ${countText(pairs, 'different combination')} of a fault and an activity of the cluster${ofActions}`,
   ];
-}
-
-function faultsText(faults: Exercised['faults'], some: (items: readonly string[]) => string): string {
-  const all = sumOf(faults.map(({ tookEffect }) => tookEffect));
-  if (all === 0) return 'injected nothing, so these runs say nothing about faults';
-  if (faults[0]!.metWork === undefined)
-    return `${all} took effect: ${some(faults.map(({ kind, tookEffect }) => `${tookEffect} ${kind}`))}`;
-  const meeting = faults.filter(({ metWork }) => metWork !== 0);
-  if (meeting.length === 0) return `${all} took effect, and none met work in progress`;
-  const met = sumOf(meeting.map(({ metWork = 0 }) => metWork));
-  return `${all} took effect, and ${met} met work in progress: ${some(meeting.map(({ kind, metWork }) => `${metWork} ${kind}`))}`;
 }

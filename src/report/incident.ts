@@ -72,9 +72,9 @@ export function incidentEvents(result: RunResult, course: Course): IncidentEvent
 }
 
 /** The scenario's required coverage points show that the faults had their effect, such as a write that really tore. */
-export function reachedLines({ plan, reached }: RunResult, hasIds: boolean): string[] {
+export function reachedLines({ plan, reached }: RunResult): string[] {
   const points = plan.mustReach.filter((point) => !point.includes(':') && reached.some(([name]) => name === point));
-  const shown = hasIds ? points : points.map((point) => point.replaceAll('-', ' '));
+  const shown = points.map((point) => point.replaceAll('-', ' '));
   return points.length === 0 ? [] : [`Required events that took place: ${shown.join(', ')}.`];
 }
 
@@ -102,7 +102,7 @@ export function incidentOf(result: RunResult): Incident | undefined {
     ...(course.beganUs >= 0 && !recoversAlone(course) && { beganUs: course.beganUs }),
     targetUs: plan.mttrUs,
     ...(course.service && { outageUs: course.service.outageUs, outageFromUs: course.service.outageFromUs }),
-    shown: [...reachedLines(result, false), ...heldLines(result, course, true)],
+    shown: [...reachedLines(result), ...heldLines(result, course, true)],
     notes: [...new Set([...restsOn, ...incidentNotes(result)])],
   };
 }

@@ -1,5 +1,5 @@
 /** The words of a span of nights, which the summary and the page share. */
-import { countText } from '../plan/count-text.ts';
+import { countText, listText } from '../plan/count-text.ts';
 import { roughText } from './duration.ts';
 import type { FailureHistory, NightName, NightRow, Nights, NightWords, Outlook } from './nights.ts';
 
@@ -18,16 +18,19 @@ function nightText(night: NightName): string {
 }
 
 function outlookText({ answer, nights, runs, targets, code, failures, allTargets }: Outlook): string {
-  const where = `the last third of ${nights === 1 ? 'the latest night' : `each of the latest ${nights} nights`}`;
+  const latest = nights === 1 ? 'the latest night' : `the latest ${nights} nights`;
   if (answer === 'unknown') {
-    const why = allTargets === 0 ? 'their runs count no targets' : `${where} had only ${countText(runs, 'run')} in all`;
-    return `It is not known whether longer nights would find anything new, because ${why}.`;
+    const why = allTargets === 0 ? 'Their runs count no targets.' : `There were too few runs in ${latest}.`;
+    return `It is not known whether longer nights would find anything new. ${why}`;
   }
-  const found = [countText(failures, 'new failure'), `${countText(code, 'new place')} in the code`];
-  const evidence = `${where} (${countText(runs, 'run')}) brought ${found.join(', ')} and ${countText(targets, 'new target')}, of ${allTargets} so far`;
-  return answer === 'yes'
-    ? `Longer nights would still find something new: ${evidence}.`
-    : `Longer nights would hardly find anything new: ${evidence}.`;
+  const found = [
+    ...(failures > 0 ? [countText(failures, 'new failure')] : []),
+    ...(code > 0 ? [`${countText(code, 'new place')} in the code`] : []),
+    ...(targets > 0 ? [`${countText(targets, 'new target')} (of ${allTargets} so far)`] : []),
+  ];
+  const what = found.length === 0 ? 'nothing new' : `${answer === 'yes' ? '' : 'only '}${listText(found)}`;
+  const outlook = answer === 'yes' ? 'still find something' : 'hardly find anything';
+  return `Longer nights would ${outlook} new. The ${countText(runs, 'run')} at the end of ${latest} found ${what}.`;
 }
 
 function rateText({ failed, runs }: FailureHistory['rate']): string {

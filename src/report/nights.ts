@@ -4,10 +4,10 @@ export interface Nights {
   /** The oldest come first. */
   readonly rows: readonly NightRow[];
   readonly failures: readonly FailureHistory[];
-  /** The search time of one step of `growth`. That is an hour, unless the nights are very short or very many. */
+  /** About the search time of one step of `growth`. That is an hour, unless the nights are very short or very many. */
   readonly stepMs: number;
-  /** What the runs of each step were the first to reach. The steps of all nights follow one another. */
-  readonly growth: readonly Found[];
+  /** What the runs of each step were the first to reach. Each night is divided into equal steps, which follow one another. */
+  readonly growth: readonly (Found & Pick<NightRow, 'searchMs'>)[];
   readonly outlook: Outlook;
 }
 

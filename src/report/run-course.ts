@@ -84,7 +84,7 @@ export function runCourse(
     ...lines.map((line) => lineText(line, columns)),
     ...(omitted === 0 ? [] : [`${INDENT}(${omitted} more left out; --html FILE writes a page with all)`]),
     '',
-    ...[...reachedLines(result, isVerbose), ...heldLines(result, course, isVerbose)].map(wrapped),
+    ...[...reachedLines(result), ...heldLines(result, course, isVerbose)].map(wrapped),
   ]
     .join('\n')
     .trimEnd();

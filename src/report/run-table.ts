@@ -1,5 +1,6 @@
 import { countText } from '../plan/count-text.ts';
-import { runTitle } from '../plan/run-name.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { runTitle, scenarioName } from '../plan/run-name.ts';
 import { foundRuns } from './class-sums.ts';
 import { classText } from './class-words.ts';
 import { conclusionText } from './conclusion.ts';
@@ -11,7 +12,7 @@ import type { Painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
 import { type JudgedRun, totalsOf } from './run-report.ts';
 
-const HEAD = ['scenario', 'variant', 'seeds', 'verdict', 'as expected', 'recovery', 'target', 'property or reason'];
+const HEAD = ['scenario', 'seeds', 'verdict', 'as expected', 'recovery', 'target', 'property or reason'];
 /** Runs that are explained one by one below the table; more would hide it. */
 const EXPLAINED_MAX = 10;
 const FINDINGS_MAX = 5;
@@ -41,7 +42,8 @@ export function runVerdicts(
 ): string {
   const parts = [totalsText(runs, paint), ...explained(runs.filter(isListed), paint)];
   const found = foundRuns(runs).map(
-    ({ result, finding }) => `${result.plan.scenario}: ${finding.standing}, ${finding.class}. ${classText(finding)}`,
+    ({ result, finding }) =>
+      `${scenarioName(result.plan.scenario)}: ${finding.standing}, ${finding.class}. ${classText(finding)}`,
   );
   // A single finding is in the conclusion.
   if (found.length > 1) parts.push('', ...found.map((line) => wrappedCell(plainText(line), columns)));
@@ -65,8 +67,7 @@ function row(group: readonly JudgedRun[], paint: Painter): string[] {
       ? paint.good('yes')
       : paint.bad(group.length === 1 ? 'NO' : `NO, ${odd.length} not`);
   return [
-    plan.scenario,
-    plan.profile === 'intended' ? plan.variant : `${plan.variant}, ${plan.profile.replaceAll('_', ' ')}`,
+    nameText(plan),
     seedsText(group),
     verdictText(group),
     asDeclared,
@@ -74,6 +75,14 @@ function row(group: readonly JudgedRun[], paint: Painter): string[] {
     plan.mttrUs > 0 ? durationText(plan.mttrUs) : '-',
     wrappedCell(wordsOf(odd.length > 0 ? odd : group), WORDS_COLUMN),
   ];
+}
+
+function nameText({ scenario, variant, profile }: RunPlan): string {
+  return [
+    scenarioName(scenario, variant === 'swarm'),
+    ...(variant === 'literal' ? ['as written'] : []),
+    ...(profile === 'intended' ? [] : [profile.replaceAll('_', ' ')]),
+  ].join(', ');
 }
 
 /** `7`, `1..200`, or the count when the seeds have gaps. */

@@ -1,4 +1,5 @@
 import type { RunResult } from '../plan/result.ts';
+import { scenarioName } from '../plan/run-name.ts';
 import { durationText } from './duration.ts';
 
 export const tenthsText = (us: number): string => `${(us / 1e6).toFixed(1)} s`;
@@ -21,6 +22,6 @@ export function serviceLines(results: readonly RunResult[]): string[] {
     const outages = own.map(({ course }) => course!.service!.outageUs);
     const recoveries = own.map(({ alertToRecoveryUs }) => alertToRecoveryUs).filter((us) => us >= 0);
     const recovery = recoveries.length === 0 ? '' : `, ${spreadText(recoveries)} to recover`;
-    return `${scenario}: up to ${spreadText(outages)} without service${recovery}`;
+    return `${scenarioName(scenario)}: up to ${spreadText(outages)} without service${recovery}`;
   });
 }

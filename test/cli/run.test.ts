@@ -57,7 +57,7 @@ describe('run', () => {
     const { code, out } = await start();
     expect(code).toBe(0);
     expect(out.split('\n')[0]).toBe('seed 1');
-    expect(out).toMatch(/fake-loses +│ literal +│ 1 +│ failed +│ yes +│ 4\.2 s +│ 3 min 00 s +│ INV-DURABLE-ACK/);
+    expect(out).toMatch(/fake-loses, as written +│ 1 +│ failed +│ yes +│ 4\.2 s +│ 3 min 00 s +│ INV-DURABLE-ACK/);
     expect(out).toContain('5 runs: 3 passed, 2 failed, 0 inconclusive; all as expected');
     expect(bundles()).toEqual([]);
   });
@@ -156,7 +156,7 @@ describe('run', () => {
 
   it('several seeds share a row with the median and the longest recovery', async () => {
     const { out } = await start({ scenarios: ['fake-raft'], seeds: seeds(1, 5) });
-    expect(out).toMatch(/fake-raft +│ safe +│ 1\.\.5 +│ 5 passed +│ yes +│ 3 s, max 5 s/);
+    expect(out).toMatch(/fake-raft +│ 1\.\.5 +│ 5 passed +│ yes +│ 3 s, max 5 s/);
   });
 });
 

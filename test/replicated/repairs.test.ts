@@ -95,6 +95,18 @@ it('keeps a crashed process down for the time that its scenario gives', async ()
   expect(await run(crash(), look)).toMatchObject({ verdict: 'failed', property: 'INV-STEP-AS-EXPECTED' });
 });
 
+it('waits for no operator who only prepares', async () => {
+  const { verdict, virtualUs } = await run("prepare: [{id: look, run: 'curl -fsS n1/list'}]", crash());
+  expect([verdict, virtualUs < 60_000_000]).toEqual(['passed', true]);
+});
+
+it('prints nothing in the name of a program that it crashes', async () => {
+  const look = "diagnose: [{id: look, run: 'ssh n1 journalctl'}]\noperator: {start: 4s}";
+  const [journal] = (await run(crash(), look)).commands;
+  expect(journal.stdout).toContain('listening');
+  expect(journal.stdout).not.toContain('panic');
+});
+
 it.each([
   ['cluster: {replicas: 3}', /cluster.*store ignores this key/],
   ['operator: {start: 1s}', /operator.*has no steps/],
@@ -132,6 +144,9 @@ describe('in a project', () => {
       // The node is still down when the operator begins, and comes back without any help.
       ...scenario('needless', crash(', for: 2s'), repair().replace('curl -fsS n1/repair', 'echo done')),
       ...scenario('noisy', crash(), 'operator: {start: 3s}', 'diagnose: [{id: look, run: seq 9000; curl -fsS n1:9}]'),
+      ...scenario('one', crash(), 'operator: {start: 3s}', "diagnose: [{id: first, run: 'false'}]"),
+      ...scenario('two', crash(), 'operator: {start: 3s}', "diagnose: [{id: second, run: 'false'}]"),
+      'steps.yaml': 'version: 1\nname: x\nscenarios: {names: [one, two], seeds: 1}\n',
       'noisy.yaml': 'version: 1\nname: x\nscenarios: {names: [noisy], seeds: 1}\n',
       'needed.yaml': 'version: 1\nname: x\nscenarios: {names: [needed], seeds: 1}\n',
       'needless.yaml': 'version: 1\nname: x\nscenarios: {names: [needless], seeds: 1}\n',
@@ -153,6 +168,13 @@ describe('in a project', () => {
     expect(out.replace(/\s+/g, ' ')).toContain('its output ends with: 9000 \u21b5 curl: (7)');
   });
 
+  it('a gate lists different failed steps apart, each with its own hash, and names each once', async () => {
+    const { out } = await gate('steps.yaml');
+    const headlines = [...out.matchAll(/^FAILED +(.*)/gm)].map(([, text]) => text.match(/"\w+"/g));
+    expect(headlines.sort(), out).toEqual([['"first"'], ['"second"']]);
+    expect(new Set(out.match(/^Run +\w{8}/gm)).size).toBe(2);
+  });
+
   it('a gate gives its verdict before it explains a failure', async () => {
     const { err } = await gate('noisy.yaml');
     expect(err).toContain('gate: the verdict is FAILED, because a run has failed');
@@ -170,7 +192,7 @@ describe('in a project', () => {
     const folder = project("{ releases: { 'v1.2': entry } }");
     await inProcess(folder, 'init', '--ci', 'none');
     const policy = readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8');
-    expect(policy).toMatch(/names: \[.*disk-full, needed, needless, noisy]/);
+    expect(policy).toMatch(/names: \[.*disk-full, needed, needless, noisy, one, two]/);
     expect(policy).toContain('\nupgrade: {from: "v1.2", rollback: true}');
   });
 });

@@ -42,10 +42,10 @@ describe('junit', () => {
       [1, 1, 0, 0],
     ]);
     const [first, vague] = suites[0]!.testcase ?? [];
-    expect(first).toMatchObject({ classname: 'fake-loses', name: 'safe intended' });
+    expect(first).toMatchObject({ classname: 'fake-loses', name: 'scenario fake-loses' });
     expect(first!.failure![0]).toMatchObject({ type: 'INV-DURABLE-ACK' });
     expect(String(first!['system-out'])).toContain('npx firedrill replay reports/runs/fake-loses-3.json');
-    expect(vague).toMatchObject({ name: 'safe intended (inconclusive)' });
+    expect(vague).toMatchObject({ name: 'scenario fake-loses (inconclusive)' });
     expect(suites[3]!.testcase![0]!.failure![0]!.message).toContain('expected to fail');
   });
 

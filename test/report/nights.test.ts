@@ -120,9 +120,16 @@ describe('longer nights', () => {
     expect(read().outlook.answer).toBe(answer);
   });
 
+  it('are judged in two short sentences', () => {
+    stored(at(50, (night) => failure(`site ${night}`)));
+    expect(read().words.outlook).toBe(
+      'Longer nights would still find something new. The 60 runs at the end of the latest 3 nights found 3 new failures.',
+    );
+  });
+
   it('have no answer after few runs', () => {
     stored([calm]);
-    expect(read(0).words.outlook).toMatch(/^It is not known .* had only 20 runs/);
+    expect(read(0).words.outlook).toMatch(/^It is not known .* too few runs in the latest night/);
   });
 });
 
@@ -164,5 +171,26 @@ describe('in Chromium', () => {
     );
     await soon(() => page.locator('.chart[aria-label^="New "] .samples').count()).toBe(2);
     expect(heard).toEqual([]);
+  });
+
+  it('the bars of very short nights begin where their nights do, and no names of nights overlap', async () => {
+    const lasting =
+      (wallMs: number): Night =>
+      (index) => ({ wallMs, ...(index === 0 && reaching(`mark ${wallMs}`)) });
+    stored([45, 4, 7, 31, 70].map(lasting));
+    const { page } = await open(JSON.parse((await reported('--format', 'json')).out));
+    const chart = page.locator('.chart[aria-label^="New targets"]');
+    await soon(() => chart.locator('.samples').count()).toBe(1);
+    const edges = (selector: string, name: string): Promise<number[]> =>
+      chart
+        .locator(selector)
+        .evaluateAll((all, key) => all.map((each) => Math.round(Number(each.getAttribute(key)))), name);
+    const starts = await edges('g[stroke-dasharray] line', 'x1');
+    expect(starts).toHaveLength(5);
+    expect(await edges('.samples rect', 'x')).toEqual(expect.arrayContaining(starts));
+    const names = await chart
+      .getByText(/^night/)
+      .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().toJSON()));
+    expect(names.filter(({ left }, at) => at > 0 && left < names[at - 1].right)).toEqual([]);
   });
 });

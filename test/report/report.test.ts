@@ -107,7 +107,7 @@ describe('the table of runs', () => {
     };
     const odd = failedResult(['INV-STEP-AS-EXPECTED', 'INV-RECOVERS'], { commands: [step], alertToRecoveryUs: -1 });
     const text = runTable([judged({ result: odd, expected: false })], plain);
-    expect(text).toMatch(/sample +│ safe +│ 1 +│ failed +│ NO +│ - +│ 3 min 00 s +│ INV-STEP-AS-EXPECTED/);
+    expect(text).toMatch(/sample +│ 1 +│ failed +│ NO +│ - +│ 3 min 00 s +│ INV-STEP-AS-EXPECTED/);
     expect(text).toContain('1 run: 0 passed, 1 failed, 0 inconclusive; 1 not as expected');
     expect(text).toContain('step restart on replica-2 exited 5, not as expected');
     expect(text).toContain('again: npx firedrill run sample --seed 1');

@@ -19,6 +19,9 @@ type Failed = Pick<RunResult, 'plan' | 'property' | 'findings'>;
 /** Of the finding that names a run. It leaves out the faults and the lines around a message, which vary for one bug. */
 export function bareSymptomOf({ plan, property, findings }: Failed): string {
   const finding = findings.find((each) => each.property === property);
+  // The site of a failed step is only its phase, which all scenarios share.
+  if (finding?.property === 'INV-STEP-AS-EXPECTED')
+    return JSON.stringify([plan.scenario, readFacts(finding.args).step]);
   if (finding === undefined || isBuiltIn(plan.system)) return '';
   const system = findSystem(plan.system) ?? { id: plan.system, hosts: () => [] };
   const { key } = failuresOf(system, { plan, property, findings: [finding] })[0]!;

@@ -12,9 +12,10 @@ import { percent } from '../../commands/verdict/outcomes.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { beginningText, countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { runTitle } from '../../plan/run-name.ts';
+import { runTitle, scenarioWords } from '../../plan/run-name.ts';
 import { NONDETERMINISM } from '../../plan/run-record.ts';
 import { durationText } from '../../report/duration.ts';
+import { wholeLines } from '../../report/exercised.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
@@ -36,7 +37,7 @@ export function detailLines(report: FuzzReport, paint: Painter, columns: number)
     ...report.problems.map((problem) => paint.bad(problem)),
     ...totalsLines(report, paint),
     ...rowLines(report.rows.filter(({ label }) => label === 'Checked' || label === 'Left out')).map(plainText),
-    ...[...(report.exercised?.lines ?? []), ...excusedBundleLines(report)].map(plainText),
+    ...[...(report.exercised ? wholeLines(report.exercised) : []), ...excusedBundleLines(report)].map(plainText),
     ...sourceLines(report, columns),
     ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
     ...(isModel ? [] : [`Subject: ${report.subject}`]),
@@ -84,7 +85,9 @@ export function extentText({ seedFrom, seedTo }: Pick<CampaignSpec, 'seedFrom' |
 
 function stateText({ campaign }: FuzzReport): string {
   const { state, scenarios, variants, shards } = campaign;
-  const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
+  const what = scenarios.map((scenario, i) =>
+    variants[i] === 'swarm' ? campaign.system : scenarioWords({ scenario, variant: variants[i] ?? '' }),
+  );
   const advice = shards === undefined ? ` go on with ${resumeWords(campaign, campaign.state)};` : '';
   const partial = state === 'interrupted' ? ` PARTIAL, interrupted;${advice}` : '';
   return `${state};${partial} ${extentText(campaign)} of ${what.join(', ')} (${strategyText(campaign)})`;

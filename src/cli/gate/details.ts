@@ -10,6 +10,7 @@ import type { Reason } from '../../commands/verdict/rules.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import { briefCoverageLines } from '../../report/binary-coverage.ts';
+import { wholeLines } from '../../report/exercised.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { plainText } from '../../report/plain-text.ts';
@@ -51,7 +52,7 @@ export function detailLines(attestation: Attested, model: ReportModel, written: 
       : []),
     ...(isOfModels ? [] : canaryLines(canaries)),
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
-    ...attestation.exercised!.lines,
+    ...wholeLines(attestation.exercised!),
     ...(attestation.restsOn ?? []),
     ...(model.binaries ?? []).flatMap(briefCoverageLines),
     ...(attestation.races ?? []).flatMap(summaryLines),

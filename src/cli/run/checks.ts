@@ -1,6 +1,6 @@
 /** What the runs of `run` have checked. The counts of one system never stand in for those of another. */
 import type { RunResult } from '../../plan/result.ts';
-import { CheckSum, type CheckSummary } from '../../report/checked.ts';
+import { CheckSum, type CheckSummary, comparisonLines } from '../../report/checked.ts';
 import { listText } from '../../report/explain/words.ts';
 
 type Runs = readonly { readonly result: RunResult }[];
@@ -16,9 +16,11 @@ function summariesOf(runs: Runs): CheckSummary[] {
 export const lackingOf = (runs: Runs): string[] => summariesOf(runs).flatMap(({ lacking }) => lacking);
 
 export function checkLines(runs: Runs, isVerbose: boolean): string[] {
-  return summariesOf(runs).flatMap(({ checked, leftOut, lacking }) => [
-    ...(isVerbose && checked.length > 0 ? [`Checked: ${listText(checked)}`] : []),
-    ...leftOut.map((item) => `Left out: ${item}`),
-    ...lacking.map((sentence) => `Problem: ${sentence}`),
+  return summariesOf(runs).flatMap((summary) => [
+    ...(isVerbose && summary.checked.length > 0
+      ? [`Checked: ${listText(summary.checked)}`, ...comparisonLines(summary)]
+      : []),
+    ...summary.leftOut.map((item) => `Left out: ${item}`),
+    ...summary.lacking.map((sentence) => `Problem: ${sentence}`),
   ]);
 }

@@ -2,6 +2,7 @@
 
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { scenarioName } from '../../plan/run-name.ts';
 import { medianUs, serviceLines, tenthsText } from '../../report/service-times.ts';
 import { UPGRADE_SCENARIOS, type Upgrade } from './upgrade-plans.ts';
 
@@ -34,7 +35,9 @@ function timesOf(results: readonly RunResult[], scenario: string): Times {
 
 function failuresOnlyIn(these: readonly RunResult[], others: readonly RunResult[]): string[] {
   const failures = (results: readonly RunResult[]): string[] =>
-    results.flatMap((each) => (each.verdict === 'failed' ? [`${each.plan.scenario}: ${signatureOf(each)}`] : []));
+    results.flatMap((each) =>
+      each.verdict === 'failed' ? [`${scenarioName(each.plan.scenario)}: ${signatureOf(each)}`] : [],
+    );
   const known = new Set(failures(others));
   return [...new Set(failures(these))].filter((failure) => !known.has(failure));
 }
@@ -42,7 +45,7 @@ function failuresOnlyIn(these: readonly RunResult[], others: readonly RunResult[
 function timesLine({ scenario, last, candidate }: Comparison['scenarios'][number]): string {
   const change = (key: keyof Times): string =>
     [last, candidate].map((each) => (each[key] < 0 ? 'no pass' : tenthsText(each[key]))).join(' -> ');
-  return `${scenario}: median ${change('outageUs')} without service, ${change('recoveryUs')} to recover`;
+  return `${scenarioName(scenario)}: median ${change('outageUs')} without service, ${change('recoveryUs')} to recover`;
 }
 
 /** `gated` has the runs that the gate judges, and `last` their twins on the last release. */

@@ -7,6 +7,7 @@ import type { System } from '../../engine/system.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
+import { scenarioName } from '../../plan/run-name.ts';
 import { unlessUserError } from '../../plan/user-error.ts';
 import { withoutFaults } from '../../plan/without.ts';
 import type { ReportContext } from '../report/context.ts';
@@ -93,7 +94,7 @@ export function huntRow(
     if (builtIn && ofCandidate.has(signatureOf(result)))
       return undecided(`it failed with ${failure}, but so does the unchanged ${system}; fix that first`);
     const where = hunts.length > 1 ? ` of shard ${hunts.indexOf(first) + 1}` : '';
-    const status = `${system} failed ${result.plan.scenario} in run ${first.runs}${where}: ${failure}`;
+    const status = `${system} failed in run ${first.runs} (${scenarioName(result.plan.scenario)})${where}: ${failure}`;
     return { ...rowOf(canary, first.runs, status, result), ...replayOf(result, context), foundBy: property };
   }
   if (hunts.some(({ hasLostRun }) => hasLostRun))

@@ -6,7 +6,7 @@ import { targetWords } from '../../campaign/target-words.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runName, scenarioName } from '../../plan/run-name.ts';
 import { onUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { TextOutput } from '../../report/text-output.ts';
@@ -32,7 +32,7 @@ export class InterruptedFailures {
   add(result: RunResult, isQuiet = false): void {
     // The pool's own listeners exit at once, so these must come before them.
     if (this.firsts.size === 0) process.prependListener('SIGINT', this.end).prependListener('SIGTERM', this.end);
-    const name = `${result.plan.scenario}: ${signatureOf(result)}`;
+    const name = `${scenarioName(result.plan.scenario)}: ${signatureOf(result)}`;
     const first = this.firsts.get(name) ?? { result, runs: 0 };
     first.runs++;
     this.firsts.set(name, first);

@@ -18,7 +18,7 @@ function activityOf(strike: Strike, host: number): string {
   return activity === '' ? '' : ` (${activity})`;
 }
 
-/** Ends processes. One that crashes panics: it says so in its host's journal, where there is one, and dies. */
+/** Ends processes. That of a model panics if it crashes: it says so in its host's journal, where there is one, and dies. */
 export const PROCESS_CRASH = defineKind({
   kind: 'process.crash',
   words: 'the server process dies',
@@ -50,7 +50,8 @@ export const PROCESS_CRASH = defineKind({
     for (const host of up) {
       const machine = strike.machine(host);
       machine.resume(true);
-      if (cause === 'crash') machine.log('error', () => `panic: ${PANIC}${activityOf(strike, host)}`);
+      if (cause === 'crash' && !strike.surface.hasPrograms)
+        machine.log('error', () => `panic: ${PANIC}${activityOf(strike, host)}`);
       if (isKeptDown) endUnsupervised(machine, cause);
       else endProcess(machine, cause);
     }

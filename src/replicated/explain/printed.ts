@@ -102,6 +102,48 @@ export function linesOfStall(scene: Scene, host: number | undefined, fromUs: num
   return lastOfEachKind(lines, STALL_LINES_SHOWN, RANK.context);
 }
 
+/** A node that prints a line so often, up to the end of a stall, is in a loop. */
+const LOOP_LINES_MIN = 4;
+const LOOPS_SHOWN = 2;
+
+/** The kinds of lines that are printed again and again where all is well, such as those of a timer. */
+function routineLoops(scene: Scene, host: number, fromUs: number): Set<string> {
+  const calmUntil = firstDisturbance(scene.run);
+  const { calm = [], peers = [] } = Object.groupBy(scene.all('print'), (line) => {
+    if (line.place < calmUntil) return 'calm';
+    return line.host !== host && line.atUs >= fromUs ? 'peers' : 'other';
+  });
+  const passed = (scene.run.passing ?? []).map((records) =>
+    records.flatMap(({ event }) => (event?.type === 'print' ? kindOfLine(event.line) : [])),
+  );
+  const own = Map.groupBy(scene.on(host, fromUs, Infinity, 'print'), kindOf);
+  const often = [calm.map(kindOf), peers.map(kindOf), ...passed].flatMap((kinds) =>
+    [...Map.groupBy(kinds, String)].filter(([kind, same]) => 2 * same.length >= (own.get(kind)?.length ?? 0)),
+  );
+  return new Set(['', ...often.map(([kind]) => kind)]);
+}
+
+/**
+ * What these nodes repeat from `fromUs`, when nothing disturbs them any more, to the end. A passing run may have such a
+ * line too, but far less often. Warnings and lines about the data come first, and those about peers last.
+ */
+export function loopLines(scene: Scene, hosts: readonly number[], fromUs: number): Link[] {
+  const toUs = scene.run.finding.atUs;
+  const lateUs = toUs - (toUs - fromUs) / 3;
+  const loops = hosts.flatMap((host) => {
+    const routine = routineLoops(scene, host, fromUs);
+    const lines = scene
+      .on(host, fromUs, toUs, 'print')
+      .filter(({ event }) => /^\S/.test(event.line) && !FRAME.test(event.line));
+    return [...Map.groupBy(lines, kindOf)]
+      .flatMap(([kind, same]) => (routine.has(kind) || same.length < LOOP_LINES_MIN ? [] : [same]))
+      .filter((same) => lastItem(same).atUs >= lateUs)
+      .sort((one, other) => weightOf(lastItem(other)) - weightOf(lastItem(one)))
+      .slice(0, LOOPS_SHOWN);
+  });
+  return loops.map((same) => ({ ...printLink(lastItem(same), RANK.evidence), mark: `${same.length} such lines` }));
+}
+
 /** What a node has first said about its data after its last restart between two times. */
 export function recoveryLines(scene: Scene, host: number, fromUs: number, toUs: number): Link[] {
   const startedUs = scene.on(host, fromUs, toUs, 'restart').at(-1)?.atUs ?? Infinity;

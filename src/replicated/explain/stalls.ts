@@ -19,7 +19,7 @@ import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
 import { markedCalls } from './files.ts';
 import { mayMapLog } from './first-wrong/acts.ts';
-import { lastError, lastTransfer, leadersErrors, linesOfStall, printLink, unusualLines } from './printed.ts';
+import { lastError, lastTransfer, leadersErrors, linesOfStall, loopLines, printLink, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
 /** A shorter silence may be the pause between two attempts. */
@@ -165,6 +165,7 @@ export function ofLag(scene: Scene): Chain | undefined {
       ...lockLinks(scene, hosts),
       ...lastDiskError(scene, [host], sinceUs),
       ...leadersErrors(scene, leader, ledUs),
+      ...loopLines(scene, hosts, calmUs),
       ...linesOfStall(scene, host, sinceUs),
       // Once a transfer of this leader has failed, its predecessors say nothing.
       ...elections.links.filter(({ rank }) => transfer.facts.length === 0 || rank === RANK.evidence),
@@ -176,6 +177,16 @@ export function ofLag(scene: Scene): Chain | undefined {
     sinceUs,
     hosts,
   };
+}
+
+/** A leader that commits nothing may be waiting for a follower, so the first of them that is in a loop counts too. */
+function loopsOfOutage(scene: Scene, leader: number | undefined, voters: readonly number[], fromUs: number): Link[] {
+  const toUs = scene.run.finding.atUs;
+  const hits = scene.all('fault', 'fault-end').filter(({ atUs }) => atUs < toUs);
+  const calmUs = Math.max(fromUs, hits.at(-1)?.atUs ?? 0);
+  const followers = voters.filter((host) => host !== leader).map((host) => loopLines(scene, [host], calmUs));
+  const ofFollower = followers.find((links) => links.length > 0) ?? [];
+  return [...ofFollower, ...loopLines(scene, leader === undefined ? [] : [leader], calmUs)];
 }
 
 export function ofOutage(scene: Scene): Chain | undefined {
@@ -222,6 +233,7 @@ export function ofOutage(scene: Scene): Chain | undefined {
       ...lockLinks(scene, voters),
       ...lastDiskError(scene, voters, last.atUs),
       ...leadersErrors(scene, stalled, last.atUs),
+      ...loopsOfOutage(scene, leader, voters, last.atUs),
       ...linesOfStall(scene, namedHosts(run)[0] ?? stalled, last.atUs),
       ...elections.links,
       ...said,

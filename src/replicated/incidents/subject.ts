@@ -1,5 +1,6 @@
 import { heal } from '../../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
+import { hasOperatorOnCall } from '../../plan/on-call.ts';
 import { HOLD_FOR_DELETE, OBJECT_DELETED } from '../../plan/requests.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import { RELEASE_FAULT } from '../../runbooks/oncall/fault-kinds.ts';
@@ -210,8 +211,8 @@ export class ClusterSubject extends ScenarioSubject {
   }
 
   private get isUnattended(): boolean {
-    const { operator, alerts } = this.engine.plan;
-    return operator === null && alerts?.mustFire.length === 0;
+    const { plan } = this.engine;
+    return !hasOperatorOnCall(plan) && plan.alerts?.mustFire.length === 0;
   }
 
   /** A disk error without an end would keep the cluster from counting as healthy, although it cannot hit again. */
@@ -242,8 +243,8 @@ export class ClusterSubject extends ScenarioSubject {
       this.engine.plan.faults.some((fault) => fault.label === label && fault.purpose === 'optional');
     const isOver = (): boolean =>
       health.isHealthy && nemesis.due.every((label) => isOptional(label) || nemesis.fired.includes(label));
-    const latestUs =
-      nemesis.originUs + Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
+    const times = plan.faults.map(({ trigger }) => nemesis.originUs + (trigger.kind === 'at' ? trigger.atUs : 0));
+    const latestUs = Math.max(nemesis.originUs, world.nowUs, ...times);
     if (!engine.advanceUntil(() => isOver() || isStuck(), LOOK_US, latestUs + plan.faultPhaseUs) && engine.running) {
       heal(engine);
       engine.advanceUntil(() => health.isHealthy || isStuck(), LOOK_US, Infinity);

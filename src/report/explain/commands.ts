@@ -1,7 +1,7 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { OperatorStep } from '../../plan/plan.ts';
-import type { CommandRecord, RunResult } from '../../plan/result.ts';
+import type { CommandRecord, Finding, RunResult } from '../../plan/result.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { cut } from './words.ts';
 
@@ -49,6 +49,12 @@ function shownOutput(ended: CommandRecord | undefined): string[] {
   return lines.length > last.length ? ['...', ...last] : last;
 }
 
+const topicOf = (step: string): string => `step ${step}`;
+
+/** The sentence of the finding names this step already. */
+export const isFailedStep = ({ kind, topic }: Moment, { property, args }: Finding): boolean =>
+  kind === 'command' && property === 'INV-STEP-AS-EXPECTED' && topic === topicOf(`${readFacts(args).step}`);
+
 /** The operator's steps, each with its commands and their output. */
 export function commandMoments({ records, finding }: FailedRun, result: RunResult): Moment[] {
   return begunSteps(result, records).map(({ place, step, ended }) => {
@@ -63,7 +69,7 @@ export function commandMoments({ records, finding }: FailedRun, result: RunResul
       kind: 'command',
       text: `step "${step.id}"${step.on === 'operator' ? '' : ` on ${step.on}`} ${outcome}${ended?.asExpected === false ? ', which is not what the scenario expects' : ''}`,
       weight: isNamed ? 12 : isIdle ? 1 : !acts ? 2 : step.phase === 'resolve' ? 8 : 5,
-      topic: `step ${step.id}`,
+      topic: topicOf(step.id),
       details: [
         ...shownLines(script.join('\n'), SCRIPT_LINES_MAX).map((line) => `$ ${line}`),
         ...shownOutput(ended).map((line) => `> ${line}`),

@@ -21,7 +21,7 @@ import {
 import { toldChain } from './brief.ts';
 import { withSymptom } from './cause-symptom.ts';
 import { type Chosen, choose } from './choose.ts';
-import { commandMoments } from './commands.ts';
+import { commandMoments, isFailedStep } from './commands.ts';
 import { allFaultMoments, type FaultMoment, faultList } from './fault-moments.ts';
 import { withFewHits } from './focus.ts';
 import { givenExplanation } from './given.ts';
@@ -172,7 +172,8 @@ export function explain(
   const hidden =
     told?.otherFaults ?? moments.filter(isFault).filter((fault) => !chosen.some(({ moment }) => moment === fault));
   const lead = hasFaults ? (chain?.opening ? 'In the end' : 'In this run') : 'Without any injected fault';
-  const headline = headlineOf(withoutClientError(system, run, sentence, chain), moments, chosen, faults, lead);
+  const others = moments.filter((moment) => !isFailedStep(moment, finding));
+  const headline = headlineOf(withoutClientError(system, run, sentence, chain), others, chosen, faults, lead);
   return {
     headline: [chain?.opening ?? [], headline, hasCause ? [] : (told?.brief.facts ?? [])].flat().join(' '),
     ...(told && { brief: told.brief }),

@@ -1,5 +1,5 @@
 import { countText } from '../../plan/count-text.ts';
-import { runName, runTitle } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
@@ -73,7 +73,7 @@ function runAnnotations({ runs, totals }: ReportModel): Annotation[] {
     {
       level: 'warning',
       title: 'inconclusive runs',
-      message: `these runs prove nothing: ${reasons}\nfirst: ${first!.replay || `${first!.scenario} ${runName(first!)}`}`,
+      message: `these runs prove nothing: ${reasons}\nfirst: ${first!.replay || runTitle(first!)}`,
     },
   ];
 }

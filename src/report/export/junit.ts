@@ -1,5 +1,5 @@
 import { countText } from '../../plan/count-text.ts';
-import { runName } from '../../plan/run-name.ts';
+import { groupWords, runName, scenarioName } from '../../plan/run-name.ts';
 import { isUnreliable } from '../../plan/run-record.ts';
 import { exercisedLines } from '../exercised.ts';
 import { explanationLines, headlineOf } from '../explanation.ts';
@@ -81,7 +81,7 @@ function scenarioSuite(model: ReportModel, scenario: string): XmlElement {
   ]);
   const lines = scenario === model.groups[0]!.scenario ? restsOn(model) : [];
   const out = lines.length === 0 ? [] : [element('system-out', {}, [lines.join('\n')])];
-  return element('testsuite', { name: scenario, ...countsOf(cases) }, [properties, ...cases, ...out]);
+  return element('testsuite', { name: scenarioName(scenario), ...countsOf(cases) }, [properties, ...cases, ...out]);
 }
 
 /** Of the rows that the report has: the worst runs are always among them. */
@@ -91,9 +91,9 @@ function runsOf({ runs }: ReportModel, group: ReportGroup): ReportRun[] {
 }
 
 function groupCases(model: ReportModel, group: ReportGroup, runs: readonly ReportRun[]): XmlElement[] {
-  const { scenario, variant, profile, inconclusive, wallMs } = group;
+  const { inconclusive, wallMs } = group;
   // CI systems follow a test by its name from night to night, so nothing that changes stands in it.
-  const name = `${variant} ${profile}`;
+  const [suite, name] = [scenarioName(group.scenario), groupWords(group)];
   const unexpected = runs.filter(({ expected, verdict }) => !expected && verdict !== 'inconclusive');
   const lost = runs.filter(isUnreliable);
   const vague = runs.filter(({ verdict, reason }) => verdict === 'inconclusive' && !isUnreliable({ reason }));
@@ -103,12 +103,12 @@ function groupCases(model: ReportModel, group: ReportGroup, runs: readonly Repor
     const marks = [...failureOf(model, group, unexpected), ...errorOf(lost)];
     const again = group.replay === '' ? [] : [`again: ${group.replay}`];
     const out = [countsText(group), ...again, ...linesOf([...unexpected, ...lost])].join('\n');
-    cases.push(testCase(scenario, name, time, [...marks, element('system-out', {}, [out])]));
+    cases.push(testCase(suite, name, time, [...marks, element('system-out', {}, [out])]));
   }
   if (vague.length > 0) {
     const message = `${inconclusive} of ${countText(group.runs, 'run proves', 'runs prove')} nothing`;
     const out = element('system-out', {}, [linesOf(vague).join('\n')]);
-    cases.push(testCase(scenario, `${name} (inconclusive)`, '0.000', [element('skipped', { message }), out]));
+    cases.push(testCase(suite, `${name} (inconclusive)`, '0.000', [element('skipped', { message }), out]));
   }
   return cases;
 }

@@ -1,5 +1,5 @@
 import { beginningText, countText } from '../../plan/count-text.ts';
-import { groupWords } from '../../plan/run-name.ts';
+import { groupWords, scenarioName } from '../../plan/run-name.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import {
@@ -280,7 +280,7 @@ function recoveryPart({ scenarios }: ReportModel): string {
     .filter(({ recovery }) => recovery.count > 0)
     .map(({ page, recovery: { targetUs, medianUs, p95Us, maxUs, overTarget, count, without } }: ReportScenario) =>
       row([
-        safe(page.id),
+        safe(scenarioName(page.id)),
         targetUs > 0 ? durationText(targetUs) : '-',
         durationText(medianUs),
         durationText(p95Us),

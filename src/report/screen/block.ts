@@ -40,6 +40,8 @@ export function symptomParts({ document, others = [] }: ShownFailure): Part[] {
 }
 
 const ACTOR_WIDTH_MAX = 12;
+/** A name cannot be shortened as a list can, so it gets more room. */
+const NAME_WIDTH_MAX = 20;
 const SOURCE_WIDTH_MAX = 32;
 const MARK_WIDTH_MAX = 30;
 const STEP_LINES_MAX = 2;
@@ -92,7 +94,7 @@ export function stepLines(steps: readonly BriefStep[], paint: Painter): string[]
 /** "node-1, node-2" becomes "node-1,2". A list that is still too long is counted, because half of it would mislead. */
 function actorText(actor: string): string {
   const [first = '', ...others] = actor.split(', ');
-  if (others.length === 0 || widthOf(actor) <= ACTOR_WIDTH_MAX) return clipped(actor, ACTOR_WIDTH_MAX, 'end');
+  if (others.length === 0 || widthOf(actor) <= ACTOR_WIDTH_MAX) return clipped(actor, NAME_WIDTH_MAX, 'end');
   const stem = first.replace(/\d+$/, '');
   const joined = [first, ...others.map((name) => (name.startsWith(stem) ? name.slice(stem.length) : name))].join(',');
   return widthOf(joined) <= ACTOR_WIDTH_MAX ? joined : countText(others.length + 1, 'host');

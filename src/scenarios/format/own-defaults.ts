@@ -27,7 +27,11 @@ export function fillOwnDefaults(scenario: unknown): void {
   fill(scenario, { signals: {}, diagnose: [], resolve: [], recovered: { within: '15m' }, variants: {} });
   const variants = isRecord(scenario['variants']) ? scenario['variants'] : {};
   if (Object.keys(variants).length === 0) variants['safe'] = {};
-  for (const part of [scenario, ...mappingsIn(Object.values(variants))]) fillPart(part, String(scenario['system']));
+  const parts = [scenario, ...mappingsIn(Object.values(variants))];
+  for (const part of parts) fillPart(part, String(scenario['system']));
+  // An operator who only prepares has nothing to come back for.
+  const hasDuties = parts.some((part) => [part['diagnose'], part['resolve']].flatMap(mappingsIn).length > 0);
+  if (hasDuties) parts.forEach(fillOperator);
   const { fails, inject = scenario['inject'] } = Object(variants['literal']);
   if (isRecord(fails)) fill(fails, { adversary: mappingsIn(inject).map(({ label }) => label), seeds: 'every' });
 }
@@ -89,8 +93,14 @@ function fillPart(part: Mapping, system: string): void {
   const { signals } = part;
   if (!isRecord(signals)) return;
   fill(signals, { must_fire: [] });
-  const paging = mappingsIn(signals['must_fire']).map(({ id }) => id);
-  fill(signals, { rules: [...new Set([...paging, ...[signals['may_fire'] ?? []].flat()])] });
+  fill(signals, { rules: [...new Set([...pagingIn(signals), ...[signals['may_fire'] ?? []].flat()])] });
+}
+
+const pagingIn = (signals: Mapping): unknown[] => mappingsIn(signals['must_fire']).map(({ id }) => id);
+
+function fillOperator(part: Mapping): void {
+  if (!isRecord(part['signals'])) return;
+  const paging = pagingIn(part['signals']);
   fill(part, { operator: {} });
   if (isRecord(part['operator']))
     fill(part['operator'], paging.length > 0 ? { after_alert: paging, reaction: '1m' } : { start: '3m' });

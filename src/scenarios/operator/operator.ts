@@ -1,9 +1,11 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Property } from '../../engine/property.ts';
 import type { Reach } from '../../engine/reach.ts';
+import type { FindingFacts } from '../../plan/finding-facts.ts';
 import type { OperatorStep } from '../../plan/plan.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { startScript } from '../../platform/shell/run-script.ts';
+import { mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 import { judgeJob, judgeStep, SHOWN_MAX } from './judge-step.ts';
 import { overlookedIn } from './overlooked.ts';
@@ -52,7 +54,7 @@ export class Operator<Fleet> {
       const nextUs = shells.settle();
       if (!process.done && nextUs !== null) engine.appoint(nextUs, turn);
       if (!process.done || process.status === 0) return;
-      engine.report('INV-STEP-AS-EXPECTED', 'mistake', {
+      reportStep(engine, 'mistake', {
         step: label,
         problem: 'exit-code',
         code: process.status,
@@ -103,12 +105,21 @@ export class Operator<Fleet> {
   }
 }
 
+/**
+ * A step may fail without any event, so two runs that fail in different steps could have one hash. Commands and
+ * explanations find a failure by its hash.
+ */
+function reportStep(engine: Engine, site: string, facts: FindingFacts): void {
+  engine.world.trace.foldDraw(mixString(0, `${engine.plan.scenario} ${facts.step}`));
+  engine.report('INV-STEP-AS-EXPECTED', site, facts);
+}
+
 function stepAsExpected(engine: Engine): Property {
   return {
     id: 'INV-STEP-AS-EXPECTED',
     onEvent(event) {
       if (event.kind !== 'step' || event.deviation === null || event.step.unchecked) return;
-      engine.report(this.id, event.step.phase, event.deviation);
+      reportStep(engine, event.step.phase, event.deviation);
     },
   };
 }

@@ -2,6 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { converge, heal } from '../../engine/liveness.ts';
 import type { Lack } from '../../engine/property.ts';
 import { coldRestart, type Ending, judgeStuck, vacuity } from '../../engine/random-run.ts';
+import { hasOperatorOnCall } from '../../plan/on-call.ts';
 import type { OperatorPlan, OperatorStep } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
@@ -87,8 +88,9 @@ function stepsOf({ plan }: Engine, phase: OperatorStep['phase']): readonly Opera
 function workThrough(staged: Stage): string {
   const { engine, monitor, operator, paging } = staged;
   const { plan } = engine;
-  if (operator === null || plan.operator === null) {
-    engine.advance(engine.nemesis.originUs + plan.faultPhaseUs);
+  if (operator === null || plan.operator === null || !hasOperatorOnCall(plan)) {
+    // The steps under `prepare` take none of the faults' time.
+    engine.advance(Math.max(engine.nemesis.originUs, engine.world.nowUs) + plan.faultPhaseUs);
     // A user's system that still looks well must not count as recovered before its incident has shown.
     const startUs = Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
     if (plan.cluster.operated) awaitPage(engine, monitor, { startUs, onAlerts: paging, reactionUs: 0, steps: [] });

@@ -97,6 +97,27 @@ it("an outage has the leader's errors", () => {
   );
 });
 
+it.each([
+  ['no-progress', { waitedUs: 6e6 }, outcome(9_000, 'v101', false)],
+  ['nodes converge', { pending: 'n2 lags' }, state(9_000, N1, 'leader', 1, 30)],
+])(
+  '%s has the lines that a follower and its leader repeat, although a passing run has each once',
+  (site, args, end) => {
+    const [ofLeader, ofFollower] = ['[WARN] append rejected: peer=n2', '[INFO] installed a snapshot'];
+    const loop = [1, 2, 3, 4, 5, 6, 7, 8].flatMap((second) => [
+      prints(1_000 * second, N1, ofLeader),
+      prints(1_000 * second + 1, N2, ofFollower),
+      ...[N1, N2, N3].map((host) => prints(1_000 * second + 2, host, 'polling')),
+    ]);
+    const passing = [[ofLeader, ofFollower].map((line) => ({ event: { type: 'print', line } }))] as never;
+    const text = explained('INV-RECOVERS', site, args, [...STALL, ...loop, end], { passing });
+    expect(text).toMatch(
+      /n1: "append rejected: peer=n2" +<- \d such lines.*n2: "installed a snapshot" +<- \d such lines/s,
+    );
+    expect(text).not.toContain('polling');
+  },
+);
+
 it('a wrong state has the callers of the hook, without the runtime', () => {
   const stack = [at('report', 1), at('raft.(*Node).commitTo', 70), at('runtime.call32', 2), at('raft.step', 90)];
   const rows = [state(100, N2, 'follower', 1, 5), state(200, N2, 'follower', 1, 9, { op: 7, stack })];

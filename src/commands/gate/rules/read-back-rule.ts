@@ -1,7 +1,9 @@
 /** The rule of a gate about the members from which its runs have read the data back. */
+
 import { findSystem } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
 import { EXCUSES, isNoMember, readBackText } from '../../../plan/read-back.ts';
+import { scenarioName } from '../../../plan/run-name.ts';
 import { type Reason, reason } from '../../verdict/rules.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateEvidence } from './evidence.ts';
@@ -35,7 +37,7 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs, syste
   );
   const facts = [
     `${short.length} of ${countText(ended.length, ended.every(({ verdict }) => verdict === 'passed') ? 'passed run' : 'finished run')} did not read back from ${wanted.members} ${wanted.members === 1 ? 'member' : 'members'}`,
-    `${run.scenario} seed ${run.seed} ${readBackText(run.readBack!)}`,
+    `${scenarioName(run.scenario)} seed ${run.seed} ${readBackText(run.readBack!)}`,
     ...[...dumps, ...unread].map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
     ...(unread.some(({ excuse }) => excuse === 'not-asked') ? [ASK_EACH_NODE] : []),
   ];

@@ -7,7 +7,7 @@ import { startedAs } from '../../../campaign/started-as.ts';
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { countText } from '../../../plan/count-text.ts';
 import type { CrashPointCount } from '../../../plan/crash-point-sum.ts';
-import { groupWords } from '../../../plan/run-name.ts';
+import { groupWords, scenarioName } from '../../../plan/run-name.ts';
 import { shardText } from '../../../plan/shard.ts';
 import { medianUs } from '../../../report/service-times.ts';
 import { NamedOutcomes } from '../../totals/named-outcomes.ts';
@@ -140,7 +140,9 @@ function mostlyAccepted(policy: GatePolicy, evidence: GateEvidence): Reason[] {
     return [reason('too-many-waived', `${share}, ${limit}`, accepted[0]!.again)];
   };
   const generated = judged.filter(({ variant }) => variant === 'swarm');
-  const reasons = [...Map.groupBy(generated, ({ scenario }) => scenario)].flatMap(([id, runs]) => check(id, runs));
+  const reasons = [...Map.groupBy(generated, ({ scenario }) => scenario)].flatMap(([id, runs]) =>
+    check(scenarioName(id), runs),
+  );
   return reasons.length > 0 ? reasons : check('this gate', judged);
 }
 
@@ -227,7 +229,11 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): Reason[] {
       // An earlier version may have given this failure another signature.
       if (run && failuresIn(run).every((failure) => baseline.failures.some((each) => accepts(each, failure)))) continue;
       reasons.push(
-        reason('new-failure', `${scenario}: ${signature} was not there in the baseline`, run?.again ?? null),
+        reason(
+          'new-failure',
+          `${scenarioName(scenario)}: ${signature} was not there in the baseline`,
+          run?.again ?? null,
+        ),
       );
     }
   }
@@ -242,7 +248,7 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): Reason[] {
     reasons.push(
       reason(
         'recovery-slower',
-        `${scenario}: median recovery ${seconds(medianUs)}, in the baseline ${seconds(before)}`,
+        `${scenarioName(scenario)}: median recovery ${seconds(medianUs)}, in the baseline ${seconds(before)}`,
       ),
     );
   }

@@ -1,7 +1,7 @@
 /** Puts together what a span of nights has shown, from the stored runs alone. */
 import type { CampaignStore } from '../../../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord } from '../../../campaign/storage/database/rows.ts';
-import type { Found, Nights, Outlook } from '../../../report/nights.ts';
+import type { Nights, Outlook } from '../../../report/nights.ts';
 import { campaignsUpTo, ROWS_MAX } from '../trend.ts';
 import { failureHistories } from './failure-histories.ts';
 import { NightReader, type ReadNight, sumOf } from './read-nights.ts';
@@ -40,13 +40,13 @@ function growthOf(span: readonly ReadNight[]): Pick<Nights, 'stepMs' | 'growth'>
   const totalMs = span.reduce((sum, { row }) => sum + row.searchMs, 0);
   const hoursMs = HOUR_MS * Math.max(1, Math.ceil(totalMs / HOUR_MS / STEPS.max));
   const stepMs = [hoursMs, ...SHORTER_STEPS_MS].find((ms) => totalMs >= STEPS.min * ms) ?? SHORTER_STEPS_MS.at(-1)!;
-  const steps = Array.from({ length: Math.max(1, Math.ceil(totalMs / stepMs)) }, (): Found[] => []);
-  let beganMs = 0;
-  for (const { row, news } of span) {
-    for (const each of news) steps[Math.min(steps.length - 1, Math.floor((beganMs + each.atMs) / stepMs))]!.push(each);
-    beganMs += row.searchMs;
-  }
-  return { stepMs, growth: steps.map(sumOf) };
+  // No step belongs to two nights, so that the bars of a chart begin where their nights do.
+  const growth = span.flatMap(({ row, news }) => {
+    const length = row.searchMs === 0 ? 0 : Math.max(1, Math.round(row.searchMs / stepMs));
+    const byStep = Map.groupBy(news, ({ atMs }) => Math.min(length - 1, Math.floor((length * atMs) / row.searchMs)));
+    return Array.from({ length }, (_, at) => ({ ...sumOf(byStep.get(at) ?? []), searchMs: row.searchMs / length }));
+  });
+  return { stepMs, growth };
 }
 
 function outlookOf(span: readonly ReadNight[], allTargets: number): Outlook {
