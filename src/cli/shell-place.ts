@@ -42,14 +42,14 @@ export async function planOf({ system, scenario, variant, seed }: Place, engine:
 
 /** The hosts that one can log in to. */
 export function loginHosts({ engine: { plan } }: Visit): string[] {
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   return hosts.filter(({ role }) => role !== 'client').map(({ name }) => name);
 }
 
 /** The host that `--on` names, or else the operator's. */
 export function hostOf(visited: Visit, on: string | null): string {
   const { plan } = visited.engine;
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   const wanted = on ?? hosts.find(({ role }) => role === 'operator')?.name ?? '';
   const host = visited.shells.reach.resolveHost(wanted);
   if (host === null) throw new UserError(`there is no host ${wanted}`, `use one of ${loginHosts(visited).join(', ')}`);

@@ -10,6 +10,7 @@ import type { Decisions } from '../sim/decisions.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
+import type { Clusters } from './clusters.ts';
 import type { Deriver } from './deriver.ts';
 import type { Engine } from './engine.ts';
 import type { FirstRun } from './first-run.ts';
@@ -166,6 +167,10 @@ export interface SystemCode {
 /** What `explore`, `fuzz` and `gate` must know about a user's definition before they run it or trust a pass. */
 interface ConfiguredSystem {
   readonly firstRun?: FirstRun;
+  /** The values of each of its `settings`, as plans have them, apart from the settings that shape its clusters. */
+  readonly listedValues?: Readonly<Record<string, readonly string[]>>;
+  /** Of a config with several clusters. The system of each cluster has it too. */
+  readonly clusters?: Clusters<System>;
   /** What the nodes did in that run, if it has passed. The sorts are those of their requests to outside hosts. */
   readonly seen?: {
     readonly hasFiles: boolean;

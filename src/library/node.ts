@@ -1,8 +1,8 @@
 import { type BaselineUse, defined, fileInStack } from '../engine/systems/defined.ts';
 import type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
-import { withCallersFolder, withDefinition } from '../system/definition/defined.ts';
+import { type GivenDefinition, withCallersFolder, withDefinition } from '../system/definition/defined.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
-import type { SystemDefinition } from '../system/definition/programs.ts';
+import type { SystemDefinition, VaryingDefinition } from '../system/definition/programs.ts';
 
 export { explore, replay, testCorpus } from '../commands/explore/explore.ts';
 export type { CorpusTestOptions, TestedEntry } from '../commands/explore/test-corpus.ts';
@@ -76,6 +76,7 @@ export type {
   SystemDefinition,
   SystemOutcome,
   Tolerances,
+  VaryingDefinition,
 } from '../system/definition/programs.ts';
 export type { Readiness, Startup } from '../system/definition/startup.ts';
 export { unreachable } from '../system/definition/unreachable.ts';
@@ -97,11 +98,13 @@ export { smtp } from '../web/databases/smtp.ts';
 export { always, exposeState, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */
-export function defineSystem(definition: SystemDefinition): DefinedSystem {
-  const name = definition?.name ?? 'app';
-  definition = withCallersFolder(definition);
+export function defineSystem<Settings extends VaryingDefinition['settings']>(
+  given: SystemDefinition | VaryingDefinition<Settings>,
+): DefinedSystem {
+  const name = given?.name ?? 'app';
+  const definition = withCallersFolder(given as GivenDefinition);
   const prepare = async (use: BaselineUse) =>
-    (await import('../commands/assembly/prepare.ts')).preparePrograms(name, definition, use);
+    (await import('../commands/assembly/prepare.ts')).prepareDefinition(name, definition, use);
   return withDefinition(defined(name, prepare), definition);
 }
 

@@ -14,6 +14,7 @@ import { CheckSum, type CheckSummary, comparisonLines } from './checked.ts';
 import { crashPointLines } from './crash-points.ts';
 import { type ExercisedFault, faultsLine, someOf } from './exercised-faults.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
+import { type ValueCount, ValueSum } from './setting-values.ts';
 
 /** Stands for the routes beyond the limit of a run or a campaign. */
 export const OTHER_ROUTES = 'other routes';
@@ -104,6 +105,8 @@ export interface Exercised {
   readonly cutShort?: number;
   /** What derived runs have left out so as not to repeat a known failure. Absent if they have left out nothing. */
   readonly avoided?: readonly { readonly failure: string; readonly what: string; readonly runs: number }[];
+  /** The runs of each value of the config's `settings`, and of each of its clusters. Absent if it has none. */
+  readonly settingValues?: readonly ValueCount[];
   /** What was checked and left out. Absent if no check has handed in evidence, as in a built-in model. */
   readonly checks?: CheckSummary;
   /** The same in short, as the terminal shows it. */
@@ -121,6 +124,7 @@ export class ExerciseSum {
   private readonly rounds = new RoundSum();
   private readonly checks = new CheckSum();
   private readonly steps = new RareStepSum();
+  private readonly values = new ValueSum();
   private runs = 0;
   private cutShort = 0;
   private operations = 0;
@@ -131,6 +135,7 @@ export class ExerciseSum {
     this.rounds.add(run);
     this.steps.add(run);
     this.checks.add(run);
+    this.values.add(run);
     this.runs++;
     const isTried = countsAsTried(run);
     if (run.isAccepted && !isTried) this.cutShort++;
@@ -169,6 +174,7 @@ export class ExerciseSum {
       ...(pairs + overlaps.actions > 0 && { overlaps }),
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       ...this.readBack.result(),
+      ...this.values.result(),
       ...this.clusterCounts(),
       ...(crashPoints && { crashPoints }),
       ...(rounds && { rounds }),

@@ -89,7 +89,7 @@ export function factsOf(args: Finding['args'], nameOf?: (host: number) => string
 
 /** The names of a plan's hosts, for {@link findingText}. */
 export function hostNames(plan: RunResult['plan']): (host: number) => string {
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   return (host) => hosts[host]?.name ?? `host-${host}`;
 }
 

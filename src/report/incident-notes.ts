@@ -4,7 +4,7 @@ import type { RunResult } from '../plan/result.ts';
 
 /** One bug that needs no fault fails every incident, and must not look like several bugs. */
 function needOf({ plan, findings: [finding], faultsFired }: RunResult): string[] {
-  const { findings: usual, when = '' } = findSystem(plan.system)?.firstRun ?? {};
+  const { findings: usual, when = '' } = findSystem(plan)?.firstRun ?? {};
   if (finding === undefined || usual === undefined) return [];
   if (faultsFired.length === 0) return ['It failed before any fault, so this failure does not need the incident.'];
   if (usual.some(({ property, site }) => property === finding.property && site === finding.site))
@@ -34,7 +34,7 @@ function approvalNote({ plan, property }: RunResult): string[] {
 }
 
 export function incidentNotes(result: RunResult): string[] {
-  const replicated = findSystem(result.plan.system)?.own?.replicated;
+  const replicated = findSystem(result.plan)?.own?.replicated;
   if (replicated === undefined || result.course === undefined || result.verdict === 'passed') return [];
   return [...needOf(result), ...missingFault(result), ...approvalNote(result), ...replicated.caveats];
 }

@@ -81,9 +81,7 @@ export function reachedLines({ plan, reached }: RunResult): string[] {
 /** Only a run that passed has been checked to its end. */
 export function heldLines({ plan, verdict, acknowledged }: RunResult, { checked }: Course, hasIds: boolean): string[] {
   if (verdict !== 'passed') return [];
-  const worded = Object.entries(findSystem(plan.system)?.invariants?.(plan) ?? {}).filter(([id]) =>
-    checked.includes(id),
-  );
+  const worded = Object.entries(findSystem(plan)?.invariants?.(plan) ?? {}).filter(([id]) => checked.includes(id));
   if (worded.length === 0)
     return [hasIds ? `No property failed: ${checked.join(', ')}.` : 'No check failed. --verbose lists the checks.'];
   return [

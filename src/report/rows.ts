@@ -6,10 +6,13 @@ import type { ReportModel } from './model.ts';
 import type { ReportRow } from './report-row.ts';
 import { noticedIn, noticedText } from './screen/noticed.ts';
 import { ignoredItems, limitItems, plainOutcomesText, readBackItems, workItems } from './screen/tested.ts';
+import { clusterItems, settingItems, untestedItems } from './setting-values.ts';
 
 const LABELS = [
   'Tested',
   'Work',
+  'Clusters',
+  'Settings',
   'Canaries',
   'Checked',
   'Data',
@@ -52,10 +55,17 @@ export function rowsOf(source: RowSource, own: RowItems = {}): ReportRow[] {
   };
   const shared: RowItems = {
     Tested: [plainOutcomesText(totals)],
+    Clusters: clusterItems(exercised?.settingValues),
+    Settings: settingItems(exercised?.settingValues),
     Work: workItems(exercised),
     ...(!hasFailed && ofPass),
   };
-  const all: RowItems[] = [shared, own, { Ignored: ignoredItems(exercised) }];
+  const all: RowItems[] = [
+    { 'Left out': hasFailed ? [] : untestedItems(exercised?.settingValues) },
+    shared,
+    own,
+    { Ignored: ignoredItems(exercised) },
+  ];
   return LABELS.flatMap((label) => {
     const items = all.flatMap((each) => each[label] ?? []).flatMap((item) => item || []);
     return items.length === 0 ? [] : { label, items };

@@ -17,6 +17,7 @@ import { loadAtOnce } from '../system/definition/load-at-once.ts';
 import { podDigestsOf, podNoticesOf } from '../system/definition/pod-notices.ts';
 import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
 import { programsOf } from '../system/definition/programs-form.ts';
+import { chosenOf } from '../system/definition/settings.ts';
 import { podSettings } from '../system/planner/pod-plans.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
@@ -90,7 +91,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
   const layout = (): Layout => (known ??= layoutOf(prepared));
   const operated = (): Partial<RunPlan['cluster']> => {
     const count = (wanted: string): number => layout().hosts.filter(({ role }) => role === wanted).length;
-    return { operated: true, replicaCount: count('replica'), clientCount: count('client') };
+    return { operated: true, replicaCount: count('replica'), clientCount: count('client'), ...chosenOf(definition) };
   };
   const rules = [definition.operations?.rules ?? []].flat().map((entry) => {
     const file = relative('.', pathOf(entry));

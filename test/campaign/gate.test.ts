@@ -212,7 +212,7 @@ describe('policies that keep it shut, each rule once', () => {
 
   it('every rule has a case, and the weightiest reason is told first', () => {
     const ofAllCommands = ['incomplete', 'no-verdict', 'not-checked', 'never-held'];
-    const elsewhere = [...ofAllCommands, 'repair-not-needed', 'repair-not-shown'];
+    const elsewhere = [...ofAllCommands, 'repair-not-needed', 'repair-not-shown', 'cluster-not-tested'];
     expect(cases.map(([rule]) => rule)).toEqual(RULE_NAMES.filter((rule) => !elsewhere.includes(rule)));
     const found = evidence([vague('vacuous'), vague('hung'), failure], { marks: new Map() });
     const rules = gateReasons(policy('coverage: {marks: [view-started]}\n'), found).map((each) => each.rule);

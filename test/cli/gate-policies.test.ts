@@ -154,6 +154,7 @@ describe('policies that keep it shut, each rule once', () => {
       'no-verdict',
       'not-checked',
       'never-held',
+      'cluster-not-tested',
       'build-changed',
       'no-work',
       'not-read-back',

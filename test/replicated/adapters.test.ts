@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { bootOnce } from '../../src/commands/assembly/boot.ts';
 import { runSeed, systemOf } from '../../src/commands/explore/seeds.ts';
 import { defineSystem, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { definitionOf } from '../../src/system/definition/defined.ts';
+import { definitionOf } from '../../src/system/definition/clusters.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
 import { IDLE, needs } from '../programs/linux/kit.ts';

@@ -20,7 +20,7 @@ export function failuresOfRow(row: RunRow): KeyedFailure[] {
   if (row.verdict !== 'failed' || row.expected || row.planJson === '') return [];
   const plan = JSON.parse(row.planJson) as RunPlan;
   const { findings } = JSON.parse(row.detail) as { findings: Finding[] };
-  const system = findSystem(plan.system);
+  const system = findSystem(plan);
   // A report without the config has no entries to match. Its keys keep the hosts' names, so more failures count as new.
   if (system === undefined && wasAccepted(row)) return [];
   return failuresOf(system ?? { id: plan.system, hosts: () => [] }, { plan, property: row.property, findings });
@@ -47,7 +47,7 @@ export function wasAccepted({ verdict, detail }: RunRow): boolean {
 /** A run goes by the name of its first failure. If that one is accepted and a later one is not, the later one comes first. */
 export function withOpenFirst(result: RunResult, isAccepted: (failure: KeyedFailure) => boolean): RunResult {
   if (result.verdict !== 'failed' || result.findings.length < 2) return result;
-  const failures = failuresOf(systemOf(result.plan.system), result);
+  const failures = failuresOf(systemOf(result.plan), result);
   const open = failures.find((each) => !isAccepted(each));
   if (open === undefined || open === failures[0]) return result;
   const findings = [open.finding, ...result.findings.filter((each) => each !== open.finding)];

@@ -180,7 +180,7 @@ function publishableFailure(system: KeyedSystem, plan: FailedRun['plan'], findin
 
 /** For a run that is about to be stored. Whoever reads it without its texts still gets the same failures. */
 export function withKeyDigests(result: RunResult): RunResult {
-  const system = withholdsText() ? findSystem(result.plan.system) : undefined;
+  const system = withholdsText() ? findSystem(result.plan) : undefined;
   if (system === undefined || isBuiltIn(system.id) || result.findings.length === 0) return result;
   const findings = result.findings.map((finding) => {
     const keyDigests = keyDigestsOf(publishableFailure(system, result.plan, finding));

@@ -23,7 +23,7 @@ export function bareSymptomOf({ plan, property, findings }: Failed): string {
   if (finding?.property === 'INV-STEP-AS-EXPECTED')
     return JSON.stringify([plan.scenario, readFacts(finding.args).step]);
   if (finding === undefined || isBuiltIn(plan.system)) return '';
-  const system = findSystem(plan.system) ?? { id: plan.system, hosts: () => [] };
+  const system = findSystem(plan) ?? { id: plan.system, hosts: () => [] };
   const { key } = failuresOf(system, { plan, property, findings: [finding] })[0]!;
   const [place, rest] = [
     [key.function, key.stack],
@@ -58,7 +58,7 @@ export function symptomOf(run: Failed & Partial<Pick<RunResult, 'reached'>>): st
   const step = stepOf(run);
   const symptom = bareSymptomOf(run) + (step.entered.length > 0 ? STEP + JSON.stringify(step) : '');
   const mayBeOfDisk =
-    step.entered.length === 0 && placeOf(symptom) === NO_PLACE && findSystem(run.plan.system)?.hasWorkload === true;
+    step.entered.length === 0 && placeOf(symptom) === NO_PLACE && findSystem(run.plan)?.hasWorkload === true;
   return mayBeOfDisk && run.reached?.some(([mark]) => DISK_ERROR_MARK.test(mark)) ? `${symptom} disk` : symptom;
 }
 

@@ -219,7 +219,7 @@ export class Coordinator {
     const { search, store, id } = this.task;
     const { index } = slot;
     if (store === undefined || !this.stored.has(index) || this.unrepeated.has(index)) return false;
-    if (search.derivers.length === 0) return true;
+    if (!search.learns) return true;
     if (!this.earlier.has(index))
       this.earlier = new Map(store.runs(id, index, index + GENERATION).map((row) => [row.index, row]));
     search.report(slot, outcomeOf(this.earlier.get(index)!));

@@ -38,14 +38,18 @@ export function runSearch(search: Search, runner: Runner): Promise<void> {
       running--;
       fill();
     };
+    const goesOn = (): boolean => !hasFailed && !runner.signal?.aborted && !runner.isOver();
     const fill = (): void => {
-      while (!hasFailed && !runner.signal?.aborted && running < runner.width() && !runner.isOver()) {
+      while (running < runner.width() && goesOn()) {
         const slots = nextBatch(search, runner);
         const ahead = slots.length === 0 && runner.hasIdleWorker?.() ? search.seedAhead() : undefined;
         if (slots.length === 0 && ahead === undefined) break;
         launch(() => (ahead === undefined ? runner.run(slots, fill) : runner.runAhead!(ahead))).catch(fail);
       }
-      if (running === 0) resolve();
+      if (running > 0) return;
+      const preparing = goesOn() ? search.prepare(runner.width()) : undefined;
+      if (preparing === undefined) resolve();
+      else launch(() => preparing).catch(fail);
     };
     runner.signal?.addEventListener('abort', () => resolve());
     fill();

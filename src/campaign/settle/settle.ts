@@ -57,7 +57,7 @@ function named(run: PoolRun, acceptedFailures: readonly AcceptedFailure[]): Firs
   if (run.result.verdict !== 'failed' || acceptedFailures.length === 0)
     return { run, result: run.result, ...NOT_ACCEPTED };
   const isAccepted = (failure: KeyedFailure): boolean => acceptedFailures.some((entry) => accepts(entry, failure));
-  const failures = isExpected(run.result) ? [] : failuresOf(systemOf(run.result.plan.system), run.result);
+  const failures = isExpected(run.result) ? [] : failuresOf(systemOf(run.result.plan), run.result);
   return { run, result: withOpenFirst(run.result, isAccepted), ...acceptanceOf(acceptedFailures, failures) };
 }
 

@@ -27,11 +27,11 @@ export const SPARED = 'spared';
 const CRASH = 'INV-NO-EXCEPTION';
 
 /** The built-in models cannot go on behind a failure. */
-const hasSetting = (plan: RunPlan, name: string): boolean => findAnySystem(plan.system)?.settings?.[name] !== undefined;
+const hasSetting = (plan: RunPlan, name: string): boolean => findAnySystem(plan)?.settings?.[name] !== undefined;
 
 /** Without a workload, the user's checks rest on the work of the clients. They would only find that a crashed one has left it undone. */
 function endsTheWork(plan: RunPlan, findings: readonly Finding[]): boolean {
-  const system = systemOf(plan.system);
+  const system = systemOf(plan);
   const clients = system.hosts(plan).flatMap(({ name, role }) => (role === 'client' ? name : []));
   return !system.hasWorkload && findings.some(({ args }) => clients.includes(readFacts(args).on ?? ''));
 }

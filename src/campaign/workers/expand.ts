@@ -1,4 +1,5 @@
 import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
+import { prepareSeeds } from '../../engine/systems/of-plan.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { planHash } from '../plan-hash.ts';
@@ -17,6 +18,7 @@ export async function plansOf(source: RangeSource, count: number): Promise<reado
   const seeds = Array.from({ length: count }, (_, i) => source.seedFrom + i);
   const system = systemOfRandomId(source.scenario);
   if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
+  await prepareSeeds(system, source.seedFrom, source.seedFrom + count - 1);
   return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, profile: source.profile, system }));
 }
 

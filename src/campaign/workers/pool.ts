@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { findSystem } from '../../engine/systems/known.ts';
 import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -130,6 +131,10 @@ export class Pool {
   private async attempt(task: Task, worker: Worker): Promise<void> {
     const { request, plan, settle, fail } = task;
     const watchdogMs = this.options.watchdogMs * slowdown();
+    // The bundle of a run names what the run without faults of its cluster has shown. The worker reports any error of that.
+    const cluster = findSystem(plan)?.clusters?.of(plan);
+    if (cluster?.isPrepared === false) await cluster.prepare().then(null, () => {});
+    if (this.isClosed) return;
     this.begunMs.set(task, performance.now());
     let tried = await worker.run(request, plan, watchdogMs);
     if (tried.kind === 'lost' && !this.isClosed) {

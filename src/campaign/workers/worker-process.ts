@@ -119,7 +119,7 @@ export function judge(answer: RunAnswer, plan: RunPlan): Try {
       : { kind: 'lost', reason: 'crashed', text: answer.text };
   const { kind, result, plan: rewritten, fileUses, quotes: _, ...rest } = answer;
   learnFrom({ result, plan: rewritten ?? plan, explained: rest.explained });
-  if (fileUses) findSystem(plan.system)?.realFiles?.add(fileUses);
+  if (fileUses) findSystem(plan)?.realFiles?.add(fileUses);
   return { kind, run: { ...rest, result: { ...result, plan: rewritten ?? plan }, ...(rewritten && { sent: plan }) } };
 }
 

@@ -165,7 +165,7 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
       explained,
       ...(request.trial && { trial }),
       ...(result.verdict === 'failed' && { faultsInForce: trial.faultsInForce }),
-      ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan.system).realFiles?.takeNew() ?? [] }),
+      ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan).realFiles?.takeNew() ?? [] }),
     };
   } catch (error) {
     const user = isUserError(error);

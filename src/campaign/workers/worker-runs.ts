@@ -24,7 +24,7 @@ async function loadRunner(): Promise<RunPlanFunction> {
     await needSystem(plan.system);
     const outcome = await runPlan(plan, options);
     reportReached(outcome.result.traceHash);
-    await collector?.take(systemOf(plan.system));
+    await collector?.take(systemOf(plan));
     // A worker is mostly killed, and any run may have loaded further modules.
     flushCompileCache();
     return outcome;

@@ -53,7 +53,7 @@ export async function failureIn(path: string, accepted: Accepted, engine: Engine
 
 async function replayed(path: string, accepted: Accepted, engine: Engine, named?: FailureKey): Promise<Chosen> {
   const bundle = readBundle(path);
-  return withKnownRuns(path, bundle.plan.system, engine, (runner) => chosenIn(path, bundle, accepted, runner, named));
+  return withKnownRuns(path, bundle.plan, engine, (runner) => chosenIn(path, bundle, accepted, runner, named));
 }
 
 async function chosenIn(
@@ -70,7 +70,7 @@ async function chosenIn(
     announceWait('running the bundle again, to find what distinguishes its failure');
   const { run } = runner;
   const { result } = await run(plan, { recording: false });
-  const system = systemOf(plan.system);
+  const system = systemOf(plan);
   const isSame = result.verdict === 'failed' && result.property === expected.property;
   const failures = isSame ? failuresOf(system, result) : [];
   const open = failures.filter((each) => accepted.entryOf(each) === undefined);

@@ -67,14 +67,14 @@ function rawQueue(): number {
 function build(plan: RunPlan): Engine {
   const engine = new Engine(plan, { recordOnly: false });
   const options = {
-    settings: { ...systemOf(plan.system).settings, ...plan.settings },
+    settings: { ...systemOf(plan).settings, ...plan.settings },
     recording: false,
     logging: false,
     decisions: null,
     coverage: false,
     observer: null,
   };
-  engine.take(systemOf(plan.system).build(engine, options), systemOf(plan.system).faults);
+  engine.take(systemOf(plan).build(engine, options), systemOf(plan).faults);
   return engine;
 }
 

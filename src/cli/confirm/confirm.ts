@@ -31,7 +31,7 @@ import { isChoice } from '../../system/definition/settings.ts';
 import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { definitionNamed, otherRunText, replay } from './schedule.ts';
+import { definitionOfPlan, otherRunText, replay } from './schedule.ts';
 import { simplest } from './simplest.ts';
 
 export interface ConfirmOptions {
@@ -53,7 +53,7 @@ const INTERRUPTED = 130;
 export async function confirm(options: ConfirmOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const path = bundleOrNewest(options.bundle, options.reports, out);
   const bundle = readBundle(path);
-  const definition = requireSupported(await definitionNamed(bundle.plan.system), bundle.plan);
+  const definition = requireSupported(await definitionOfPlan(bundle.plan), bundle.plan);
   requirePlatform();
   if (options.out !== undefined && attempt(() => readdirSync(options.out!), []).length > 0)
     throw new UserError(`--out ${options.out} is not empty`, 'name a new folder');

@@ -10,14 +10,14 @@ import type { Expected, Schedule } from '../../replicated/confirm/schedule.ts';
 import type { RunOutcome } from '../../scenarios/run.ts';
 import { runPlan } from '../../scenarios/selection/run-any.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
-import { definitionOf } from '../../system/definition/defined.ts';
+import { definitionOf } from '../../system/definition/clusters.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { ProgramsSubject } from '../../system/run/programs-subject.ts';
 
-export async function definitionNamed(system: string): Promise<SystemDefinition | undefined> {
+export async function definitionOfPlan(plan: RunPlan): Promise<SystemDefinition | undefined> {
   const file = activeConfig()?.file;
-  const found = file === undefined ? undefined : (await readConfig(file)).find(({ name }) => name === system);
-  return found && definitionOf(found);
+  const found = file === undefined ? undefined : (await readConfig(file)).find(({ name }) => name === plan.system);
+  return found && definitionOf(found, plan);
 }
 
 /** What is played if the plan gives another run than that of its bundle, in which the property `before` has failed. */
@@ -50,6 +50,6 @@ export async function replay(plan: RunPlan, definition: SystemDefinition): Promi
     commandEnds: ignore,
   };
   const outcome = await runPlan(plan, { recording: true, watcher });
-  const finding = mainFinding(systemOf(plan.system), outcome.result)!;
+  const finding = mainFinding(systemOf(plan), outcome.result)!;
   return { outcome, schedule: () => scheduleOf({ ...heard!, finding }, definition, activeConfig()!.file) };
 }

@@ -23,9 +23,9 @@ export async function simplest(
   const { plan } = outcome.result;
   if (!isShrinkable(plan) || plan.faults.length === 1) return whole;
   announceWait(`looking for the fewest faults that have this failure, for at most ${SEARCH_MS / 1_000} s`);
-  const failed = { system: systemOf(plan.system), first: outcome, isWatched: false };
+  const failed = { system: systemOf(plan), first: outcome, isWatched: false };
   const untilMs = performance.now() + SEARCH_MS;
-  const plans = await withKnownRuns(path, plan.system, engine, (runs) => smallestPlans(failed, { runs, untilMs }));
+  const plans = await withKnownRuns(path, plan, engine, (runs) => smallestPlans(failed, { runs, untilMs }));
   const expected = JSON.stringify(whole.schedule().expected);
   for (const smaller of plans.filter(({ faults }) => faults.length < plan.faults.length)) {
     const replayed = await replay(smaller, definition);

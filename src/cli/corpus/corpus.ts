@@ -140,7 +140,7 @@ const TOO_RARE =
 async function add(options: CorpusOptions, out: CommandOutput, runner: Setting, engine: Engine): Promise<number> {
   const bundle = readBundle(options.bundle!);
   refusePlanted(bundle.plan, options.bundle!);
-  const result = await withKnownRuns(options.bundle!, bundle.plan.system, engine, async (runs) => {
+  const result = await withKnownRuns(options.bundle!, bundle.plan, engine, async (runs) => {
     const own = runs.known(bundle.plan) ?? (await runner.execute([bundle.plan]))[0]!;
     runs.keep(bundle.plan, own);
     return own;

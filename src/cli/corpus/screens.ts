@@ -13,7 +13,7 @@ async function linesOf(path: string, engine: Engine): Promise<string[] | undefin
   const { plan, expected } = readBundle(path);
   const outcome = await (await engine.runPlan())(plan, { recording: true });
   const { traceHash } = outcome.result;
-  const explanation = traceHash === expected.hash ? explainRun(systemOf(plan.system), outcome) : null;
+  const explanation = traceHash === expected.hash ? explainRun(systemOf(plan), outcome) : null;
   if (explanation === null) return undefined;
   const screen = failureScreen({ path, plan, traceHash, explanation, isExpected: false }, [], UNCHECKED);
   return ['', ...screenText(screen, { colour: false }).trimEnd().split('\n')];

@@ -16,7 +16,7 @@ import { lacksFirstRun, machineFiles } from './one-run.ts';
 /** Whether something is known to differ from the bundle's run, so that another run is no sign of nondeterminism. */
 export function isChanged(bundle: BundleContent, { versions }: Engine): boolean {
   // The digest of the user's system comes from its first run. Without that, only firedrill and Node can be compared.
-  const system = findSystem(bundle.plan.system);
+  const system = findSystem(bundle.plan);
   const isOther =
     system && lacksFirstRun(system)
       ? !bundle.firedrill.startsWith(builtBy(versions, '')) || isOtherNode(bundle, versions)

@@ -133,7 +133,7 @@ async function dumpCrash(
 
 /** When the node has ended, if that is what the run has failed by. */
 export function crashedUs({ plan, findings }: RunResult, node: number): Us | undefined {
-  const system = systemOf(plan.system);
+  const system = systemOf(plan);
   const { name } = system.hosts(plan)[node]!;
   const finding = findings.find(
     ({ site, args }) =>

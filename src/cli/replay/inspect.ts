@@ -54,7 +54,7 @@ export function checkInspection({ exportTo, core, exec, execForUs }: InspectOpti
 export function logsOf({ fromUs, untilUs }: InspectOptions, node: number | null, recorded: Recorded): OutputLine[] {
   const { plan } = recorded.result;
   const name = node === null ? null : traceHostName(plan, node);
-  return logsWithin(outputOf(systemOf(plan.system), recorded), fromUs, untilUs, name);
+  return logsWithin(outputOf(systemOf(plan), recorded), fromUs, untilUs, name);
 }
 
 /** Looks into a run that ends at this moment. A command and an export would disturb each other, so the export is then left out. */

@@ -43,11 +43,7 @@ export function newBundlePath(file: string, result: RunResult): string {
 
 async function filesOf({ outcome, traced, explanation, origin }: ExplainedRun, engine: Engine) {
   const noted = explanation && { ...explanation, notes: [...explanation.notes, UNCHECKED] };
-  const account = accountOf(
-    systemOf(outcome.result.plan.system),
-    outcome,
-    origin === 'unchecked' ? noted : explanation,
-  );
+  const account = accountOf(systemOf(outcome.result.plan), outcome, origin === 'unchecked' ? noted : explanation);
   return { account, recording: await recordingFor(traced, account, engine) };
 }
 

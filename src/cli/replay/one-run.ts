@@ -6,10 +6,12 @@ import { DamagedPack } from '../../campaign/storage/pack/pack.ts';
 import { hadRealAdapter, MachineFiles, type PackChoice } from '../../commands/runner/machine-files.ts';
 import type { System } from '../../engine/system.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
-import { register } from '../../engine/systems/known.ts';
+import { addedSystemOf, register } from '../../engine/systems/known.ts';
+import { preparedFor } from '../../engine/systems/of-plan.ts';
 import { attempt } from '../../plan/attempt.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import { definitionOf } from '../../system/definition/defined.ts';
+import { definitionOf } from '../../system/definition/clusters.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { ReplayOptions } from './options.ts';
 import { needsRun } from './recorded.ts';
@@ -37,7 +39,7 @@ async function withoutFirstRun(
   { plan, environment }: Partial<BundleContent>,
 ): Promise<System | undefined> {
   const defined = systems.find(({ name }) => name === plan?.system);
-  const definition = defined && definitionOf(defined);
+  const definition = defined && definitionOf(defined, plan);
   if (!environment || definition === undefined) return undefined;
   if (!(await import('../../commands/assembly/known.ts')).canSkipFirstRun(definition)) return undefined;
   const { preparePrograms } = await import('../../commands/assembly/prepare.ts');
@@ -60,17 +62,22 @@ function ignoreForNow(error: unknown): undefined {
 }
 
 /** A system on a pack is prepared apart, because a definition remembers its system, and other commands must not get that one. */
-async function addWhole(systems: readonly Defined[], id: string | undefined): Promise<void> {
+async function addWhole(systems: readonly Defined[], plan: RunPlan | undefined): Promise<void> {
   const files = machineFiles();
-  if (!files.isOnPack) return addSystems(systems);
+  if (!files.isOnPack || plan === undefined) {
+    await addSystems(systems);
+    const own = plan && addedSystemOf(plan);
+    if (own) await preparedFor(own, plan);
+    return;
+  }
   const { preparePrograms } = await import('../../commands/assembly/prepare.ts');
-  const definition = definitionOf(systems.find(({ name }) => name === id)!)!;
-  register(await files.around(() => preparePrograms(id!, definition, 'kept')));
+  const definition = definitionOf(systems.find(({ name }) => name === plan.system)!, plan)!;
+  register(await files.around(() => preparePrograms(plan.system, definition, 'kept')));
 }
 
 async function add({ systems, bundle, files }: Preparation): Promise<void> {
   const system = await files.around(() => withoutFirstRun(systems, bundle).catch(ignoreForNow));
-  if (system === undefined) await addWhole(systems, bundle.plan?.system);
+  if (system === undefined) await addWhole(systems, bundle.plan);
   else register(system);
 }
 
@@ -99,7 +106,7 @@ export function adderForAccept(path: string, tell: (text: string) => void): type
   return async (systems) => {
     const { bundle, files } = await compared(systems, path, { prefersOwn: true });
     if (files.isOnPack) for (const line of files.notice(false)) tell(line);
-    await addWhole(systems, bundle.plan?.system);
+    await addWhole(systems, bundle.plan);
   };
 }
 
@@ -116,5 +123,5 @@ export const lacksFirstRun = (system: System): boolean => unfinished.has(system)
 
 export async function addWithFirstRun(system: System): Promise<void> {
   register();
-  await addWhole([unfinished.get(system)!], system.id);
+  await addWhole([unfinished.get(system)!], preparation?.bundle.plan);
 }

@@ -15,7 +15,7 @@ export async function recordBundle(file: string, json: boolean, out: CommandOutp
   const { plan, expected } = bundle;
   if (!isRecorded(plan) || expected.verdict !== 'failed')
     throw new UserError(`${file} is no failure of Linux programs, so it needs no recording`, 'leave out --record');
-  if (lacksFirstRun(systemOf(plan.system))) await addWithFirstRun(systemOf(plan.system));
+  if (lacksFirstRun(systemOf(plan))) await addWithFirstRun(systemOf(plan));
   const explained = await explainAgain(plan, { traceHash: expected.hash, bundle: file }, engine, checksEndMs(0));
   if (explained?.recording === undefined)
     throw new UserError(`the run of ${file} does not repeat here`, 'leave out --record to see what differs');

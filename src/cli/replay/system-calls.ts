@@ -19,7 +19,7 @@ export function collectCalls(
   part: Part,
   lines: string[],
 ): (line: string, atUs: number, host: number) => void {
-  if (systemOf(plan.system).environment === undefined)
+  if (systemOf(plan).environment === undefined)
     throw new UserError(`--strace: ${plan.system} has no Linux program`, 'use --raw to see the records of its trace');
   return (line, atUs, host) => {
     if (isWithin(part, atUs, host)) lines.push(shownCall(line));

@@ -11,6 +11,7 @@ const SEEDS = { kind: 'range', from: 1, to: 12 } as const;
 
 interface Options extends Selection, Pick<FuzzOptions, 'jobs' | 'json' | 'reports'> {
   readonly checkDeterminism: boolean;
+  readonly values?: object;
   readonly history?: string;
   readonly html?: string | undefined;
   readonly logs?: boolean;
@@ -52,6 +53,7 @@ function rejectOthers(options: Options): void {
     '--profile': profiles !== undefined,
     '--without': without !== null,
     '--check-determinism': checkDeterminism,
+    '--setting': options.values !== undefined,
     '--history': history !== undefined,
     '--html': html !== undefined,
     '--logs': logs,

@@ -3,7 +3,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { failuresOf } from '../../campaign/known-failures/failure-key.ts';
 import type { PoolRun } from '../../campaign/workers/pool.ts';
-import { addedSystems } from '../../cluster/registry/registry.ts';
+import { addedSystemOf } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { Job } from '../../scenarios/selection/select.ts';
 
@@ -11,8 +11,8 @@ import type { Job } from '../../scenarios/selection/select.ts';
 export async function failedFirstJobs(jobs: readonly Job[], runs: readonly PoolRun[]): Promise<Job[]> {
   const results = runs.map(({ result }) => result);
   if (results.some((result, at) => !isExpected(result, jobs[at]!.expectation))) return [];
-  const passed = new Set(results.filter(({ verdict }) => verdict === 'passed').map(({ plan }) => plan.system));
-  const failing = addedSystems().filter(({ id, firstRun }) => passed.has(id) && firstRun?.hasFailed);
+  const passed = results.filter(({ verdict }) => verdict === 'passed').flatMap(({ plan }) => addedSystemOf(plan) ?? []);
+  const failing = [...new Set(passed)].filter(({ firstRun }) => firstRun?.hasFailed);
   if (failing.length === 0) return [];
   const accepted = await Accepted.read(activeConfig()?.file);
   return failing.flatMap((system) => {

@@ -34,7 +34,7 @@ export async function showLogs(
       out.stderr(`firedrill run: ${runWords(plan)} did not repeat, so its logs are those of another run\n`);
       areSame = false;
     }
-    const lines = outputOf(systemOf(plan.system), recorded);
+    const lines = outputOf(systemOf(plan), recorded);
     if (logs) {
       const text = [`The logs of ${runWords(plan)}:`, ...logLines(lines, painter(out.colour && !json)), '', ''].join(
         '\n',

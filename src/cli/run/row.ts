@@ -14,7 +14,7 @@ export const RUN: Row<{ readonly name: 'run'; readonly options: RunCommandOption
   brief: {
     summary: 'run a scenario, from the fault to the recovery',
     typical: 'quorum-loss --seed 1',
-    options: ['system', 'seed', 'seeds', 'jobs', 'verbose', 'json'],
+    options: ['system', 'setting', 'seed', 'seeds', 'jobs', 'verbose', 'json'],
     notes:
       'Begin with the scenarios quorum-loss, clock-skew, torn-writes and disk-full. They run on your cluster, or on the built-in log if you have no config.',
   },
@@ -28,6 +28,7 @@ export const RUN: Row<{ readonly name: 'run'; readonly options: RunCommandOption
       'profile',
       'the version of the modelled product: intended (as documented), as_built (as coded), both, another name, or all',
     ),
+    value('setting', 'values from `settings` in the config, such as voters=5 or voters=1,batch=2'),
     value('plan', 'run this plan file instead of scenarios'),
     value('seed', 'one seed'),
     value('seeds', 'a number of seeds from 1, or a range such as 1..200'),
@@ -72,7 +73,9 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
   const planFile = text(values, 'plan') ?? null;
   const scenarios = list(values, 'scenario');
   if (planFile !== null) {
-    const other = ['system', 'variant', 'profile', 'seed', 'seeds'].find((name) => values[name] !== undefined);
+    const other = ['system', 'variant', 'profile', 'setting', 'seed', 'seeds'].find(
+      (name) => values[name] !== undefined,
+    );
     if (other !== undefined || scenarios.length > 0) {
       const what = scenarios.length > 0 ? 'scenarios' : `--${other}`;
       throw new UserError(`--plan and ${what} exclude each other`, 'a plan says by itself what runs: leave one out');
@@ -83,6 +86,7 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     system: text(values, 'system') ?? null,
     variant: (text(values, 'variant') as Variant | undefined) ?? null,
     ...profilesOption(values),
+    ...settingOption(values),
     planFile,
     seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')),
     jobs: readJobs(text(values, 'jobs')),
@@ -98,6 +102,16 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     keepLogs: text(values, 'keep-logs'),
     ...historyOption(values),
   };
+}
+
+function settingOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'values'> {
+  const pairs = text(values, 'setting')?.split(/,(?=\w+=)/);
+  const entries = pairs?.map((pair) => {
+    const [, name, value] = /^(\w+)=(.*)$/.exec(pair) ?? [];
+    if (name === undefined) throw new UserError(`--setting ${pair} has no name and value`, 'write such as voters=5');
+    return [name, value];
+  });
+  return entries === undefined ? {} : { values: Object.fromEntries(entries) };
 }
 
 function profilesOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'profiles'> {

@@ -7,6 +7,7 @@ import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import { InterruptedFailures } from '../../commands/runner/interrupted-failures.ts';
 import { LoggedErrorSum } from '../../commands/totals/logged-errors.ts';
+import { type ChosenValues, settingWords } from '../../plan/chosen-values.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { INCIDENTS } from '../../plan/incident-names.ts';
@@ -44,11 +45,14 @@ import { checkLines, lackingOf } from './checks.ts';
 import { type Described, describeRuns } from './classes.ts';
 import { accountOfRun, hasBlock, runEnding } from './ending.ts';
 import { failedFirstJobs } from './first-runs.ts';
+import { withValues } from './named-values.ts';
 import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
 
 export interface RunCommandOptions extends Selection {
   /** Runs this plan file and nothing else. */
   readonly planFile: string | null;
+  /** Of the config's `settings`. */
+  readonly values?: ChosenValues;
   /** Worker processes; null: as many as there are cores. */
   readonly jobs: number | null;
   readonly checkDeterminism: boolean;
@@ -215,6 +219,8 @@ async function jobsOf(options: RunCommandOptions, out: CommandOutput, engine: En
     return [{ plan, expectation: expectationOf(options.without, false) }];
   }
   if (options.scenarios.some(holdsPlan)) {
+    if (options.values !== undefined)
+      throw new UserError('--setting cannot change a plan file', 'a plan names its own values, so leave --setting out');
     const plans = scenarioPathPlans(options);
     return plans.map((plan) => ({
       plan: planWithout(plan, options.without),
@@ -224,10 +230,11 @@ async function jobsOf(options: RunCommandOptions, out: CommandOutput, engine: En
   const source = await engine.source();
   checkSelection(options, source);
   const seeds = resolveSeeds(options, () => engine.entropy());
+  const planning = await withValues(source, options, seeds);
   const text = seeds.from === seeds.to ? `seed ${seeds.from}\n` : `seeds ${seeds.from}..${seeds.to}\n`;
   if (options.json) out.stderr(text);
   else out.stdout(text);
-  return selectJobs(options, seeds, source);
+  return selectJobs(options, seeds, planning);
 }
 
 /** Judges the runs and writes their bundles. A folder that takes none is told once, after the report. */
@@ -255,7 +262,7 @@ function againText(
   plan: Job['plan'],
   file: string | undefined,
   bundle: string | null,
-  { planFile, without, system }: RunCommandOptions,
+  { planFile, without, system, values }: RunCommandOptions,
 ): string {
   if (bundle !== null) return commandFor('replay', bundle);
   const taken = without === null ? '' : ` --without ${without}`;
@@ -265,7 +272,7 @@ function againText(
   // A standard incident has the same name on every system of a config.
   const isAmbiguous = INCIDENTS.has(plan.scenario) && system !== null;
   const which = isAmbiguous ? ` --system ${plan.system}` : '';
-  return `${commandFor('run', file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
+  return `${commandFor('run', file ?? plan.scenario)}${variant}${which}${profile}${settingWords(values)} --seed ${plan.seed}${taken}`;
 }
 
 function jsonOf(judged: readonly JudgedRun[], details: Details, divergences: readonly Divergence[] | null): string {

@@ -151,7 +151,7 @@ function deployedOn(platform: DeploymentPlan['platform'], plan: RunPlan): RunPla
   if (plan.scenario !== 'healthy' || !isBuiltIn(plan)) return null;
   const releases = new Array<string>(plan.cluster.replicaCount).fill('v0.3.0');
   const deployed: RunPlan = { ...plan, deployment: { platform, releases, volume: 'claim', joining: -1 } };
-  return (systemOf(plan.system).limits?.(deployed) ?? []).length === 0 ? deployed : null;
+  return (systemOf(plan).limits?.(deployed) ?? []).length === 0 ? deployed : null;
 }
 
 /** Some built-in systems can be deployed in several ways. A scenario or a config has chosen one already. */

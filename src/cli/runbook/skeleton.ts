@@ -28,7 +28,7 @@ export function skeleton(id: string, file: string, plan: RunPlan, steps: readonl
   ]);
   const heading = [`id: ${slug(id)}`, `system: ${plan.system}`, `title: ${quoted(`The commands of ${file}`)}`];
   // The scenarios of a user's system have defaults for all other keys.
-  if (systemOf(plan.system).own !== undefined)
+  if (systemOf(plan).own !== undefined)
     return [
       ...heading,
       `# Add the fault, such as {label: crash, fault: process.crash, target: HOST}: firedrill reference faults --system ${plan.system}`,

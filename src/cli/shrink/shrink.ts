@@ -112,7 +112,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   const inquire = async (runs: Runner) =>
     [runs, await search(whole, bundle, options, { runs, untilMs: endsMs, lastMs, recordingMs }, out)] as const;
   const jobs = options.jobs ?? jobsFor(whole.result);
-  const [runs, investigated] = await withKnownRuns(options.bundle, bundle.plan.system, engine, inquire, jobs);
+  const [runs, investigated] = await withKnownRuns(options.bundle, bundle.plan, engine, inquire, jobs);
   if (investigated === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;
@@ -123,7 +123,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   const shrunk = investigated.search ?? withoutSearch(whole, shown, investigated.runs);
   const recording = await recordingFor(traced, account, engine);
   const kept = keep(options, recorded, { account, recording }, shrunk, engine);
-  keepKnownRuns(kept.bundle, result.plan.system, runs.knownRuns);
+  keepKnownRuns(kept.bundle, result.plan, runs.knownRuns);
   report(options, bundle, shrunk, recorded, kept, out);
   return EXIT.expected;
 }
@@ -166,7 +166,7 @@ async function search(
   const interrupt = interruptOfProcess();
   const enough = isAccount(account) ? account.explanation.tested?.faults : undefined;
   const named = faultsInAccount(account);
-  const failed = { system: systemOf(plan.system), first: whole, enough, named, isWatched: isRecorded(plan) };
+  const failed = { system: systemOf(plan), first: whole, enough, named, isWatched: isRecorded(plan) };
   try {
     return await investigate(failed, options.depth, {
       ...budget,
@@ -271,6 +271,6 @@ export function storyOf(shrunk: Shrunk, outcome: RunOutcome): Story {
     ),
   ];
   const { finding, counts } = minimal;
-  const explanation = explain(systemOf(plan.system), outcome, finding);
+  const explanation = explain(systemOf(plan), outcome, finding);
   return { plan, finding, original, explanation, minimal: counts, runs, ended, events, neighbours };
 }

@@ -1,7 +1,9 @@
 import { Runner } from '../../campaign/reduce/runner.ts';
 import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import { otherBuildOf } from '../../commands/report/other-build.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
+import { prepareSeeds } from '../../engine/systems/of-plan.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
@@ -155,6 +157,7 @@ async function wantedOf(options: TuiOptions, engine: Engine): Promise<Wanted> {
     throw new UserError(`${what} has no variant ${variant ?? ''}`, `it has ${entry.variants.join(' and ')}`);
   }
   const number = seed.kind === 'range' ? seed.from : DEFAULT_SEED;
+  if (chosen === 'swarm') await prepareSeeds(systemOf(entry.system), number);
   const plan = source.plan(entry.id, chosen, number);
   const declared = plan.expectedFailure;
   if (seed.kind === 'range' || declared?.seeds !== 'some') return { plan, expectedHash: null };

@@ -48,7 +48,7 @@ const BAR_WIDTH = 20;
 export async function why(given: WhyOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const path = bundleOrNewest(given.bundle, 'reports', out);
   const bundle = readBundle(path);
-  const system = systemOf(bundle.plan.system);
+  const system = systemOf(bundle.plan);
   const runPlan = cutOffAt(lastMsOf(given.forMs, engine), await engine.runPlan(), 'the run of the bundle');
   const { recorded, traced } = await runForRecording(bundle.plan, runPlan);
   const { result } = recorded;
@@ -82,7 +82,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     return { ...(await investigate(failed, 'none', { runs, untilMs }))!.shown!, odds, saved, runs: runner.runs };
   };
   const jobs = given.jobs ?? jobsFor(result);
-  const { explanation, account, odds, saved, runs } = await withKnownRuns(path, system.id, engine, inquire, jobs);
+  const { explanation, account, odds, saved, runs } = await withKnownRuns(path, bundle.plan, engine, inquire, jobs);
   if (saved !== null && parted.length === 0) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, account, engine);
@@ -107,11 +107,11 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
 }
 
 /** An operator's steps go on after a turn, and need the faults of their incident. */
-const hasTurns = (plan: RunPlan): boolean => systemOf(plan.system).hasWorkload === true && plan.operator === null;
+const hasTurns = (plan: RunPlan): boolean => systemOf(plan).hasWorkload === true && plan.operator === null;
 
 function search(recorded: Recorded, finding: Finding, runner: Runner, enoughMs: number): Promise<Odds> {
   const { plan } = recorded.result;
-  if (!hasTurns(plan)) return findOdds(systemOf(plan.system), recorded, finding, runner, enoughMs);
+  if (!hasTurns(plan)) return findOdds(systemOf(plan), recorded, finding, runner, enoughMs);
   const bootUs = recorded.records.find(({ event }) => event?.type === 'origin')?.atUs ?? 0;
   return findNoReturn(plan, finding, bootUs, runner);
 }

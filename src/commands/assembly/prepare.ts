@@ -4,16 +4,19 @@ import { z } from 'zod';
 import { type KnownSystem, knownSystem, tellWorkersOf } from '../../campaign/workers/known-systems.ts';
 import type { System } from '../../engine/system.ts';
 import type { BaselineUse } from '../../engine/systems/defined.ts';
+import { valuesText } from '../../plan/chosen-values.ts';
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
 import { CLUSTER_INCIDENTS } from '../../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
 import { OF_JOURNEYS, wholeParts } from '../../replicated/run/whole-parts.ts';
 import { withScenarios } from '../../runbooks/system.ts';
+import { clusterDefinitionsOf, isVarying } from '../../system/definition/clusters.ts';
+import type { GivenDefinition } from '../../system/definition/defined.ts';
 import { checkForm } from '../../system/definition/form.ts';
 import { partsOf } from '../../system/definition/hosts.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { declareTextsOf } from '../../system/definition/secrets.ts';
-import { requireUsedSettings } from '../../system/definition/settings.ts';
+import { placeOf, requireUsedSettings } from '../../system/definition/settings.ts';
 import { withStartup } from '../../system/definition/startup-form.ts';
 import { Build } from '../../system/prepare/inputs.ts';
 import { requireCurrentNode } from '../../system/prepare/node-version.ts';
@@ -21,28 +24,49 @@ import { NOTHING_LEARNED, type Parts, runnableOf, systemOf, withProcessRules } f
 import { SavedDisks, withSavedDisks } from '../../system/prepare/saved-disks.ts';
 import { definitionWithout, orFallingBack } from '../../system/programs/fallbacks.ts';
 import { WEB_PARTS } from '../../web/parts.ts';
+import { systemOfClusters } from './clusters.ts';
 import { baselineOf } from './kept-baseline.ts';
 import { canSkipFirstRun, hasRealAdapter, withRealAdapter } from './known.ts';
+
+/** The system of what `defineSystem` was given, which may be several clusters. */
+export async function prepareDefinition(name: string, given: GivenDefinition, use: BaselineUse): Promise<System> {
+  if (!isVarying(given)) return preparePrograms(name, given, use);
+  const definitions = clusterDefinitionsOf(given);
+  const isOutlineEnough = use === 'none' || knownSystem(name) !== undefined;
+  const outline = (definition: SystemDefinition): Promise<System> => preparePrograms(name, definition, 'none');
+  const whole = (definition: SystemDefinition): Promise<System> => preparePrograms(name, definition, use);
+  return systemOfClusters(definitions, { outline, ...(!isOutlineEnough && { whole }), isEager: use === 'fresh' });
+}
+
+/** Each cluster has saved disks of its own. */
+const keyOf = (name: string, definition: SystemDefinition): string =>
+  [name, valuesText(placeOf(Object(definition))?.values ?? {})].join(' ').trim();
+
+/** A worker may be older than the preparation of its plan's cluster. It then sets up that cluster's disks by itself. */
+const knownOf = (name: string, definition: SystemDefinition): KnownSystem | undefined =>
+  knownSystem(keyOf(name, definition)) ?? knownSystem(name);
 
 /** A system that is `known` makes no run without faults, and so can only run given plans. */
 export function preparePrograms(
   name: string,
   given: SystemDefinition,
   use: BaselineUse = 'fresh',
-  known: KnownSystem | undefined = knownSystem(name),
+  known: KnownSystem | undefined = knownOf(name, given),
 ): Promise<System> {
   const whole = withStartup(given);
   declareTextsOf(name, whole);
   if (known !== undefined || use === 'none')
     return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none', new SavedDisks(known?.disks));
-  tellWorkersOf(name, undefined);
+  const key = keyOf(name, given);
+  tellWorkersOf(key, undefined);
   return onFittingRuntime(whole, (fitting) =>
     orFallingBack(
       async () => {
         const disks = new SavedDisks();
         const system = await prepare(name, fitting, use, disks);
-        if (canSkipFirstRun(fitting))
-          tellWorkersOf(name, { hasRealAdapter: hasRealAdapter(fitting), disks: disks.key });
+        const shown = canSkipFirstRun(fitting) ? { hasRealAdapter: hasRealAdapter(fitting) } : undefined;
+        tellWorkersOf(name, shown);
+        tellWorkersOf(key, shown && { ...shown, disks: disks.key });
         return system;
       },
       (reason) => prepare(name, definitionWithout(fitting, reason), 'fresh', new SavedDisks()),

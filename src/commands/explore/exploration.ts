@@ -8,6 +8,7 @@ import { keyText } from '../../campaign/known-failures/failure-key.ts';
 import { CampaignOrder, type Slot } from '../../campaign/order.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/search/coordinator.ts';
 import { deriversOf } from '../../campaign/search/derivers.ts';
+import { sourcesOf } from '../../campaign/search/lanes.ts';
 import { Search } from '../../campaign/search/search.ts';
 import { repeatedFirstRun } from '../../campaign/settle/first-run.ts';
 import { type Settled, settle } from '../../campaign/settle/settle.ts';
@@ -17,6 +18,7 @@ import { GRACE_MS } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
+import { prepareSeeds } from '../../engine/systems/of-plan.ts';
 import { isDebugged } from '../../plan/debugged.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -260,12 +262,13 @@ class Exploration {
       }
     };
     if (this.mustStop) return;
+    if (isReplay) await prepareSeeds(system, firstSeed, firstSeed + seeds - 1);
     // A run in this process cannot be ended, so its result is still taken.
     this.watcher.signal?.addEventListener('abort', () => engine.rangesMax > 1 && stop.abort());
     if (typeof count === 'number') engine.start(Math.min(count, seeds), config);
     const coordinator = new Coordinator({
       ...{ id: 0, name: system.id, engine, accepted: this.accepted, endsMs: this.endsMs },
-      search: new Search(order, planOf, isReplay ? [] : deriversOf(system)),
+      search: new Search(order, planOf, isReplay ? [] : sourcesOf(system, deriversOf)),
       plans: { strategy: DEFAULT_STRATEGY, unrestricted: false },
       signal: stop.signal,
       isOver: () => this.isLate || (tally.seeds > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs)),
@@ -293,6 +296,8 @@ class Exploration {
     const { tally, budget } = this;
     // Once a search without a last seed goes around a failure, a range of seeds no longer gives the same runs.
     this.isOwnOrder ||= budget.seeds === Infinity && result.plan.avoids !== undefined;
+    // Clusters take their seeds at their own pace.
+    this.isOwnOrder ||= this.system.clusters !== undefined;
     const range = this.isOwnOrder ? {} : { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.seeds - 1}` };
     const source = derived ? range : { seed };
     if (result.verdict === 'failed') await this.findings.add(result, source, this.all);

@@ -153,7 +153,7 @@ async function explained(
   const { traced, account, finding, explanation } = shown;
   const bytes = traced && account && recordingOf(traced, { account, output: outputOf(system, traced.recorded) });
   saved.write({ ...smallest, findings: [finding, ...smallest.findings] }, account, bytes);
-  if (saved.bundle !== null) keepKnownRuns(saved.bundle, system.id, runs.knownRuns);
+  if (saved.bundle !== null) keepKnownRuns(saved.bundle, result.plan, runs.knownRuns);
   const [before, after] = [result.plan.faults.length, smallest.plan.faults.length];
   const lines = [
     trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,

@@ -1,8 +1,10 @@
 /** The failures that one exploration has met. Each part of the search hands its failed runs to `add`. */
+
 import { acceptanceOf } from '../../campaign/known-failures/acceptance.ts';
 import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import { failuresOf, type KeyedFailure, keyText } from '../../campaign/known-failures/failure-key.ts';
 import type { System } from '../../engine/system.ts';
+import { inClusterOf } from '../../engine/systems/of-plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { FoundFailure } from '../../system/results.ts';
 import type { FindingsOptions, Source } from './failure.ts';
@@ -35,7 +37,8 @@ export class Findings {
    * that is done for each new failure of the run, and each explanation is printed when it is ready.
    */
   async add(result: RunResult, source: Source, all: boolean): Promise<void> {
-    const failures = failuresOf(this.system, result);
+    const system = inClusterOf(this.system, result.plan);
+    const failures = failuresOf(system, result);
     this.doubt ??= acceptanceOf(this.accepted.inForce, failures).why;
     // The run without faults is none of the runs that are counted, so it only adds what is new.
     const isKnown = (each: KeyedFailure): boolean => this.found.has(keyText(each.key)) || !!this.accepted.entryOf(each);
@@ -54,7 +57,7 @@ export class Findings {
       const beganMs = performance.now();
       const { explainFailure } = await import('./failure.ts');
       const taken = this.list.map(({ bundle }) => bundle);
-      const found = await explainFailure(this.system, { result, failure, source, taken }, this.options);
+      const found = await explainFailure(system, { result, failure, source, taken }, this.options);
       this.found.set(name, found);
       if (all) this.options.watcher.tell(`${found.message}\n`);
       this.spentMs += performance.now() - beganMs;

@@ -2,6 +2,7 @@ import { cutOffAt } from '../../campaign/time-limit.ts';
 import type { System } from '../../engine/system.ts';
 import { prepared } from '../../engine/systems/defined.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
+import { inClusterOf, prepareSeeds } from '../../engine/systems/of-plan.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -37,7 +38,8 @@ export function runHere(
   );
 }
 
-export function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
+export async function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
+  await prepareSeeds(system, seed);
   return runHere(system, planOfSeed(system, seed), recording);
 }
 
@@ -53,7 +55,7 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
     hash: result.traceHash,
     unsupported: uses.list,
     caveats: [...uses.caveats],
-    story: storyLines(system, result.plan, records).join('\n'),
+    story: storyLines(inClusterOf(system, result.plan), result.plan, records).join('\n'),
     logs: (host) => subject.evidence.logs(subject.evidence.machine(host).id),
   };
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { readConfig } from '../../campaign/config.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { definitionOf } from '../../system/definition/defined.ts';
+import { givenDefinitionOf } from '../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../system/definition/definition.ts';
 
 /** Which corpus files `testCorpus` runs, and how. */
@@ -55,7 +55,7 @@ async function requireExported(system: DefinedSystem): Promise<void> {
   const config = configOf(system)!;
   // A test runner may have loaded the config in its own way, which gives equal systems but not the same ones.
   const isEqual = (other: DefinedSystem): boolean =>
-    other === system || JSON.stringify(definitionOf(other)) === JSON.stringify(definitionOf(system));
+    other === system || JSON.stringify(givenDefinitionOf(other)) === JSON.stringify(givenDefinitionOf(system));
   if (!(await readConfig(config)).some(isEqual))
     throw new UserError(
       `testCorpus: ${config} does not export this system`,

@@ -86,7 +86,7 @@ async function shrinkOne(row: RunRow, allowedMs: number, setting: HandOver): Pro
   const handed = { ...sent, shrunk, bundle: { ...bundleOf(run.result, versions), account } };
   store.setExplained(id, row.index, handed);
   const path = bundles.keep(handed, recordingIn({ recording }));
-  if (path !== null) keepKnownRuns(path, run.result.plan.system, knownRuns);
+  if (path !== null) keepKnownRuns(path, run.result.plan, knownRuns);
 }
 
 function joined(first: Shrinkage | undefined, further: Shrinkage | undefined): Shrinkage | undefined {

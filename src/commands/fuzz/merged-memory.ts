@@ -1,17 +1,17 @@
 /** One table of targets for the next night, from those of all shards. */
 import type { MemoryRow } from '../../campaign/storage/database/rows.ts';
-import { type Memory, SORTS, type Sort } from '../../faults/search/targets.ts';
+import type { Memory } from '../../faults/search/targets.ts';
 
 export const memoryIn = (json: string): Memory => JSON.parse(json).targets ?? {};
 
-type Table = NonNullable<Memory[Sort]>;
+type Table = NonNullable<Memory[string]>;
 
 const EMPTY: Table = { targets: [], runs: [] };
 
 /** Takes the shards by their numbers. */
 export function mergedMemory(rows: readonly MemoryRow[]): MemoryRow {
   const shards = rows.map(({ atStart, atEnd }) => ({ start: memoryIn(atStart), end: memoryIn(atEnd) }));
-  const tables = SORTS.filter((sort) => shards.some(({ end }) => end[sort])).map((sort) => [
+  const tables = [...new Set(shards.flatMap(({ end }) => Object.keys(end)))].map((sort) => [
     sort,
     mergedTable(shards.map(({ start, end }) => ({ start: start[sort] ?? EMPTY, end: end[sort] ?? EMPTY }))),
   ]);

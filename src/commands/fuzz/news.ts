@@ -174,6 +174,6 @@ export class FuzzNews implements FailureNews {
   }
 
   private isOpen(result: RunResult): boolean {
-    return !isExpected(result) && !this.setting.accepted.coversAll(failuresOf(systemOf(result.plan.system), result));
+    return !isExpected(result) && !this.setting.accepted.coversAll(failuresOf(systemOf(result.plan), result));
   }
 }

@@ -1,4 +1,5 @@
 import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
+import { sourcesOf } from '../../campaign/search/lanes.ts';
 import { Search } from '../../campaign/search/search.ts';
 import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { DEFAULT_STRATEGY, refuseMissingStrategy, strategyOf } from '../../campaign/strategy.ts';
@@ -20,27 +21,34 @@ export function beginSearch(
   const system = systemOf(spec.system);
   if (spec.variants.includes('swarm')) refuseMissingStrategy(strategy, system);
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
-  const derivers = strategy === DEFAULT_STRATEGY ? deriversOf(system) : deriversOfStrategy(system, strategy);
-  const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
-  const search = new Search(order, planOf, derivers, { window: spec.window, runsMax });
-  const digest = system.planningDigest;
-  if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
   const isDefault = strategy === DEFAULT_STRATEGY;
+  const sources = sourcesOf(system, (each) => (isDefault ? deriversOf(each) : deriversOfStrategy(each, strategy)));
+  const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
+  const search = new Search(order, planOf, sources, { window: spec.window, runsMax });
+  const digest = system.planningDigest;
+  if (digest === undefined || !search.learns || unrestricted) return { search, remember: () => search.finish() };
   // Marks are places in the code, which the next build may not have.
   const sorts: Sort[] = ['crash point', 'circumstance', 'levels', 'request', 'sleep', 'message point'];
   // With those of earlier campaigns, their source would take runs from a campaign that has few.
   if (!isDefault || (spec.runs ?? Infinity) > RARE_AFTER_RUNS) sorts.push('rare step');
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
-  for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
-  const runs = memory['crash point']?.runs.length ?? 0;
+  const tables = [...search.targets].flatMap(([cluster, targets]) =>
+    sorts.map((sort) => ({ sort, targets, name: cluster === '' ? sort : `${sort} with ${cluster}` })),
+  );
+  let runs = 0;
+  for (const { sort, targets, name } of tables) {
+    const table = memory[name];
+    if (table !== undefined) targets.recall(sort, table);
+    if (sort === 'crash point') runs += table?.runs.length ?? 0;
+  }
   if (runs > 0 && isDefault)
     say(
       `the search goes on from ${countText(runs, 'run')} of earlier campaigns, but counts only its own runs and crash points`,
     );
   const remember = (): void => {
     search.finish();
-    const targets = Object.fromEntries(sorts.map((sort) => [sort, search.targets.memory(sort)]));
-    store.endMemory(id, JSON.stringify({ targets: { ...memory, ...targets } }));
+    const learned = Object.fromEntries(tables.map(({ sort, targets, name }) => [name, targets.memory(sort)]));
+    store.endMemory(id, JSON.stringify({ targets: { ...memory, ...learned } }));
   };
   return { search, remember };
 }

@@ -148,12 +148,12 @@ const hasFailedFast = ({ options, news }: Session): boolean =>
 /** Seeds of a range run ahead of the window, and a model's search widens its window within seconds. */
 function windowAdvice(
   { record: { spec } }: OpenCampaign,
-  { derivers, window }: Search,
+  { learns, window }: Search,
   workers: number,
 ): string | undefined {
   const wider = widerWindow(window, workers);
   const runsAhead = spec.seedTo >= 0 && spec.runs === undefined;
-  if (wider === undefined || derivers.length === 0 || runsAhead || isBuiltIn(spec.system)) return undefined;
+  if (wider === undefined || !learns || runsAhead || isBuiltIn(spec.system)) return undefined;
   const remedy = window < (spec.window ?? 0) ? 'more --runs' : `--window ${wider}`;
   return `only ${window} of ${workers} workers will be busy at first; begin a campaign with ${remedy} to use more`;
 }

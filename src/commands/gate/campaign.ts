@@ -197,7 +197,7 @@ export class GateCampaign {
       this.say(
         `the search will take ${durationText(timeUs)}, or as long as ${TIMED_SEEDS_MIN} seeds need, and then finish the runs that it has begun`,
       );
-    const window = this.searches.find(({ search }) => search.derivers.length > 0)?.search.window;
+    const window = this.searches.find(({ search }) => search.learns)?.search.window;
     const wider = window && workers.name === 'local' && widerWindow(window, this.stream.workers);
     if (wider)
       this.say(

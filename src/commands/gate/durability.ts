@@ -6,7 +6,7 @@ const OF_QUORUM: readonly string[] = ['all-replicas', 'majority', 'half'];
 
 /** A power loss in this plan still ends the programs, but leaves what they have written. The disks of models have no such setting. */
 export function keepingWrites(plan: RunPlan): RunPlan {
-  if (systemOf(plan.system).settings?.['unsynced'] === undefined) return plan;
+  if (systemOf(plan).settings?.['unsynced'] === undefined) return plan;
   return { ...plan, settings: { ...plan.settings, unsynced: 'kept' } };
 }
 

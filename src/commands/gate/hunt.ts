@@ -73,7 +73,7 @@ export async function* canaryRuns(
 /** The failures of a run that are not accepted. */
 export function openFailures(result: RunResult, { acceptedFailures }: GateWork): KeyedFailure[] {
   if (result.verdict !== 'failed') return [];
-  return failuresOf(systemOf(result.plan.system), result).filter(
+  return failuresOf(systemOf(result.plan), result).filter(
     (each) => !acceptedFailures.some((entry) => accepts(entry, each)),
   );
 }

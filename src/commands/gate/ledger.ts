@@ -44,7 +44,7 @@ const BUNDLES_MAX = 20;
 /** Whether `firedrill run` makes a plan from the names in it: `run swarm` knows only the default strategy. */
 function isNamed(plan: RunPlan): boolean {
   if (plan.settings?.['release'] !== undefined || keepsWrites(plan)) return false;
-  return plan.variant !== 'swarm' || planText(plan) === planText(planOfSeed(systemOf(plan.system), plan.seed));
+  return plan.variant !== 'swarm' || planText(plan) === planText(planOfSeed(systemOf(plan), plan.seed));
 }
 
 /** Reads the runs of a gate into its totals, its report and the evidence for its rules, and saves their bundles. */
@@ -147,7 +147,7 @@ export class GateLedger {
 
   private withFailures(gated: GatedRun): GatedRun {
     if (gated.run.verdict !== 'failed' || this.acceptedFailures.length === 0) return gated;
-    const failures = failuresOf(systemOf(gated.result.plan.system), gated.result);
+    const failures = failuresOf(systemOf(gated.result.plan), gated.result);
     return failures.length === 0 ? gated : { ...gated, run: { ...gated.run, failures } };
   }
 

@@ -5,6 +5,8 @@ import { differingCallLines } from '../../campaign/settle/differing-call.ts';
 import { type ConfirmedRun, confirmedEnd } from '../../campaign/settle/settle.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
+import { addedSystemOf } from '../../engine/systems/known.ts';
+import type { ChosenValues } from '../../plan/chosen-values.ts';
 import { readFacts } from '../../plan/finding-facts.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -51,6 +53,24 @@ export function requiredGroups({ scenarios }: GatePolicy, source: ScenarioSource
 }
 
 /**
+ * The seeds of a standard incident take the clusters in turn. The first is always the config's first, and the others begin at
+ * `shift`, so that incidents with few seeds meet different ones. A user's scenario may name hosts, so it keeps its cluster.
+ */
+function clustersOfIncident(
+  id: string,
+  source: ScenarioSource,
+  shift: number,
+): (index: number) => ChosenValues | undefined {
+  const entry = source.list().find((each) => each.id === id && each.file === undefined);
+  const [, ...others] = (entry && addedSystemOf(entry.system)?.clusters?.all) ?? [];
+  const fitting = others.filter(({ system }) => system.own?.replicated?.unfit[id] === undefined);
+  return (index) => {
+    const turn = index % (fitting.length + 1);
+    return turn > 0 ? fitting[(shift + turn) % fitting.length]?.values : undefined;
+  };
+}
+
+/**
  * The plans of the required scenarios. A variant that fails on some seeds only also runs its pinned one. A literal variant
  * is judged by what it declares of the profile. A safe one has to pass: a known defect opens no gate without an accepted failure.
  */
@@ -60,10 +80,11 @@ export function scenarioPlans(
   count: number,
   source: ScenarioSource,
 ): RunPlan[] {
-  return groups.flatMap(({ scenario, variant, profile }) => {
+  return groups.flatMap(({ scenario, variant, profile }, place) => {
+    const valuesAt = clustersOfIncident(scenario, source, from + place);
     const there = source.expectedIn?.(scenario, variant as Variant, profile);
     const planOf = (seed: number): RunPlan => {
-      const plan = source.plan(scenario, variant as Variant, seed);
+      const plan = source.plan(scenario, variant as Variant, seed, valuesAt(seed - from));
       if (plan.profile === profile) return plan;
       return { ...plan, profile, ...(variant === 'literal' && there !== undefined && { expectedFailure: there }) };
     };

@@ -2,11 +2,13 @@
 
 import { CampaignOrder, type Slot } from '../../campaign/order.ts';
 import { deriversOfStrategy } from '../../campaign/search/derivers.ts';
+import { sourcesOf } from '../../campaign/search/lanes.ts';
 import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { DEFAULT_STRATEGY, strategyOf } from '../../campaign/strategy.ts';
 import { randomId } from '../../cluster/registry/random-id.ts';
+import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
@@ -64,8 +66,9 @@ function plansOf({ config }: SearchSetting['work'], system: System, strategy: st
 export function searchOf(work: SearchSetting['work'], shard: Shard, system: System, strategy: string): Search {
   const random = work.policy.random!;
   const runsMax = runsOfShard(random, shard);
-  const derivers = (strategy === DEFAULT_STRATEGY ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
-  const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && derivers.length > 0;
+  const deriversOf = (each: System): Deriver[] =>
+    strategy === DEFAULT_STRATEGY ? (each.derivers?.() ?? []) : deriversOfStrategy(each, strategy);
+  const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && deriversOf(system).length > 0;
   const seeds = random.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
   const order = new CampaignOrder(
     [{ scenario: randomId(system.id), variant: 'swarm' }],
@@ -73,7 +76,7 @@ export function searchOf(work: SearchSetting['work'], shard: Shard, system: Syst
     work.from + seeds - 1,
     shard,
   );
-  return new Search(order, plansOf(work, system, strategy), derivers, {
+  return new Search(order, plansOf(work, system, strategy), sourcesOf(system, deriversOf), {
     window: windowOf(random, shard.count),
     runsMax,
     goesAround: false,

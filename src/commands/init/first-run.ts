@@ -5,7 +5,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { ignoreUserError, isUserError } from '../../plan/user-error.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { explanation } from '../../report/findings.ts';
-import { definitionOf } from '../../system/definition/defined.ts';
+import { definitionOf } from '../../system/definition/clusters.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { isServerPart } from '../../system/definition/servers.ts';
 import { excerptOf } from '../../system/explain/excerpt.ts';

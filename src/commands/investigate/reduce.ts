@@ -41,7 +41,7 @@ function namedIn({ failed: { named, recording, system }, finding }: Inquiry): re
 }
 
 /** Whether the depth `cut` applies. */
-const canBeCut = (plan: RunPlan): boolean => isShrinkable(plan) && systemOf(plan.system).hasWorkload === true;
+const canBeCut = (plan: RunPlan): boolean => isShrinkable(plan) && systemOf(plan).hasWorkload === true;
 
 async function cutShort(inquiry: Inquiry, waitUs?: number): Promise<Reduced> {
   const { result } = inquiry.failed.first;

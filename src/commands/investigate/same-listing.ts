@@ -25,7 +25,7 @@ export async function listingOf(original: RunResult): Promise<Listing> {
     result.verdict === 'failed' &&
     nameOf(opened(result)) === nameOf(named) &&
     areOneStep(stepOf(opened(result)), stepOf(named)) &&
-    !accepted.coversAll(failuresOf(systemOf(result.plan.system), result));
+    !accepted.coversAll(failuresOf(systemOf(result.plan), result));
   return { named, isSame };
 }
 

@@ -110,9 +110,9 @@ export async function bundleModel(
     traced.watched !== undefined
       ? { run, ...(await recordedDetail(path, bundle, traced, context, rerun)) }
       : checkedDetail(traced, run, context.engine);
-  const model = withExcerpts(await assembly.model(parts, detailOf), systemOf(bundle.plan.system));
+  const model = withExcerpts(await assembly.model(parts, detailOf), systemOf(bundle.plan));
   const explanation = model.signatures[0]?.detail?.explanation;
-  const listings = listingsOf(systemOf(bundle.plan.system), traced.recorded, explanation);
+  const listings = listingsOf(systemOf(bundle.plan), traced.recorded, explanation);
   return { ...model, ...(listings && { listings }) };
 }
 

@@ -321,7 +321,7 @@ function unexplainedText(
 ): string {
   const lack = `The campaign has not explained the failure ${hash.slice(0, 8)}`;
   const forAll = `${commandFor('report', db, firedrill)} --rerun`;
-  if (findSystem(plan.system) === undefined) return `${lack}, and that needs the config and the programs: ${forAll}`;
+  if (findSystem(plan) === undefined) return `${lack}, and that needs the config and the programs: ${forAll}`;
   const command =
     isRecorded(plan) && existsSync(bundle) ? `${commandFor('replay', bundle, firedrill)} --record` : forAll;
   return `${lack}. This command adds its steps: ${command}`;

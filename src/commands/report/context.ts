@@ -3,6 +3,7 @@ import { firedrill, type Project, projectOf, storedVariables } from '../../campa
 import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
+import { type Naming, settingWords } from '../../plan/chosen-values.ts';
 import { type LiteralFinding, STANDINGS } from '../../plan/classified.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ALL_CLASSES } from '../../report/class-sums.ts';
@@ -125,11 +126,13 @@ export class ScenarioSums {
 
 /** The line that makes a run of a scenario again; one of the user's own among `entries` goes by its path. */
 export function againOf(
-  { scenario, variant, profile, seed }: Pick<RunPlan, 'scenario' | 'variant' | 'profile' | 'seed'>,
+  { scenario, variant, profile, seed, cluster }: Pick<RunPlan, 'scenario' | 'variant' | 'profile' | 'seed'> & Naming,
   entries?: ReportContext['entries'],
   command = firedrill(),
 ): string {
   const named = variant === 'swarm' ? '' : ` --variant ${variant}`;
   const other = profile === 'intended' ? '' : ` --profile ${profile}`;
-  return `${command} run ${targetWords(entries?.get(scenario)?.file ?? scenario)}${named}${other} --seed ${seed}`;
+  // A seed of the search has only one cluster.
+  const values = variant === 'swarm' ? '' : settingWords(cluster?.chosen);
+  return `${command} run ${targetWords(entries?.get(scenario)?.file ?? scenario)}${named}${other}${values} --seed ${seed}`;
 }

@@ -1,7 +1,8 @@
 /** The command lines and settings in a bug report. No stored file has them, so they come from the project as it is now. */
+
 import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
-import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Launch } from '../../engine/system.ts';
+import { addedSystemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { shellWord } from '../../plan/shell-word.ts';
@@ -53,7 +54,7 @@ export function withLaunches(model: ReportModel, path: string | undefined): Repo
   if (listings === undefined || model.signatures.length === 0) return model;
   const content = path === undefined ? {} : readIntact(path).content;
   const plan = content['plan'] as RunPlan | undefined;
-  const system = addedSystems().find(({ id }) => id === plan?.system);
+  const system = plan && addedSystemOf(plan);
   const launches = unlessUserError(() => system?.launches?.(plan!), undefined);
   if (launches === undefined) return { ...model, problems: [...problems, GONE] };
   const own = maskedData(listingsOf(launches)).filter(({ lines }) => lines.length > 0);

@@ -13,11 +13,11 @@ import type { Engine } from './engine.ts';
 export async function checkedDetail(traced: TracedRun, run: ReportRun, engine: Engine): Promise<ReportDetail> {
   const { plan, traceHash } = traced.result;
   const odds = savedOdds(run.bundle, traceHash);
-  const explanation = await explainChecked(systemOf(plan.system), traced.recorded, await engine.runPlan(), odds);
+  const explanation = await explainChecked(systemOf(plan), traced.recorded, await engine.runPlan(), odds);
   return { run, ...detailOf(traced, explanation) };
 }
 
 export function detailOf(traced: TracedRun, explanation: Explanation | null): Omit<ReportDetail, 'run'> {
-  const system = systemOf(traced.result.plan.system);
+  const system = systemOf(traced.result.plan);
   return detailWithoutRun(traced, explanation, showsOutputFirst(system) ? outputOf(system, traced.recorded) : []);
 }

@@ -41,11 +41,11 @@ export function engineWith(
     beganMs: performance.now(),
     worker,
     watchdogMs: WATCHDOG_MS,
-    source: async () =>
-      (await import('../../scenarios/selection/own-scenarios.ts')).ownScenarios(
-        await shelf(),
-        places.folder !== undefined,
-      ),
+    async source() {
+      const { ownScenarios, prepareClustersOf } = await import('../../scenarios/selection/own-scenarios.ts');
+      await prepareClustersOf(await shelf(), places.named);
+      return ownScenarios(await shelf(), places.folder !== undefined);
+    },
     pages: async () => (await import('../../report/scenarios/pages.ts')).ownPages(await shelf()),
     runPlan: async () => (await import('../../scenarios/selection/run-any.ts')).runPlan,
     entropy: () => randomInt(SEED_MAX + 1),

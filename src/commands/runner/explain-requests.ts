@@ -67,7 +67,7 @@ export class ExplainRequests {
   }
 
   within({ plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>, allowedMs: number): ExplainRequest {
-    const { digest, environment, heads, firstRun } = systemOf(plan.system);
+    const { digest, environment, heads, firstRun } = systemOf(plan);
     const shown = {
       ...(digest && { digest }),
       ...(environment && { environment }),

@@ -42,7 +42,7 @@ export async function recordingFor(
 ): Promise<Uint8Array | undefined> {
   if (traced?.watched === undefined || account === undefined) return undefined;
   const { plan } = traced.result;
-  const output = outputOf(systemOf(plan.system), traced.recorded);
+  const output = outputOf(systemOf(plan), traced.recorded);
   const entries = plan.variant === 'swarm' ? [] : (await engine.source()).list();
   const entry = entries.find(({ id }) => id === plan.scenario);
   const scenario = entry && { entry, page: (await engine.pages?.())?.page(entry.id) ?? null };
@@ -80,7 +80,7 @@ export async function explainTraced(
 }
 
 export const failedIn = (traced: TracedRun): FailedPlan => ({
-  system: systemOf(traced.result.plan.system),
+  system: systemOf(traced.result.plan),
   first: traced.recorded,
   recording: { recorded: traced.recorded, traced },
   isWatched: true,

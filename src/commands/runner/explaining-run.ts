@@ -9,7 +9,8 @@ import { workerEntry } from '../../campaign/workers/pool.ts';
 import { reportFurtherRun } from '../../campaign/workers/run-progress.ts';
 import type { ExplainRequest, RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../../engine/run.ts';
-import { addedSystems, register, systemOf } from '../../engine/systems/known.ts';
+import { systemOf } from '../../engine/systems/known.ts';
+import { preparedFor } from '../../engine/systems/of-plan.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runPlan } from '../../scenarios/selection/run-any.ts';
@@ -42,7 +43,7 @@ export async function explainingRun(
   { traceHash, versions, shown, allowedMs, endsAtMs = Infinity, cut, shrink }: ExplainRequest,
 ): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation | SentShrunk }> {
   await needSystem(plan.system);
-  register(...addedSystems().map((each) => (each.id === plan.system ? { ...each, ...shown } : each)));
+  Object.assign(await preparedFor(systemOf(plan), plan), shown);
   const file = process.env['FIREDRILL_CONFIG'];
   if (file !== undefined) setActiveConfig({ file, isFound: true });
   const untilMs = performance.now() + Math.min(allowedMs, endsAtMs - Date.now());
@@ -69,7 +70,7 @@ async function confirmingRun(
   const runs = new Runner(run);
   const startedMs = performance.now();
   const first = cut && { ...cut.first, result: { ...cut.first.result, plan } };
-  const unrecorded = first && isCostly(first.result) && { system: systemOf(plan.system), first, isWatched: true };
+  const unrecorded = first && isCostly(first.result) && { system: systemOf(plan), first, isWatched: true };
   const early = unrecorded ? await cutRun(unrecorded, { runs, untilMs: startedMs + cut!.forMs }) : undefined;
   const repeatedMs = performance.now();
   const whole = early ? undefined : await traceAgain(plan, run);
@@ -103,7 +104,7 @@ async function shrinkingRun(
 ): Promise<{ readonly result: RunResult; readonly explained?: SentShrunk }> {
   const first = given ?? (await run(plan, { recording: false, mustStop: () => performance.now() >= untilMs }));
   const isRepeated = first.result.traceHash === traceHash && first.result.verdict === 'failed';
-  const failed = { system: systemOf(plan.system), first, named: inSteps, isWatched: true };
+  const failed = { system: systemOf(plan), first, named: inSteps, isWatched: true };
   const budget = { runs: new Runner(run), untilMs, lastMs: untilMs, recordingMs };
   const investigated = isRepeated ? await investigate(failed, 'faults', budget) : null;
   if (investigated === null) return { result: first.result };

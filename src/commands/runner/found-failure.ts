@@ -24,7 +24,7 @@ const findingOf = ({ findings, property }: RunResult): Finding | undefined =>
 /** The faults that led to it are only known after a further run, so this names the violation alone. */
 export function violationSentence(result: RunResult): string {
   const finding = findingOf(result);
-  return finding === undefined ? result.property : sentenceOf(systemOf(result.plan.system), result.plan, finding);
+  return finding === undefined ? result.property : sentenceOf(systemOf(result.plan), result.plan, finding);
 }
 
 export function violationText(result: RunResult): string {

@@ -141,7 +141,7 @@ class RunsOfBuild implements KeptRuns {
 /** A worker lists those of one release, so a system with several keeps none. */
 export function keepingRuns(run: RunReading, resumes: boolean): Keeping {
   return (stem, acceptedFailures) => {
-    const system = systemOf(stem.system);
+    const system = systemOf(stem);
     const knowsConfig = Object.keys(activeConfig()?.files ?? {}).length > 0;
     if (!knowsConfig || system.own === undefined || system.own.releases.length > 1) return undefined;
     const key = keyOf(system, stem, acceptedFailures);

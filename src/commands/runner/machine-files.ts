@@ -4,7 +4,8 @@ import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import { Pack } from '../../campaign/storage/pack/pack.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
 import { fewText } from '../../plan/count-text.ts';
-import { definitionOf, folderOfDefinition } from '../../system/definition/defined.ts';
+import { definitionOf } from '../../system/definition/clusters.ts';
+import { folderOfDefinition } from '../../system/definition/defined.ts';
 import type { FileChange, PackedFiles } from '../../system/programs/from-pack.ts';
 
 const NAMED_MAX = 3;
@@ -28,7 +29,7 @@ export class MachineFiles {
 
   /** To be called before the system is prepared. */
   async compare(path: string, bundle: Partial<BundleContent>, defined: Defined, options: PackChoice): Promise<void> {
-    const definition = definitionOf(defined);
+    const definition = definitionOf(defined, bundle.plan);
     if (bundle.files === undefined || definition === undefined) return;
     const { PackedFiles } = await import('../../system/programs/from-pack.ts');
     const trees = (await import('../../campaign/storage/pack/seen-form.ts')).seenTreesOf(bundle.files, path);

@@ -5,7 +5,7 @@ import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import type { System } from '../../engine/system.ts';
 import { addedSystems, register } from '../../engine/systems/known.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import { definitionOf } from '../../system/definition/defined.ts';
+import { definitionOf } from '../../system/definition/clusters.ts';
 import { preparePrograms } from '../assembly/prepare.ts';
 import { MachineFiles } from './machine-files.ts';
 
@@ -17,7 +17,7 @@ async function systemOnPack(path: string, bundle: BundleContent, tell: Tell): Pr
   await files.compare(path, bundle, defined, { prefersOwn: false });
   if (!files.isOnPack || !files.hasOtherPrograms) return undefined;
   for (const line of files.notice(false)) tell(line);
-  return files.around(() => preparePrograms(defined.name, definitionOf(defined)!, 'kept'));
+  return files.around(() => preparePrograms(defined.name, definitionOf(defined, bundle.plan)!, 'kept'));
 }
 
 /** Returns undefined if the pack has no other programs, or if they cannot run. Only runs in this process use them. */

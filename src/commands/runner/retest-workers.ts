@@ -19,7 +19,7 @@ export async function withWorkers<Value>(
   const pool = new Pool({ jobs: setting.width, worker, watchdogMs });
   const { execute } = new Runner(async (plan, how) => (await runPlan())(plan, how), [], pool);
   const reading = async (plan: RunPlan, endsAtMs?: number) =>
-    (await pool.run([plan], endsAtMs, undefined, systemOf(plan.system).own && ''))[0]!;
+    (await pool.run([plan], endsAtMs, undefined, systemOf(plan).own && ''))[0]!;
   try {
     return await work({ ...setting, execute, keeping: keepingRuns(reading, setting.resume === true) });
   } finally {

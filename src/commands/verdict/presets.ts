@@ -8,6 +8,8 @@ export interface Preset {
   readonly demandsFaults: boolean;
   /** Whether some run must get to its last checks although failures are accepted. A policy has `waived_max` instead. */
   readonly demandsLastChecks: boolean;
+  /** Whether each cluster of the config must have been tested. Otherwise the summary only names those that were not. */
+  readonly demandsAllClusters?: true;
 }
 
 /** The clients of a test often end before the first fault of a seed. */
@@ -49,5 +51,6 @@ export function presetOfPolicy({ allow, inconclusive_max: max, faults }: PolicyK
     limits: [{ outcomes: allow, share: isPart && max > 0 ? 1 : max }],
     demandsFaults: faults === 'some',
     demandsLastChecks: false,
+    demandsAllClusters: true,
   };
 }

@@ -5,7 +5,14 @@ import { tooFrequent } from './known.ts';
 import { differingRuns, lostRuns, overLimits, refusedRuns, unexpectedFailures, unexpectedPasses } from './outcomes.ts';
 import type { Preset } from './presets.ts';
 import type { Objection, Tested } from './tested.ts';
-import { lackingChecks, unheldConditions, withoutFaults, withoutVerdict, withoutWork } from './work.ts';
+import {
+  lackingChecks,
+  unheldConditions,
+  untestedClusters,
+  withoutFaults,
+  withoutVerdict,
+  withoutWork,
+} from './work.ts';
 
 interface Rule {
   readonly exitCode: number;
@@ -48,6 +55,7 @@ const RULES = {
   'recovery-slower': { exitCode: EXIT.unexpected },
   'no-verdict': { exitCode: EXIT.inconclusive, isLast: true, check: withoutVerdict },
   'not-checked': { exitCode: EXIT.inconclusive, needsAllRuns: true, isLast: true, check: lackingChecks },
+  'cluster-not-tested': { exitCode: EXIT.inconclusive, needsAllRuns: true, isLast: true, check: untestedClusters },
   'never-held': { exitCode: EXIT.inconclusive, needsAllRuns: true, isLast: true, check: unheldConditions },
 } satisfies Record<string, Rule>;
 

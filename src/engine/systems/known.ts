@@ -2,8 +2,13 @@
 
 import type { FaultKind } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
+import type { Naming } from '../../plan/chosen-values.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { System } from '../system.ts';
+import { inClusterOf } from './of-plan.ts';
+
+/** The id of a system, or a plan. A plan finds the system of its own cluster, where the config has several. */
+type Wanted = string | (Pick<RunPlan, 'system'> & Naming);
 
 const offered = new Map<string, () => System>();
 const loaded = new Map<string, System>();
@@ -44,7 +49,17 @@ export function systemIds(): string[] {
 }
 
 /** A built-in system, which is loaded if need be, or one of the user's config. */
-export function findSystem(id: string): System | undefined {
+export function findSystem(wanted: Wanted): System | undefined {
+  return lookUp(wanted, registered);
+}
+
+function lookUp(wanted: Wanted, find: (id: string) => System | undefined): System | undefined {
+  if (typeof wanted === 'string') return find(wanted);
+  const system = find(wanted.system);
+  return system && inClusterOf(system, wanted);
+}
+
+function registered(id: string): System | undefined {
   const load = offered.get(id);
   if (load === undefined) return added.find((system) => system.id === id);
   if (!loaded.has(id)) loaded.set(id, load());
@@ -52,12 +67,18 @@ export function findSystem(id: string): System | undefined {
 }
 
 /** Also finds the system that a test has defined without a config. */
-export function findAnySystem(id: string): System | undefined {
-  return findSystem(id) ?? lent.get(id);
+export function findAnySystem(wanted: Wanted): System | undefined {
+  return lookUp(wanted, (id) => registered(id) ?? lent.get(id));
 }
 
-export function systemOf(id: string): System {
-  const found = findAnySystem(id);
+/** The user's system that has made this plan. Undefined for a built-in one. */
+export function addedSystemOf(wanted: Wanted): System | undefined {
+  return lookUp(wanted, (id) => added.find((system) => system.id === id));
+}
+
+export function systemOf(wanted: Wanted): System {
+  const found = findAnySystem(wanted);
+  const id = typeof wanted === 'string' ? wanted : wanted.system;
   if (found === undefined) throw new Error(`no system ${id}; src/cluster/registry/registry.ts lists all`);
   return found;
 }
@@ -77,5 +98,5 @@ export function askSystems<Answer>(ask: (system: System) => Answer | undefined):
 }
 
 /** The kind of fault with this name, in the system of a plan. */
-export const kindIn = ({ system }: Pick<RunPlan, 'system'>, name: string): FaultKind | null =>
-  faultKind(name, systemOf(system).faults);
+export const kindIn = (plan: Exclude<Wanted, string>, name: string): FaultKind | null =>
+  faultKind(name, systemOf(plan).faults);

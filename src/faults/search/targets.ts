@@ -15,7 +15,7 @@ import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
 /** A circumstance is a crash point together with what came before it, such as a kill. */
-export const SORTS = [
+const SORTS = [
   'crash point',
   'circumstance',
   'mark',
@@ -82,8 +82,8 @@ export class Target {
   }
 }
 
-/** What a campaign hands on to the next, for each sort. */
-export type Memory = Partial<Record<Sort, SortMemory>>;
+/** What a campaign hands on to the next, for each sort and cluster. */
+export type Memory = Partial<Record<string, SortMemory>>;
 
 interface SortMemory {
   readonly targets: readonly (readonly [key: string, tries: number, age: number])[];

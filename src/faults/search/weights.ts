@@ -51,6 +51,9 @@ export const RARE_AFTER_RUNS = 40;
 /** With `--strategy rare-steps` the seeds only learn the steps. */
 export const OF_RARE_STEPS: Share = { weight: 8 * SEED_WEIGHT, from: 2, every: 1 };
 
+/** The failed run without faults of a further cluster comes before its other runs. */
+export const OF_FAILED_BASELINES: Share = { weight: 1, from: 0, every: 1, leads: 1 };
+
 export const OF_RETRIES: Share = { weight: Infinity, from: 12, every: 12 };
 export const AFTER_LAST_SEED: Share = { weight: Infinity, from: Infinity, every: 1 };
 

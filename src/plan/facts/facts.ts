@@ -118,6 +118,9 @@ export interface Fact {
   idleChecks: OfCheck & { readonly why: string };
   /** The kinds of faults that the definition lets a search inject. */
   allowedFaults: { readonly kinds: readonly string[] };
+  /** The values that the config lists for one of its `settings`, and the value of this run. */
+  listedValues: { readonly setting: string; readonly values: readonly string[] };
+  chosenValues: { readonly setting: string; readonly value: string };
   /** What firedrill has added to the command of a JVM, and why one has no class archive. Both are words for the user. */
   jvms: { readonly sentence: string };
   missingArchives: { readonly reason: string };

@@ -81,6 +81,15 @@ export const FORMS: { readonly [Kind in FactKind]: Form<Fact[Kind]> } = {
     write: ({ kinds }) => kinds.join(' '),
     read: (rest) => ({ kinds: rest.split(' ') }),
   },
+  listedValues: {
+    start: 'work:listed ',
+    write: ({ setting, values }) => [setting, ...values].join('\t'),
+    read(rest) {
+      const [setting = '', ...values] = rest.split('\t');
+      return { setting, values };
+    },
+  },
+  chosenValues: joined('work:chosen ', ['setting', 'value'], '\t'),
   jvms: joined('jvm:', ['sentence']),
   missingArchives: joined('jvm-no-archive:', ['reason']),
   // These names also begin like those of caveats. A name belongs to the first kind that fits.

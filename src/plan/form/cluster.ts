@@ -47,6 +47,8 @@ export const cluster = z.strictObject({
   restartDelayUs: us,
   /** Given in scenarios of a user's system, which has more hosts there: spare ones, the operator's and Prometheus's. */
   operated: z.literal(true).exactOptional(),
+  /** Given where a user's config has several clusters: the values of the settings that its key `cluster` reads. */
+  chosen: z.record(z.string(), z.string()).exactOptional(),
   /** Given in clusters with standbys. */
   standbys: standbys.exactOptional(),
 });

@@ -24,6 +24,8 @@ const NAMES = setOf(
   // The facts that consist of such names.
   'sites passedPoints hitPoints hitSends syncSites sleeps rareSteps backgroundSteps stepFaults overlaps risks',
   'openRounds possibleLevels levels comparisons dueChecks idleChecks server',
+  // The values of settings, as plans have them.
+  'listedValues chosenValues settingValues',
 );
 
 /** These have nothing but a program's text. */

@@ -12,7 +12,7 @@ import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
-import { firstSettings } from '../../system/definition/settings.ts';
+import { oftenOnFirstSettings } from '../../system/definition/settings.ts';
 import { isStorageFault } from '../../system/definition/storage-faults.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
 import { traitsOf } from '../../system/faults/traits.ts';
@@ -89,7 +89,6 @@ export class KindRuns implements Deriver {
     const { definition, baseline } = ground;
     const { valueBytesMax } = definition.workload!;
     const settings = {
-      ...firstSettings(definition),
       [ACTION_TIMEOUT]: actionTimeoutMs,
       ...(valueBytesMax > 0 && { valueBytes: valueBytesMax }),
     };
@@ -100,7 +99,7 @@ export class KindRuns implements Deriver {
       const script = new FaultScript<string>(stream(blank.seed, KINDS));
       for (const [turn, kind] of all.entries()) this.write(script, kind, moves.after((turn + 1) * TURN_US), turn);
       const whole = moves.withTime({ ...blank, faults: script.faults, rarities: true, settings });
-      return forCluster({ plan: whole, unaimed: new Set() }, definition, baseline);
+      return forCluster({ plan: oftenOnFirstSettings(whole, definition), unaimed: new Set() }, definition, baseline);
     };
     return { name: KINDS, share: 0, isLong: true, plan };
   }

@@ -1,12 +1,14 @@
 /** Finds out what the runs of a known failure share, so that later runs can leave that out. */
+
 import type { Lesson } from '../../engine/deriver.ts';
 import { ANY_SITE, keysOfPoint, LAST_RESTART_KEY } from '../../plan/avoided.ts';
+import { CHOSEN } from '../../plan/chosen-values.ts';
 import { POINT_FAULTS, type PointFault, pointsOf } from '../../plan/crash-points.ts';
 import { MESSAGE_FAULTS, type MessageFault } from '../../plan/message-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { keysOf, PLAIN, roundsIn } from '../../plan/rounds.ts';
 import { masked } from '../../plan/secrets/masking.ts';
-import { CHOSEN, type Choice } from '../../system/definition/settings.ts';
+import type { Choice } from '../../system/definition/settings.ts';
 
 export type Avoided = NonNullable<RunPlan['avoids']>[number];
 

@@ -2,7 +2,7 @@
 import { inLine } from '../../faults/script.ts';
 import { SECOND } from '../../sim/time.ts';
 import { REMOVE } from '../../system/definition/hosts.ts';
-import { firstSettings } from '../../system/definition/settings.ts';
+import { oftenOnFirstSettings } from '../../system/definition/settings.ts';
 import type { Script } from '../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../system/planner/strategy.ts';
 import { action, BURSTING, CATCHING_UP, ELECTING, RESTARTING, SYNCING } from './activities.ts';
@@ -21,15 +21,15 @@ export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[]
     const isHeavy = mixture.loads?.includes('heavy');
     const settings = {
       [ACTION_TIMEOUT]: repertoire.actionTimeoutMs,
-      // A dear run must not be wasted on settings with which the system takes no snapshot.
-      ...((isHeavy || name === 'series') && firstSettings(definition)),
       // The wait for a catch-up must not be taken for the end of the faults.
       ...(isHeavy && mixture.meetings > 1 && { [CALM]: 3 * SECOND }),
       // On ext4 a rename stays unsynced for longer than on XFS, so a run passes more crash points.
       ...(name === 'series' && !('fileSystem' in definition) && { fileSystem: 'ext4' }),
     };
     const write = (script: Script): void => writeMeetings(script, repertoire, mixture);
-    return repertoire.moves.strategy(name, 0, write, settings);
+    const strategy = repertoire.moves.strategy(name, 0, write, settings);
+    const plan: Strategy['plan'] = (blank, turn) => oftenOnFirstSettings(strategy.plan(blank, turn), definition);
+    return isHeavy || name === 'series' ? { ...strategy, plan } : strategy;
   });
 }
 

@@ -1,13 +1,14 @@
 /** The source of the runs that aim faults at rare steps. A few of its runs learn the steps, and the others arm only the chosen ones. */
+
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import type { Targets } from '../../faults/search/targets.ts';
 import { OF_CLUSTERS, OF_RARE_STEPS, RARE_AFTER_RUNS, type Share } from '../../faults/search/weights.ts';
+import { CHOSEN } from '../../plan/chosen-values.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { KnownSteps, RARE_STEPS, type RareStep, type Reaction, sightingsIn, stepKey } from '../../plan/rare-steps.ts';
 import { type Choices, type Levels, PLAIN } from '../../plan/rounds.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { type Stream, stream } from '../../sim/random.ts';
-import { CHOSEN } from '../../system/definition/settings.ts';
 import type { PlanOf, Strategy } from '../../system/planner/strategy.ts';
 import { ROUNDS, type RoundPlans } from './round-runs.ts';
 

@@ -20,7 +20,7 @@ import { countsAsTried } from '../../plan/tried.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
-import { firstSettings } from '../../system/definition/settings.ts';
+import { oftenOnFirstSettings } from '../../system/definition/settings.ts';
 import { allowedBy } from '../../system/faults/traits.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
@@ -123,9 +123,10 @@ export class RoundPlans {
       const rounds = given ?? this.choose(new CoveringArray(), draw, targets);
       const faults = rounds.map((levels, at) => this.faultOf(levels, at, draw));
       const messageTries = Object.fromEntries(targets.all('message point').map(({ key, tries }) => [key, tries]));
-      const settings = this.settings(draw);
+      const { moves, ground } = this.repertoire;
+      const settings = { ...oftenOnFirstSettings(blank, ground.definition, draw).settings, ...this.settings(draw) };
       const choosing = faults.some(hitsMessages) && { messageTries };
-      return this.repertoire.moves.withTime({ ...blank, faults, rarities: true, settings, ...choosing });
+      return moves.withTime({ ...blank, faults, rarities: true, settings, ...choosing });
     };
     return { name: STRATEGY, share: 0, isLong: true, plan };
   }
@@ -225,8 +226,6 @@ export class RoundPlans {
     const { ground, hasFiles, actionTimeoutMs } = this.repertoire;
     const workload = ground.definition.workload!;
     return {
-      // Users list first the values with which the system takes snapshots soon.
-      ...(draw.chance(3, 4) && firstSettings(ground.definition)),
       ...(hasFiles && draw.chance(2, 3) && { unsynced: 'lost' }),
       clients: clientNames(workload).length,
       // An adapter may first ask the node that is away.

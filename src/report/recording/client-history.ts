@@ -33,7 +33,7 @@ function endingOf({ isOk, isProgress, isUnknown }: OutcomeEvent): Ending {
 }
 
 function contradictionIn(recorded: Recorded): (OperationEvent & { readonly atUs: number })[] {
-  const system = systemOf(recorded.result.plan.system);
+  const system = systemOf(recorded.result.plan);
   const finding = mainFinding(system, recorded.result);
   const events = (finding && system.narrator?.contradiction?.(failedRun(system, recorded, finding))) ?? [];
   return events.map((event) => {
@@ -45,7 +45,7 @@ function contradictionIn(recorded: Recorded): (OperationEvent & { readonly atUs:
 /** In the order of their calls. Polls and actions say nothing about the service, so they count only in a contradiction. */
 export function operationsOf(recorded: Recorded): ClientOperation[] {
   const { plan } = recorded.result;
-  if (!systemOf(plan.system).hasWorkload) return [];
+  if (!systemOf(plan).hasWorkload) return [];
   const nameOf = hostNames(plan);
   const all = recorded.records.flatMap(({ event, host, atUs, text }): ClientOperation[] => {
     if (event?.type !== 'outcome' || event.op === 'action' || isOfWatch(event)) return [];

@@ -23,7 +23,7 @@ export function detailWithoutRun(
   explanation: Explanation | null,
   output: readonly OutputLine[],
 ): Omit<ReportDetail, 'run'> {
-  const system = systemOf(result.plan.system);
+  const system = systemOf(result.plan);
   const reported = mainFinding(system, result);
   const atUs = reported?.atUs ?? result.virtualUs;
   const steps = explanation?.steps ?? [];

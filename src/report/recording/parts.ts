@@ -7,7 +7,7 @@ import type { RecordedParts } from '../tui/recording/layout.ts';
 /** What a recording of a run has to show. It holds on to nothing of the run's world. */
 export function partsOf(engine: Engine): RecordedParts {
   const { plan, subject } = engine;
-  const system = systemOf(plan.system);
+  const system = systemOf(plan);
   const hosts = system.hosts(plan);
   const servers = hosts.flatMap(({ role }, host) => (role === 'replica' || role === 'standby' ? [host] : []));
   return {

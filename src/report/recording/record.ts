@@ -38,7 +38,7 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
   // The screen lists the faults of the plan, and this run has chosen some of them on its way.
   if (result.plan.faults.some((fault, at) => fault.kind !== plan.faults[at]?.kind))
     return recordRun(result.plan, runPlan, given);
-  const [system, odds] = [systemOf(plan.system), savedOdds(bundle, result.traceHash)];
+  const [system, odds] = [systemOf(plan), savedOdds(bundle, result.traceHash)];
   const explained = explain ? await explain(system, recorded, runPlan, odds) : explainRun(system, recorded, odds);
   recorder.end();
   const { layout, writer } = recorder.made;
@@ -57,7 +57,7 @@ export function factsOf(plan: RunPlan, recorder: Recorder, recorded: Recorded, t
   const rows = rowsOfKind(recorder.made.writer.chunks, kindNumber('finding'));
   return {
     title,
-    showsOutputFirst: showsOutputFirst(systemOf(plan.system)),
+    showsOutputFirst: showsOutputFirst(systemOf(plan)),
     faults: withHitHosts(plan.faults, recorded),
     alerts: plan.alerts?.rules ?? [],
     findings: recorder.findings.map((finding, index) => ({ ...finding, row: rows[index] ?? finding.row })),

@@ -37,7 +37,7 @@ export function recordingOf(traced: TracedRun, { account, output, scenario }: Su
   const { result, recorded, watched, trace } = traced;
   if (watched === undefined) return undefined;
   const { plan, ...said } = result;
-  const system = systemOf(plan.system);
+  const system = systemOf(plan);
   const { output: _lastLines, ...explained } = account;
   const summary: SavedSummary = {
     account: explained,

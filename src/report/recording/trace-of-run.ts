@@ -112,7 +112,7 @@ function traceModel(
   heads?: Heads,
 ): TraceModel {
   const { plan, virtualUs, events } = result;
-  const isReplicated = systemOf(plan.system).narrator?.isReplicated === true;
+  const isReplicated = systemOf(plan).narrator?.isReplicated === true;
   const nameOf = hostNames(plan);
   const lives = records.filter(({ kind }) => kind === RECORD.start || kind === RECORD.crash);
   const { messages, messageOf } = traceMessages(records);
@@ -131,9 +131,7 @@ function traceModel(
       records,
       stateSpans(states, virtualUs, heads)
         .filter(({ kind }) => kind === 'down' || isReplicated)
-        .flatMap((span) =>
-          span.kind === 'down' && showsOutputFirst(systemOf(plan.system)) ? byLife(span, lives) : span,
-        ),
+        .flatMap((span) => (span.kind === 'down' && showsOutputFirst(systemOf(plan)) ? byLife(span, lives) : span)),
     ),
     servers: isReplicated ? 'replicas' : 'services',
     ...(heads && { heads }),
@@ -145,7 +143,7 @@ function traceModel(
 
 function hostsOf(plan: RunPlan, entries: readonly TraceEntry[]): TraceHost[] {
   const most = entries.reduce((highest, { host }) => Math.max(highest, host), serverHosts(plan).length - 1);
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   return hosts.slice(0, most + 1).map((entry, host) => ({ host, ...entry }));
 }
 
@@ -187,7 +185,7 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     const end = moments.slice(place).find((each) => each.label === label && each.phase === 'ends');
     // A crash is over when its process runs again, and no fault without an end outlasts the end of all faults.
     const isOver = fault?.kind === 'process.crash' || atUs <= healedUs;
-    const kind = faultKind(fault?.kind ?? '', systemOf(plan.system).faults);
+    const kind = faultKind(fault?.kind ?? '', systemOf(plan).faults);
     const isLasting = (!isOver && kind?.lasts === 'lasting') || (fault?.durationUs ?? 0) > 0;
     const toUs = end?.atUs ?? (isLasting && !kind?.restarts ? virtualUs : atUs);
     const host = hosts.length === 1 ? hosts[0]! : -1;
@@ -245,6 +243,6 @@ function byLife(span: TraceSpan, lives: readonly TraceRecord[]): TraceSpan[] {
 
 /** Hosts whose logs are compared. */
 export function serverHosts(plan: RunPlan): number[] {
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   return hosts.flatMap(({ role }, host) => (role === 'replica' || role === 'standby' ? [host] : []));
 }

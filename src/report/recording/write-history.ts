@@ -17,7 +17,7 @@ export async function runAndWriteHistory(
   runPlan: RunPlanFunction,
   options: RunOptions,
 ): Promise<RunOutcome> {
-  const history = systemOf(plan.system).history?.();
+  const history = systemOf(plan).history?.();
   if (history === undefined) throw new UserError(`system ${plan.system} keeps no history`, 'leave out --history');
   const outcome = await runPlan(plan, { ...options, observer: history.observer });
   if (outcome.wasRepeated) return runAndWriteHistory(path, plan, runPlan, options);

@@ -1,14 +1,18 @@
 /** The rows and the reasons of a verdict, as parts of a screen. */
 import type { ReportRow } from '../report-row.ts';
-import { command, type Part, row } from './parts.ts';
+import { command, type Part, row, table } from './parts.ts';
 
 /** These say what was done. All others limit what that means, and get room first. */
-const OF_WORK = ['Tested', 'Work', 'Checked', 'Data'];
+const OF_WORK = ['Tested', 'Settings', 'Work', 'Checked', 'Data'];
+
+/** More clusters share their lines, so that the screen keeps room for a failure. */
+const CLUSTER_LINES_MAX = 6;
 
 export function rowParts(rows: readonly ReportRow[]): Part[] {
-  return rows.flatMap(({ label, items }) =>
-    row(label === 'Work' ? '' : label, items, { rank: OF_WORK.includes(label) ? 'rest' : 'limit' }),
-  );
+  return rows.flatMap(({ label, items }) => {
+    if (label === 'Clusters' && items.length <= CLUSTER_LINES_MAX) return table(label, () => items);
+    return row(label === 'Work' ? '' : label, items, { rank: OF_WORK.includes(label) ? 'rest' : 'limit' });
+  });
 }
 
 /** A row for each rule. `next` is the command with which the screen ends. */

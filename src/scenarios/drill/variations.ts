@@ -124,7 +124,7 @@ function interrupted({ step, passed, round }: Occasion): Variation[] {
 }
 
 function serversOf(plan: RunPlan): (HostEntry & { readonly host: number })[] {
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   return hosts
     .map((entry, host) => ({ ...entry, host }))
     .filter(({ role, isSpare }) => (role === 'replica' || role === 'standby') && isSpare !== true);
@@ -184,7 +184,7 @@ function faultComes(occasion: Occasion): Variation[] {
 function faultEnds(occasion: Occasion): Variation[] {
   const { plan, faultsFired } = occasion.passed;
   const lasting = plan.faults.filter(({ label, kind, endsOn }) => {
-    const isLasting = faultKind(kind, systemOf(plan.system).faults)?.lasts === 'lasting';
+    const isLasting = faultKind(kind, systemOf(plan).faults)?.lasts === 'lasting';
     return isLasting && endsOn === undefined && faultsFired.includes(label);
   });
   return turnOf(lasting, occasion.round, PER_ROUND).map(({ label }) => ({

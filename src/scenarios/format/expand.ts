@@ -1,4 +1,4 @@
-import { addedSystems, findSystem } from '../../cluster/registry/registry.ts';
+import { findSystem } from '../../cluster/registry/registry.ts';
 import { CLUSTER_DEFAULT, FAULT_PHASE_US, LIMITS_DEFAULT, WORKLOAD_DEFAULT } from '../../engine/blank-plan.ts';
 import { presentFault, presentPlan } from '../../plan/older-files/plans.ts';
 import type {
@@ -29,6 +29,7 @@ import {
 } from './defaults.ts';
 import { fittingFaults } from './fitting-faults.ts';
 import { hardwareOf } from './hardware.ts';
+import { systemOfScenario } from './named-cluster.ts';
 import { isUsers } from './own-defaults.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 import type { Range, Words } from './units.ts';
@@ -48,7 +49,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
   const chosen = scenario.variants[variant];
   if (chosen === undefined) throw new Error(`scenario ${scenario.id} has no variant ${variant}`);
   const cluster = clusterOf(scenario);
-  const { own, routineEnds } = addedSystems().find(({ id }) => id === scenario.system) ?? {};
+  const { own, routineEnds } = systemOfScenario(scenario) ?? {};
   const ofConfig = own?.settings(seed, scenario.id);
   return presentPlan({
     version: PLAN_VERSION,
@@ -66,9 +67,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),
-    faults: fittingFaults(chosen.inject ?? scenario.inject, scenario.system).map((fault) =>
-      faultOf(fault, seed, scenario),
-    ),
+    faults: fittingFaults(chosen.inject ?? scenario.inject, scenario).map((fault) => faultOf(fault, seed, scenario)),
     operator: operatorOf(scenario, chosen),
     alerts: alertsOf(chosen.signals ?? scenario.signals),
     mustReach: chosen.must_reach ?? scenario.must_reach,
@@ -180,9 +179,7 @@ export function clusterOf(scenario: Scenario): ClusterPlan {
     restart: cluster.restart ?? base.restart,
     restartDelayUs: cluster.restart_delay ?? base.restartDelayUs,
     ...standbysOf(scenario),
-    ...addedSystems()
-      .find(({ id }) => id === scenario.system)
-      ?.own?.cluster(),
+    ...systemOfScenario(scenario)?.own?.cluster(),
   };
 }
 

@@ -101,7 +101,7 @@ function extremePlans(scenario: Scenario, variant: Variant): RunPlan[] {
 
 /** Only a run shows which scripts and libraries are loaded, so without one a missing place proves nothing. */
 function sleepPlaces(plan: RunPlan): PlanMistake[] {
-  const system = findSystem(plan.system);
+  const system = findSystem(plan);
   return plan.faults.flatMap(({ kind, params }, index) => {
     const wanted = { function: String(params['function'] ?? ''), place: String(params['place'] ?? '') };
     if (kind !== THREAD_SLEEP || wanted.place === NO_PLACE || system?.firstRun === undefined) return [];
@@ -114,7 +114,7 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
   const parts = [scenario, scenario.variants.safe ?? {}, scenario.variants.literal ?? {}];
   const steps = parts.flatMap(({ prepare = [], diagnose = [], resolve = [] }) => [...prepare, ...diagnose, ...resolve]);
   const labels = parts.flatMap(({ inject = [] }) => inject.map(({ label }) => label));
-  const system = findSystem(plan.system);
+  const system = findSystem(plan);
   const families = new Map([
     ['operator', { what: 'step', names: steps.map(({ id }) => id) }],
     ['alert', { what: 'alert', names: parts.flatMap(({ signals }) => signals?.rules ?? []) }],

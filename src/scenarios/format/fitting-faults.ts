@@ -1,10 +1,10 @@
-import { addedSystems } from '../../cluster/registry/registry.ts';
 import { STRUCK_MARK } from '../../faults/triggers.ts';
-import type { ScenarioFault } from './schema.ts';
+import { systemOfScenario } from './named-cluster.ts';
+import type { Scenario, ScenarioFault } from './schema.ts';
 
 /** The faults of a scenario that apply to a system. One that waits for a fault which is left out waits for that one's turn. */
-export function fittingFaults(faults: readonly ScenarioFault[], system: string): ScenarioFault[] {
-  const cluster = addedSystems().find(({ id }) => id === system)?.own?.replicated;
+export function fittingFaults(faults: readonly ScenarioFault[], scenario: Scenario): ScenarioFault[] {
+  const cluster = systemOfScenario(scenario)?.own?.replicated;
   const fits = ({ only_with = [], nodes_min = 0 }: ScenarioFault): boolean =>
     only_with.every((kind) => cluster?.faults.includes(kind)) && nodes_min <= (cluster?.nodes.length ?? 0);
   const leftOut = faults.filter((fault) => !fits(fault));

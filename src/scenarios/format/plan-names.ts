@@ -26,7 +26,7 @@ export function requireSystem(id: string, place: string): void {
 
 /** All but marks and alerts, which depend on where the plan comes from. */
 export function nameMistakes(plan: RunPlan): PlanMistake[] {
-  const system = findSystem(plan.system);
+  const system = findSystem(plan);
   if (system === undefined)
     return [{ path: 'system', problem: notKnown('system', plan.system), remedy: missingSystemRemedy(plan.system) }];
   const hosts = system.hosts(plan);

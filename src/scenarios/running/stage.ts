@@ -47,7 +47,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   if (operations === undefined) {
     throw new UserError(`system ${plan.system} has neither metrics nor commands`, 'leave out signals and steps');
   }
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
   const files: RuleFileText[] = ruleFiles(plan.system, plan.alerts?.files, operations.rulesFolder);
   const rules: RuleSet = loadRuleSet(files, new Set(plan.alerts?.rules));

@@ -56,12 +56,7 @@ export function visit(plan: RunPlan, before: string | null): Visit {
     const remedy = steps.length === 0 ? 'leave out --before' : `use one of ${steps.map(({ id }) => id).join(', ')}`;
     throw new UserError(`${plan.scenario} has no step ${before}`, remedy);
   }
-  const engine = begin(
-    systemOf(plan.system),
-    { ...plan, operator: duty },
-    { recording: false, recordOnly: true },
-    null,
-  );
+  const engine = begin(systemOf(plan), { ...plan, operator: duty }, { recording: false, recordOnly: true }, null);
   const staged = stage(engine, null);
   const operator = staged.operator as Operator<unknown>;
   prepare(staged);

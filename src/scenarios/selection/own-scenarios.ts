@@ -1,10 +1,14 @@
 import { randomId, systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
+import { inClusterOf } from '../../engine/systems/of-plan.ts';
+import { asSettings, type ChosenValues, valuesText } from '../../plan/chosen-values.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { instructionOf, procedureOf } from '../controls/procedure.ts';
 import { expectedIn, toPlan } from '../format/expand.ts';
+import { fixedSettingsOf, systemOfScenario } from '../format/named-cluster.ts';
 import { replicatedSystem } from '../format/own-defaults.ts';
 import type { Scenario } from '../format/schema.ts';
 import { RANDOM, type ScenarioEntry, type ScenarioSource } from './scenario-source.ts';
@@ -31,16 +35,33 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);
       return shelved && expectedIn(shelved.scenario, variant, profile);
     },
-    plan: (id, variant, seed) => {
-      if (variant === 'swarm') return planOfSeed(systemOfRandomId(id) ?? systemOf(FIRST_SYSTEM_ID), seed);
+    plan: (id, variant, seed, values) => {
+      if (variant === 'swarm') return randomPlan(systemOfRandomId(id) ?? systemOf(FIRST_SYSTEM_ID), seed, values);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);
-      if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
+      if (shelved?.scenario.variants[variant] !== undefined)
+        return planOfShelved(withValues(shelved, values), variant, seed);
       throw new UserError(
         `there is no scenario ${id} with a variant ${variant}`,
         'name the folder of its file with --scenarios',
       );
     },
   };
+}
+
+function randomPlan(system: System, seed: number, values: ChosenValues | undefined): RunPlan {
+  if (values === undefined) return planOfSeed(system, seed);
+  const plan = planOfSeed(inClusterOf(system, { settings: asSettings(values) }), seed);
+  const others = Object.entries(values).filter(([name]) => plan.cluster.chosen?.[name] === undefined);
+  return { ...plan, settings: { ...plan.settings, ...asSettings(Object.fromEntries(others)) } };
+}
+
+/** A standard incident that fits the first cluster need not fit another. */
+function withValues(shelved: Shelved, values: ChosenValues | undefined): Shelved {
+  if (values === undefined) return shelved;
+  const scenario = { ...shelved.scenario, settings: { ...shelved.scenario.settings, ...asSettings(values) } };
+  const why = shelved.own ? undefined : systemOfScenario(scenario)?.own?.replicated?.unfit[scenario.id];
+  if (why === undefined) return { ...shelved, scenario };
+  throw new UserError(`${scenario.id} cannot apply with ${valuesText(values)}, because ${why}`, 'name other values');
 }
 
 function planOfShelved({ scenario, own, refusal }: Shelved, variant: Variant, seed: number): RunPlan {
@@ -68,9 +89,19 @@ function entryOf(scenario: Scenario): ScenarioEntry {
     mttrUs: recovered.within,
     mustReach,
     healsAlone: healsAlone !== undefined,
+    ...(systemOfScenario(scenario)?.clusters && { settings: fixedSettingsOf(scenario) }),
     ...(safe && hasProcedure && { procedure: procedureOf(scenario) }),
     ...(literal && {
       literal: { title: literal.title ?? title, instruction: instructionOf(scenario), grounds: literal.grounds ?? {} },
     }),
   };
+}
+
+/** A plan takes facts from the run without faults, so the clusters that the named scenarios ask for must have made that. */
+export async function prepareClustersOf({ scenarios }: Shelf, named: readonly string[] = []): Promise<void> {
+  for (const { scenario, own } of scenarios) {
+    const isWanted = own && (named.length === 0 || named.includes(scenario.id) || named.includes(own.file));
+    const system = isWanted ? systemOfScenario(scenario) : undefined;
+    await system?.clusters?.of({ settings: fixedSettingsOf(scenario) })?.prepare();
+  }
 }

@@ -1,3 +1,4 @@
+import type { ChosenValues } from '../../plan/chosen-values.ts';
 import type { Procedure } from '../../plan/classified.ts';
 import type { ExpectedFailure, RunPlan, Variant } from '../../plan/plan.ts';
 import type { Grounds } from '../format/grounds.ts';
@@ -22,6 +23,8 @@ export interface ScenarioEntry {
   readonly mustReach: readonly string[];
   /** The incident ends without its operator, so `--without resolve` must pass. */
   readonly healsAlone: boolean;
+  /** Only where its config has several clusters, one of which these may name. */
+  readonly settings?: Readonly<Record<string, string>>;
   /** Of its safe variant, and of its literal one. */
   readonly procedure?: Procedure;
   readonly literal?: { readonly title: string; readonly instruction: string; readonly grounds?: Grounds };
@@ -60,8 +63,8 @@ export interface ScenarioSource {
   readonly broken?: readonly string[];
   /** In a fixed order. */
   list(): readonly ScenarioEntry[];
-  /** Expands one scenario; throws a user's error when its file is bad. */
-  plan(id: string, variant: Variant | 'swarm', seed: number): RunPlan;
+  /** Expands one scenario; throws a user's error when its file is bad. `values` are those of a config's `settings`. */
+  plan(id: string, variant: Variant | 'swarm', seed: number, values?: ChosenValues): RunPlan;
   /** What a scenario declares of another profile than its own: null is a pass, undefined nothing. */
   expectedIn?(id: string, variant: Variant, profile: string): ExpectedFailure | null | undefined;
 }

@@ -6,6 +6,7 @@ import { checkImageKeys, IMAGE_KEYS } from './image-programs.ts';
 import { POD } from './pods.ts';
 import type { AnyProgram, Entry } from './programs.ts';
 import { isServerPart } from './servers.ts';
+import { SETTINGS } from './settings.ts';
 import { SQLITE } from './sqlite.ts';
 
 export const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
@@ -144,7 +145,7 @@ export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodT
     logLines: z.strictObject({ fatal: PATTERNS, harmless: PATTERNS, givesUp: PATTERNS, restart: PATTERNS }).partial(),
     substitutes: z.record(z.string(), ENTRY),
     unsupported: z.enum(['catchable', 'error']),
-    settings: z.record(z.string().regex(/^\w+$/), z.array(z.union([WORD, z.number()])).min(1)),
+    settings: SETTINGS,
     strictModules: z.boolean(),
     keep: z.array(z.string().min(1)),
     root: ENTRY,

@@ -241,7 +241,7 @@ export interface SystemDefinition
    * load. This saves most of a boot. Every failure and a sample of other runs are checked by a replay that keeps nothing.
    */
   readonly keep?: readonly string[];
-  /** Values for each `{{name}}` in commands, arguments, variables and `files`. A seed chooses one, and other runs take the first. */
+  /** Values for each `{{name}}` in commands, arguments, variables and `files`. A seed chooses one, and scenarios take the first. */
   readonly settings?: Readonly<Record<string, readonly (string | number)[]>>;
   /** Rejects the module forms that only tsx and bundlers accept, as Node does. By default they run, with a notice. */
   readonly strictModules?: boolean;
@@ -331,4 +331,16 @@ export interface OperationsDefinition {
   readonly pauseMs?: number;
   /** Checks the end of a scenario, in the place of the system's `atEnd`. */
   atEnd?(outcome: SystemOutcome): unknown;
+}
+
+/** A definition of several clusters, such as one for each number of voters. */
+export interface VaryingDefinition<
+  Settings extends NonNullable<SystemDefinition['settings']> = NonNullable<SystemDefinition['settings']>,
+> extends Partial<SystemDefinition> {
+  readonly settings: Settings;
+  /**
+   * Gets one value of each setting, and returns the keys that depend on them, such as `services` and `workload`. Each
+   * combination of the settings that it reads is a cluster of its own. A search takes the clusters in turn.
+   */
+  cluster(values: { readonly [Name in keyof Settings]: Settings[Name][number] }): Partial<SystemDefinition>;
 }

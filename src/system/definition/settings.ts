@@ -2,22 +2,50 @@
 
 import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { asSettings, CHOSEN, type ChosenValues, CLUSTERS, valuesIn, valuesText } from '../../plan/chosen-values.ts';
+import type { FactLog } from '../../plan/facts/fact-log.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isOwnWord } from '../../plan/publishing/own-words.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { firstItem } from '../../sim/invariant.ts';
 import { stream } from '../../sim/random.ts';
 import type { Definition } from './definition.ts';
 
-/** Keeps the user's names apart from firedrill's own settings. */
-export const CHOSEN = 'chosen.';
+export type Value = string | number;
+export type Lists = Readonly<Record<string, readonly Value[]>>;
 
-type Values = readonly (string | number)[];
+const VALUE = z.union([z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL'), z.number()]);
+export const SETTINGS = z.record(z.string().regex(/^\w+$/), z.array(VALUE).min(1));
+
+/** Which of a config's clusters a definition is. */
+interface Place {
+  readonly values: ChosenValues;
+  /** Of all clusters, as in `voters=5`. */
+  readonly names: readonly string[];
+}
+
+/** Copies of a definition keep it. */
+const PLACE = Symbol.for('firedrill.cluster');
+
+export const asOneOf = <Given extends object>(definition: Given, place: Place): Given => ({
+  ...definition,
+  [PLACE]: place,
+});
+
+export const placeOf = (definition: object): Place | undefined => Reflect.get(definition, PLACE);
+
+/** To be spread into the `cluster` of each plan. */
+export function chosenOf(definition: object): Pick<RunPlan['cluster'], 'chosen'> {
+  const place = placeOf(definition);
+  return place === undefined ? {} : { chosen: place.values };
+}
 
 const REFERENCE = /^<value \d+, ([\da-f]{4})>$/;
 /** Enough to tell the values of a list apart, and too little to confirm a guess. */
 const digestOf = (value: string | number): string => hash('sha256', `${value}`).slice(0, 4);
 
-const listsOf = (definition: object): Record<string, Values> => Reflect.get(definition, 'settings') ?? {};
+const listsOf = (definition: object): Lists => Reflect.get(definition, 'settings') ?? {};
 
 /** A round number with its unit, or up to three usual words such as `read-index`. */
 export const isChoice = (value: string): boolean =>
@@ -26,15 +54,17 @@ export const isChoice = (value: string): boolean =>
     value.split(/[-_.]/).every((word) => !/\d{4}/.test(word) && isOwnWord(word)));
 
 /** Plans are published, so a plan only refers to a value that may be a secret. */
-function plannedValues(definition: object): [name: string, values: string[]][] {
-  return Object.entries(listsOf(definition)).map(([name, values]) => [
-    name,
-    values.map((value) =>
-      typeof value === 'number' || isChoice(value)
-        ? String(value)
-        : `<value ${values.indexOf(value) + 1}, ${digestOf(value)}>`,
-    ),
-  ]);
+export function plannedValue(listed: readonly Value[] | undefined, value: Value): string {
+  if (typeof value === 'number' || isChoice(value)) return String(value);
+  return `<value ${(listed ?? []).indexOf(value) + 1}, ${digestOf(value)}>`;
+}
+
+/** Without the settings that shape the cluster, which no seed of that cluster may change. */
+export function plannedValues(definition: object): [name: string, values: string[]][] {
+  const fixed = placeOf(definition)?.values ?? {};
+  return Object.entries(listsOf(definition))
+    .filter(([name]) => !Object.hasOwn(fixed, name))
+    .map(([name, values]) => [name, values.map((value) => plannedValue(values, value))]);
 }
 
 /** The digest finds the value even after the list was reordered. */
@@ -57,6 +87,32 @@ function choose(definition: object, pick: (values: string[], name: string) => st
 }
 
 export const firstSettings = (definition: object): Record<string, string> => choose(definition, ([first]) => first!);
+
+/**
+ * For the plans that are aimed at snapshots. Users list first the values with which the system takes one soon, so half of
+ * these plans get all of those. The others leave the choice to their seed, so that every value meets every kind of plan.
+ */
+export function oftenOnFirstSettings(
+  plan: RunPlan,
+  definition: object,
+  draw = stream(plan.seed, 'first settings'),
+): RunPlan {
+  const isFirst = draw.chance(1, 2);
+  return isFirst ? { ...plan, settings: { ...firstSettings(definition), ...plan.settings } } : plan;
+}
+
+/** Notes which values this run has, and which the config lists, so that a summary can name those that no run had. */
+export function accountForSettings(facts: FactLog, definition: object, plan: RunPlan): void {
+  const note = (setting: string, values: readonly string[], value: string): void => {
+    if (values.length < 2) return;
+    facts.note('listedValues', { setting, values });
+    facts.note('chosenValues', { setting, value });
+  };
+  const [place, chosen] = [placeOf(definition), valuesIn(plan)];
+  if (place !== undefined) note(CLUSTERS, place.names, valuesText(place.values));
+  for (const [name, values] of plannedValues(definition))
+    note(name, [...new Set(values)], chosen[name] ?? firstItem(values));
+}
 
 export interface Choice {
   /** Its name among the settings of a plan. */
@@ -88,7 +144,7 @@ export function withSettings<Texts extends object>(
   plan: Pick<RunPlan, 'settings'>,
 ): Texts {
   if (!('settings' in definition)) return texts;
-  const values = { ...usualSettings(definition), ...plan.settings };
+  const values = { ...usualSettings(definition), ...plan.settings, ...asSettings(placeOf(definition)?.values ?? {}) };
   // Other braces stay, because a program may have templates of its own.
   const filled = (text: string): string =>
     text.replace(/\{\{(\w+)\}\}/g, (whole, name) =>
@@ -108,10 +164,11 @@ export function requireUsedSettings(
   if (definition.settings === undefined) return;
   const files = programs.flatMap(({ given }) => given.map(([, content]) => Buffer.from(content)));
   const texts = [JSON.stringify(definition), ...files];
-  const unused = Object.keys(definition.settings).find((name) => !texts.some((text) => text.includes(`{{${name}}}`)));
+  const isUsed = (name: string): boolean => texts.some((text) => text.includes(`{{${name}}}`));
+  const unused = plannedValues(definition).find(([name]) => !isUsed(name))?.[0];
   if (unused !== undefined)
     throw new UserError(
       `defineSystem: settings: nothing uses ${unused}`,
-      `write {{${unused}}} in a command, an argument, a variable or one of \`files\``,
+      `write {{${unused}}} in a command, an argument, a variable or one of \`files\`, or read it in \`cluster\``,
     );
 }

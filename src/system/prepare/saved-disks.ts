@@ -2,9 +2,11 @@
  * Lets runs start from the disks of a cluster that was set up once. The processes are not copied: they start as after a
  * crash. The disks are those of the run without faults, just before its clients start.
  */
+
 import type { DisksKey } from '../../campaign/workers/known-systems.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
+import { CHOSEN } from '../../plan/chosen-values.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import { makesFirstBoot, makesFirstBootInIncident } from '../../plan/first-boot.ts';
 import { INCIDENTS } from '../../plan/incident-names.ts';
@@ -14,7 +16,7 @@ import { MS } from '../../sim/time.ts';
 import { restoreDisk, type Saved, saveDisk } from '../boot/disk-image.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { isServerPart } from '../definition/servers.ts';
-import { CHOSEN, firstSettings } from '../definition/settings.ts';
+import { firstSettings } from '../definition/settings.ts';
 import { SETUP_HOST } from '../definition/startup.ts';
 import type { ProgramsSubject } from '../run/programs-subject.ts';
 import type { Build } from './inputs.ts';

@@ -7,6 +7,7 @@ import { runRandom } from '../../engine/random-run.ts';
 import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
+import { preparedFor } from '../../engine/systems/of-plan.ts';
 import { runToEnd } from '../../engine/systems/run-to-end.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -16,7 +17,7 @@ import { resolved } from '../definition/defaults.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
-import { usualSettings } from '../definition/settings.ts';
+import { chosenOf, plannedValues, usualSettings } from '../definition/settings.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
 import { narratorWith } from '../explain/narrator.ts';
 import type { Traffic } from '../planner/aimed.ts';
@@ -39,8 +40,9 @@ export const FIRST_SEED = Symbol('first seed');
 type Watched = { readonly watcher?: { built(engine: Engine): void } };
 
 /** Runs a plan of this system, although other tests of the process may have one of the same name. */
-export async function runOn(system: System, plan: RunPlan, options: RunOptions & Watched) {
-  lend(system);
+export async function runOn(given: System, plan: RunPlan, options: RunOptions & Watched) {
+  const system = await preparedFor(given, plan);
+  lend(given);
   const { outcome, subject } = await runToEnd(system, options, (how, onBuilt) =>
     runSystem(system, plan, how, (engine) => {
       if (onBuilt) onBuilt(engine);
@@ -82,7 +84,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
   const clientCount = names.length - replicaCount;
   const learned = baseline?.routineEnds && { routineEnds: baseline.routineEnds };
   const blank = (seed: number): RunPlan => ({
-    ...blankPlan(id, seed, { replicaCount, clientCount }),
+    ...blankPlan(id, seed, { replicaCount, clientCount, ...chosenOf(definition) }),
     limits: LIMITS,
     startWallMs: startMsOf(definition),
     ...learned,
@@ -97,6 +99,7 @@ export function blankSystem({ id, definition, build, replication }: Runnable, ba
     hasWorkload: definition.workload !== undefined,
     durationMs: resolved(definition).durationMs,
     settings: { ...usualSettings(definition), ...PLANNER_SETTINGS },
+    listedValues: Object.fromEntries(plannedValues(definition)),
     zones: [DATA_ZONE],
     history: () => historyOf(definition.workload),
     guards: [],

@@ -8,6 +8,7 @@ import type { Server } from '../../programs/servers/server.ts';
 import type { Resolved } from '../definition/defaults.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../definition/definition.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
+import { accountForSettings } from '../definition/settings.ts';
 import type { Baseline } from '../planner/draw.ts';
 import { wantedOf } from '../planner/server-choices.ts';
 import type { PhasedSubject } from './phases.ts';
@@ -34,6 +35,7 @@ export function accountForSystem(subject: PhasedSubject): void {
   if (definition.requireWork === false) checks.leftOut('other', 'the check for work', 'requireWork is false');
   if (definition.writesNeedQuorum === false) checks.leftOut('other', WRITES_NEED_QUORUM, 'writesNeedQuorum is false');
   accountForFaults(subject);
+  accountForSettings(factsIn(world), definition, subject.engine.plan);
 }
 
 function accountForFaults({ world, definition: { faults, workload } }: PhasedSubject): void {

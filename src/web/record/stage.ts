@@ -9,7 +9,7 @@ import { readConfig } from '../../campaign/config.ts';
 import { succeeds } from '../../plan/attempt.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { definitionOf } from '../../system/definition/defined.ts';
+import { definitionOf } from '../../system/definition/clusters.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type OpenSystem, openSystem } from '../init/play.ts';
 import type { Files } from './files.ts';

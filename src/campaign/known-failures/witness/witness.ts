@@ -1,5 +1,7 @@
 /** Finds the witness of a failure, or checks the one that the user names, and measures how often runs have both. */
+
 import { systemOf } from '../../../engine/systems/known.ts';
+import { preparedFor } from '../../../engine/systems/of-plan.ts';
 import { countText } from '../../../plan/count-text.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import type { FailureRate } from '../../../plan/outcome.ts';
@@ -43,7 +45,7 @@ export interface NoWitness {
 }
 
 const failuresIn = (result: RunResult): KeyedFailure[] =>
-  result.verdict === 'failed' ? failuresOf(systemOf(result.plan.system), result) : [];
+  result.verdict === 'failed' ? failuresOf(systemOf(result.plan), result) : [];
 
 const hasFailure = (key: FailureKey, result: RunResult): boolean =>
   failuresIn(result).some((failure) => accepts(key, failure));
@@ -80,7 +82,7 @@ async function commonSigns(failed: RunResult, failure: KeyedFailure, sampling: S
 async function measuredRuns({ plan }: RunResult, sampling: Sampling) {
   const runs = sampling.runner.runs ?? SEARCH_RUNS;
   sampling.runner.say?.(`making a search of ${countText(runs, 'run')}, to compare with the passing ones`);
-  const searched = await searchedRuns(systemOf(plan.system), runs, sampling);
+  const searched = await searchedRuns(await preparedFor(systemOf(plan), plan), runs, sampling);
   const passing = searched
     .filter(({ verdict }) => verdict === 'passed')
     .map(({ facts }): RunSigns => new Set(facts?.signs?.map(({ signDigest }) => signDigest)));

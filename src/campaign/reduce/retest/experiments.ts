@@ -93,7 +93,7 @@ function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
   const steps = plan.faults.filter(({ params }) => awaitedPlace(params) !== '');
   if (steps.length > 0) return steps.slice(-1).map(triggerName);
   // A fix that adds a sync renames the sites of a Node program, and only a measurement can find them again.
-  if (systemOf(plan.system).environment === undefined) return [];
+  if (systemOf(plan).environment === undefined) return [];
   const hits = hitsInOrder(plan.faults);
   return hits.slice(-1).map(triggerName);
 }

@@ -19,7 +19,7 @@ export function withoutIdleWork(failed: RunResult): RunPlan | undefined {
   if (plan.variant !== 'swarm' || calmUs === 0 || plan.settings?.['leastWorkMs'] || new Parts(failed).count > 0)
     return undefined;
   const neededMs = Math.ceil((Math.max(0, ...plan.faults.map(earliestEndOf)) + calmUs) / MS);
-  const { durationMs = 0 } = systemOf(plan.system);
+  const { durationMs = 0 } = systemOf(plan);
   if (neededMs > SHARE_MAX * durationMs) return undefined;
   return { ...plan, settings: { ...plan.settings, leastWorkMs: neededMs } };
 }

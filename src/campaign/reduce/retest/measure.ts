@@ -226,7 +226,7 @@ export async function measure(
   const fired = failures.map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
   // Failing runs end early. Only the run without faults has passed the sites of the last restart and its checks.
-  const seen = sitesIn([systemOf(plan.system).firstRun ?? {}, failed, ...results.values()]);
+  const seen = sitesIn([systemOf(plan).firstRun ?? {}, failed, ...results.values()]);
   const sites = Object.keys(seen).length > 0 ? seen : undefined;
   const code = codeOf(plan, failures, [failed, ...results.values()]);
   const measurement: Measurement = {

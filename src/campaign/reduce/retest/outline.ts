@@ -34,8 +34,8 @@ export class Outline {
   private readonly known: Partial<Record<PlaceKind, Map<string, Set<string>>>> = {};
   private loaded: readonly UserBinary[] | undefined;
 
-  constructor({ system, settings }: RunPlan, release = String(settings?.['release'] ?? '')) {
-    this.system = systemOf(system);
+  constructor(plan: RunPlan, release = String(plan.settings?.['release'] ?? '')) {
+    this.system = systemOf(plan);
     this.release = release;
   }
 

@@ -27,8 +27,8 @@ export function isRepeatable(fault: FaultPlan, plan: RunPlan): boolean {
   return isAtSite(fault) || kindIn(plan, fault.kind)?.isRepeatable === true;
 }
 
-export const nodesOf = ({ system, cluster }: RunPlan): readonly number[] =>
-  systemOf(system).own?.replicated?.nodes ?? [...Array(cluster.replicaCount).keys()];
+export const nodesOf = (plan: RunPlan): readonly number[] =>
+  systemOf(plan).own?.replicated?.nodes ?? [...Array(plan.cluster.replicaCount).keys()];
 
 export const follows = (trigger: Trigger, label: string): boolean =>
   trigger.kind === 'on' && (trigger.after === label || trigger.mark === STRUCK_MARK + label);

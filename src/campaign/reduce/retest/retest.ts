@@ -82,7 +82,7 @@ export interface Retest extends Counts, Tallied {
 /** The built-in models and Node web services run a stored plan once. */
 export function isRetested(plan: RunPlan): boolean {
   const isPlain = plan.trial === undefined && plan.expectedFailure === null && plan.mutant === null;
-  return isPlain && (systemOf(plan.system).environment !== undefined || hasWorkload(plan));
+  return isPlain && (systemOf(plan).environment !== undefined || hasWorkload(plan));
 }
 
 /** Makes the runs behind an accepted failure of this one. */

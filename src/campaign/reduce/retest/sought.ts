@@ -43,7 +43,7 @@ export function soughtOf({ property, site, args }: Finding): Sought {
 
 /** Whether faults have taken effect in this run of a workload, but none has ended a node, and no last restart has come. */
 export function isWithoutRestart({ plan, reached, facts }: RunResult): boolean {
-  const { hasWorkload, faults } = systemOf(plan.system);
+  const { hasWorkload, faults } = systemOf(plan);
   const names = reached.flatMap(([mark]) => (mark.startsWith(FAULT_MARK) ? mark.slice(FAULT_MARK.length) : []));
   const kinds = names.map((name) => faultKind(name, faults));
   const sparesNodes = kinds.every((kind) => kind !== null && !kind.stops && !kind.restarts);

@@ -13,7 +13,7 @@ interface Reset {
 }
 
 function resetsOf(best: Attempt): Reset[] {
-  const { faults: own } = systemOf(best.plan.system);
+  const { faults: own } = systemOf(best.plan);
   // The parameters of a hit say where its crash point is.
   const faults = begunFaults(best).filter((fault) => !isAtSite(fault));
   return faults.flatMap(({ label, kind, params }) =>

@@ -21,7 +21,7 @@ export interface CutOptions {
  */
 export async function cut(failed: RunResult, trial: Trial, options: CutOptions = {}): Promise<RunResult> {
   const { plan, property } = failed;
-  if (plan.variant !== 'swarm' || plan.isBaseline || !systemOf(plan.system).hasWorkload) return failed;
+  if (plan.variant !== 'swarm' || plan.isBaseline || !systemOf(plan).hasWorkload) return failed;
   const mayEndSooner = property === 'INV-WORKLOAD' && !plan.endsEarly;
   const ended = (mayEndSooner && (await trial({ ...plan, endsEarly: true }))) || failed;
   const cuts = cutsOf(ended, options);

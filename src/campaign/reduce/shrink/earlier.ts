@@ -80,7 +80,7 @@ function moved(plan: RunPlan, fromNth: number, by: number): RunPlan {
 /** The second word of a packet's identity is a client's request number, or an op number (or one that grows as it does). */
 function movedDecision(decision: PlanDecision, fromNth: number, by: number, plan: RunPlan): PlanDecision {
   if (decision.kind !== 'packet') return decision;
-  const ofClient = systemOf(plan.system).shrinking?.clientMessages?.includes(decision.message) === true;
+  const ofClient = systemOf(plan).shrinking?.clientMessages?.includes(decision.message) === true;
   const clients = plan.cluster.clientCount;
   const first = ofClient ? Math.floor(fromNth / clients) : fromNth;
   const less = ofClient ? Math.floor(by / clients) : by;

@@ -11,7 +11,7 @@ type Renumber = (host: number) => number;
  */
 export function withClients(plan: RunPlan, clientCount: number): RunPlan {
   const { cluster } = plan;
-  const hosts = systemOf(plan.system).hosts(plan);
+  const hosts = systemOf(plan).hosts(plan);
   const first = hosts.findIndex(({ role }) => role === 'client') + clientCount;
   const removed = cluster.clientCount - clientCount;
   const renumber = (host: number): number => (host < first ? host : host < first + removed ? -1 : host - removed);

@@ -57,7 +57,7 @@ async function fewerClients(search: Search): Promise<void> {
 /** The first of the system's tighter plans that fails alike. */
 export async function tighten(search: Search): Promise<void> {
   const { plan } = search.best;
-  for (const tighter of systemOf(plan.system).shrinking?.tighter?.(plan) ?? []) {
+  for (const tighter of systemOf(plan).shrinking?.tighter?.(plan) ?? []) {
     if (await search.simplify(tighter)) return;
   }
 }
@@ -65,7 +65,7 @@ export async function tighten(search: Search): Promise<void> {
 /** Fewer replicas (R26, 4), with the decisions that remain or with none. */
 export async function reduceReplicas(search: Search): Promise<void> {
   const { plan } = search.best;
-  for (const kept of systemOf(plan.system).shrinking?.fewerReplicas?.(plan) ?? []) {
+  for (const kept of systemOf(plan).shrinking?.fewerReplicas?.(plan) ?? []) {
     const smaller = withReplicas(plan, kept);
     if (await search.improve(smaller)) return;
     if (smaller.decisions?.length && (await search.improve({ ...smaller, decisions: [] }))) return;

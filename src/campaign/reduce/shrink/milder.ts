@@ -35,7 +35,7 @@ function milderThan(fault: FaultPlan): FaultPlan[] {
 
 /** A bug that any restart shows must not be explained by a torn write. This is for users' clusters and Linux programs. */
 export async function softenFaults(search: Search): Promise<void> {
-  const { own, hasWorkload, environment } = systemOf(search.best.plan.system);
+  const { own, hasWorkload, environment } = systemOf(search.best.plan);
   if (own === undefined || !(hasWorkload || environment)) return;
   for (const given of search.best.plan.faults) {
     for (const milder of milderThan(given)) {

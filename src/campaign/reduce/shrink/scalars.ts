@@ -173,5 +173,5 @@ function calmLoad(plan: RunPlan): RunPlan {
 }
 
 function calmCluster(plan: RunPlan): RunPlan {
-  return systemOf(plan.system).shrinking?.calmer?.(plan) ?? plan;
+  return systemOf(plan).shrinking?.calmer?.(plan) ?? plan;
 }

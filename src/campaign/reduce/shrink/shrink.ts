@@ -102,7 +102,7 @@ const SEEDS_MANY = 30;
 export async function shrink(plan: RunPlan, runner: Runner, options: ShrinkOptions): Promise<Shrunk | null> {
   const how = { recording: false, recordDecisions: true };
   const whole = options.whole ?? (await runner.run(plan, how));
-  const main = mainFinding(systemOf(plan.system), whole.result);
+  const main = mainFinding(systemOf(plan), whole.result);
   const failure = options.failure ?? (main && failureAt(main));
   if (failure === undefined) return null;
   const isEnough = options.hasSlowRuns && whole.decisions !== undefined;
@@ -140,7 +140,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   if (options.enough !== undefined && options.enough.length < plan.faults.length)
     await search.improve({ ...plan, faults: options.enough });
   await cutFirst(search, options.named);
-  const isCluster = options.hasSlowRuns || systemOf(plan.system).hasWorkload;
+  const isCluster = options.hasSlowRuns || systemOf(plan).hasWorkload;
   if (isCluster) await pass('last faults', () => keepLastFaults(search));
   if (isCluster) await pass('kinds of faults', () => dropKinds(search));
   await pass('what never happened', () => dropUnfired(search));

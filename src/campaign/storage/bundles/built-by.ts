@@ -1,4 +1,5 @@
 import { addedSystems, usualSystemId } from '../../../cluster/registry/registry.ts';
+import { addedSystemOf } from '../../../engine/systems/known.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { isPlan } from '../../../plan/publishing/fields.ts';
 import { isLoader } from '../../../plan/real-files.ts';
@@ -19,8 +20,11 @@ type Written = Pick<Versions, 'firedrill'> &
  * Who ran something, as bundles and campaigns name it: the version and, as its build, a digest of the sources. Two
  * checkouts of one version may be two models. For a system of the user's, the digest of its code follows.
  */
-export function builtBy({ firedrill }: Pick<Versions, 'firedrill'>, system = usualSystemId()): string {
-  return `${firedrill}+${buildWith(firedrill, addedSystems().find(({ id }) => id === system)?.digest).build}`;
+export function builtBy(
+  { firedrill }: Pick<Versions, 'firedrill'>,
+  of: Written['plan'] | string = usualSystemId(),
+): string {
+  return `${firedrill}+${buildWith(firedrill, addedSystemOf(of)?.digest).build}`;
 }
 
 /**
@@ -28,7 +32,7 @@ export function builtBy({ firedrill }: Pick<Versions, 'firedrill'>, system = usu
  * nothing about determinism. Bundles without a build were written before there was one.
  */
 export function isOtherBuild(bundle: Written, versions: Versions): boolean {
-  const isOtherCode = bundle.firedrill !== builtBy(versions, bundle.plan?.system);
+  const isOtherCode = bundle.firedrill !== builtBy(versions, bundle.plan);
   return isOtherCode || isOtherNode(bundle, versions) || isOtherScenario(bundle);
 }
 
@@ -46,7 +50,7 @@ export function isOtherNode({ node, plan }: Written, own: Versions): boolean {
 export function serverChanges(bundle: Written, own: Versions): string[] {
   const { firedrill, plan } = bundle;
   const serversOf = (build: string) => [...build.matchAll(/\.([a-z]+)-([\d.]+)-([0-9a-f]{8})/g)];
-  const now = serversOf(builtBy(own, plan?.system));
+  const now = serversOf(builtBy(own, plan));
   return serversOf(firedrill).flatMap(([, product, version, digest], at) => {
     const [, productNow = 'no server', versionNow = '', digestNow] = now[at] ?? [];
     if (product === productNow && version === versionNow)
@@ -59,13 +63,9 @@ export function serverChanges(bundle: Written, own: Versions): string[] {
   });
 }
 
-function environmentOf(system: string | undefined): BundleContent['environment'] {
-  return addedSystems().find(({ id }) => id === system)?.environment;
-}
-
 /** A sentence for each binary, library or part of the machine that differs from those on which a bundle was written. */
 export function environmentChanges({ environment: before, plan, files }: Written): string[] {
-  const now = environmentOf(plan?.system) ?? {};
+  const now = (plan && addedSystemOf(plan)?.environment) ?? {};
   const short = (value: string): string => `${value}`.replace(/^(sha256:.{12}).*/, '$1');
   return Object.keys(before ? { ...before, ...now } : {}).flatMap((name) => {
     const [was, is] = [before![name], now[name]];
@@ -97,5 +97,5 @@ export function changedSince(bundle: Written & Versions, own: Versions, hasOther
     return 'the binaries or the machine differ, and perhaps the definition too, so this is another run';
   if (hasOtherFiles) return "a file that the bundle's run has read is not the same here";
   if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
-  return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;
+  return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan)} on ${own.node}`;
 }

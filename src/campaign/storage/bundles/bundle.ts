@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { addedSystems } from '../../../cluster/registry/registry.ts';
+import { addedSystemOf } from '../../../engine/systems/known.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { bundleExpectedForm } from '../../../plan/document-form.ts';
 import { noteWriter } from '../../../plan/former-names/wanted.ts';
@@ -48,9 +48,8 @@ import { writeIfRoom } from '../spare-room.ts';
 
 /** What a bundle says of a run. */
 export function bundleOf(result: RunResult, versions: Versions): BundleContent {
-  const { system } = result.plan;
-  const own = addedSystems().find(({ id }) => id === system);
-  const content = bundleContent(result, builtBy(versions, system), versions.node, own);
+  const own = addedSystemOf(result.plan);
+  const content = bundleContent(result, builtBy(versions, result.plan), versions.node, own);
   return own ? { ...content, project: projectOfBundle() } : content;
 }
 
@@ -66,7 +65,7 @@ export function writeBundle(path: string, content: BundleContent, recording?: Ui
   const write = (): void => keepRecording(path, content.expected, recording);
   const spare = recording && { path: recordingPlace(path), bytes: recording.length, write };
   writeForUser(recordingPath(path), 'recording', spare ? () => writeIfRoom('recording', [spare]) : write);
-  const files = content.files && addedSystems().find(({ id }) => id === content.plan.system)?.realFiles;
+  const files = content.files && addedSystemOf(content.plan)?.realFiles;
   if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
 }
 

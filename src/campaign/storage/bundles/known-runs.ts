@@ -10,6 +10,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { findSystem } from '../../../engine/systems/known.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { writeUnmasked } from '../../../plan/input/write-file.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
 import { learnFrom } from '../../../plan/publishing/data.ts';
 import { withholdsText } from '../../../plan/publishing/mode.ts';
 import { privatePath } from '../../../plan/publishing/private.ts';
@@ -35,13 +36,13 @@ const digestOf = (path: string): string =>
   attempt(() => createHash('sha256').update(readFileSync(path)).digest('hex'), '');
 
 /** Undefined unless the system's run without faults is kept. Only then is every change of its config or programs noticed. */
-function buildOf(system: string): string | undefined {
-  const id = findSystem(system)?.baselineId;
+function buildOf(plan: RunPlan): string | undefined {
+  const id = findSystem(plan)?.baselineId;
   return id && `${ownBuild('').build} ${process.version} ${id}`;
 }
 
-function stored(bundle: string, system: string): Stored | undefined {
-  const build = buildOf(system);
+function stored(bundle: string, plan: RunPlan): Stored | undefined {
+  const build = buildOf(plan);
   const read = (): Stored | undefined => {
     const found = JSON.parse(gunzipSync(readFileSync(knownRunsPath(bundle))).toString()) as Stored;
     const fits = found.build === build && Object.entries(found.files).every(([path, was]) => digestOf(path) === was);
@@ -51,16 +52,16 @@ function stored(bundle: string, system: string): Stored | undefined {
   return build === undefined ? undefined : attempt(read, undefined);
 }
 
-export const knownRunsBeside = (bundle: string, system: string): KnownRuns => stored(bundle, system)?.runs ?? [];
+export const knownRunsBeside = (bundle: string, plan: RunPlan): KnownRuns => stored(bundle, plan)?.runs ?? [];
 
-export function keepKnownRuns(bundle: string, system: string, all: KnownRuns): void {
-  const build = buildOf(system);
+export function keepKnownRuns(bundle: string, plan: RunPlan, all: KnownRuns): void {
+  const build = buildOf(plan);
   // What an operator's commands have printed may be the text of a file.
   const runs = all.filter(([, { commands }]) => commands.length === 0);
   if (build === undefined || runs.length === 0) return;
-  const read = [...(findSystem(system)?.realFiles?.contents().values() ?? [])];
+  const read = [...(findSystem(plan)?.realFiles?.contents().values() ?? [])];
   const files = {
-    ...stored(bundle, system)?.files,
+    ...stored(bundle, plan)?.files,
     ...Object.fromEntries(read.map(({ real }) => [real, digestOf(real)])),
   };
   const text = JSON.stringify({ build, files, runs } satisfies Stored);

@@ -44,7 +44,7 @@ export async function debug(options: DebugOptions, out: CommandOutput, engine: E
   const path = bundleOrNewest(options.bundle, 'reports', out);
   const bundle = readBundle(path);
   const { plan } = bundle;
-  const names = systemOf(plan.system)
+  const names = systemOf(plan)
     .hosts(plan)
     .map(({ name }) => name);
   const node = hostOf(options.node, names);
@@ -100,7 +100,7 @@ async function runWithoutDebugger(
     programs = programsOf(engine);
     noteExecutables(engine, run.node, executables);
   });
-  const system = systemOf(run.plan.system);
+  const system = systemOf(run.plan);
   if (lacksFirstRun(system) && differences(bundle.expected, fingerprint(recorded.result)).length > 0) {
     await addWithFirstRun(system);
     return runWithoutDebugger(run, bundle);
@@ -116,7 +116,7 @@ async function runWithoutDebugger(
 function stepsOf(recorded: Recorded, saved?: { path: string; bundle: BundleContent }): readonly BriefStep[] {
   const { plan, traceHash } = recorded.result;
   const account = saved && (recordingBeside(saved.path)?.summary.account ?? saved.bundle.account);
-  const explanation = isWholeAccount(account) ? account.explanation : explainRun(systemOf(plan.system), recorded);
+  const explanation = isWholeAccount(account) ? account.explanation : explainRun(systemOf(plan), recorded);
   return explanation ? failureOf({ ...plan, traceHash }, explanation).steps : [];
 }
 

@@ -63,7 +63,7 @@ export class Monitor {
           (each) => each.atUs <= world.nowUs && each.event?.type === 'fault' && each.event.fault.label === label,
         ) ?? {};
       if (event?.type !== 'fault') return [];
-      return [`since ${timeText(atUs)}: ${faultTurn(event, systemOf(plan.system).faults, nameOf)}`];
+      return [`since ${timeText(atUs)}: ${faultTurn(event, systemOf(plan).faults, nameOf)}`];
     });
     const down = world.machines.filter(({ isUp, id }) => !isUp && id < plan.cluster.replicaCount);
     return [...(lines.length > 0 ? lines : ['No fault is in force.']), ...down.map(({ name }) => `${name} is down.`)];
@@ -76,7 +76,7 @@ export class Monitor {
     const name = words.find((word) => word !== count) ?? null;
     if (name !== null && !names.includes(name)) return [`There is no host ${name}. These exist: ${names.join(', ')}.`];
     const soFar = { result: { ...recorded.result, findings: engine.findings }, records: this.recordsSoFar(engine) };
-    const lines = logsWithin(outputOf(systemOf(plan.system), soFar), null, engine.world.nowUs, name);
+    const lines = logsWithin(outputOf(systemOf(plan), soFar), null, engine.world.nowUs, name);
     return logLines(lines.slice(-Number(count ?? USUAL_LINES)), painter(false));
   }
 

@@ -1,13 +1,12 @@
 // What a config or a program gets in a real run when it imports firedrill. A real run needs only the definitions.
-import { withDefinition } from '../../../system/definition/defined.ts';
+import { type GivenDefinition, withDefinition } from '../../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../../system/definition/definition.ts';
-import type { SystemDefinition } from '../../../system/definition/programs.ts';
 
 // biome-ignore lint/performance/noBarrelFile: it stands in for the library's entry points
 export { CLIENT_FAULTS, DISK_ERRORS, STORAGE_FAULTS, USUAL_FAULTS } from '../../../system/definition/definition.ts';
 export { dotenvOf, secretsIn } from '../../../system/definition/dotenv.ts';
 
-export const defineSystem = (definition: SystemDefinition): DefinedSystem =>
+export const defineSystem = (definition: GivenDefinition): DefinedSystem =>
   withDefinition({ name: definition.name ?? 'app' }, definition);
 
 export const operation = <Output>(_: unknown, perform: () => Promise<Output>): Promise<Output> => perform();

@@ -8,8 +8,8 @@ import { importConfig } from '../../../campaign/config.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
 import { STATE_PATH, STATE_VARIABLE } from '../../../programs/kernel/state-file.ts';
 import { Mounts } from '../../../programs/node/loading/mounts.ts';
+import { definitionOf } from '../../../system/definition/clusters.ts';
 import type { Resolved, ResolvedWorkload } from '../../../system/definition/defaults.ts';
-import { definitionOf } from '../../../system/definition/defined.ts';
 import type { DefinedSystem } from '../../../system/definition/definition.ts';
 import { clientNames } from '../../../system/definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../../../system/definition/programs.ts';
@@ -37,7 +37,7 @@ export interface HostProgram {
 }
 
 /** The config gets a stand-in for firedrill, which need not be installed. */
-export async function loadDefinition({ config, system }: Schedule, parts: string): Promise<SystemDefinition> {
+export async function loadDefinition({ config, system, settings }: Schedule, parts: string): Promise<SystemDefinition> {
   const url = pathToFileURL(join(parts, 'library.mjs')).href;
   registerHooks({
     resolve: (name, context, next) =>
@@ -45,7 +45,7 @@ export async function loadDefinition({ config, system }: Schedule, parts: string
   });
   const { default: first, ...others } = await importConfig(config);
   const exported = [first, ...Object.values(Object(first)), ...Object.values(others)].map(Object) as DefinedSystem[];
-  const definition = exported.map((each) => each.name === system && definitionOf(each)).find(Boolean);
+  const definition = exported.map((each) => each.name === system && definitionOf(each, { settings })).find(Boolean);
   if (!definition) throw new RunProblem(`${config} exports no system ${system}`);
   return withStartup(definition);
 }

@@ -1,7 +1,9 @@
 /** Makes the schedule of a run that has been listened to. */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { posix, relative } from 'node:path';
 import { attempt } from '../../../plan/attempt.ts';
+import { asSettings, CHOSEN } from '../../../plan/chosen-values.ts';
 import { readFacts } from '../../../plan/finding-facts.ts';
 import type { Finding } from '../../../plan/result.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
@@ -12,7 +14,6 @@ import { MS, SECOND } from '../../../sim/time.ts';
 import { workloadHostsOf } from '../../../system/definition/hosts.ts';
 import type { SystemDefinition } from '../../../system/definition/programs.ts';
 import { programsOf } from '../../../system/definition/programs-form.ts';
-import { CHOSEN } from '../../../system/definition/settings.ts';
 import { SETUP_HOST, stepsOf } from '../../../system/definition/startup.ts';
 import { expectedOf, hasReadableStates } from '../expected.ts';
 import {
@@ -129,7 +130,8 @@ export function scheduleOf(
   config: string,
 ): Schedule {
   const { engine, installations, startup, definition: resolved } = listener.subject;
-  const { system, seed, settings = {} } = engine.plan;
+  const { system, seed, cluster } = engine.plan;
+  const settings = { ...engine.plan.settings, ...asSettings(cluster.chosen ?? {}) };
   const projects = new Set(installations.flatMap(({ units }) => units.map(({ image }) => image.project)));
   const isKnown = (name: string): boolean => hosts.some((host) => host.name === name);
   // A scenario has further hosts, such as that of its operator.

@@ -3,7 +3,7 @@ import { endOf, inLine } from '../../../faults/script.ts';
 import { QUIET } from '../../../plan/cluster-episodes.ts';
 import type { FaultPlan, RunPlan, Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { firstSettings } from '../../../system/definition/settings.ts';
+import { oftenOnFirstSettings } from '../../../system/definition/settings.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../../system/planner/strategy.ts';
 import { SUSTAINED } from '../../faults/further-lanes.ts';
@@ -76,14 +76,13 @@ export function checkedStrategy(
   };
   const settings = {
     ...own,
-    ...firstSettings(definition),
     ...(hasFiles && { unsynced: 'lost' }),
     [ACTION_TIMEOUT]: repertoire.actionTimeoutMs,
     [CALM]: PAUSE_US_MAX + SECOND,
   };
   const strategy = moves.strategy(name, 0, write, settings);
   const withTime = (plan: RunPlan): RunPlan => ({
-    ...plan,
+    ...oftenOnFirstSettings(plan, definition),
     faultPhaseUs: plan.faultPhaseUs + plan.faults.filter(({ kind }) => kind === QUIET).length * moves.longestUs,
   });
   return possible.length === 0

@@ -1,0 +1,33 @@
+/** From the system of a config to that of one cluster. Any other system stands for itself. */
+
+import { type ChosenValues, type Naming, valuesIn, valuesText } from '../../plan/chosen-values.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { System } from '../system.ts';
+
+/** Enough to describe a run. To make one, use {@link preparedFor}. */
+export const inClusterOf = (system: System, plan: Naming): System => system.clusters?.of(plan)?.system ?? system;
+
+export const systemsOfClusters = (system: System): System[] =>
+  system.clusters?.all.map((cluster) => cluster.system) ?? [system];
+
+export function unlistedCluster(id: string, values: ChosenValues): UserError {
+  return new UserError(
+    `the plan was made for ${valuesText(values)}, and the config of ${id} no longer lists that`,
+    'list those values under `settings` again',
+  );
+}
+
+export async function preparedFor(system: System, plan: Naming): Promise<System> {
+  if (system.clusters === undefined) return system;
+  const cluster = system.clusters.of(plan);
+  if (cluster === undefined) throw unlistedCluster(system.id, plan.cluster?.chosen ?? valuesIn(plan));
+  await cluster.prepare();
+  return cluster.system;
+}
+
+/** To be awaited before the plans of these seeds are generated. `to` is included. */
+export async function prepareSeeds({ clusters }: System, from: number, to = from): Promise<void> {
+  if (clusters === undefined) return;
+  for (let seed = from; seed <= to && clusters.all.some(({ isPrepared }) => !isPrepared); seed++)
+    await clusters.ofSeed(seed).prepare();
+}
