@@ -6,11 +6,9 @@ export interface Cluster<Each> {
   /** As in `voters=5`. */
   readonly name: string;
   readonly values: ChosenValues;
-  /** Until it is prepared, it only describes its hosts and programs, and generates no plans. */
+  /** Until `prepareCluster` has ended, it only describes its hosts and programs, and generates no plans. */
   readonly system: Each;
   readonly isPrepared: boolean;
-  /** Makes its run without faults, once. Only commands wait for that, and never a run. */
-  prepare(): PromiseLike<void>;
 }
 
 export interface Clusters<Each> {

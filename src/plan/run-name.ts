@@ -1,8 +1,9 @@
+import { type Naming, valuesText } from './chosen-values.ts';
 import { INCIDENTS } from './incident-names.ts';
 import type { RunPlan } from './plan.ts';
 import { canaryWords } from './planted.ts';
 
-interface Named extends Pick<RunPlan, 'settings'> {
+interface Named extends Pick<RunPlan, 'settings'>, Pick<Naming, 'cluster'> {
   readonly seed: number;
   readonly derived?: string | undefined;
   readonly isBaseline?: boolean | undefined;
@@ -16,10 +17,14 @@ function derivedWords(derived: string): string {
   return source === undefined ? derived : `derived run ${number}`;
 }
 
+export const clusterWords = ({ cluster }: Naming): string =>
+  cluster?.chosen ? ` on ${valuesText(cluster.chosen)}` : '';
+
 /** A run as messages name it. A derived run is not named by its seed, which does not give it again. */
-export function runName({ seed, derived, isBaseline }: Named): string {
-  if (isBaseline) return 'the run without faults';
-  return derived === undefined ? `seed ${seed}` : derivedWords(derived);
+export function runName(run: Named): string {
+  const { seed, derived, isBaseline } = run;
+  if (isBaseline) return `the run without faults${clusterWords(run)}`;
+  return (derived === undefined ? `seed ${seed}` : derivedWords(derived)) + clusterWords(run);
 }
 
 interface Scripted {
@@ -54,7 +59,7 @@ export function groupWords(group: Scripted): string {
 /** A run with its scenario. */
 export function runTitle(run: Named & Scripted): string {
   const system = run.scenario.replace(/-?swarm$/, '');
-  if (run.variant === 'swarm' && run.isBaseline) return `${system} without faults`;
+  if (run.variant === 'swarm' && run.isBaseline) return `${system} without faults${clusterWords(run)}`;
   if (run.variant === 'swarm' && canaryWords(run) !== '') return `${system} ${canaryWords(run)}, ${runName(run)}`;
   return `${scenarioWords(run)}, ${runName(run)}`;
 }
@@ -64,7 +69,7 @@ export function progressTitle(plan: RunPlan): string {
   const { variant, system, faults, settings } = plan;
   const canary = canaryWords(plan);
   const release = settings?.['release'] ? `, on the release ${settings['release']}` : '';
-  if (faults.length === 0 && canary === '') return `${system} without faults${release}`;
+  if (faults.length === 0 && canary === '') return `${system} without faults${clusterWords(plan)}${release}`;
   if (variant === 'swarm') return runTitle(plan) + release;
   return `${scenarioWords(plan)}${canary && ` ${canary}`}, ${runName(plan)}${release}`;
 }

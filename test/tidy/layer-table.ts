@@ -79,7 +79,7 @@ export const LAYERS: readonly Row[] = [
   row('engine/histories', ['plan']),
   row('engine', ['sim', 'plan', 'faults'], ['platform/host']),
   row('engine/checkers', ['sim'], ['engine']),
-  row('engine/systems', ['sim', 'faults'], ['plan', 'engine']),
+  row('engine/systems', ['sim', 'plan', 'faults'], ['engine']),
 
   row('programs/containers', ['plan', 'plan/input']),
   row('programs/kernel', ['sim']),

@@ -2,6 +2,7 @@
 
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
+import { prepareCluster } from '../../engine/systems/of-plan.ts';
 import { Targets } from '../../faults/search/targets.ts';
 import { OF_FAILED_BASELINES } from '../../faults/search/weights.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -47,7 +48,7 @@ export function sourcesOf(system: System, deriversOf: (system: System) => readon
     (cluster, place): ClusterSources => ({
       name: cluster.name,
       hasSeed: (seed) => clusters.ofSeed(seed) === cluster,
-      prepare: async () => cluster.prepare(),
+      prepare: () => prepareCluster(cluster),
       derivers() {
         if (!cluster.isPrepared) return undefined;
         if (place === 0) return deriversOf(cluster.system);

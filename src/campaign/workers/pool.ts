@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { findSystem } from '../../engine/systems/known.ts';
+import { prepareCluster } from '../../engine/systems/of-plan.ts';
 import { areFormerNamesWanted } from '../../plan/former-names/wanted.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -133,7 +134,7 @@ export class Pool {
     const watchdogMs = this.options.watchdogMs * slowdown();
     // The bundle of a run names what the run without faults of its cluster has shown. The worker reports any error of that.
     const cluster = findSystem(plan)?.clusters?.of(plan);
-    if (cluster?.isPrepared === false) await cluster.prepare().then(null, () => {});
+    if (cluster?.isPrepared === false) await prepareCluster(cluster).catch(() => {});
     if (this.isClosed) return;
     this.begunMs.set(task, performance.now());
     let tried = await worker.run(request, plan, watchdogMs);

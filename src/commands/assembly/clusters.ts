@@ -4,11 +4,11 @@
  */
 
 import { hash } from 'node:crypto';
-import type { Cluster, Clusters } from '../../engine/clusters.ts';
+import type { Clusters } from '../../engine/clusters.ts';
 import type { FilesRead, Generator, System } from '../../engine/system.ts';
 import { planOfSeed, strategyOfSeed } from '../../engine/systems/generators.ts';
 import { lend } from '../../engine/systems/known.ts';
-import { inClusterOf } from '../../engine/systems/of-plan.ts';
+import { inClusterOf, type PreparableCluster } from '../../engine/systems/of-plan.ts';
 import { type ChosenValues, type Naming, valuesIn, valuesText } from '../../plan/chosen-values.ts';
 import { broken, firstItem, itemAt } from '../../sim/invariant.ts';
 import { stream } from '../../sim/random.ts';
@@ -24,7 +24,7 @@ export interface Preparation {
   readonly isEager: boolean;
 }
 
-class LazyCluster implements Cluster<System> {
+class LazyCluster implements PreparableCluster {
   readonly name: string;
   readonly values: ChosenValues;
   isPrepared = false;

@@ -5,12 +5,14 @@ import { whenRepeated } from '../../campaign/settle/first-run.ts';
 import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { isDebugged } from '../../plan/debugged.ts';
 import { withFormerNames } from '../../plan/former-names/wanted.ts';
+import { clusterWords } from '../../plan/run-name.ts';
 import { readCached, writeCached } from '../../programs/node/cache-file.ts';
 import { mayChangeOuterState } from '../../programs/node/loading/outer-state.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
 import { certainNeedOf, demandRealNode } from '../../replicated/adapters/runtime.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { chosenOf } from '../../system/definition/settings.ts';
 import { blamingCertificates } from '../../system/prepare/certificates.ts';
 import { isData } from '../../system/prepare/config-calls.ts';
 import { readEncrypted, writeEncrypted } from '../../system/prepare/encrypted-cache.ts';
@@ -37,7 +39,7 @@ async function runAnew(
   disks: SavedDisks,
 ): Promise<{ shown: Shown; isRepeatable: boolean }> {
   if (definition.workload !== undefined && canSkipFirstRun(definition))
-    announceWait(`${parts.name} first runs once without faults`);
+    announceWait(`${parts.name} first runs once without faults${clusterWords({ cluster: chosenOf(definition) })}`);
   await requireLoadableAdapter(parts);
   try {
     const runnable = runnableOf({ ...parts, definition }, REPLICATION);

@@ -2,6 +2,7 @@
 
 import { type ChosenValues, type Naming, valuesIn, valuesText } from '../../plan/chosen-values.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Cluster } from '../clusters.ts';
 import type { System } from '../system.ts';
 
 /** Enough to describe a run. To make one, use {@link preparedFor}. */
@@ -9,6 +10,14 @@ export const inClusterOf = (system: System, plan: Naming): System => system.clus
 
 export const systemsOfClusters = (system: System): System[] =>
   system.clusters?.all.map((cluster) => cluster.system) ?? [system];
+
+/** Every cluster is one. The deterministic layer, which has the type of a system, knows no promises. */
+export interface PreparableCluster extends Cluster<System> {
+  prepare(): Promise<void>;
+}
+
+/** Makes the cluster's run without faults, once. */
+export const prepareCluster = (cluster: Cluster<System>): Promise<void> => (cluster as PreparableCluster).prepare();
 
 export function unlistedCluster(id: string, values: ChosenValues): UserError {
   return new UserError(
@@ -21,7 +30,7 @@ export async function preparedFor(system: System, plan: Naming): Promise<System>
   if (system.clusters === undefined) return system;
   const cluster = system.clusters.of(plan);
   if (cluster === undefined) throw unlistedCluster(system.id, plan.cluster?.chosen ?? valuesIn(plan));
-  await cluster.prepare();
+  await prepareCluster(cluster);
   return cluster.system;
 }
 
@@ -29,5 +38,5 @@ export async function preparedFor(system: System, plan: Naming): Promise<System>
 export async function prepareSeeds({ clusters }: System, from: number, to = from): Promise<void> {
   if (clusters === undefined) return;
   for (let seed = from; seed <= to && clusters.all.some(({ isPrepared }) => !isPrepared); seed++)
-    await clusters.ofSeed(seed).prepare();
+    await prepareCluster(clusters.ofSeed(seed));
 }

@@ -1,5 +1,6 @@
 /** What many runs have tested and what limits their meaning, in the few words that `fuzz` and `gate` have room for. */
 
+import { CLUSTERS } from '../../plan/chosen-values.ts';
 import { countText } from '../../plan/count-text.ts';
 import { outcomeWords } from '../../plan/outcome.ts';
 import { rareStepItem } from '../../plan/rare-step-sum.ts';
@@ -56,9 +57,13 @@ export function readBackItems(exercised: Exercised | undefined): string[] {
   const [usual, ...others] = exercised?.readBack?.counts ?? [];
   if (usual === undefined) return [];
   const fewer = sumOf(others.filter(({ proved, members }) => proved < members).map(({ runs }) => runs));
-  const nodes = `${usual.proved} of ${countText(usual.members, 'node')}`;
+  const whole = [usual, ...others].filter(({ proved, members }) => proved === members);
+  // With several sizes, the most frequent one would stand for only a part of the runs.
+  const isOfAll = exercised?.settingValues?.some(({ setting }) => setting === CLUSTERS) && whole.includes(usual);
+  const nodes = isOfAll ? 'every node' : `${usual.proved} of ${countText(usual.members, 'node')}`;
+  const runs = isOfAll ? sumOf(whole.map((each) => each.runs)) : usual.runs;
   const rest = fewer === 0 ? '' : `, and not on all in ${fewer} more`;
-  return [`checked for lost writes on ${nodes} at the end of ${countText(usual.runs, 'run')}${rest}`];
+  return [`checked for lost writes on ${nodes} at the end of ${countText(runs, 'run')}${rest}`];
 }
 
 /** What has happened and has failed no run. */

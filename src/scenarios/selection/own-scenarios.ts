@@ -2,7 +2,7 @@ import { randomId, systemOfRandomId } from '../../cluster/registry/random-id.ts'
 import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
-import { inClusterOf } from '../../engine/systems/of-plan.ts';
+import { inClusterOf, prepareCluster } from '../../engine/systems/of-plan.ts';
 import { asSettings, type ChosenValues, valuesText } from '../../plan/chosen-values.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -102,6 +102,7 @@ export async function prepareClustersOf({ scenarios }: Shelf, named: readonly st
   for (const { scenario, own } of scenarios) {
     const isWanted = own && (named.length === 0 || named.includes(scenario.id) || named.includes(own.file));
     const system = isWanted ? systemOfScenario(scenario) : undefined;
-    await system?.clusters?.of({ settings: fixedSettingsOf(scenario) })?.prepare();
+    const cluster = system?.clusters?.of({ settings: fixedSettingsOf(scenario) });
+    if (cluster !== undefined) await prepareCluster(cluster);
   }
 }
