@@ -14,8 +14,10 @@ import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { sweep } from '../support/sweep.ts';
 import { CORRUPTIONS, withShorterTimers } from './corruptions/corruptions.ts';
+import { withLevels } from './corruptions/levels.ts';
 import { accepts, type Op, type Specification } from './corruptions/search.ts';
 import { KEYS, LISTS, LOCK, LOG, QUEUE, REGISTERS, SET } from './corruptions/specifications.ts';
+import { LEVELS, levelSystem } from './level-store.ts';
 import { richSystem } from './rich-stores.ts';
 import { type Json, LEASE_MS, storeSystem } from './stores.ts';
 
@@ -30,6 +32,14 @@ interface Case {
   system?(workload: WorkloadKind, bug: string, more: object): DefinedSystem;
   readonly hasTimers?: boolean;
 }
+
+/** With one client the order of the writes is known, which the checks of lagging reads rely on. */
+const ofLevels = (kind: WorkloadKind, plain: Specification, ...allowances: string[]): Case => ({
+  workload: { ...kind, readLevels: LEVELS } as WorkloadKind,
+  specification: withLevels(plain, LEVELS),
+  system: (workload, bug, more) => levelSystem({ ...workload, clients: 1, everyMs: 40 }, bug, more),
+  allowances,
+});
 
 const CASES: Readonly<Record<string, Case>> = {
   'key-value': { workload: { kind: 'key-value' }, specification: REGISTERS, allowances: [] },
@@ -52,6 +62,9 @@ const CASES: Readonly<Record<string, Case>> = {
     system: (workload, _, more) => storeSystem(workload, 'never lags', more),
     allowances: ['a lagging read'],
   },
+  'register with read levels': ofLevels({ kind: 'register' }, REGISTERS),
+  'log with read levels': ofLevels({ kind: 'log', linearizable: true }, LOG),
+  'set with read levels': ofLevels({ kind: 'set', linearizable: true }, SET, 'a lagging list with a gap'),
   'lock with tokens': {
     workload: { kind: 'lock', leaseMs: LEASE_MS },
     specification: LOCK,
@@ -129,7 +142,7 @@ function* corrupted(history: readonly Op[]): Generator<[text: string, history: r
   const answered = history.filter(
     ({ outcome, input, isFinal }) => outcome === 'ok' && (input.op !== 'dump' || isFinal),
   );
-  const kinds = [...Map.groupBy(answered, ({ input }) => input.name ?? input.op).values()];
+  const kinds = [...Map.groupBy(answered, ({ input }) => input.name ?? input.level ?? input.op).values()];
   const tried = new Set<string>();
   for (let tries = 0; tried.size < COUNT && tries < 100 * COUNT; tries++) {
     const [op, [name, corrupt]] = [draw.pick(draw.pick(kinds)), draw.pick(Object.entries(CORRUPTIONS))];

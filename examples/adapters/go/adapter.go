@@ -19,6 +19,7 @@ type request struct {
 	ID, TimeoutMs        int
 	Op, Node, Key, Value string
 	Owner                string
+	Level                string // With readLevels in the config: how to read.
 	Message, Receipt     string
 	Steps                []struct{ Op, Key, Value string }
 	From                 any // A number in "read", and a string in "cas".

@@ -42,7 +42,8 @@ export interface WatchAdapter<Item, Fields = unknown> extends Adapter {
 
 /** For the workloads `key-value` and `register`. With `revisions`, a write returns its revision, or false if it changed nothing. */
 export interface KeyValueAdapter extends WatchAdapter<WatchEvent> {
-  get(request: Request<{ key: string }>): Promise<string | null>;
+  /** With `readLevels`, some reads name one as `level`. */
+  get(request: Request<{ key: string; level?: string }>): Promise<string | null>;
   put(request: Request<{ key: string; value: string }>): Promise<unknown>;
   /** Returns whether the key held `from`, and so now holds `to`. A store without it needs `cas: false` in the workload. */
   cas?(request: Request<{ key: string; from: string; to: string }>): Promise<boolean | number>;
@@ -58,7 +59,9 @@ export interface LogAdapter extends WatchAdapter<LogEntry, { partition?: number 
   /** Returns the entry's offset, if the system tells it. */
   append(request: Request<{ value: string; partition?: number }>): Promise<number | undefined>;
   /** Returns the next entries whose offset is at least `from`, and none only at the end of the log. */
-  read(request: Request<{ from: number; partition?: number }>): Promise<readonly LogEntry[] | Compacted>;
+  read(
+    request: Request<{ from: number; partition?: number; level?: string }>,
+  ): Promise<readonly LogEntry[] | Compacted>;
   /** Stores the offset of the last entry that the consumers have read. */
   commit?(request: Request<{ offset: number; partition?: number }>): Promise<unknown>;
   committed?(request: Request<{ partition?: number }>): Promise<number | null>;
@@ -69,7 +72,7 @@ export interface LogAdapter extends WatchAdapter<LogEntry, { partition?: number 
 /** For the workload `set`. */
 export interface SetAdapter extends Adapter {
   add(request: Request<{ value: string }>): Promise<unknown>;
-  list(request: Request): Promise<readonly string[]>;
+  list(request: Request<{ level?: string }>): Promise<readonly string[]>;
 }
 
 /** For the workload `lock`. Each attempt has a new owner. */

@@ -38,6 +38,7 @@ import type { Membership } from '../members/membership.ts';
 import { MODEL_REMEDY, nextOf, withChecker } from '../own/workload.ts';
 import { ownPart } from '../workloads/outputs.ts';
 import { Pace } from '../workloads/pace.ts';
+import { turnAtLevel } from '../workloads/read-levels.ts';
 import type { Script, Steps, Uses } from '../workloads/script.ts';
 import { scriptOf, WHEN_UNVARIED } from '../workloads/scripts.ts';
 import { Values } from '../workloads/values.ts';
@@ -389,7 +390,7 @@ export class WorkloadClients {
       else {
         const { asked } = this.members;
         if (draw.chance(1, this.loyalty) || !asked.includes(client.node)) client.node = draw.pick(asked);
-        yield* readBack ?? this.script.turn(draw);
+        yield* readBack ?? turnAtLevel(this, draw, this.engine.world.nowUs) ?? this.script.turn(draw);
         if (retryMs > 0 && client.wasRefused) yield retryMs;
         else if (draw.chance(1, turnsInRow))
           yield everyMs - (Math.floor(this.engine.world.nowUs / MS) % everyMs) + draw.int(0, 1);

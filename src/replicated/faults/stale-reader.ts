@@ -9,6 +9,7 @@ import { SECOND, type Us } from '../../sim/time.ts';
 import type { Client } from '../clients/client.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import type { Cluster } from '../run/cluster.ts';
+import { atAnyLevel } from '../workloads/read-levels.ts';
 import type { Steps } from '../workloads/script.ts';
 import { READER } from './further-lanes.ts';
 import { clusterKind, OF_LOAD } from './kind.ts';
@@ -30,7 +31,7 @@ function stayAndRead(strike: Strike, { members, states }: Cluster, clients: Work
     const newest = clients.writes.at(-1);
     const input = newest && clients.script.readOf?.(newest);
     client.node = node;
-    const isAnswered = input !== undefined && isOk(yield input);
+    const isAnswered = input !== undefined && isOk(yield atAnyLevel(clients.workload, input, client.draw));
     // Readers of logs and sets may lag, so there is less to see.
     const mayLag = kindOf(clients.workload).readersMayLag;
     yield isAnswered && !mayLag ? SHORT_MS : LONG_MS;

@@ -3,28 +3,31 @@ import { z } from 'zod';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../../engine/histories/formats/history-json.ts';
 import { NEVER_RETURNED } from '../../engine/histories/sequential-model.ts';
 import { ALLOWANCES } from '../../engine/histories/workloads/allowances.ts';
-import type { Attempt, WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, nameOf, type WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import { expectedOutput, operationsOf, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import { READ_LEVELS } from '../../engine/histories/workloads/read-level-form.ts';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { InputError } from '../../plan/input/diagnostics.ts';
 
 const [name, count] = [z.string(), z.int().min(0)];
 const flag = z.boolean().exactOptional();
 const partition = count.exactOptional();
+const level = name.exactOptional();
 const COMMON = z.object({ dump: flag, fill: flag, allow: z.array(z.enum(ALLOWANCES)).exactOptional() });
+const WITH_LEVELS = COMMON.extend({ readLevels: READ_LEVELS.exactOptional() });
 const HEADER = z.object({
   format: z.literal(HISTORY_FORMAT),
   version: z.literal(HISTORY_VERSION),
   workload: z.discriminatedUnion('kind', [
-    COMMON.extend({
+    WITH_LEVELS.extend({
       kind: z.enum(['key-value', 'register']),
       delete: flag,
       revisions: flag,
       watch: flag,
       leaseMs: count.exactOptional(),
     }),
-    COMMON.extend({ kind: z.literal('log'), commit: flag, trim: flag, watch: flag, linearizable: flag }),
-    COMMON.extend({ kind: z.literal('set'), linearizable: flag }),
+    WITH_LEVELS.extend({ kind: z.literal('log'), commit: flag, trim: flag, watch: flag, linearizable: flag }),
+    WITH_LEVELS.extend({ kind: z.literal('set'), linearizable: flag }),
     COMMON.extend({ kind: z.literal('lock'), leaseMs: count.exactOptional(), renew: flag }),
     COMMON.extend({ kind: z.literal('queue'), redeliveryMs: count, exclusive: flag, ordered: flag }),
     COMMON.extend({ kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
@@ -35,19 +38,21 @@ const STEP = z.discriminatedUnion('op', [
   z.object({ op: z.literal('read'), key: name }),
 ]);
 const INPUT = z.discriminatedUnion('op', [
-  z.object({ op: z.enum(['get', 'delete']), key: name }),
+  z.object({ op: z.literal('get'), key: name, level }),
+  z.object({ op: z.literal('delete'), key: name }),
   z.object({ op: z.enum(['put', 'lease']), key: name, value: name }),
   z.object({ op: z.literal('cas'), key: name, from: name, to: name }),
   z.object({ op: z.literal('renew'), key: name.exactOptional(), owner: name.exactOptional() }),
   z.object({ op: z.enum(['append', 'add', 'enqueue']), value: name, partition }),
-  z.object({ op: z.literal('read'), from: count, partition }),
+  z.object({ op: z.literal('read'), from: count, partition, level }),
   z.object({ op: z.literal('commit'), offset: count, partition }),
   z.object({ op: z.literal('committed'), partition }),
   z.object({ op: z.literal('trim'), before: count, partition }),
   z.object({ op: z.enum(['watch', 'poll']), watcher: name, from: count, partition }),
   z.object({ op: z.literal('unwatch'), watcher: name }),
   z.object({ op: z.literal('fill'), count }),
-  z.object({ op: z.enum(['list', 'dump', 'receive']) }),
+  z.object({ op: z.literal('list'), level }),
+  z.object({ op: z.enum(['dump', 'receive']) }),
   z.object({ op: z.literal('acknowledge'), message: name, receipt: z.unknown().optional() }),
   z.object({ op: z.enum(['acquire', 'release']), owner: name }),
   z.object({ op: z.literal('transact'), steps: z.array(STEP) }),
@@ -82,7 +87,8 @@ function attemptIn(json: unknown, workload: WorkloadKind, used: Set<string>): At
   const input: WorkloadInput = INPUT.parse(json);
   const outcome = notDone ? 'not-done' : returned === null ? 'unknown' : 'ok';
   const expected = outcome === 'ok' ? expectedOutput(workload, input, result) : '';
-  if (!operationsOf(workload).includes(input.op)) throw new Error(`the workload ${workload.kind} has no ${input.op}`);
+  if (!operationsOf(workload).includes(nameOf(input)))
+    throw new Error(`the workload ${workload.kind} has no ${nameOf(input)}`);
   if (expected !== '') throw new Error(`result: expected ${expected}`);
   if ((returned ?? call) < call) throw new Error('the operation returns before its call');
   if ((returned === null) !== (rest.returnUs === null)) throw new Error('only one of return and returnUs is null');

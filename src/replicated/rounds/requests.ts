@@ -4,6 +4,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Client } from '../clients/client.ts';
 import { hasData } from '../clients/wire.ts';
+import { atAnyLevel } from '../workloads/read-levels.ts';
 import type { Steps } from '../workloads/script.ts';
 import { CUT } from './levels.ts';
 import type { Round, Waiting } from './round.ts';
@@ -188,7 +189,7 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
       // A read that has waited for long may rightly return old data.
       client.nextTimeoutMs = Math.ceil(shortTimeoutUs(round) / MS);
       reading.reads++;
-      yield input;
+      yield atAnyLevel(round.clients.workload, input, client.draw);
     }
     // Readers of logs and sets may lag, so there is less to see.
     const mayLag = kindOf(round.clients.workload).readersMayLag;

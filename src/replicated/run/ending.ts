@@ -22,7 +22,7 @@
  */
 
 import { allows } from '../../engine/histories/workloads/allowances.ts';
-import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
+import { isOk, levelOf, only } from '../../engine/histories/workloads/attempt.ts';
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { latestMs } from '../../engine/histories/workloads/overdue.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
@@ -317,7 +317,9 @@ export class Ending {
     return { ...this.lasting, run, cluster, workload, sinceUs, endsRun, trustedFromUs: sinceUs, haveShownData: [] };
   }
 
-  private patternSoFar({ history }: WorkloadClients): ServingPattern {
+  private patternSoFar(clients: WorkloadClients): ServingPattern {
+    // A follower may serve a read level, and still refuse the usual reads.
+    const history = clients.history.filter(({ input }) => levelOf(input) === undefined);
     const { world, nemesis, plan } = this.run.engine;
     const { members } = this.cluster;
     // The steps with which an operator prepares an incident may move the leader about.

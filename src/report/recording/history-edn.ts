@@ -20,7 +20,8 @@ function contentOf(line: Line, hasResult: boolean): string {
   const result = hasResult ? line.result : null;
   const event = (f: string, shown: unknown): string =>
     `:f :${f}, :value ${edn(key === undefined ? shown : [key, shown])}`;
-  if (op === 'get' || op === 'list') return event('read', result);
+  // Jepsen's checkers would take any `:read` for a linearizable one.
+  if (op === 'get' || op === 'list') return event(line.level === undefined ? 'read' : `read-${line.level}`, result);
   if (op === 'put' || op === 'delete') return event('write', value);
   if (op === 'cas') return event('cas', [from, to]);
   if (op !== 'transact')

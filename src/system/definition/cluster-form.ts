@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { ALLOWANCES } from '../../engine/histories/workloads/allowances.ts';
+import { READ_LEVELS } from '../../engine/histories/workloads/read-level-form.ts';
 import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
 import { formBy, STATE_IN_MEMORY } from './memory-form.ts';
 
@@ -23,9 +24,10 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
     burstMax: z.int().min(0).max(1_000_000).optional(),
     valueBytesMax: z.int().min(1).max(1_048_576).optional(),
   };
+  const withLevels = { ...common, readLevels: READ_LEVELS.optional() };
   return z.discriminatedUnion('kind', [
     z.strictObject({
-      ...common,
+      ...withLevels,
       kind: z.enum(['key-value', 'register']),
       cas: flag,
       delete: flag,
@@ -34,7 +36,7 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
       leaseMs: span,
     }),
     z.strictObject({
-      ...common,
+      ...withLevels,
       kind: z.literal('log'),
       partitions: z.int().min(1).max(64).optional(),
       commit: flag,
@@ -42,7 +44,7 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
       linearizable: flag,
       watch: flag,
     }),
-    z.strictObject({ ...common, kind: z.literal('set'), linearizable: flag }),
+    z.strictObject({ ...withLevels, kind: z.literal('set'), linearizable: flag }),
     z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span, renew: flag }),
     z.strictObject({ ...common, kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
     z.strictObject({

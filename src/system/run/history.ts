@@ -60,7 +60,7 @@ export function historyOf(workload: WorkloadKind | undefined): History {
     observer,
     ...(workload && { workload: kind }),
     get model() {
-      return attempts().every(isKeyValue) && !kind.revisions ? 'kv' : workload ? 'workload' : 'own';
+      return attempts().every(isKeyValue) && !kind.revisions && !kind.readLevels ? 'kv' : workload ? 'workload' : 'own';
     },
     operations() {
       if (attempts().length === 0)

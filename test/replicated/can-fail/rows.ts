@@ -105,6 +105,7 @@ export const ROWS: readonly Row[] = [
   row('finalRestart', 'lost', restarted('lists nothing'), SET),
 
   row('key-value, INV-WORKLOAD', 'not linearizable', 'reads old values', KEYS),
+  row('key-value.readLevels, register.readLevels, log.readLevels, set.readLevels', 'stale read', 'reads old levels', { ...SET, readLevels: { leased: { linearizable: true } } }),
   row('register', 'not linearizable', 'reads old values', { kind: 'register' }),
   row('key-value.cas, register.cas', 'not linearizable', 'always swaps', { ...KEYS, cas: true }),
   row('key-value.delete, register.delete', 'deleted key is back', 'ignores deletes', { ...KEYS, delete: true }),

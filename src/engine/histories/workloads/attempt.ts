@@ -35,14 +35,14 @@ export interface Delivery {
 
 /** An operation that a workload generates. No value is written twice in a run. */
 export type WorkloadInput =
-  | { readonly op: 'get'; readonly key: string }
+  | { readonly op: 'get'; readonly key: string; readonly level?: string }
   | { readonly op: 'put'; readonly key: string; readonly value: string }
   | { readonly op: 'cas'; readonly key: string; readonly from: string; readonly to: string }
   | { readonly op: 'delete'; readonly key: string }
   | { readonly op: 'lease'; readonly key: string; readonly value: string }
   | { readonly op: 'renew'; readonly key?: string; readonly owner?: string }
   | { readonly op: 'append'; readonly value: string; readonly partition?: number }
-  | { readonly op: 'read'; readonly from: number; readonly partition?: number }
+  | { readonly op: 'read'; readonly from: number; readonly partition?: number; readonly level?: string }
   | { readonly op: 'commit'; readonly offset: number; readonly partition?: number }
   | { readonly op: 'committed'; readonly partition?: number }
   | { readonly op: 'trim'; readonly before: number; readonly partition?: number }
@@ -52,7 +52,7 @@ export type WorkloadInput =
   | { readonly op: 'dump' }
   | { readonly op: 'fill'; readonly count: number }
   | { readonly op: 'add'; readonly value: string }
-  | { readonly op: 'list' }
+  | { readonly op: 'list'; readonly level?: string }
   | { readonly op: 'enqueue'; readonly value: string }
   | { readonly op: 'receive' }
   | { readonly op: 'acknowledge'; readonly message: string; readonly receipt?: unknown }
@@ -147,8 +147,15 @@ export function isOfWatch({ op }: { readonly op: string }): boolean {
 
 export const isOwn = (input: WorkloadInput): input is OwnInput => input.op === 'write' || input.op === 'query';
 
+/** The key of `readLevels` that a read has. The usual reads have none. */
+export const levelOf = (input: WorkloadInput): string | undefined => ('level' in input ? input.level : undefined);
+
+export const nameAtLevel = (op: string, level: string | undefined): string =>
+  level === undefined ? op : `${op} (${level})`;
+
 /** The name under which an operation is counted. */
-export const nameOf = (input: WorkloadInput): string => (isOwn(input) ? input.name : input.op);
+export const nameOf = (input: WorkloadInput): string =>
+  isOwn(input) ? input.name : nameAtLevel(input.op, levelOf(input));
 
 /** Whether reading this from JSON may have changed a whole number, so that two different ones would look equal. */
 export function hasRoundedNumber(value: unknown): boolean {

@@ -6,12 +6,14 @@ import {
   isOfWatch,
   type Judgement,
   type LogEntry,
+  nameAtLevel,
   type WatchEvent,
   type WorkloadInput,
 } from './attempt.ts';
 import { checkDumps } from './dumps.ts';
 import { given, kindOf } from './kind-table.ts';
 import type { WorkloadKind } from './kinds.ts';
+import { checkLevels, readLevelsOf, withoutLevels } from './read-levels.ts';
 import { checkReplicas } from './replicas.ts';
 
 export type { WorkloadKind };
@@ -20,12 +22,20 @@ type Op = WorkloadInput['op'];
 
 /** `history` is in the order of the calls. Wrong data also shows in watches, so they are checked last. */
 export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
-  return checkData(workload, history) ?? kindOf(workload).checkWatches?.(history) ?? null;
+  const { checkWatches, levels } = kindOf(workload);
+  return checkData(workload, history) ?? checkWatches?.(withoutLevels(workload, levels, history)) ?? null;
 }
 
 /** Checks everything but the watches and the sequence of revisions, which watches help to establish. */
 export function checkData(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
+  const { levels } = kindOf(workload);
   const unwatched = history.filter(({ input }) => !isOfWatch(input));
+  const found = checkUsual(workload, withoutLevels(workload, levels, unwatched));
+  if (levels === undefined || (found !== null && found !== 'too-large')) return found;
+  return checkLevels(workload, levels, unwatched) ?? found;
+}
+
+function checkUsual(workload: WorkloadKind, unwatched: readonly Attempt[]): Judgement {
   const found = kindOf(workload).check(unwatched);
   // Dumps that differ are wrong, however hard the rest of the history is to check.
   if (found === 'too-large') return checkReplicas(unwatched) ?? found;
@@ -47,8 +57,10 @@ export const hasWatches = (workload: WorkloadKind): boolean => 'watch' in worklo
 const hasRevisions = (workload: WorkloadKind): boolean => 'revisions' in workload && workload.revisions === true;
 
 export function operationsOf(workload: WorkloadKind): readonly string[] {
+  const { operations, levels } = kindOf(workload);
   return [
-    ...kindOf(workload).operations,
+    ...operations,
+    ...Object.keys(readLevelsOf(workload)).flatMap((level) => (levels ? nameAtLevel(levels.op, level) : [])),
     ...given(hasWatches(workload), 'watch', 'poll', 'unwatch'),
     ...given(workload.dump, 'dump'),
     ...given(workload.fill, 'fill'),

@@ -35,10 +35,10 @@ function groupsOf<Each extends Attempt>(attempts: readonly Each[], scope: Scope)
   return [...groups.values()];
 }
 
-function behind(scope: Scope, lack: string, earlier: Attempt, read: Attempt): Anomaly {
+export function behind(scope: Scope, lack: string, earlier: Attempt, read: Attempt): Anomaly {
   if (scope === 'process')
     return anomaly('read goes back', `${lack}, which the same process had served before`, earlier, read);
-  const how = 'value' in earlier.input ? 'acknowledged' : 'read';
+  const how = ['get', 'read', 'list'].includes(earlier.input.op) ? 'read' : 'acknowledged';
   return anomaly('stale read', `${lack}, which had been ${how} before`, earlier, read);
 }
 

@@ -9,6 +9,7 @@ import { type Anomaly, type Attempt, isOfWatch, type Judgement, partitionOf, typ
 import { checkCommits } from './commits.ts';
 import { finalPagesAfterTrims, listsGoBack, logGoesBack, setGoesBack, trimGoesBack, trimStays } from './going-back.ts';
 import { checkerOf, type OfKind, type OwnChecker, type WorkloadKind } from './kinds.ts';
+import { keysGoBack, unwrittenGet } from './lagging-gets.ts';
 import { calmLeases, checkLeases, lateLease } from './leases.ts';
 import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
@@ -23,6 +24,7 @@ import {
   reorderedMessage,
   resurrectedMessage,
 } from './queue.ts';
+import type { LevelChecks } from './read-levels.ts';
 import { calmExpiries, lateExpiry, refusedLock, refusedRenewal } from './refusals.ts';
 import { checkChanges, checkRevisions } from './revisions.ts';
 import { checkSet, repeatedValue } from './set.ts';
@@ -43,6 +45,8 @@ export interface Kind {
   readonly checkWatches?: Check;
   /** The checks that an option such as `linearizable` adds. */
   readonly strictChecks?: readonly Check[];
+  /** Set if its reads can have `readLevels`. */
+  readonly levels?: LevelChecks;
   /** The checks that `allow` turns off. */
   readonly allowable?: Partial<Record<Allowance, Check>>;
   /** For the checks that need a rare occasion: how many the history has. */
@@ -99,6 +103,13 @@ function keyValue(workload: OfKind<'key-value' | 'register'>): Kind {
       'lease ends late': (history) => lateLease(history, leaseMs),
     },
     occasions: leaseMs === undefined ? {} : { 'lease ends late': calmLeases },
+    levels: {
+      op: 'get',
+      isLinearizable: true,
+      checksLinearizable: true,
+      isWritten: unwrittenGet,
+      goesBack: keysGoBack,
+    },
     promises: revisions ? [['revisions', 'put']] : [],
     values: kind === 'register' ? 'one key' : 'keys',
     hasData: true,
@@ -142,6 +153,12 @@ function log(workload: OfKind<'log'>): Kind {
       'trimmed entry is back': inPartitions(trimGoesBack),
       'trimmed entry stays': inPartitions((history) => trimStays(history, mayUndoTrims)),
     },
+    levels: {
+      op: 'read',
+      isLinearizable: linearizable === true,
+      isWritten: inPartitions(checkLog),
+      goesBack: (history, scope) => inPartitions((part) => logGoesBack(part, scope))(history),
+    },
     occasions: trim ? { 'trimmed entry stays': trimsCompared } : {},
     values: 'entries',
     hasData: true,
@@ -154,12 +171,19 @@ function log(workload: OfKind<'log'>): Kind {
   };
 }
 
-function set({ linearizable }: OfKind<'set'>): Kind {
+function set(workload: OfKind<'set'>): Kind {
+  const { linearizable } = workload;
   return {
     operations: ['add', 'list'],
     check: checkSet,
     strictChecks: linearizable ? [(history) => setGoesBack(history, 'cluster')] : [],
     allowable: { 'read goes back': (history) => setGoesBack(history, 'process'), 'repeated value': repeatedValue },
+    levels: {
+      op: 'list',
+      isLinearizable: linearizable === true,
+      isWritten: (history) => checkSet(history) ?? (allows(workload, 'repeated value') ? null : repeatedValue(history)),
+      goesBack: setGoesBack,
+    },
     values: 'entries',
     hasData: true,
     showsDataLate: true,

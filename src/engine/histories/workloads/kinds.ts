@@ -2,25 +2,39 @@ import type { Allowing } from './allowances.ts';
 import type { Attempt, Judgement } from './attempt.ts';
 import type { Isolation } from './transactions.ts';
 
+/** What the reads of one level promise. With none of these they may lag, but one process never serves less than before. */
+export interface ReadLevel {
+  /** They see every write that was acknowledged before. */
+  readonly linearizable?: boolean;
+  /** They see every write that was acknowledged more than this time before, in true time. */
+  readonly staleMs?: number;
+  readonly allow?: readonly 'read goes back'[];
+}
+
+interface WithLevels {
+  /** Further ways to read. The adapter gets one of these names as `level`, and no `level` for the usual reads. */
+  readonly readLevels?: Readonly<Record<string, ReadLevel>>;
+}
+
 /** The kind of a workload, with the options that say what the system promises and which optional functions its adapter has. */
 export type WorkloadKind = Allowing & { readonly dump?: boolean; readonly fill?: boolean } & (
-    | {
+    | (WithLevels & {
         readonly kind: 'register' | 'key-value';
         readonly cas?: boolean;
         readonly delete?: boolean;
         readonly revisions?: boolean;
         readonly watch?: boolean;
         readonly leaseMs?: number;
-      }
-    | {
+      })
+    | (WithLevels & {
         readonly kind: 'log';
         readonly partitions?: number;
         readonly commit?: boolean;
         readonly trim?: boolean;
         readonly linearizable?: boolean;
         readonly watch?: boolean;
-      }
-    | { readonly kind: 'set'; readonly linearizable?: boolean }
+      })
+    | (WithLevels & { readonly kind: 'set'; readonly linearizable?: boolean })
     | { readonly kind: 'lock'; readonly leaseMs?: number; readonly renew?: boolean }
     | { readonly kind: 'transactions'; readonly isolation: Isolation }
     | {

@@ -6,6 +6,7 @@ import {
   itemsOf,
   type ListStep,
   type LogEntry,
+  levelOf,
   type WatchEvent,
   type WorkloadInput,
 } from './attempt.ts';
@@ -78,7 +79,9 @@ function jsonText(value: unknown, name?: string): string {
 
 /** An operation of a workload in a few words. */
 export function inputText(input: WorkloadInput, output?: unknown, conflict = NO_CONFLICT): string {
-  return requestText(input, output, conflict) + ('partition' in input ? ` in partition ${input.partition}` : '');
+  const partition = 'partition' in input ? ` in partition ${input.partition}` : '';
+  const level = levelOf(input) === undefined ? '' : ` at the level ${levelOf(input)}`;
+  return requestText(input, output, conflict) + partition + level;
 }
 
 function requestText(input: WorkloadInput, output: unknown, conflict: Conflict): string {
