@@ -28,7 +28,8 @@ describe.each([{ kind: 'key-value', delete: true }, { kind: 'log' }, { kind: 'se
       ['local goes back', /^read goes back$/, "allow: ['read goes back'] in readLevels.local"],
       ['any invents', /^invented$/, undefined],
     ])('fail if %s', async (bug, site, edit) => {
-      const [finding] = (await systemOf(levelSystem(kind, bug))).firstRun?.failure?.findings ?? [];
+      const [finding] =
+        (await systemOf(levelSystem(kind, bug, { durationMs: 10_000 }))).firstRun?.failure?.findings ?? [];
       expect(finding?.site).toMatch(site);
       if (edit !== undefined) expect(finding?.args['hint']).toContain(edit);
     });
