@@ -160,7 +160,7 @@ part_runbooks() {
 # The runbook of the etcd example, and its gate with one incident, one seed and no rollback.
 part_etcd() {
   local scenarios=(replace-member)
-  ! is_whole || scenarios+=(restore-snapshot nospace-alarm)
+  ! is_whole || scenarios+=(restore-snapshot nospace-alarm majority-loss)
   export LAST_ETCD="${FIREDRILL_OLD_ETCD:-}/bin/etcd"
   installed &&
     cp -r examples/etcd "$work/etcd-gate" &&

@@ -61,6 +61,17 @@ async function pipeline({ node, signal }: Request, count: number) {
     throw new Error(`not all writes succeeded: ${answers.slice(-100)}`);
 }
 
+const peerUrlOf = ({ node }: Request) => `http://${node}:2380`;
+
+/** Finds the node in the list of another member, which is asked in its place. */
+async function lookUp(request: Request) {
+  const peer = { ...request, node: request.node === 'n1' ? 'n2' : 'n1' };
+  // That list may be old, unless a linearizable read comes first.
+  await call(peer, 'kv/range', { key: btoa('any') });
+  const members: { ID: string; peerURLs: string[] }[] = (await call(peer, 'cluster/member/list')).members;
+  return { peer, member: members.find(({ peerURLs }) => peerURLs.includes(peerUrlOf(request))) };
+}
+
 export default {
   put: async (request) => revisionOf(await call(request, 'kv/put', pair(request.key, request.value))),
   async get(request) {
@@ -123,6 +134,14 @@ export default {
       await call(request, 'kv/compaction', { revision });
     },
     defrag: (request) => call(request, 'maintenance/defragment'),
+    async remove(request) {
+      const { peer, member } = await lookUp(request);
+      if (member !== undefined) await call(peer, 'cluster/member/remove', { ID: member.ID });
+    },
+    async add(request) {
+      const { peer, member } = await lookUp(request);
+      if (member === undefined) await call(peer, 'cluster/member/add', { peerURLs: [peerUrlOf(request)] });
+    },
   },
   notDone: (error) => error.cause?.code === 'ECONNREFUSED',
 } satisfies KeyValueAdapter;

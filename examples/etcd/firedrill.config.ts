@@ -13,12 +13,13 @@ const node = (name: string) => ({
     '--listen-peer-urls=http://0.0.0.0:2380',
     `--advertise-client-urls=http://${name}:2379`,
     `--initial-advertise-peer-urls=http://${name}:2380`,
-    `--initial-cluster=${names.map((each) => `${each}=http://${each}:2380`).join()}`,
     '--snapshot-count={{snapshotCount}}',
     '--experimental-compaction-batch-limit={{compactionBatch}}',
     // The adapter's `fill` writes there.
     '--enable-v2',
   ],
+  // The runbook changes this list, and etcd rejects a variable beside its flag.
+  env: { ETCD_INITIAL_CLUSTER: names.map((each) => `${each}=http://${each}:2380`).join() },
 });
 
 export default defineSystem({
@@ -43,6 +44,8 @@ export default defineSystem({
   faults: [...USUAL_FAULTS, 'action.compact', 'action.defrag'],
   // etcd does not let a member that has lost its disk rejoin under its old id.
   logLines: { givesUp: [/has already been bootstrapped/] },
+  // So the search gives such a member a new one.
+  rejoin: { steps: ['remove', 'add', 'start'], env: { ETCD_INITIAL_CLUSTER_STATE: 'existing' } },
   state: {
     // The status API gives the term of the last applied entry. This page has role and term from one moment.
     port: 2379,
@@ -64,6 +67,11 @@ export default defineSystem({
     rules: new URL('./alerts.yml', import.meta.url),
     tools: ['etcdctl'],
     env: { ENDPOINTS: names.map((name) => `http://${name}:2379`).join(), LOST: 'n3' },
+    // The incident majority-loss runs these steps.
+    recovery: {
+      'force-new-cluster': 'RUNBOOK.md#force-a-new-cluster',
+      'add-members': 'RUNBOOK.md#add-the-members-again',
+    },
     release: 'candidate',
     releases: {
       ...(process.env.LAST_ETCD && { last: process.env.LAST_ETCD }),

@@ -17,7 +17,7 @@ const CHECKS = {
   ci: { script: 'firedrill lint gate.yaml; firedrill gate --policy quick-gate.yaml --commit abc1234' },
   drills: { script: 'firedrill run slow-uplink.yaml --seeds 1..3' },
   etcd: {
-    script: `${INCIDENTS}; firedrill run replace-member restore-snapshot nospace-alarm`,
+    script: `${INCIDENTS}; firedrill run replace-member restore-snapshot nospace-alarm majority-loss`,
     needs: 'command -v etcd',
   },
   'etcd-client': { script: `cp -r "$ETCD_CLIENT_BIN" bin; ${INCIDENTS}`, needs: 'test "$ETCD_CLIENT_BIN"' },

@@ -7,6 +7,7 @@ export const OF_CLUSTERS = [
   'takeover',
   'rounds',
   'copies',
+  'lost-disks',
   'members',
   'timeouts',
   'sleep',

@@ -231,6 +231,8 @@ interface OwnScenarios {
     readonly caveats: readonly string[];
     /** The standard incidents that cannot apply to it, each with the reason. */
     readonly unfit: Readonly<Record<string, string>>;
+    /** The scripts of `operations.recovery` by their ids, and the folder in which they name runbooks. */
+    readonly recovery: { readonly steps: Readonly<Record<string, string>>; readonly root: string };
     /** What a scenario file can use as `$NAME`. */
     readonly tolerates: Readonly<Record<string, number>>;
     /** The tag of the release that runs at first, and those that all nodes have. */

@@ -34,6 +34,8 @@ export interface FaultTraits {
   readonly disturbs?: 'network' | 'names' | 'progress' | 'clock';
   /** It ends its target at once: the whole host, or only the process. */
   readonly stops?: 'host' | 'process';
+  /** Its target comes back without any of its data. */
+  readonly blanksDisk?: true;
   /** The program is asked to end, and is then started again. */
   readonly restarts?: true;
   /** It only adds load or slows a disk down, so it seldom causes anything but a timeout. */

@@ -1,4 +1,5 @@
 export const IN_MAINTENANCE = 'crash-in-maintenance';
+export const MAJORITY_LOSS = 'majority-loss';
 
 /** The incidents that can be run by name, each with the scenario of the built-in log that rehearses it, if any. */
 export const INCIDENTS: ReadonlyMap<string, string | undefined> = new Map([
@@ -11,6 +12,7 @@ export const INCIDENTS: ReadonlyMap<string, string | undefined> = new Map([
   ['slow-disk', 'ts2-cause1-slow-disk'],
   ['lagging-follower', 'scn4-disk-kill-query'],
   [IN_MAINTENANCE, undefined],
+  [MAJORITY_LOSS, undefined],
 ]);
 
 /** The further incidents of a user's log that has an outside host. The built-in log has none. */

@@ -29,8 +29,12 @@ function missingFault({ plan, reason, faultsFired }: RunResult): string[] {
 const APPROVAL =
   'A restore may lose only the writes after its backup, and only after `approve --what data-loss`. docs/reference/cluster-scenarios.md says how `loses_data` names the steps.';
 
+const UNREPLICATED =
+  'After a lost majority, only writes that no survivor had committed may be gone (docs/reference/lost-machines.md).';
+
 function approvalNote({ plan, property }: RunResult): string[] {
-  return plan.budget === 'declared-loss' && property === 'INV-WORKLOAD' ? [APPROVAL] : [];
+  if (plan.budget !== 'declared-loss' || property !== 'INV-WORKLOAD') return [];
+  return [plan.loss?.unreplicated ? UNREPLICATED : APPROVAL];
 }
 
 export function incidentNotes(result: RunResult): string[] {

@@ -19,6 +19,17 @@ const TOLERANCES = z
   })
   .partial();
 
+const RECOVERY = z
+  .record(z.string(), z.string().trim().min(1), {
+    error: ({ code }) =>
+      code === 'invalid_type' ? "expected steps by their ids, such as { recover: 'RUNBOOK.md#recover' }" : undefined,
+  })
+  .refine((steps) => Object.keys(steps).length > 0, 'expected at least one step')
+  .refine(
+    (steps) => Object.keys(steps).every((id) => /^[a-z][a-z0-9-]*$/.test(id)),
+    'expected ids of lower-case letters, digits and dashes, with a letter first',
+  );
+
 /** The form of `operations`. `entry` and `program` are the forms of a file and of a program. */
 export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodType {
   const orFile = (form: z.ZodType) =>
@@ -60,6 +71,7 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
       appLabel: z.string().regex(/^\w[\w./-]*$/, 'expected the key of a label'),
       oneHost: z.boolean(),
       tolerates: TOLERANCES,
+      recovery: RECOVERY,
       tools: z.array(z.string().min(1)),
       release: tag,
       releases,

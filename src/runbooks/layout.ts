@@ -212,6 +212,12 @@ export function checkOperations(definition: SystemDefinition): void {
         'list several hosts under `services`, with the same `name`',
       );
   }
+  if (operations.recovery !== undefined && (definition.workload === undefined || platform !== 'systemd'))
+    fail(
+      'recovery',
+      'it needs a `workload`, and the platform systemd',
+      'leave it out, and write a scenario with your steps',
+    );
   if (operations.oneHost && platform !== 'systemd') fail('oneHost', 'it is only for systemd', 'leave it out');
   for (const name of Object.keys(operations.load ?? {}))
     if (Object.hasOwn({ ...services, ...auditors, ...outside }, name))

@@ -192,7 +192,8 @@ export class World implements WorldCore {
       case EVENT.start: {
         const machine = this.machines[host] as Machine;
         // A start that was due when an operator stopped the service does not happen.
-        if (queue.a === machine.incarnation && machine.enabled) machine.start();
+        const isHeld = machine.supervisor.heldAfter === machine.incarnation;
+        if (queue.a === machine.incarnation && machine.enabled && !isHeld) machine.start();
         this.afterEvent?.(host);
         break;
       }

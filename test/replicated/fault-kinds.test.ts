@@ -37,7 +37,9 @@ describe('the traits of each kind', () => {
   });
 
   it('excuse lost data exactly where the fault model has damage to a disk', () => {
-    const damaging = ALL.filter(({ kind, faultClass }) => kind.startsWith('disk.') && faultClass !== 'A');
+    const damaging = ALL.filter(
+      (each) => each.blanksDisk || (each.kind.startsWith('disk.') && each.faultClass !== 'A'),
+    );
     expect(ALL.filter(({ excuses }) => excuses.includes('damage'))).toEqual(damaging);
   });
 });

@@ -4,7 +4,7 @@ import { beforeAll, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { onRelease } from '../../src/commands/gate/upgrade-plans.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
-import { INCIDENTS } from '../../src/plan/incident-names.ts';
+import { INCIDENTS, MAJORITY_LOSS } from '../../src/plan/incident-names.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { readShelf } from '../../src/scenarios/selection/shelf.ts';
@@ -16,7 +16,8 @@ let source: ScenarioSource;
 
 beforeAll(async () => {
   register((await prepared(log))!);
-  source = ownScenarios(readShelf({ named: [...INCIDENTS.keys()], only: true }, () => {}));
+  const named = [...INCIDENTS.keys()].filter((id) => id !== MAJORITY_LOSS);
+  source = ownScenarios(readShelf({ named, only: true }, () => {}));
 });
 
 it.each([

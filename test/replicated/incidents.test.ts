@@ -7,7 +7,7 @@ import { attestationText, readAttestation } from '../../src/commands/gate/attest
 import { onRelease, upgradePlans } from '../../src/commands/gate/upgrade-plans.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { DISK_ERRORS, defineSystem } from '../../src/library/node.ts';
-import { INCIDENTS } from '../../src/plan/incident-names.ts';
+import { INCIDENTS, MAJORITY_LOSS } from '../../src/plan/incident-names.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { withoutFaults } from '../../src/plan/without.ts';
 import { proceduresOf } from '../../src/report/class-sums.ts';
@@ -23,28 +23,27 @@ import { REPETITION, sweep } from '../support/sweep.ts';
 
 const timeout = 600_000;
 const SAMPLE = ['quorum-loss', 'clock-skew', 'torn-writes', 'disk-full', 'lagging-follower'];
+/** lost-machines.test.ts has a store with a recovery. */
+const ALL = [...INCIDENTS.keys()].filter((id) => id !== MAJORITY_LOSS);
 let source: ScenarioSource;
 
 beforeAll(async () => {
   register((await prepared(log))!);
-  source = ownScenarios(readShelf({ named: [...INCIDENTS.keys()], only: true }, () => {}));
+  source = ownScenarios(readShelf({ named: ALL, only: true }, () => {}));
 }, timeout);
 
 describe('the standard incidents', { timeout }, () => {
-  it.each(sweep(SAMPLE, [...INCIDENTS.keys()]))(
-    '%s passes on a correct log, and not without its faults',
-    async (id) => {
-      const plan = source.plan(id, 'safe', 1);
-      const { verdict, findings, course, restsOn = [] } = await resultOf(plan);
-      const isUsualBurst = id === 'lagging-follower' && definition.workload.burstMax === undefined;
-      expect(restsOn.join().includes('tests a snapshot only if')).toBe(isUsualBurst);
-      expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
-      expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
-      const result = await resultOf(withoutFaults(plan));
-      expect(result.reason).toBe('vacuous');
-      expect(proceduresOf([{ result, expected: false }])).toEqual([]);
-    },
-  );
+  it.each(sweep(SAMPLE, ALL))('%s passes on a correct log, and not without its faults', async (id) => {
+    const plan = source.plan(id, 'safe', 1);
+    const { verdict, findings, course, restsOn = [] } = await resultOf(plan);
+    const isUsualBurst = id === 'lagging-follower' && definition.workload.burstMax === undefined;
+    expect(restsOn.join().includes('tests a snapshot only if')).toBe(isUsualBurst);
+    expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
+    expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
+    const result = await resultOf(withoutFaults(plan));
+    expect(result.reason).toBe('vacuous');
+    expect(proceduresOf([{ result, expected: false }])).toEqual([]);
+  });
 
   it('nodes that report only a commit number get faults by role, and the result says what is not known', async () => {
     const state = { ...definition.state, read: ({ json }) => ({ commit_number: json.commit_number }) };

@@ -16,7 +16,10 @@ async function etcd(nodes, release) {
   const { services, workload, operations: _, ...rest } = definitionOf(example);
   const renamed = (word) =>
     word.replace('--experimental-', '--').replace('--enable-v2', '--snapshot-catchup-entries=10');
-  const newer = Object.entries(services).map(([name, { command }]) => [name, { command: command.map(renamed) }]);
+  const newer = Object.entries(services).map(([name, { command, env }]) => [
+    name,
+    { command: command.map(renamed), env },
+  ]);
   return defineSystem({ ...rest, services: Object.fromEntries(newer), workload: { ...workload, fill: false } });
 }
 

@@ -19,6 +19,7 @@ export const SHOWN_STRATEGIES = [
   'rare-steps',
   'sleep',
   'members',
+  'lost-disks',
   'replacement',
   'crash-points',
   'activities',

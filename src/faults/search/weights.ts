@@ -27,6 +27,8 @@ export const OF_CLUSTERS = {
   risk: { weight: 40, from: 3, every: 1 },
   // It runs only where the workload names timeouts.
   timeouts: { weight: 40, from: 4, every: 1 },
+  // It runs only where the config says how a node with a blank disk rejoins.
+  'lost-disks': { weight: 64, from: 4, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },

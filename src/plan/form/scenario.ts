@@ -27,7 +27,8 @@ export const precondition = z.enum(['quorum-lost', 'node-down']);
 export const operator = z.strictObject({
   /** The operator starts at the first firing of one of these alerts (empty: at `startUs`). */
   onAlerts: z.array(z.string()),
-  /** Fault labels that the operator waits for in any case, and the reaction time after both. */
+  /** The label of a fault and the time that the operator waits for in any case, and the reaction time after all of them. */
+  afterFault: z.string().exactOptional(),
   startUs: us,
   reactionUs: us,
   steps: z.array(step),

@@ -8,6 +8,7 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients/clients.ts';
 import type { Reader } from '../clients/reader.ts';
 import type { ServingPattern } from '../clients/serving-pattern.ts';
+import type { LostNodes } from '../members/lost-nodes.ts';
 import { hasExited } from '../members/membership.ts';
 import type { Demands } from '../run/demands.ts';
 import type { NodeStates } from '../states/states.ts';
@@ -24,6 +25,7 @@ export interface Nodes extends Members {
 export interface CheckedCluster extends Nodes {
   readonly clients: WorkloadClients | undefined;
   readonly demands: Demands;
+  readonly lost: LostNodes;
   readonly hasDamage: boolean;
 }
 

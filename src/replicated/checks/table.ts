@@ -18,6 +18,7 @@ import { OUTAGES } from './outages.ts';
 import { PLACES } from './places.ts';
 import { PROCESSES } from './processes.ts';
 import { PROGRESS } from './progress.ts';
+import { REJOINING } from './rejoining.ts';
 import { SLOWDOWN } from './slowdown.ts';
 import { STALLS_UNDER_LOAD } from './stalls-under-load.ts';
 import type { StateCheck } from './state-check.ts';
@@ -43,6 +44,7 @@ export const MEMBER_CHECKS: readonly (StateCheck | ClientCheck)[] = [
 
 export const CLUSTER_CHECKS: readonly ClusterCheck[] = [
   PROGRESS,
+  REJOINING,
   HEALED_QUORUM,
   IDLE_CATCH_UP,
   STEADINESS,

@@ -5,6 +5,7 @@ import { FIREWALL } from './firewall.ts';
 import { LOAD_KINDS } from './load.ts';
 import { INCIDENT_KINDS } from './of-incidents.ts';
 import { POWER_AT_RISK } from './power-at-risk.ts';
+import { REPLACEMENT } from './replacement.ts';
 import { ROUND_KIND } from './round.ts';
 import { STALE_READER } from './stale-reader.ts';
 import { SUSTAINED_LOAD } from './sustained-load.ts';
@@ -22,4 +23,5 @@ export const CLUSTER_KINDS: readonly FaultKind[] = [
   ...MESSAGE_KINDS,
   ...CONNECTION_KINDS,
   ...INCIDENT_KINDS,
+  REPLACEMENT,
 ];

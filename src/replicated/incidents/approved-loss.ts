@@ -8,7 +8,7 @@ import type { Loss } from '../history/restored-history.ts';
 /** A step often lets the clients write for a while before it takes the backup. */
 const LEADING_SLEEP = /^\s*sleep (\d+(?:\.\d+)?)s?[ \t]*(?:;|&&|\n|$)/;
 
-const seconds = (us: Us): string => `${(us / SECOND).toFixed(3)} s`;
+export const seconds = (us: Us): string => `${(us / SECOND).toFixed(3)} s`;
 
 export function lossText({ fromUs, untilUs }: Loss): string {
   return `The writes from ${seconds(fromUs)} to the restore at ${seconds(untilUs)} were allowed to be lost, as approved.`;
@@ -31,6 +31,7 @@ export class ApprovedLoss {
   find(): Loss | undefined {
     const { plan, nemesis } = this.engine;
     const approval = this.acts.find(({ act, about }) => act === 'approve' && about === 'data-loss');
+    if (plan.loss?.unreplicated) return undefined;
     if (plan.budget !== 'declared-loss' || approval === undefined || nemesis.firstFiredUs < 0) return undefined;
     const fromUs = this.backupUs();
     const untilUs = this.restoreUs(approval.atUs);

@@ -1,5 +1,6 @@
 /** Which standard incidents cannot apply to a system. They would wait in vain, or pass without having tested anything. */
 import type { System } from '../../engine/system.ts';
+import { MAJORITY_LOSS } from '../../plan/incident-names.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 
 const NO_FILES = 'no node wrote to a file on its disk while it served the run without faults';
@@ -34,6 +35,8 @@ export function unfitIncidents(
       ? because(NO_FILES, 'torn-writes', 'disk-full', 'slow-disk', 'crash-in-maintenance')
       : []),
     ...(isOnStore ? because(NO_MESSAGES, 'lagging-follower', 'one-way-partition') : []),
+    ...(nodes < 2 ? because('its only node leaves no survivor', MAJORITY_LOSS) : []),
+    ...(definition.operations?.recovery ? [] : because('its config names no recovery', MAJORITY_LOSS)),
     ...ofStores(definition, nodes, seen),
   ]);
 }

@@ -1,11 +1,14 @@
+import { relative } from 'node:path';
 import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
 import type { Incidents } from '../../runbooks/system.ts';
 import { resolved } from '../../system/definition/defaults.ts';
+import { folderOfDefinition } from '../../system/definition/defined.ts';
 import { maintenanceOf, nodeHostsOf } from '../../system/definition/hosts.ts';
 import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
+import { pathOf } from '../../system/programs/images.ts';
 import { unfitIncidents } from './fit.ts';
 import type { ClusterSubject } from './subject.ts';
 import { invariantsOf, tolerancesOf, WITHOUT_STATE } from './terms.ts';
@@ -47,6 +50,10 @@ function replicatedOf(
       faults,
       hasActions: maintenanceOf(definition).length > 0,
       unfit: unfitIncidents(definition, nodes.length, seen),
+      recovery: {
+        steps: definition.operations?.recovery ?? {},
+        root: relative('.', pathOf(definition.root ?? folderOfDefinition(definition))),
+      },
       tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, workload!.burstMax) },
       release: firstReleaseOf(definition, nodes[0]!),
       releases: tags.filter((tag) => nodes.every((host) => releases.get(host)?.has(tag))),

@@ -14,11 +14,13 @@ import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-kinds.ts';
 import { NOT_HEALTHY } from '../checks/progress.ts';
+import { REPLACED } from '../members/lost-nodes.ts';
 import type { Cluster } from '../run/cluster.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
 import { QuorumChecks } from './quorum.ts';
+import { Survivors } from './survivors.ts';
 import {
   CLUSTER_MARKS,
   gapsOf,
@@ -48,6 +50,7 @@ export class ClusterSubject extends ScenarioSubject {
   private writeFaults!: WriteFaults;
   private maintenance!: MaintenanceFaults;
   private approved!: ApprovedLoss;
+  private survivors: Survivors | undefined;
   private hasResolved = false;
 
   override operate(log: IncidentLog): Operations {
@@ -55,6 +58,10 @@ export class ClusterSubject extends ScenarioSubject {
     this.approved = new ApprovedLoss(this.engine, operations.acts ?? [], log.commands);
     return {
       ...operations,
+      reach: {
+        ...operations.reach,
+        environment: (host) => ({ ...operations.reach.environment?.(host), ...this.survivors?.variables }),
+      },
       // These report by themselves. They are listed so that a result names them as checked.
       properties: [...this.quorumProperties, 'INV-WORKLOAD'].map((id) => ({ id })),
       isUp: () => this.health.isHealthy,
@@ -84,6 +91,7 @@ export class ClusterSubject extends ScenarioSubject {
       this.quorumProperties,
       (host) => this.pods.kubelets.get(host)?.isOnDuty ?? true,
     );
+    if (engine.plan.faults.some(({ kind }) => kind === REPLACED)) this.survivors = new Survivors(engine, this.cluster);
     this.writeFaults = new WriteFaults(engine, this.kernels);
     this.maintenance = new MaintenanceFaults(
       engine,
@@ -118,6 +126,7 @@ export class ClusterSubject extends ScenarioSubject {
     super.onMark(mark, host, event);
     if (this.isFinishing) return;
     this.maintenance.onMark(mark, host);
+    if (mark.startsWith('operator:')) this.survivors?.onStep();
     if (mark === 'file-changed') this.writeFaults.onWrite(host);
     if (mark !== MOMENTS.acknowledgement) return;
     const write = this.cluster.clients!.writes.at(-1)!;
@@ -196,6 +205,7 @@ export class ClusterSubject extends ScenarioSubject {
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
       ...(lacksCollector ? [WITHOUT_COLLECTOR] : []),
       ...(loss ? [lossText(loss)] : []),
+      ...(this.survivors?.notes ?? []),
     ];
   }
 
@@ -227,6 +237,7 @@ export class ClusterSubject extends ScenarioSubject {
   private observeNodes(): void {
     this.endSpentErrors();
     this.maintenance.update();
+    this.survivors?.observe();
     this.quorum.update();
     this.health.update();
   }

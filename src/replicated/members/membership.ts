@@ -130,7 +130,10 @@ export class Membership {
   }
 
   mayJoinAsLearner(node: Machine): boolean {
-    return this.firstStandingOf(node) === 'learner' || actionFaultsOf(this.definition).includes(ACTION + PROMOTE);
+    const { definition } = this;
+    const promotes =
+      actionFaultsOf(definition).includes(ACTION + PROMOTE) || definition.rejoin?.steps.includes(PROMOTE);
+    return this.firstStandingOf(node) === 'learner' || promotes === true;
   }
 
   hasVoted(node: Machine): boolean {

@@ -28,6 +28,7 @@ import { DamageBudget, limitsDamage } from '../faults/damage.ts';
 import { awaitsElection, ElectionSteps } from '../faults/election-steps.ts';
 import { noteRememberedReads } from '../history/remembered-reads.ts';
 import { absenceAfter } from '../members/absences.ts';
+import { LostNodes } from '../members/lost-nodes.ts';
 import { Membership } from '../members/membership.ts';
 import { Overlaps } from '../search/overlaps.ts';
 import { tryActions } from '../search/pace.ts';
@@ -63,6 +64,7 @@ export class Cluster implements ClusterPhases {
   readonly run: ClusterRun;
   readonly nodes: readonly Machine[];
   readonly members: Membership;
+  readonly lost: LostNodes;
   readonly demands: Demands;
   readonly ending: Ending;
   readonly clients: WorkloadClients | undefined;
@@ -96,6 +98,7 @@ export class Cluster implements ClusterPhases {
       definition,
       Boolean(engine.plan.cluster.operated) && !isUnattended(engine.plan),
     );
+    this.lost = new LostNodes(run, this);
     this.demands = new Demands(run, this);
     this.ending = new Ending(run, this);
     const hasClients = workload !== undefined && world.machine(firstItem(clientNames(workload))) !== null;
@@ -171,7 +174,8 @@ export class Cluster implements ClusterPhases {
   }
 
   mayRemove(node: Machine): boolean {
-    return this.members.mayRemove(node);
+    // The removal of another voter could leave a quorum that needs the blank node.
+    return this.lost.blank.size === 0 && this.members.mayRemove(node);
   }
 
   onMark(mark: string, host: number): void {

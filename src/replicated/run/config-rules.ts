@@ -4,13 +4,25 @@ import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { resolved } from '../../system/definition/defaults.ts';
 import type { Definition } from '../../system/definition/definition.ts';
-import { ACTION, ADD, actionFaultsOf, nodeHostsOf, REMOVE, workloadHostsOf } from '../../system/definition/hosts.ts';
+import {
+  ACTION,
+  ADD,
+  actionFaultsOf,
+  nodeHostsOf,
+  REMOVE,
+  START,
+  workloadHostsOf,
+} from '../../system/definition/hosts.ts';
+import { programsOf } from '../../system/definition/programs-form.ts';
 import type { PromiseKey } from '../checks/check.ts';
 import { obstacleTo } from '../checks/promises.ts';
+import { REJOINING } from '../checks/rejoining.ts';
 import { FAILURES, isOfStates, MEMBER_CHECKS } from '../checks/table.ts';
 
 /** The failures of the checks that need no states. */
-const OF_CLIENTS = MEMBER_CHECKS.flatMap((check) => (isOfStates(check) ? [] : check.failures.map(({ site }) => site)));
+const OF_CLIENTS = [...MEMBER_CHECKS, REJOINING].flatMap((check) =>
+  isOfStates(check) ? [] : check.failures.map(({ site }) => site),
+);
 
 /** This form is for the definition as the user gave it, once each key is valid. */
 export function clusterRules(isOfPrograms: boolean): z.ZodType {
@@ -47,12 +59,26 @@ function* mistakesOfPromises(definition: Definition<unknown>): Generator<string>
   }
 }
 
+function* mistakesOfRejoin(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {
+  const { rejoin, workload, finalRestart, services } = definition;
+  if (rejoin === undefined) return;
+  const { steps, args, env } = rejoin;
+  if (workload === undefined) yield 'rejoin needs a `workload`';
+  if (isOfPrograms && Object.values(services).some((part) => programsOf(part)[0]?.pod !== undefined))
+    yield 'rejoin cannot replace the machine of a pod, so leave it out';
+  if (finalRestart === false) yield 'rejoin needs nodes that keep their data, so remove `finalRestart: false`';
+  if (steps.filter((step) => step === START).length !== 1) yield `rejoin: steps must have '${START}' exactly once`;
+  if (steps.lastIndexOf(REMOVE) > steps.lastIndexOf(ADD)) yield `rejoin: steps must have '${ADD}' after '${REMOVE}'`;
+  if ((args ?? env) !== undefined && !isOfPrograms) yield 'rejoin: a protocol has no `args` or `env`';
+}
+
 function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {
   const { services, clients = {}, workload, state, strikes = [], properties = {}, healQuorum } = definition;
   const switched = FAILURES.filter((failure) => failure.switch === 'properties');
   const ready = [...Object.values(READY), ...switched.map(({ site }) => site)];
   yield* mistakesOfMembers(definition);
   yield* mistakesOfPromises(definition);
+  yield* mistakesOfRejoin(definition, isOfPrograms);
   for (const [name, property] of Object.entries(properties)) {
     if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
     if (isOfPrograms && state === undefined && !OF_CLIENTS.includes(name)) yield `properties: ${name} needs \`state\``;

@@ -42,6 +42,7 @@ function wordsOf({ fault: { kind, params }, traits, words, during }: FaultMoment
   if (SPLITS_ALL.includes(shape)) return `the network is partitioned (${shape})`;
   if (partOf(kind) === 'outside' && params['what']) return `${params['what']}: ${words.replace(/ \(.*\)$/, '')}`;
   if (!traits.stops) return words.length > WORDS_MAX ? words.replace(/ \(.*\)$/, '') : words;
+  if (traits.blanksDisk) return 'machine lost, and replaced with a blank disk';
   const call = params['site'] ? ` at its ${params['call'] ?? 'write'}` : '';
   return `${traits.stops === 'host' ? 'power loss' : 'killed'}${call}${during ? ` around the action ${during}` : ''}`;
 }
@@ -121,6 +122,8 @@ export function faultLinks(
     );
     add(stops.find(({ traits }) => traits.stops === 'host') ?? stops[0], rank);
   }
+  // A lost disk bears on all that follows, however long ago it was.
+  for (const each of faults) if (each.traits.blanksDisk && timeOf(each) <= chain.end.atUs) add(each, RANK.evidence);
   for (const each of metByRequests(chain, faults, timeOf)) add(each, RANK.evidence);
   for (const each of faults.toReversed()) if (needed?.has(each.fault.label)) add(each, RANK.evidence);
   // No step shows what a node has made of a failed request, so such faults are shown in any case: those in the

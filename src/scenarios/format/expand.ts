@@ -92,6 +92,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
 function lossOf({ loses_data }: Scenario): Pick<RunPlan, 'budget' | 'loss'> {
   if (loses_data === undefined) return {};
   if (loses_data === true) return { budget: 'declared-loss' };
+  if (loses_data === 'unreplicated') return { budget: 'declared-loss', loss: { unreplicated: true } };
   const { backup, restore, last } = loses_data;
   const loss = { ...(backup && { backup }), ...(restore && { restore }), ...(last !== undefined && { lastUs: last }) };
   return { budget: 'declared-loss', loss };
@@ -247,6 +248,7 @@ function operatorOf(scenario: Scenario, chosen: ScenarioVariant): OperatorPlan |
   if (prepare.length + diagnose.length + resolve.length === 0) return null;
   return {
     onAlerts: operator.after_alert ?? [],
+    ...(operator.after_fault && { afterFault: operator.after_fault }),
     startUs: operator.start ?? 0,
     reactionUs: operator.reaction ?? 0,
     steps: [

@@ -6,6 +6,9 @@ import { STRUCK_MARK } from '../../faults/triggers.ts';
 import { isRecord } from '../../plan/input/json.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
+/** As the value of `resolve`, it stands for the steps under `operations.recovery` in the config. */
+export const RECOVERY = '$recovery';
+
 type Mapping = Record<string, unknown>;
 
 const mappingsIn = (list: unknown): Mapping[] => (Array.isArray(list) ? list.filter(isRecord) : []);
@@ -20,8 +23,15 @@ export function fillOwnDefaults(scenario: unknown): void {
   const first = replicatedSystem();
   if (first !== undefined) fill(scenario, { system: first.id });
   if (!isUsers(String(scenario['system']))) return;
-  const tolerates = replicatedSystem(String(scenario['system']))?.own?.replicated?.tolerates;
-  if (tolerates !== undefined) fillReplicated(scenario, tolerates);
+  const cluster = replicatedSystem(String(scenario['system']))?.own?.replicated;
+  if (cluster !== undefined) fillReplicated(scenario, cluster.tolerates);
+  if (cluster !== undefined && scenario['resolve'] === RECOVERY) {
+    const within = `${cluster.tolerates['recoveryMs']}ms`;
+    const steps = Object.entries(cluster.recovery.steps).map(([id, run]) => ({ id, run, timeout: within }));
+    // Without a recovery this stays a string, which the check of the form rejects.
+    if (steps.length > 0) Object.assign(scenario, { resolve: steps });
+    fill(scenario, { recovered: { within } });
+  }
   const { id } = scenario;
   fill(scenario, { title: id, why: scenario['title'] ?? id, covers: [id], severity: 'P2', cluster: { replicas: 1 } });
   fill(scenario, { signals: {}, diagnose: [], resolve: [], recovered: { within: '15m' }, variants: {} });
@@ -102,6 +112,8 @@ function fillOperator(part: Mapping): void {
   if (!isRecord(part['signals'])) return;
   const paging = pagingIn(part['signals']);
   fill(part, { operator: {} });
-  if (isRecord(part['operator']))
-    fill(part['operator'], paging.length > 0 ? { after_alert: paging, reaction: '1m' } : { start: '3m' });
+  const { operator } = part;
+  if (!isRecord(operator)) return;
+  if (paging.length > 0) fill(operator, { after_alert: paging, reaction: '1m' });
+  else if (operator['after_fault'] === undefined) fill(operator, { start: '3m' });
 }

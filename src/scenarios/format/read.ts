@@ -1,8 +1,9 @@
 import { addedSystems } from '../../engine/systems/known.ts';
 import { collecting, type Diagnostic, type Mistake } from '../../plan/input/diagnostics.ts';
 import { readForm } from '../../plan/input/yaml.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { ignoredKeys } from './ignored-keys.ts';
-import { fillOwnDefaults } from './own-defaults.ts';
+import { fillOwnDefaults, RECOVERY } from './own-defaults.ts';
 import { type Known, relationMistakes } from './relations.ts';
 import { type Scenario, scenarioSchema } from './schema.ts';
 
@@ -20,8 +21,11 @@ const STAND_INS = {
   recovered: { within: '1s' },
 };
 
+const RECOVERY_REMEDY =
+  'write FILE.md#heading, with the path from the root of the system, and give each placeholder a value in operations.values';
+
 /** Puts the commands of runbooks into the steps that point at them, and answers the pointers that lead nowhere. */
-function readPublished(scenario: Scenario, file: string, { published }: Known): Mistake[] {
+function readPublished(scenario: Scenario, file: string, { published }: Known, usesRecovery: boolean): Mistake[] {
   const { safe, literal } = scenario.variants;
   const parts = [
     [[], scenario],
@@ -29,13 +33,17 @@ function readPublished(scenario: Scenario, file: string, { published }: Known): 
     [['variants', 'literal'], literal],
   ] as const;
   const mistakes: Mistake[] = [];
-  const values = addedSystems().find(({ id }) => id === scenario.system)?.own?.values ?? {};
+  const folder = file.replace(/[^/]*$/, '');
+  const { values = {}, replicated } = addedSystems().find(({ id }) => id === scenario.system)?.own ?? {};
   for (const [path, part] of parts) {
     for (const phase of ['prepare', 'diagnose', 'resolve'] as const) {
       for (const [at, step] of (part?.[phase] ?? []).entries()) {
         if (published === undefined || !step.run.includes('.md#')) continue;
-        const text = published(step.run, file, values);
+        const config = usesRecovery && part === scenario && phase === 'resolve' ? replicated?.recovery : undefined;
+        const text = published(step.run, config?.root ?? folder, values);
         if ('places' in text) Object.assign(step, text);
+        else if (config !== undefined)
+          throw new UserError(`defineSystem: operations.recovery.${step.id}: ${text.problem}`, RECOVERY_REMEDY);
         else mistakes.push({ path: [...path, phase, at, 'run'], ...text });
       }
     }
@@ -52,7 +60,7 @@ export function readScenario(content: string, file: string, known: Known): Scena
     fillOwnDefaults(value);
   };
   const relations = (scenario: Scenario): Mistake[] => [
-    ...readPublished(scenario, file, known),
+    ...readPublished(scenario, file, known, Object(written).resolve === RECOVERY),
     ...relationMistakes(scenario, known),
     ...ignoredKeys(written, scenario),
     ...(known.expanded?.(scenario) ?? []),

@@ -20,7 +20,7 @@ export interface Known {
   /** What shows only in its plans. */
   readonly expanded?: (scenario: Scenario) => readonly Mistake[];
   /** A script with the commands of the Markdown files that it points at. */
-  readonly published?: (script: string, scenarioFile: string, values: Readonly<Record<string, string>>) => StepText;
+  readonly published?: (script: string, folder: string, values: Readonly<Record<string, string>>) => StepText;
   readonly properties?: readonly string[];
   readonly profiles?: (system: string) => readonly string[];
   readonly guards?: readonly string[];
@@ -81,16 +81,26 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
       among([...path, 'signals', 'blind_in'], 'profile', profile, known.profiles?.(scenario.system));
     }
     const own = variant?.operator;
-    for (const [index, name] of ((own ?? scenario.operator)?.after_alert ?? []).entries()) {
-      const path: Path = own === undefined ? ['operator'] : ['variants', kind, 'operator'];
-      if (variant !== undefined) among([...path, 'after_alert', index], 'alert', name, rules);
-    }
+    const path: Path = own === undefined ? ['operator'] : ['variants', kind, 'operator'];
+    const { after_alert = [], after_fault } = (variant && (own ?? scenario.operator)) ?? {};
+    for (const [index, name] of after_alert.entries()) among([...path, 'after_alert', index], 'alert', name, rules);
+    if (after_fault !== undefined) among([...path, 'after_fault'], 'fault', after_fault, labelsOf(variant, scenario));
   }
   if (literal !== undefined) judgeLiteral(scenario, say);
   return [...found, ...lossMistakes(scenario)];
 }
 
+const labelsOf = (variant: Partial<Part> | undefined, { inject }: Scenario): string[] =>
+  (variant?.inject ?? inject).map(({ label }) => label);
+
 function* lossMistakes(scenario: Scenario): Generator<Mistake> {
+  const faults = [scenario, ...Object.values(scenario.variants)].flatMap((part) => part?.inject ?? []);
+  if (scenario.loses_data === 'unreplicated' && !faults.some(({ fault }) => fault === 'host.replaced'))
+    yield {
+      path: ['loses_data'],
+      problem: 'unreplicated needs a fault host.replaced',
+      remedy: 'add one, or write true',
+    };
   if (typeof scenario.loses_data !== 'object') return;
   const { backup, restore, last } = scenario.loses_data;
   const path = ['loses_data'];
@@ -201,7 +211,7 @@ function judgeLiteral(scenario: Scenario, say: Say): void {
   const { literal } = scenario.variants;
   if (literal === undefined) return;
   const path = ['variants', 'literal', 'fails'];
-  const labels = (literal.inject ?? scenario.inject).map(({ label }) => label);
+  const labels = labelsOf(literal, scenario);
   for (const [index, label] of literal.fails.adversary.entries()) {
     if (!labels.includes(label))
       say([...path, 'adversary', index], `fault ${label} is not injected`, suggestion(label, labels));

@@ -160,6 +160,7 @@ const gate = z.strictObject({
 
 const operator = z.strictObject({
   after_alert: z.array(name).optional().describe('starts at the first firing of one of these'),
+  after_fault: id.optional().describe('starts when the fault of this label has taken effect'),
   start: duration.optional().describe('earliest start'),
   reaction: duration.optional().describe('between alert and first command'),
   requires: precondition.optional().describe('what must be true of your cluster when the operator begins'),
@@ -234,7 +235,10 @@ export const scenarioSchema = z.strictObject({
   operator: operator.optional(),
   prepare: z.array(step).optional().describe('sets the scene before anything breaks; the mark `prepared` follows'),
   diagnose: z.array(step),
-  resolve: z.array(step),
+  resolve: z.array(step, {
+    error: ({ input }) =>
+      input === '$recovery' ? 'names $recovery, but the config has no operations.recovery' : undefined,
+  }),
   gates: z.array(gate).optional().describe('deadlines of the incident process (INV-GATES-MET)'),
   recovered: z.strictObject({
     within: duration.describe('from the first alert'),
@@ -247,6 +251,7 @@ export const scenarioSchema = z.strictObject({
     .union(
       [
         z.literal(true),
+        z.literal('unreplicated').describe('the writes that only the machines of a host.replaced had'),
         z.strictObject({
           backup: text.optional().describe('the step that takes the backup; by default the last under prepare'),
           last: duration
@@ -255,7 +260,7 @@ export const scenarioSchema = z.strictObject({
           restore: text.optional().describe('the step after which no write may be lost'),
         }),
       ],
-      { error: 'is neither true nor a map with backup, last or restore' },
+      { error: 'is neither true, unreplicated nor a map with backup, last or restore' },
     )
     .optional()
     .describe('every disk may be lost, because the scenario is about an approved loss of data'),

@@ -1,5 +1,5 @@
 /** Lets a step of a scenario take its commands from a runbook, so that what is rehearsed is what is published. */
-import { dirname, isAbsolute, join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { codeBlocks, isUnder } from '../../plan/input/markdown.ts';
 import { readText } from '../../plan/input/text.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -17,7 +17,7 @@ const isCommand = (name: string): boolean => KNOWN_TOOLS.has(name) || PROGRAMS.h
 /** Replaces each line `FILE.md#heading` with the commands under that heading. Assignments before it fill placeholders. */
 export function withPublishedCommands(
   script: string,
-  scenarioFile: string,
+  folder: string,
   given: Readonly<Record<string, string>> = {},
 ): StepText {
   const values = new Map(Object.entries(given));
@@ -30,7 +30,7 @@ export function withPublishedCommands(
     const found =
       path === undefined
         ? { run: line, places: [''] }
-        : section(isAbsolute(path) ? path : join(dirname(scenarioFile), path), heading, values);
+        : section(isAbsolute(path) ? path : join(folder, path), heading, values);
     if (!('places' in found)) return found;
     lines.push(found.run);
     places.push(...found.places);

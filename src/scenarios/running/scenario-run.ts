@@ -5,7 +5,7 @@ import { coldRestart, type Ending, judgeStuck, vacuity } from '../../engine/rand
 import { hasOperatorOnCall } from '../../plan/on-call.ts';
 import type { OperatorPlan, OperatorStep } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
+import { MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Watcher } from '../watcher.ts';
 import type { Monitor } from './monitor.ts';
 import { needlessRepair, unmetRequirement } from './needless-repair.ts';
@@ -18,6 +18,8 @@ const CLEAR_US: Us = 420 * SECOND;
 
 /** How long the steps under `prepare` wait for the services to come up. */
 const BOOT_US_MAX: Us = 30 * SECOND;
+
+const FAULT_LOOK_US: Us = 100 * MS;
 
 const sliceOf = ({ subject }: Engine): Us => subject.sliceUs ?? 250_000;
 
@@ -107,7 +109,8 @@ function workThrough(staged: Stage): string {
 }
 
 /** Runs until an alert pages the operator and the reaction time has passed; false when nothing ever did. */
-export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts, reactionUs }: OperatorPlan): boolean {
+export function awaitPage(engine: Engine, monitor: Monitor, operator: OperatorPlan): boolean {
+  const { startUs, onAlerts, reactionUs, afterFault } = operator;
   const { world, plan, nemesis } = engine;
   const paged = (): boolean => onAlerts.length === 0 || monitor.firstFiringUs(onAlerts) >= 0;
   // An alert with a long `for` is waited for as long as it may take.
@@ -116,10 +119,19 @@ export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts,
   const dueUs = (): Us => (nemesis.firstFiredUs < 0 ? 0 : nemesis.firstFiredUs + Math.max(0, ...allowedUs));
   return (
     engine.advance(nemesis.originUs + startUs) &&
+    (afterFault === undefined || awaitFault(engine, afterFault)) &&
     (engine.advanceUntil(paged, sliceOf(engine), world.nowUs + UNALERTED_US) ||
       engine.advanceUntil(paged, sliceOf(engine), dueUs())) &&
     engine.advance(world.nowUs + reactionUs)
   );
+}
+
+/** Returns whether the fault has taken effect. Shrinking may have taken it out of the plan. */
+function awaitFault(engine: Engine, label: string): boolean {
+  const { plan, nemesis } = engine;
+  const hasFired = (): boolean => nemesis.fired.includes(label);
+  if (!plan.faults.some((fault) => fault.label === label)) return false;
+  return engine.advanceUntil(hasFired, FAULT_LOOK_US, nemesis.originUs + plan.faultPhaseUs);
 }
 
 /** Waits for full redundancy. Returns how long after `zeroUs` it was there; -1 when not, or not in the time allowed. */

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemOfRandomId } from '../../cluster/registry/random-id.ts';
 import { addedSystems, findSystem, systemIds } from '../../cluster/registry/registry.ts';
-import { IN_MAINTENANCE, INCIDENTS, STORE_INCIDENTS, scenarioNamed } from '../../plan/incident-names.ts';
+import { IN_MAINTENANCE, INCIDENTS, MAJORITY_LOSS, STORE_INCIDENTS, scenarioNamed } from '../../plan/incident-names.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
@@ -25,6 +25,9 @@ import { holdsPlan } from './plan-files.ts';
 import { shippedLoader } from './prebuilt.ts';
 import type { ScenarioPlaces } from './scenario-source.ts';
 import { isScenarioPath } from './select.ts';
+
+const NAME_RECOVERY =
+  "add operations: { recovery: { recover: 'RUNBOOK.md#HEADING' } } with your steps for a lost majority (docs/reference/lost-machines.md)";
 
 export interface Shelved {
   readonly scenario: Scenario;
@@ -94,7 +97,7 @@ function addIncidents(
 ): void {
   const system = replicatedSystem(name);
   if (system === undefined) return;
-  const { hasActions, unfit } = system.own!.replicated!;
+  const { hasActions, unfit, recovery } = system.own!.replicated!;
   // Without actions a system may do no maintenance, and a run of all its scenarios would end inconclusive.
   const ids = [...INCIDENTS.keys(), ...STORE_INCIDENTS].filter(
     (id) => id !== IN_MAINTENANCE || hasActions || named.includes(id),
@@ -107,6 +110,7 @@ function addIncidents(
     if (fitting.includes(id)) found.set(id, read(id));
     else if (named.includes(id)) {
       const problem = `${id} cannot apply to ${system.id}, because ${unfit[id]}`;
+      if (id === MAJORITY_LOSS && Object.keys(recovery.steps).length === 0) throw new UserError(problem, NAME_RECOVERY);
       const refusal = new UserError(problem, `use those that fit it: ${fitting.join(', ')}`);
       // The incidents of a store have faults that other systems do not know.
       if (STORE_INCIDENTS.includes(id)) throw refusal;

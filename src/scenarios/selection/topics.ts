@@ -1,6 +1,6 @@
 /** Finds scenarios by what they are about, for `list` and for the error about an unknown name. */
 
-import { IN_MAINTENANCE, INCIDENTS } from '../../plan/incident-names.ts';
+import { IN_MAINTENANCE, INCIDENTS, MAJORITY_LOSS } from '../../plan/incident-names.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { ScenarioEntry } from './scenario-source.ts';
 
@@ -46,6 +46,7 @@ function related(name: string, entries: readonly Described[]): Described[] {
 export function scenarioRemedy(name: string, entries: readonly Described[]): string {
   if (name === IN_MAINTENANCE)
     return 'this incident needs your own system, with a workload and an action under `faults`';
+  if (name === MAJORITY_LOSS) return 'this incident needs your own system, with a workload and `operations.recovery`';
   const meant = nearest(name, [...INCIDENTS.keys(), ...entries.map(({ id }) => id)]);
   const lines = related(name, entries)
     .slice(0, SUGGESTIONS_MAX)

@@ -19,6 +19,8 @@ export interface JournalLine {
 export interface Supervisor {
   policy: 'no' | 'on-failure' | 'always';
   delayUs: Us;
+  /** After the end of this incarnation only an operator starts the service. No boot or healing does. */
+  heldAfter?: number | undefined;
 }
 
 export type StopCause = 'exit' | 'crash' | 'assertion' | 'oom-kill' | 'power-loss' | 'stop';

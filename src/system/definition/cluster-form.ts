@@ -98,6 +98,11 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
     spares: z.array(z.string()),
     groups: z.record(z.string(), z.strictObject({ nodes: z.array(z.string()).min(1), quorum: flag, clients: flag })),
     wipeBeforeAdd: z.boolean(),
+    rejoin: z.strictObject({
+      steps: z.array(z.string().regex(/^[\w-]+$/, 'expected `start`, or the name of an action such as `add`')),
+      args: z.array(z.string()).optional(),
+      env: z.record(z.string(), z.string()).optional(),
+    }),
     writesNeedQuorum: z.boolean(),
     damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp), repairs: z.boolean() }).partial(),
     healQuorum: z.boolean(),

@@ -159,6 +159,14 @@ export interface Definition<Part> {
   readonly spares?: readonly string[];
   /** Before the action `add`, a removed node is stopped, gets the disk of its first boot, and starts again. */
   readonly wipeBeforeAdd?: boolean;
+  /** How a node with a blank disk comes back. With it, the search replaces machines (docs/reference/lost-machines.md). */
+  readonly rejoin?: {
+    /** The adapter's actions on that node, and `start` for its service, such as `['remove', 'add', 'start']`. */
+    readonly steps: readonly string[];
+    /** Further arguments and variables of the program on the new machine. */
+    readonly args?: readonly string[];
+    readonly env?: Readonly<Record<string, string>>;
+  };
   /** Takes the place of `nodes` in a cluster with several roles. */
   readonly groups?: Readonly<Record<string, NodeGroup>>;
   /** With false, writes may be acknowledged while no majority of the voters is in contact. */

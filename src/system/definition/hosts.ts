@@ -14,6 +14,8 @@ export const REMOVE = 'remove';
 /** The actions that make their node a member, and a learner a voter. */
 export const ADD = 'add';
 export const PROMOTE = 'promote';
+/** The step under `rejoin` that starts the node's service. All others are actions. */
+export const START = 'start';
 
 export function clientNames(workload: Workload<unknown>): string[] {
   return Array.from({ length: resolvedWorkload(workload).clients }, (_, at) => `workload-${at + 1}`);
@@ -48,10 +50,11 @@ export function nodeHostsOf(definition: Definition<unknown>): number[] {
 
 export function workloadHostsOf(definition: Definition<unknown>): string[] {
   if (definition.workload === undefined) return [];
+  const hasActions = actionFaultsOf(definition).length > 0 || definition.rejoin?.steps.some((step) => step !== START);
   return [
     ...clientNames(definition.workload),
     ...(hasWatches(definition.workload) ? [WATCHER] : []),
-    ...(actionFaultsOf(definition).length > 0 || definition.state === 'adapter' ? [ADMIN] : []),
+    ...(hasActions || definition.state === 'adapter' ? [ADMIN] : []),
   ];
 }
 

@@ -307,6 +307,8 @@ export interface OperationsDefinition {
   readonly oneHost?: boolean;
   /** The limits of the standard incidents (docs/reference/incidents.md). */
   readonly tolerates?: Tolerances;
+  /** The steps after the loss of a majority, by their ids. Each is a script, or `FILE.md#heading` (docs/reference/lost-machines.md). */
+  readonly recovery?: Readonly<Record<string, string>>;
   /** The tag of the programs under `services`. The default is `v1`. */
   readonly release?: string;
   /** Other releases of all nodes, by their tags. */

@@ -54,6 +54,7 @@ const PLANNED = [
   'damage',
   'nodes',
   'healQuorum',
+  'rejoin',
   'bootMs',
   'startTime',
   'settings',

@@ -5,6 +5,7 @@ import type { Kernel } from '../../programs/supervisor/kernel.ts';
 import type { Unit } from '../../programs/supervisor/unit.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { firstItem, itemAt } from '../../sim/invariant.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { equipHosts } from '../boot/hardware.ts';
 import type { Baseline } from '../planner/draw.ts';
@@ -17,6 +18,7 @@ import { accountForPrograms } from './account.ts';
 import { OldDisks } from './old-disks.ts';
 import type { RunParts } from './parts.ts';
 import { ProgramsSubject } from './programs-subject.ts';
+import type { ClusterRun } from './replication.ts';
 import { emptySharedMemory } from './shared-memory.ts';
 
 /** A program that exits so soon after a call of the API has probably given up because of it. */
@@ -132,6 +134,11 @@ export class DeployedSubject extends ProgramsSubject {
     for (const file of disk.files()) disk.removeFile(file);
     const given = programs.flatMap(({ given, image }) => [...besideEntry(given, image), ...given]);
     Object.assign(this.installations[id]!, { inodes: this.fill(id, given) });
+  }
+
+  protected override extendCommand(...[{ id }, args, env]: Parameters<ClusterRun['extendCommand']>): void {
+    const unit = firstItem(itemAt(this.installations, id).units);
+    Object.assign(unit, { args: [...unit.args, ...args], env: { ...unit.env, ...env } });
   }
 
   protected override boot(machine: Machine): Kernel {

@@ -196,5 +196,8 @@ export const WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'Only an incident makes these checks, and incidents.test.ts has the stores that fail them.': [
     ...['writesNeedQuorum', 'INV-WRITE-NEEDS-QUORUM', 'INV-QUORUM-SERVES', 'not-healthy'],
   ],
+  'They need a procedure for lost machines, and lost-machines.test.ts has the stores that fail them.': [
+    ...['rejoin.steps', 'rejoin.args', 'rejoin.env', 'lost node does not rejoin', 'cluster grows again'],
+  ],
   'The config of init has no web service and no setup.': ['INV-CHECK', 'not-ready-from-saved-disks'],
 };
