@@ -15,6 +15,7 @@ import { addedSystems, register } from '../../src/engine/systems/known.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { listen } from '../cli/kit.ts';
 import type { Ended } from './firedrill.ts';
+import { passRealmsOn } from './warm-realms.ts';
 
 type Undo = () => unknown;
 
@@ -77,7 +78,7 @@ export const inProcess = (cwd: string, ...argv: string[]): Promise<Ended> => dis
 export const onTerminal = (cwd: string, ...argv: string[]): Promise<Ended> => dispatchIn(cwd, argv, true);
 
 async function dispatchIn(cwd: string, argv: string[], terminal: boolean): Promise<Ended> {
-  const undos = [enter(cwd), reloadProjectFiles(), replaceWorkers()];
+  const undos = [passRealmsOn, enter(cwd), reloadProjectFiles(), replaceWorkers()];
   const heard = listen();
   try {
     const code = await dispatch(argv, {

@@ -13,6 +13,7 @@ import type {
   StreamEvents,
 } from '../kernel/calls.ts';
 import type { Processes } from './processes.ts';
+import type { Scripts, Sources } from './sources.ts';
 
 /**
  * All that a program's realm and its host know of each other. Only plain values and callbacks cross: a promise made
@@ -122,4 +123,6 @@ export interface Guest {
   signal(name: string): void;
   /** Undoes what the program did to the realm. False when that is not possible. */
   end(): boolean;
+  /** Forgets the files of its program, between two lives, and takes those of another. */
+  turnTo(files: Sources, scripts: Scripts): void;
 }

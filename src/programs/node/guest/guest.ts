@@ -8,6 +8,7 @@ import { AMENDED, REPLACED } from './library/changes.ts';
 import { assemble, evaluate, loading, process, required } from './library/library.ts';
 import { beginProcess, completeProcess, describeProcess } from './library/process.ts';
 import { resetVariables } from './library/variables.ts';
+import { setSources } from './loader/files.ts';
 import { installLoader, Module, runMain } from './loader/loader.ts';
 import { outside } from './outside.ts';
 import { offerPrismaEngine } from './prisma/engine.ts';
@@ -16,7 +17,7 @@ import { onSignal, onUncaught } from './runtime/ending.ts';
 import { tameLanguage } from './runtime/language.ts';
 import { Life, life, setLife } from './runtime/life.ts';
 import { endTurn, loop, resetLoop, step, timersBinding } from './runtime/loop.ts';
-import { resetStacks } from './runtime/sites.ts';
+import { forgetShortNames, resetStacks } from './runtime/sites.ts';
 import { keep, keepTree, restoreAll } from './runtime/snapshot.ts';
 import { noteWaits, watchWaits } from './trace/waits.ts';
 
@@ -97,5 +98,11 @@ export const guest: Guest = {
     resetLoop();
     setLife(undefined);
     return isWhole;
+  },
+
+  turnTo(files, scripts): void {
+    Object.assign(outside, { files, scripts });
+    setSources(files, builtin);
+    forgetShortNames();
   },
 };

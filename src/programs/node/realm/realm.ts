@@ -1,7 +1,7 @@
-import { constants, createContext, Script } from 'node:vm';
+import { type Context, constants, createContext, Script } from 'node:vm';
 import { POINT_HOOK } from '../loading/points.ts';
 import type { Outside } from '../outside.ts';
-import type { Guest, Syscalls } from '../syscalls.ts';
+import type { Guest, HttpKind, Syscalls } from '../syscalls.ts';
 import type { Image } from './image.ts';
 import { internals, mainGlobal } from './internals.ts';
 import { nodeSource } from './node-sources.ts';
@@ -28,16 +28,27 @@ export function leaveRealm(): void {
 }
 
 const idle = new WeakMap<Image, Realm[]>();
+/** Realms whose program is no longer run. Node's library in them is loaded and warm. */
+const spare: Record<HttpKind, Realm[]> = { node: [], portable: [] };
+
+/**
+ * Leaves the idle realms of a program to other programs. That pays in a process that defines hundreds of systems, as our
+ * tests do. A realm with kept packages has evaluated them for good, so it stays.
+ */
+export function releaseRealms(image: Image): void {
+  if (image.keep.length === 0) spare[image.http].push(...(idle.get(image)?.splice(0) ?? []));
+}
 
 /** A `vm` context with globals, modules and a queue of promises of its own, for one life of one program at a time. */
 export class Realm {
   /** Says who hears of the coverage points in the program's own code; nobody for undefined. */
   readonly hearPoints: (hook: ((point: string) => void) | undefined) => void;
   private readonly guest: Guest;
-  private readonly image: Image;
+  private readonly context: Context;
+  private image: Image;
 
   static take(image: Image): Realm {
-    return idle.get(image)?.pop() ?? new Realm(image);
+    return idle.get(image)?.pop() ?? spare[image.http].pop()?.turnTo(image) ?? new Realm(image);
   }
 
   private constructor(image: Image) {
@@ -56,6 +67,7 @@ export class Realm {
       // The public method checks its options anew at each call, which costs as much as the rest of it.
       drain: runInContext.bind(DRAIN, context, NO_TIMEOUT, false, false, false),
     };
+    this.context = context;
     this.image = image;
     this.hearPoints = SET_POINT_HOOK.runInContext(context);
     this.guest = image.guest.runInContext(context)({}, (name: string) => process.getBuiltinModule(name), outside).guest;
@@ -82,6 +94,12 @@ export class Realm {
   giveBack(): void {
     this.hearPoints(undefined);
     if (this.guest.end()) idle.set(this.image, [...(idle.get(this.image) ?? []), this]);
+  }
+
+  private turnTo(image: Image): this {
+    this.image = image;
+    this.guest.turnTo(sourcesIn(this.context, image), scriptsOf(image));
+    return this;
   }
 
   /** V8 has one listener for rejections and one asynchronous context for the whole process. The program borrows both. */

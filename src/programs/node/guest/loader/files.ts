@@ -38,6 +38,7 @@ const files = new Map<string, SourceFile>();
 export function setSources(given: Sources, load: (name: string) => object): void {
   sources = given;
   builtin = load;
+  files.clear();
 }
 
 export function fileAt(path: string): SourceFile {

@@ -34,9 +34,10 @@ function backgroundTimeout(action: () => void, delayMs: number): unknown {
 
 /** The class of the engine in the files that start with `stem`. */
 function instantiate(stem: string, module: object): Loose {
-  if (!scripts.has(stem)) scripts.set(stem, new Function('module', 'setTimeout', sources.text(`${stem}.js`)!));
+  const text = sources.text(`${stem}.js`)!;
+  if (!scripts.has(text)) scripts.set(text, new Function('module', 'setTimeout', text));
   const glue: Loose = {};
-  scripts.get(stem)(glue, backgroundTimeout);
+  scripts.get(text)(glue, backgroundTimeout);
   const { exports } = new (Reflect.get(globalThis, 'WebAssembly').Instance)(module, { [GLUE]: glue.exports });
   glue.exports.__wbg_set_wasm(exports);
   exports.__wbindgen_start?.();

@@ -38,6 +38,8 @@ function placeOf(frame: Frame): string | null {
 /** The short name in traces of each file that a stack has named. */
 const shortNames = new Map<string, string>();
 
+export const forgetShortNames = (): void => shortNames.clear();
+
 /** A frame as Node shows it, but with the line and column of the source. */
 function lineOf(frame: Frame): string {
   const text = String(frame);
