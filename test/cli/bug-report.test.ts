@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
 const SERVER = `
@@ -33,16 +33,16 @@ export default defineSystem({
 let report = '';
 let text = '';
 
-beforeEach(() => {
+beforeEach(async () => {
   if (report !== '') return;
   const files = { 'server.mjs': SERVER, 'client.mjs': 'setTimeout(() => {}, 500);', 'firedrill.config.mjs': CONFIG };
   const folder = userProject(files);
-  const run = firedrillIn(folder, ...'run store-swarm --seed 1 --jobs 1 --bundle --reports out'.split(' '));
+  const run = await inProcess(folder, ...'run store-swarm --seed 1 --jobs 1 --bundle --reports out'.split(' '));
   expect(run.code, run.out + run.err).toBe(1);
-  const { code, out, err } = firedrillIn(folder, 'report', '--reports', 'out', '--format', 'markdown');
+  const { code, out, err } = await inProcess(folder, 'report', '--reports', 'out', '--format', 'markdown');
   expect(code, err).toBe(0);
   report = out;
-  text = firedrillIn(folder, 'report', '--reports', 'out', '--format', 'text').out;
+  text = (await inProcess(folder, 'report', '--reports', 'out', '--format', 'text')).out;
 });
 
 it('gives the failure, the versions, and the command line with the settings that the seed chose', () => {

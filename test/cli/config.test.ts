@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findConfig, readConfig } from '../../src/campaign/config.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -43,10 +44,11 @@ it(
   },
 );
 
-it('a broken config stops fuzz, but no command that names a built-in system', () => {
+it('a broken config stops fuzz, but no command that names a built-in system', async () => {
   const cwd = userProject({ 'firedrill.config.ts': 'throw new Error("broken")' });
-  expect(run(cwd, 'fuzz --seeds 1..2')).toMatchObject({ code: 64, err: expect.stringContaining('--no-config') });
-  expect(run(cwd, 'run raftkv-swarm --seed 1 --jobs 1')).toMatchObject({ code: 0 });
+  const here = (line: string) => inProcess(cwd, ...line.split(' '));
+  expect(await here('fuzz --seeds 1..2')).toMatchObject({ code: 64, err: expect.stringContaining('--no-config') });
+  expect(await here('run raftkv-swarm --seed 1 --jobs 1')).toMatchObject({ code: 0 });
 });
 
 it("a gate attests the user's commit and code only where that code ran", REPETITION, () => {

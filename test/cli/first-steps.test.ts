@@ -3,7 +3,6 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { factsIn } from '../../src/plan/facts/fact-log.ts';
 import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
 import { needs } from '../programs/linux/kit.ts';
-import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess, onTerminal } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -40,8 +39,8 @@ it('a terminal shows the steps of a costly failure before the runs that refine t
   expect(JSON.parse(out).runs).toHaveLength(3);
 });
 
-it('a log has a costly failure once', () => {
-  const { out, err } = firedrillIn(project(5_000), ...RUN);
+it('a log has a costly failure once', async () => {
+  const { out, err } = await inProcess(project(5_000), ...RUN);
   expect(err).toMatch(/^failure in .*: its account follows at the end\n {2}replay: /m);
   expect((err + out).match(/^FAILED/gm)).toHaveLength(1);
 });

@@ -2,7 +2,8 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Diagnostic, diagnosticText } from '../../src/plan/input/diagnostics.ts';
-import { firedrill, firedrillIn } from '../support/firedrill.ts';
+import { firedrill } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';
 
 const project = (path: string) => join(import.meta.dirname, '../..', path);
@@ -124,14 +125,14 @@ describe('scenarios of a project', () => {
     expect((await firedrill('run', '--scenarios', folder)).code).toBe(64);
   });
 
-  it('are found in scenarios/SYSTEM, print text as text, and leave bundles that need no other file', () => {
+  it('are found in scenarios/SYSTEM, print text as text, and leave bundles that need no other file', async () => {
     const hostile = SCENARIO.replace(/run: ping.*/, String.raw`run: printf '\033[2J\n::error::x\n##[error]y\n'`);
     const folder = scratch({ 'scenarios/kimberlite/a.yaml': hostile, 'scenarios/kimberlite/alerts.yml': RULES });
-    const run = firedrillIn(folder, 'run', '--verbose', 'slow-uplink', '--seed', '1');
+    const run = await inProcess(folder, 'run', '--verbose', 'slow-uplink', '--seed', '1');
     rmSync(join(folder, 'scenarios'), { recursive: true });
-    const replay = firedrillIn(folder, 'replay', '--verbose');
+    const replay = await inProcess(folder, 'replay', '--verbose');
     expect([run.code, replay.out]).toEqual([1, expect.stringContaining('reproduced')]);
-    const printed = run.out + replay.out + firedrillIn(folder, 'report', '--format', 'markdown').out;
+    const printed = run.out + replay.out + (await inProcess(folder, 'report', '--format', 'markdown')).out;
     expect(printed).toContain('error::x');
     expect(printed).not.toMatch(/^\s*::|##\[/m);
     expect(printed).not.toContain('\u001b');

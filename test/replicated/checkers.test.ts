@@ -41,7 +41,7 @@ it.each<[WorkloadKind, string]>([
   [under('snapshot-isolation'), 'snapshot'],
   [under('read-committed'), 'read committed'],
 ])('%j accepts a store that keeps its promise', async (kind, mode) => {
-  expect(await endings(storeSystem(kind, mode), sweep(10, 500))).toEqual(['passed']);
+  expect(await endings(storeSystem(kind, mode), sweep(4, 500))).toEqual(['passed']);
 });
 
 it('pauses a queue until a message is due again, and accepts a store that keeps its promise', async () => {

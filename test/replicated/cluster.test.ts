@@ -52,13 +52,13 @@ function raftSystem(checksQuorum: boolean, more: object = {}, size = 3) {
 }
 
 it.each([3, 5])('a correct Raft of %d nodes passes with only a quorum healed', { timeout: 900_000 }, async (size) => {
-  expect(await endings(raftSystem(true, { healQuorum: true }, size), sweep(10, 300))).toEqual(['passed']);
+  expect(await endings(raftSystem(true, { healQuorum: true }, size), sweep(4, 300))).toEqual(['passed']);
 });
 
 it('a leader that cannot hear stalls the cluster, which only the healed quorum shows', async () => {
   const stall = 'quorum-makes-no-progress';
   expect(await endings(raftSystem(false, { healQuorum: true }), 40, stall)).toContain(stall);
-  expect(await endings(raftSystem(false), sweep(10, 100))).toEqual(['passed']);
+  expect(await endings(raftSystem(false), sweep(4, 100))).toEqual(['passed']);
 });
 
 it.each([

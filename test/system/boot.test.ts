@@ -210,7 +210,7 @@ describe('with Linux programs', () => {
     expect(err).toContain('adapter.py is still as init wrote it, so it may not reach');
   });
 
-  it('a replay makes one run, and a worker none without faults', () => {
+  it('a replay makes one run, and a worker none without faults', async () => {
     const more = `faults: [], strikes: [{ fault: 'process.crash', host: 'n1', atMs: 200 }],
       atEnd({ touched, fail }) { appendFileSync('runs', 'x'); if (touched('n1') && existsSync('bug')) fail('hit'); }`;
     // The node lists the project, and loads a file of it that the config does not name.
@@ -221,10 +221,12 @@ describe('with Linux programs', () => {
     expect([run(), runs()]).toEqual([0, 2]);
     // A failure takes further runs, for the explanation that its bundle keeps.
     writeFileSync(join(folder, 'bug'), '');
-    expect(run()).toBe(1);
+    expect((await inProcess(folder, 'run', 'app-swarm', '--seed', '1', '--jobs', '1')).code).toBe(1);
     mkdirSync(join(folder, 'corpus'));
     for (const file of ['corpus/inv-a-0123abcd.json', 'firedrill.gate.yaml']) writeFileSync(join(folder, file), '');
-    expect(firedrillIn(folder, 'accept', ...globSync(`${folder}/reports/runs/*`), '--reason', 'known').code).toBe(0);
+    expect((await inProcess(folder, 'accept', ...globSync(`${folder}/reports/runs/*`), '--reason', 'known')).code).toBe(
+      0,
+    );
     const before = runs();
     expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
     expect(runs()).toBe(before + 1);

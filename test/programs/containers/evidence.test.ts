@@ -83,14 +83,14 @@ it('a program that hangs shows its stack', REPETITION, async () => {
   expect(await explanationOf(system)).toMatch(/in main \(\S*counter\.c:\d+\)/);
 });
 
-it('a bundle names the image, and a replay says when the image is another', () => {
+it('a bundle names the image, and a replay says when the image is another', async () => {
   const db = { image: 'image.tar', command: [] };
   const folder = projectOf(definitionOf(db));
   writeFileSync(join(folder, 'image.tar'), dockerArchiveOf(onGlibc));
-  const found = firedrillIn(folder, 'explore', '--reports', 'reports', '--jobs', '1', '--shrink-for', '1s');
+  const found = await inProcess(folder, 'explore', '--reports', 'reports', '--jobs', '1', '--shrink-for', '1s');
   expect([found.code, found.out], found.err).toEqual([1, expect.stringContaining('db crashed with SIGABRT')]);
   writeFileSync(join(folder, 'image.tar'), dockerArchiveOf(withLayer({ unread: '' }, onGlibc)));
-  const { environmentChanges } = JSON.parse(firedrillIn(folder, 'replay', '--json').out);
+  const { environmentChanges } = JSON.parse((await inProcess(folder, 'replay', '--json')).out);
   expect(environmentChanges).toEqual([
     expect.stringMatching(`the image of db differs .* it was ${digestOf(onGlibc).slice(0, 19)}`),
   ]);
@@ -108,20 +108,27 @@ it('--exec runs a program of an image without a shell, as its user', REPETITION,
   expect(exec('counter | counter')).toMatchObject({ code: 64, err: expect.stringContaining('has no /bin/sh') });
 });
 
-it('an attestation names the image, and holds for no other', () => {
+it('an attestation names the image, and holds for no other', async () => {
   const policy = 'version: 1\nname: test\nrandom: {seeds: 2}\ncoverage: {functions: [count_start]}\n';
   const folder = projectOf(definitionOf({ image: 'image.tar' }), { 'policy.yaml': policy });
   const gateOn = (archive: Buffer, ...words: string[]) => {
     writeFileSync(join(folder, 'image.tar'), archive);
-    return firedrillIn(folder, 'gate', ...words);
+    return inProcess(folder, 'gate', ...words);
   };
-  const { code, out, err } = gateOn(dockerArchiveOf(onGlibc), '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
+  const { code, out, err } = await gateOn(
+    dockerArchiveOf(onGlibc),
+    '--verbose',
+    '--policy',
+    'policy.yaml',
+    '--jobs',
+    '1',
+  );
   expect([code, out], err).toEqual([0, expect.stringMatching(/reached 3 of 4 functions .* of \/bin\/counter/)]);
   const attestation = globSync(join(folder, 'reports/**/attestation.json'))[0]!;
   const [build] = JSON.parse(readFileSync(attestation, 'utf8')).builds;
   expect([build.parts['the image of db'], build.files]).toEqual([digestOf(onGlibc), { db: {} }]);
-  expect(gateOn(tarOf(writeLayout(join(root, 'glibc'), onGlibc), '.'), '--verify', attestation).code).toBe(0);
-  const other = gateOn(dockerArchiveOf(withLayer({ unread: '' }, onGlibc)), '--verify', attestation);
+  expect((await gateOn(tarOf(writeLayout(join(root, 'glibc'), onGlibc), '.'), '--verify', attestation)).code).toBe(0);
+  const other = await gateOn(dockerArchiveOf(withLayer({ unread: '' }, onGlibc)), '--verify', attestation);
   expect([other.code, other.out]).toEqual([1, expect.stringContaining('the image of db: changed')]);
 });
 

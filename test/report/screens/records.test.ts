@@ -8,6 +8,7 @@ import { projectOf } from '../../programs/linux/code/kit.ts';
 import { compiled } from '../../programs/linux/kit.ts';
 import { kvStore } from '../../programs/linux/kv-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { inProcess } from '../../support/in-process.ts';
 import { everyNth } from '../../support/sweep.ts';
 import { enter, RECORDS, readJson, STORED, storedGate } from './records.ts';
 
@@ -48,11 +49,11 @@ function store(project: string, name: string): void {
 const WRITES = process.env['FIREDRILL_RECORDS'] === 'write';
 const CASES = everyNth(WRITES ? 1 : 4, Object.entries(RECORDS));
 
-it.each(CASES)('the command still writes records like %s', (name, { build, line, code }) => {
+it.each(CASES)('the command still writes records like %s', async (name, { build, line, code }) => {
   const project = projectOf(kvStore('.', 'kv'), { 'firedrill.gate.yaml': POLICY });
   copyFileSync(join(builds, build), join(project, 'kv'));
   copyFileSync(join(builds, 'adapter'), join(project, 'adapter'));
-  const ended = firedrillIn(project, ...line.split(' '), '--jobs', '1');
+  const ended = await (WRITES ? firedrillIn : inProcess)(project, ...line.split(' '), '--jobs', '1');
   expect(ended.code, ended.out + ended.err).toBe(code);
   enter(project);
   if (name.startsWith('gate')) expect(gateText(storedGate(name), { colour: false })).toBe(ended.out);

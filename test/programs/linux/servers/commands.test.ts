@@ -3,7 +3,6 @@ import { appendFileSync, chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { CALL_NUMBERS } from '../../../../src/programs/linux/tracing/call-names.ts';
-import { firedrillIn } from '../../../support/firedrill.ts';
 import { inProcess } from '../../../support/in-process.ts';
 import { sweep } from '../../../support/sweep.ts';
 import { userProject } from '../../../support/user-project.ts';
@@ -30,9 +29,9 @@ it('a replay prints system calls, exports files at a moment, and names a changed
     'cat changing >copy; echo early >data; sleep 1; echo late >data',
     "faults: [], atEnd: ({ fail }) => fail('always')",
   );
-  const found = firedrillIn(folder, 'explore', '--reports', 'reports', '--json');
+  const found = await inProcess(folder, 'explore', '--reports', 'reports', '--json');
   expect(found.code).toBe(1);
-  const { out } = firedrillIn(folder, 'replay', '--strace', '--until', '500ms', '--export', 'reports/files');
+  const { out } = await inProcess(folder, 'replay', '--strace', '--until', '500ms', '--export', 'reports/files');
   expect(out).toMatch(/^0\.\d{6} db \[1000\] write\(1<\/app\/data>, "early\\n", 6\) = 6$/m);
   expect(out).not.toContain('"late\\n"');
   expect(out).toContain('STOPPED at 0.500000 s');
@@ -48,12 +47,12 @@ it('a replay prints system calls, exports files at a moment, and names a changed
   );
 });
 
-it('a failure that does not replay exits with 3, and shows the first differing call', () => {
+it('a failure that does not replay exits with 3, and shows the first differing call', async () => {
   const folder = project(
     'head changing',
     "faults: [], atEnd({ fail }) { writeFileSync('changing', String(runs++)); fail('always'); }",
   );
-  const { code, out, err } = firedrillIn(folder, 'explore');
+  const { code, out, err } = await inProcess(folder, 'explore');
   expect(out + err).toMatch(/first differ at system call \d+:\n.* read\(3<\/app\/changing>, "100\d"/);
   expect(code).toBe(3);
 });
