@@ -1,13 +1,14 @@
-// Measures how long a user waits for a failure, in one or two built checkouts. The first is the measure of the second.
+// Measures how long a user waits for a failure, in a built checkout and perhaps in an earlier one.
 //
-//   node scripts/measure/failure-wait.mjs CHECKOUT[,CHECKOUT] FOLDER,SEED,RUNS[,NAME=VALUE...]...
+//   node scripts/measure/failure-wait.mjs [EARLIER,]CHECKOUT FOLDER,SEED,RUNS[,NAME=VALUE...]...
 //
-// Each further argument is a failure: a project whose programs are built, and the search that finds the failure in its last run.
-// From the start of that run, it counts the CPU seconds of all processes until a shrunk bundle is saved, and until `fuzz` ends.
-// If `fuzz` has shrunk nothing, `shrink --depth cut` adds to the first figure. The bundle that `fuzz` names is replayed. Linux only.
+// Each further argument is a failure: a project whose programs are built, and a search that finds the failure within RUNS.
+// From the start of the failing run, it counts the CPU seconds of all processes until a shrunk bundle is saved. If `fuzz` has shrunk
+// nothing, `shrink --depth cut` adds to that. The bundle that `fuzz` names is replayed. The search of the earlier checkout ends
+// with the failing run, and is stopped when it has taken four times as long as the other. Linux only.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { cpuSeconds } from './cpu-seconds.mjs';
@@ -16,27 +17,31 @@ import { built } from './reported-bugs/built.mjs';
 const { CampaignStore } = await built('campaign/storage/database/campaign-store');
 
 const SAMPLE_MS = 200;
+const CAP_FACTOR = 4;
 const CUT = ['--depth', 'cut', '--jobs', '1', '--for', '1h'];
-const FIGURES = { shrunk: 'to a shrunk bundle', end: 'to the end of fuzz', replay: 'for replay' };
+const FIGURES = { shrunk: 'to a shrunk bundle', replay: 'for replay' };
 
-/** Each sample has the real time, the CPU seconds so far, and whether a failure was found and shrunk by then. */
-async function sampled(checkout, words, cwd, variables, expected = 1) {
-  const env = { ...process.env, ...variables };
+const shrunkIn = (cwd) => globSync('reports/runs/*-shrunk.json', { cwd }).map((path) => join(cwd, path))[0];
+const faultsIn = (bundle) => JSON.parse(readFileSync(bundle, 'utf8')).plan.faults.length;
+
+/** Each sample has the real time, the CPU seconds so far, and whether a failure was found by then. They end when `isEnough`. */
+async function sampled({ checkout, cwd, env }, words, isEnough, signal = 'SIGKILL') {
   const child = spawn(process.execPath, [join(checkout, 'dist/cli/main.js'), ...words], { cwd, env });
   const printed = { stdout: '', stderr: '' };
   for (const name of Object.keys(printed)) child[name].on('data', (text) => (printed[name] += text));
   const samples = [];
   const timer = setInterval(() => {
+    if (child.killed) return;
     // A worker that is killed takes its time with it.
     const cpu = Math.max(cpuSeconds(child.pid), samples.at(-1)?.cpu ?? 0);
-    const isShrunk = globSync('reports/runs/*-shrunk.json', { cwd }).length > 0;
-    samples.push({ atMs: Date.now(), cpu, isFound: /^failure in /m.test(printed.stderr), isShrunk });
+    samples.push({ atMs: Date.now(), cpu, isFound: /^failure in /m.test(printed.stderr) });
+    if (isEnough(samples)) child.kill(signal);
   }, SAMPLE_MS);
   const [code] = await once(child, 'close');
   clearInterval(timer);
-  if (code !== expected)
-    throw new Error(`${words.join(' ')} has ended with ${code}, and not with ${expected}:\n${printed.stderr}`);
-  return { ...printed, samples };
+  if (!child.killed && code !== (words[0] === 'shrink' ? 0 : 1))
+    throw new Error(`${words.join(' ')} has ended with ${code}:\n${printed.stderr}${printed.stdout}`);
+  return { ...printed, samples, cpu: samples.at(-1).cpu, isStopped: child.killed };
 }
 
 function failedRow(cwd, { campaign, signatures: [{ firstIndex }] }) {
@@ -46,30 +51,48 @@ function failedRow(cwd, { campaign, signatures: [{ firstIndex }] }) {
   return row;
 }
 
-async function measured(checkout, failure) {
+/** `caps` has the CPU seconds after which each figure is given up. It is then only a bound. */
+async function measuredIn(place, seed, runs, caps) {
+  const { cwd } = place;
+  const search = ['fuzz', '--seed', seed, '--runs', `${runs}`, '--jobs', '1', '--json'];
+  const isOver = (samples) =>
+    shrunkIn(cwd) !== undefined || samples.at(-1).cpu - samples.find(({ isFound }) => isFound)?.cpu > caps.shrunk;
+  const { stdout, samples, cpu } = await sampled(place, search, isOver, 'SIGINT');
+  const report = JSON.parse(stdout);
+  const [{ signature, bundle }] = report.signatures;
+  const { index, wallMs, planJson } = failedRow(cwd, report);
+  const beganMs = samples.find(({ isFound }) => isFound).atMs - wallMs;
+  const inFuzz = cpu - samples.findLast(({ atMs }) => atMs <= beganMs).cpu;
+  const isShrunk = shrunkIn(cwd) !== undefined;
+  const planned = JSON.parse(planJson).faults.length;
+  const named = faultsIn(resolve(cwd, bundle));
+  const limited = (words, seconds) => sampled(place, words, (all) => all.at(-1).cpu > seconds);
+  const replayed = await limited(['replay', bundle], caps.replay);
+  const cut = isShrunk ? undefined : await limited(['shrink', bundle, ...CUT], caps.shrunk - inFuzz);
+  const afterCut = cut && !cut.isStopped ? `, ${faultsIn(shrunkIn(cwd))} after shrink` : '';
+  return {
+    runs: index + 1,
+    about: `${signature} in run ${index + 1}, ${planned} faults planned, ${named} in the bundle of fuzz${afterCut}`,
+    shrunk: inFuzz + (cut?.cpu ?? 0),
+    replay: replayed.cpu,
+    isBound: { shrunk: cut?.isStopped, replay: replayed.isStopped },
+  };
+}
+
+async function measured(checkout, failure, later) {
   const [folder, seed, runs, ...settings] = failure.split(',');
-  const variables = Object.fromEntries(settings.map((each) => each.split('=')));
+  const env = { ...process.env, ...Object.fromEntries(settings.map((each) => each.split('='))) };
+  const capOf = (name) => CAP_FACTOR * (later?.[name] ?? Infinity);
   const cwd = mkdtempSync(join(tmpdir(), 'failure-wait-'));
   try {
     cpSync(folder, cwd, { recursive: true, filter: (path) => !/\/(reports|node_modules)$/.test(path) });
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(checkout, join(cwd, 'node_modules/firedrill'));
-    const search = ['fuzz', '--seed', seed, '--runs', runs, '--jobs', '1', '--json'];
-    const { stdout, samples } = await sampled(checkout, search, cwd, variables);
-    const report = JSON.parse(stdout);
-    const [{ signature, bundle, shrunk }] = report.signatures;
-    const { wallMs, planJson } = failedRow(cwd, report);
-    const beganMs = samples.find(({ isFound }) => isFound).atMs - wallMs;
-    const since = ({ cpu }) => cpu - samples.findLast(({ atMs }) => atMs <= beganMs).cpu;
-    const replayed = await sampled(checkout, ['replay', bundle], cwd, variables);
-    const cut = shrunk ? undefined : await sampled(checkout, ['shrink', bundle, ...CUT], cwd, variables, 0);
-    const planned = JSON.parse(planJson).faults.length;
-    return {
-      about: `${signature}, ${shrunk ? `${shrunk.after.faults} of ${planned} faults` : `${planned} faults, which fuzz has not shrunk`}`,
-      shrunk: since(samples.find(({ isShrunk }) => isShrunk) ?? samples.at(-1)) + (cut?.samples.at(-1).cpu ?? 0),
-      end: since(samples.at(-1)),
-      replay: replayed.samples.at(-1).cpu,
-    };
+    const caps = { shrunk: capOf('shrunk'), replay: capOf('replay') };
+    const own = await measuredIn({ checkout, cwd, env }, seed, later?.runs ?? runs, caps);
+    const figures = textOf((name) => `${own.isBound[name] ? 'over ' : ''}${own[name].toFixed(1)} s`);
+    console.log(`  ${checkout}: ${figures}; ${own.about}`);
+    return own;
   } finally {
     rmSync(cwd, { recursive: true });
   }
@@ -83,19 +106,15 @@ const textOf = (figureOf) =>
 const [given = '', ...failures] = process.argv.slice(2);
 if (failures.length === 0)
   throw new Error('name the checkouts and at least one failure, as the head of this file says');
-const checkouts = given.split(',').map((each) => resolve(each));
+const [checkout, earlier] = given
+  .split(',')
+  .map((each) => resolve(each))
+  .reverse();
 const pairs = [];
-for (const [at, failure] of failures.entries()) {
+for (const failure of failures) {
   console.log(failure);
-  const figures = new Map();
-  // The order changes, so that neither checkout always finds the caches filled.
-  for (const checkout of at % 2 === 0 ? checkouts : checkouts.toReversed()) {
-    const own = await measured(checkout, failure);
-    figures.set(checkout, own);
-    console.log(`  ${checkout}: ${textOf((name) => `${own[name].toFixed(1)} s`)}; ${own.about}`);
-  }
-  pairs.push(checkouts.map((checkout) => figures.get(checkout)));
+  const now = await measured(checkout, failure);
+  if (earlier !== undefined) pairs.push([await measured(earlier, failure, now), now]);
 }
 const meanRatio = (name) => pairs.reduce((all, [old, now]) => (all * now[name]) / old[name], 1) ** (1 / pairs.length);
-if (checkouts.length === 2)
-  console.log(`The geometric means of the ratios: ${textOf((name) => meanRatio(name).toFixed(2))}`);
+if (pairs.length > 0) console.log(`The geometric means of the ratios: ${textOf((name) => meanRatio(name).toFixed(2))}`);

@@ -1,6 +1,7 @@
 /**
  * How long the system of a run has needed for its recoveries. That bounds the waits which cannot fail a run, and how much of
- * a stall is recorded. It never shortens a wait that can fail: a correct system may be silent until its `timeoutMs` is over.
+ * a known stall is recorded and replayed. It never shortens the wait that decides a verdict: a correct system may be silent
+ * until its `timeoutMs` is over.
  */
 import { SECOND, type Us } from '../sim/time.ts';
 
@@ -33,13 +34,25 @@ export class Recoveries {
     return this.run.world.nowUs - this.waitsSinceUs > this.usualUs;
   }
 
+  /** Whether a check is overdue, and was already waiting at that time. */
+  isOverdueSince(atUs: Us): boolean {
+    return this.isOverdue && this.waitsSinceUs <= atUs && atUs <= this.run.world.nowUs;
+  }
+
   /** `wait` lets time pass, and returns whether the system has recovered. */
   await(wait: () => boolean): boolean {
-    const [outerUs, beganUs] = [this.waitsSinceUs, this.run.world.nowUs];
-    this.waitsSinceUs = Math.min(outerUs, beganUs);
-    const hasRecovered = wait();
-    this.waitsSinceUs = outerUs;
+    const beganUs = this.run.world.nowUs;
+    const hasRecovered = this.during(wait);
     if (hasRecovered) this.longestUs = Math.max(this.longestUs, this.run.world.nowUs - beganUs);
     return hasRecovered;
+  }
+
+  /** As `await`, for a wait whose length says nothing about recoveries. */
+  during(wait: () => boolean): boolean {
+    const outerUs = this.waitsSinceUs;
+    this.waitsSinceUs = Math.min(outerUs, this.run.world.nowUs);
+    const hasEnded = wait();
+    this.waitsSinceUs = outerUs;
+    return hasEnded;
   }
 }

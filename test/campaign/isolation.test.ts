@@ -7,10 +7,11 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { cgroupBytesMax } from '../../src/campaign/workers/cgroup-memory.ts';
 import { defaultJobs } from '../../src/campaign/workers/default-jobs.ts';
 import { askResidentBytes, residentBytes } from '../../src/campaign/workers/memory-watch.ts';
-import { Pool, type PoolRun, runPool } from '../../src/campaign/workers/pool.ts';
+import { Pool, type PoolRun } from '../../src/campaign/workers/pool.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { FOLDER_KEY } from './fake-run.ts';
 import { holdClock, until } from './held-clock.ts';
+import { runPool } from './run-pool.ts';
 
 const MIB = 1 << 20;
 const worker = new URL('./runaway-worker.ts', import.meta.url);

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { Pool, type PoolRun, runPool } from '../../src/campaign/workers/pool.ts';
+import { Pool, type PoolRun } from '../../src/campaign/workers/pool.ts';
 import { showRunProgress } from '../../src/campaign/workers/run-progress.ts';
 import { Worker } from '../../src/campaign/workers/worker-process.ts';
 import { UserError } from '../../src/plan/user-error.ts';
@@ -10,6 +10,7 @@ import { fakeWorker } from '../cli/kit.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { FOLDER_KEY } from './fake-run.ts';
 import { holdClock, until } from './held-clock.ts';
+import { runPool } from './run-pool.ts';
 
 describe('the pool', () => {
   let folder = '';

@@ -45,6 +45,16 @@ function makeCostly(): void {
   });
 }
 
+/** Gives each run with faults another trace. */
+function makeRunsDiffer() {
+  const { take } = Engine.prototype;
+  let count = 0;
+  return vi.spyOn(Engine.prototype, 'take').mockImplementation(function (this: Engine, ...given) {
+    take.call(this, ...given);
+    if (!this.plan.isBaseline) this.world.trace.foldDraw(++count);
+  });
+}
+
 /** A command, with its runs that have faults. */
 async function counted(cwd: string, line: string) {
   const take = vi.spyOn(Engine.prototype, 'take');
@@ -58,18 +68,48 @@ async function counted(cwd: string, line: string) {
   return { ...ended, runs };
 }
 
+const CUT_RUNS = ['seed 1 with 4', 'seed 1 with 1', 'seed 1 with 1, recorded'];
+
 it('a costly failure is cut before the next seed runs, and only its short run is recorded', async () => {
   makeCostly();
   const { runs, out } = await counted(project(FORGETS), 'fuzz --seeds 1..2 --jobs 1 --json');
-  expect(runs.slice(0, 5)).toEqual([
-    'seed 1 with 4',
-    'seed 1 with 1',
-    'seed 1 with 1, recorded',
-    'seed 1 with 4',
-    'seed 2 with 4',
-  ]);
+  expect(runs.slice(0, 4)).toEqual([...CUT_RUNS, 'seed 2 with 4']);
   expect(runs).not.toContain('seed 1 with 4, recorded');
   expect(JSON.parse(out).signatures[0].shrunk).toMatchObject({ before: { faults: 4 }, after: { faults: 1 } });
+});
+
+it('a short run that does not repeat confirms nothing, so a system whose runs differ is still noticed', async () => {
+  makeCostly();
+  const cwd = project(FORGETS);
+  makeRunsDiffer();
+  const { code, runs } = await counted(cwd, 'fuzz --seeds 1 --jobs 1');
+  expect([code, ...runs.slice(0, 4)]).toEqual([3, ...CUT_RUNS, 'seed 1 with 4']);
+});
+
+it('run explains a new failure before the runs that wait, and shows its short run', async () => {
+  makeCostly();
+  const cwd = project(FORGETS);
+  const { code, runs, out } = await counted(cwd, 'run db-swarm --seeds 1..2 --jobs 1');
+  expect([code, ...runs.slice(0, 3), runs.at(-1)]).toEqual([1, ...CUT_RUNS, 'seed 2 with 4']);
+  expect(out.replace(/\s+/g, ' ')).toContain('seen in 2 of 2 runs; cut short from the run');
+  const [, hash] = /^Next .* replay (\w+)/m.exec(out) ?? [];
+  expect(await counted(cwd, `replay ${hash}`)).toMatchObject({ code: 1, runs: ['seed 1 with 1'] });
+});
+
+it('replay ends a known stall early, and waits to its end if the run differs or the config has changed', async () => {
+  const cwd = project(server('select undef, undef, undef, 0.02 while 1'), [CRASH]);
+  await inProcess(cwd, 'fuzz', '--seeds', '1', '--jobs', '1', '--fail-fast');
+  const { code, out } = await inProcess(cwd, 'replay');
+  const [, stopped, whole] = /^FAILED again, with the same run up to (\S+) of (\S+) s/m.exec(out) ?? [];
+  expect([code, Math.round(Number(whole) - Number(stopped))]).toEqual([1, 7]);
+
+  const differing = makeRunsDiffer();
+  expect((await inProcess(cwd, 'replay')).out).toContain('NOT REPRODUCED');
+  differing.mockRestore();
+
+  const config = join(cwd, 'firedrill.config.mjs');
+  writeFileSync(config, readFileSync(config, 'utf8').replace('12_000', '11_000'));
+  expect((await inProcess(cwd, 'replay', '--jobs', '1')).out).toContain('in a run that differs');
 });
 
 it('--fail-fast ends with one screen, after one further run', async () => {

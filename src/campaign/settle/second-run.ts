@@ -56,6 +56,10 @@ export function sameOutcome(first: RunResult, second: RunResult): boolean {
   );
 }
 
+/** A short plan has been compared with its own first run already. */
+export const differsFrom = (first: RunResult, second: PoolRun): boolean =>
+  !second.isOfShortPlan && !sameOutcome(first, second.result);
+
 /** Repeats a run. With `explain`, it also records and explains the failure. */
 export async function secondRun(
   first: RunResult,

@@ -10,7 +10,7 @@ import { acceptanceOf, NOT_ACCEPTED } from '../known-failures/acceptance.ts';
 import { withOpenFirst } from '../known-failures/accepted-runs.ts';
 import { type AcceptedFailure, accepts, failuresOf, type KeyedFailure } from '../known-failures/failure-key.ts';
 import type { PoolRun } from '../workers/pool.ts';
-import { sameOutcome } from './second-run.ts';
+import { differsFrom } from './second-run.ts';
 import { sparedPlan } from './spared-runs.ts';
 
 /** A run, before its second run. */
@@ -71,7 +71,7 @@ function withoutAccepted(first: FirstRun): FirstRun {
 
 /** Whether the second run has ended differently (R28). One that has lost its worker shows no difference. */
 function hasDrifted({ run, second }: Pick<ConfirmedRun, 'run' | 'second'>): boolean {
-  return second !== null && !isLost(second.result) && !sameOutcome(run.result, second.result);
+  return second !== null && !isLost(second.result) && differsFrom(run.result, second);
 }
 
 /** How a run counts after its second run, and the result that explains that. It has no verdict unless both agree. */

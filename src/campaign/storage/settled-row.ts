@@ -5,7 +5,7 @@ import { findSystem } from '../../engine/systems/known.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { withAcceptance } from '../known-failures/accepted-runs.ts';
 import { SEED, type Slot } from '../order.ts';
-import { sameOutcome } from '../settle/second-run.ts';
+import { differsFrom } from '../settle/second-run.ts';
 import { decidingRun, type Settled } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
 import { LITERAL } from '../strategy.ts';
@@ -17,7 +17,7 @@ export function settledRow(slot: Slot, strategy: string, settled: Settled): RunR
   const makers = result.plan.derived?.startsWith(SPARED)
     ? { source: SPARED, strategy: '' }
     : makersOf(slot, strategy, result.plan.system);
-  const differing = second !== null && !sameOutcome(run.result, second.result) ? second : null;
+  const differing = second !== null && differsFrom(run.result, second) ? second : null;
   const origin = makers.source === SEED ? strategy : makers.source;
   const row = { ...rowOf(slot, origin, differing === null ? { ...run, result } : run, differing), ...makers };
   if (!isAccepted || row.verdict !== 'failed') return row;

@@ -183,20 +183,6 @@ function guessedLengthUs({ mttrUs, batching }: RunPlan): number {
   return batching === undefined ? mttrUs : 20 * mttrUs;
 }
 
-/** One call of a pool of its own. */
-export async function runPool(
-  plans: readonly RunPlan[],
-  options: PoolOptions,
-  heard?: (run: PoolRun, index: number, pool: Pool) => void,
-): Promise<PoolRun[]> {
-  const pool = new Pool(options);
-  try {
-    return await pool.run(plans, undefined, (run, index) => heard?.(run, index, pool));
-  } finally {
-    pool.close();
-  }
-}
-
 /** The record of a run that gave no result. It is no verdict about the system. */
 function lostResult(plan: RunPlan, reason: 'crashed' | 'hung', pending: string): RunResult {
   return { ...emptyResult(plan), reason, pending: masked(pending) };

@@ -10,6 +10,7 @@ import type { FileUse } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type { runPlan } from '../../scenarios/run.ts';
+import type { ScenarioPlaces } from '../../scenarios/selection/scenario-source.ts';
 import { collectFor, type SentNews } from '../code-coverage/reached.ts';
 import { type PackedCalls, packedCalls } from '../settle/differing-call.ts';
 import { sendStepsWith } from './first-steps.ts';
@@ -48,6 +49,8 @@ export interface ExplainRequest {
   readonly versions: { readonly firedrill: string; readonly node: string };
   /** What the run without faults has shown. A worker may not have made that run. */
   readonly shown: Pick<System, 'digest' | 'environment' | 'heads' | 'firstRun'>;
+  /** Where the command has found its scenarios. A recording includes the page of its scenario. */
+  readonly places?: ScenarioPlaces | undefined;
   /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
   readonly allowedMs: number;
   readonly endsAtMs?: number;
@@ -66,7 +69,7 @@ export interface ExplainRequest {
 type Explainer = (
   plan: RunPlan,
   request: ExplainRequest,
-) => Promise<Pick<RunOutcome, 'result' | 'calls' | 'faultsInForce'> & { explained?: unknown }>;
+) => Promise<Pick<RunOutcome, 'result' | 'calls' | 'faultsInForce'> & Pick<PoolRun, 'explained' | 'isOfShortPlan'>>;
 
 let explainer: Explainer | undefined;
 
@@ -91,6 +94,8 @@ export interface PoolRun {
   readonly trial?: Pick<RunOutcome, 'decisions' | 'invoked' | 'faultsInForce' | 'isHasty'>;
   /** The answer to `RunRequest.explain`. */
   readonly explained?: unknown;
+  /** The result is that of a smaller plan with the same failure, which has run twice in the place of the one that was sent. */
+  readonly isOfShortPlan?: true;
   /** Of a failed run. */
   readonly faultsInForce?: RunOutcome['faultsInForce'];
   readonly calls?: PackedCalls;
@@ -151,7 +156,7 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
     const how = { recording: false, coverage: coverage ?? false, mustStop, ...until, ...request.trial };
     const outcome: Awaited<ReturnType<Explainer>> & Partial<RunOutcome> =
       request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
-    const { result, explained, calls, records: _, ...trial } = outcome;
+    const { result, explained, isOfShortPlan, calls, records: _, ...trial } = outcome;
     const wallMs = Math.round(runClockMs() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
     const rewritten = result.plan !== plan && { plan: result.plan };
@@ -163,6 +168,7 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
       ...read,
       code: takeReached?.(result),
       explained,
+      ...(isOfShortPlan && { isOfShortPlan }),
       ...(request.trial && { trial }),
       ...(result.verdict === 'failed' && { faultsInForce: trial.faultsInForce }),
       ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan).realFiles?.takeNew() ?? [] }),

@@ -1,4 +1,5 @@
 /** What has changed since a bundle was written: firedrill, Node, the user's programs, or other files of the machine. */
+import { activeConfig } from '../../campaign/active-config.ts';
 import {
   builtBy,
   environmentChanges,
@@ -21,7 +22,15 @@ export function isChanged(bundle: BundleContent, { versions }: Engine): boolean 
     system && lacksFirstRun(system)
       ? !bundle.firedrill.startsWith(builtBy(versions, '')) || isOtherNode(bundle, versions)
       : isOtherBuild(bundle, versions);
-  return isOther || machineFiles().differences().length > 0;
+  return isOther || hasOtherConfig(bundle) || machineFiles().differences().length > 0;
+}
+
+/** A key such as `timeoutMs` changes a run with faults, but not the first run, from which a system has its digest. */
+function hasOtherConfig({ project }: BundleContent): boolean {
+  const present = activeConfig()?.files ?? {};
+  return Object.entries(project?.configFiles ?? {}).some(
+    ([name, digest]) => present[name]?.startsWith(digest) === false,
+  );
 }
 
 export function tellChanges(bundle: BundleContent, engine: Engine, out: CommandOutput, namesPack: boolean): void {

@@ -1,10 +1,13 @@
 /** A run of a replay, with everybody who listens to it. */
+
+import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../../engine/run.ts';
-import type { RunPlan } from '../../plan/plan.ts';
 import { runForRecording } from '../../report/recording/save.ts';
 import type { TracedRun } from '../../report/recording/trace-of-run.ts';
+import type { Us } from '../../sim/time.ts';
 import { isInspecting } from './inspect.ts';
+import { runIntoStall } from './known-stall.ts';
 import type { HostOptions } from './options.ts';
 import { asksForPart } from './part.ts';
 import { needsRun } from './recorded.ts';
@@ -18,6 +21,8 @@ interface Purpose {
   readonly compares: boolean;
   /** Only its result is needed. Without a trace it costs less than half as much. */
   readonly isPlain: boolean;
+  /** For a plain run: the time at which it is known to fail by a stall. */
+  readonly stallUs: Us | undefined;
   /** It ends at `--until`. */
   readonly stops: boolean;
 }
@@ -31,6 +36,8 @@ export interface Ran {
   readonly heard?: readonly string[];
   /** Absent if the run has come to its end. */
   readonly stopped?: Stopped | undefined;
+  /** When the run was ended in its known stall. */
+  readonly stalledUs?: Us | undefined;
 }
 
 /** Whether a replay with these options prints no more than the screen of its failure, and may make a second run for that. */
@@ -40,11 +47,13 @@ export function showsOnlyScreen(options: HostOptions): boolean {
 }
 
 export async function runOnce(
-  plan: RunPlan,
+  bundle: BundleContent,
   options: HostOptions,
   runPlan: RunPlanFunction,
-  { records, compares, isPlain, stops }: Purpose,
+  { records, compares, isPlain, stallUs, stops }: Purpose,
 ): Promise<Ran> {
+  const { plan } = bundle;
+  if (isPlain && stallUs !== undefined) return { ...(await runIntoStall(bundle, stallUs, runPlan)), calls: [] };
   if (isPlain) return { outcome: await runPlan(plan, { recording: false }), calls: [] };
   const [calls, heard]: [string[], string[]] = [[], []];
   const collect = options.strace ? collectCalls(plan, options, calls) : undefined;

@@ -1,41 +1,80 @@
 /** Explains the failures of `run`, for its last screen, its JSON and its page. */
 import { groupedByFailure } from '../../campaign/known-failures/symptoms.ts';
+import { commandFor } from '../../campaign/target-words.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../commands/runner/engine.ts';
 import type { Explained } from '../../commands/runner/explained.ts';
+import type { SentExplanation } from '../../commands/runner/explaining-run.ts';
+import { saveShort, saveSteps } from '../../commands/runner/save-steps.ts';
 import { countText, listText } from '../../plan/count-text.ts';
 import { runTitle, scenarioWords } from '../../plan/run-name.ts';
+import { savedOdds } from '../../report/recording/saved-odds.ts';
 import { type JudgedRun, runReport } from '../../report/run-report.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { hasBlock } from './ending.ts';
+import { hasBlock, type ShownRun } from './ending.ts';
+import type { RunWorkers } from './workers.ts';
 
 export type Details = ReadonlyMap<JudgedRun, Explained['detail'] | undefined>;
 
 /** A page of more scenarios only counts them in its title. */
 const NAMED_MAX = 3;
 
+export interface Accounts {
+  /** The runs of the command, in their order. A short run takes the place of the one from which it was cut. */
+  readonly shown: readonly ShownRun[];
+  readonly details: Details;
+}
+
 /** An account costs a further run, so only the first bundle of each failure gets one. A model's is made only to be shown. */
 export async function explainFailures(
   judged: readonly JudgedRun[],
+  workers: RunWorkers,
+  { reports }: { readonly reports: string },
   engine: Engine,
   out: CommandOutput,
-): Promise<Details> {
+): Promise<Accounts> {
   const isOwn = ({ result }: JudgedRun): boolean => addedSystems().some(({ id }) => id === result.plan.system);
   const failed = judged.filter(
     (run) => run.bundle !== null && run.result.verdict === 'failed' && (isOwn(run) || hasBlock(run)),
   );
+  const shown: ShownRun[] = [...judged];
   const details = new Map<JudgedRun, Explained['detail'] | undefined>();
-  if (failed.length === 0) return details;
+  if (failed.length === 0) return { shown, details };
   if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
   const { checksEndMs, explainBundled } = await import('../../commands/runner/explained.ts');
   const untilMs = checksEndMs(performance.now() - (engine.beganMs ?? performance.now()));
-  for (const alike of groupedByFailure(failed)) {
-    const first = alike.find(hasBlock) ?? alike[0]!;
-    const { plan, traceHash } = first.result;
-    const bundle = isOwn(first) ? first.bundle : null;
-    details.set(first, (await explainBundled(plan, { traceHash, bundle }, engine, untilMs))?.detail);
+  const firsts = groupedByFailure(failed).map((alike) => alike.find(hasBlock) ?? alike[0]!);
+  // A worker does not know what `why` has left beside a bundle.
+  const answers = await Promise.all(
+    firsts.map((run) => (savedOdds(run.bundle, run.result.traceHash) ? undefined : workers.explanationOf(run))),
+  );
+  for (const [at, first] of firsts.entries()) {
+    const kept = answers[at] && keepExplanation(first, answers[at], reports, engine);
+    if (kept === undefined) {
+      const { plan, traceHash } = first.result;
+      const bundle = isOwn(first) ? first.bundle : null;
+      details.set(first, (await explainBundled(plan, { traceHash, bundle }, engine, untilMs))?.detail);
+    } else {
+      shown[judged.indexOf(first)] = kept.run;
+      details.set(kept.run, kept.detail);
+    }
   }
-  return details;
+  return { shown, details };
+}
+
+/** Saves what a worker has recorded. Undefined if that is only a short run, and its bundle cannot be written. */
+function keepExplanation(
+  run: JudgedRun,
+  { short, ...whole }: SentExplanation,
+  reports: string,
+  { versions }: Engine,
+): { readonly run: ShownRun; readonly detail: Explained['detail'] } | undefined {
+  const { result, bundle } = run;
+  if (whole.detail && bundle !== null) saveSteps(bundle, result, whole, versions);
+  const path = short && saveShort(short, reports, versions);
+  if (short === undefined || path === undefined) return whole.detail && { run, detail: whole.detail };
+  const again = commandFor('replay', path);
+  return { run: { ...run, result: short.result, bundle: path, again, cutFrom: result }, detail: short.detail };
 }
 
 function titleOf(judged: readonly JudgedRun[]): string {

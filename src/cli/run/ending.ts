@@ -5,6 +5,7 @@ import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { violationSentence } from '../../commands/runner/found-failure.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import { type AccountJson, accountJson, failureOf } from '../../report/failure.ts';
@@ -13,6 +14,9 @@ import { entriesOf, type ShownFailure } from '../../report/screen/block.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { lackingOf } from './checks.ts';
+
+/** With `cutFrom`, it is a short run that is shown in the place of that one. */
+export type ShownRun = JudgedRun & { readonly cutFrom?: RunResult };
 
 export const hasBlock = ({ result, expected }: JudgedRun): boolean => result.verdict === 'failed' && !expected;
 
@@ -24,7 +28,7 @@ export function accountOfRun(run: JudgedRun, explanation: Explanation): AccountJ
 }
 
 export function runEnding(
-  runs: readonly JudgedRun[],
+  runs: readonly ShownRun[],
   explanations: ReadonlyMap<JudgedRun, Explanation | undefined>,
   { exitCode, isOnlyBlock }: { readonly exitCode: number; readonly isOnlyBlock: boolean },
   style: ScreenStyle,
@@ -37,6 +41,7 @@ export function runEnding(
       document: failureOf({ ...plan, traceHash }, explanations.get(first) ?? violationSentence(first.result)),
       remarks: [
         ...(runs.length > 1 ? [`seen in ${alike.length} of ${countText(runs.length, 'run')}`] : []),
+        ...(first.cutFrom ? [`cut short from the run ${first.cutFrom.traceHash.slice(0, 8)}`] : []),
         ...(plan.expectedFailure === null ? [] : [`expected to fail ${plan.expectedFailure.property}`]),
       ],
       replay: replayOf(first),

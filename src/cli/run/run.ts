@@ -39,7 +39,7 @@ import {
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
-import { type Details, explainFailures, writePage } from './accounts.ts';
+import { type Accounts, explainFailures, writePage } from './accounts.ts';
 import { findDivergences } from './check-determinism.ts';
 import { checkLines, lackingOf } from './checks.ts';
 import { type Described, describeRuns } from './classes.ts';
@@ -47,6 +47,7 @@ import { accountOfRun, hasBlock, runEnding } from './ending.ts';
 import { failedFirstJobs } from './first-runs.ts';
 import { withValues } from './named-values.ts';
 import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
+import { RunWorkers } from './workers.ts';
 
 export interface RunCommandOptions extends Selection {
   /** Runs this plan file and nothing else. */
@@ -81,6 +82,17 @@ const TABLE_SCENARIOS_MAX = 20;
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const selected = await jobsOf(options, out, engine);
   await writeHistory(selected, options, engine);
+  const workers = new RunWorkers(options.jobs, engine, selected.length);
+  return runSelected(selected, workers, options, out, engine).finally(() => workers.close());
+}
+
+async function runSelected(
+  selected: Job[],
+  workers: RunWorkers,
+  options: RunCommandOptions,
+  out: CommandOutput,
+  engine: Engine,
+): Promise<number> {
   const scenarios = new Set(selected.map(({ plan }) => plan.scenario));
   const isBrief = scenarios.size > TABLE_SCENARIOS_MAX && options.table !== true && !options.json;
   if (isBrief && options.html === undefined) removeFile(join(options.reports, 'run.html'));
@@ -93,18 +105,15 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   let divergences: Divergence[] | null = null;
   let course: string | null;
   try {
-    runs = await runOpening(opening, options, engine, out, failures);
+    runs = await runOpening(opening, workers, out, failures);
     progress = progressOn(out, options.json);
-    runs = runs.concat(await runJobs(others, 'running', options, engine, progress, failures));
+    runs = runs.concat(await runJobs(others, 'running', workers, progress, failures));
     // A plan file asks about that plan alone.
     const first = options.planFile === null ? await failedFirstJobs(jobs, runs) : [];
     jobs.push(...first);
-    if (first.length > 0) runs.push(...(await runJobs(first, 'running', options, engine, progress, failures)));
-    if (options.checkDeterminism) {
-      // Backwards and in new processes: nothing may depend on what ran before, or where.
-      const again = await runJobs([...jobs].reverse(), 'running again', options, engine, progress);
-      divergences = await findDivergences(runs, again.reverse(), engine);
-    }
+    if (first.length > 0) runs.push(...(await runJobs(first, 'running', workers, progress, failures)));
+    workers.rest();
+    if (options.checkDeterminism) divergences = await runAgain(jobs, runs, options, engine, progress);
     described = await describe(runs, options, engine);
     course = await courseText(runs, options, engine, out);
   } finally {
@@ -123,10 +132,10 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     report(judged, divergences, { isBrief, course }, out);
   }
   if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
-  const details = await explainFailures(judged, engine, out);
-  if (options.json) out.stdout(jsonOf(judged, details, divergences));
+  const { shown, details } = await explainFailures(judged, workers, options, engine, out);
+  if (options.json) out.stdout(jsonOf(judged, { shown, details }, divergences));
   if (isBrief || options.html !== undefined) {
-    const line = await writePage(judged, details, options, engine);
+    const line = await writePage(shown, details, options, engine);
     (options.json ? out.stderr : out.stdout)(`\n${line}${isBrief ? ' (--table prints every run)' : ''}\n`);
   }
   for (const line of runs.reduce((uses, { result }) => uses.addRun(result), new UnsupportedUses()).warning())
@@ -134,8 +143,21 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   const explanations = new Map([...details].map(([each, detail]) => [each, detail?.explanation]));
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   const exitCode = exitOf(judged, areRepeated && !divergences?.length, problem !== null);
-  if (!options.json) out.stdout(runEnding(judged, explanations, { exitCode, isOnlyBlock }, out), 'painted');
+  if (!options.json) out.stdout(runEnding(shown, explanations, { exitCode, isOnlyBlock }, out), 'painted');
   return exitCode;
+}
+
+/** Backwards and in new processes: nothing may depend on what ran before, or where. */
+async function runAgain(
+  jobs: readonly Job[],
+  runs: readonly PoolRun[],
+  options: RunCommandOptions,
+  engine: Engine,
+  progress: Progress,
+): Promise<Divergence[]> {
+  const workers = new RunWorkers(options.jobs, engine, jobs.length);
+  const again = await runJobs(jobs.toReversed(), 'running again', workers, progress).finally(() => workers.close());
+  return findDivergences(runs, again.reverse(), engine);
 }
 
 async function withLogs(
@@ -275,10 +297,15 @@ function againText(
   return `${commandFor('run', file ?? plan.scenario)}${variant}${which}${profile}${settingWords(values)} --seed ${plan.seed}${taken}`;
 }
 
-function jsonOf(judged: readonly JudgedRun[], details: Details, divergences: readonly Divergence[] | null): string {
-  const runs = judged.map((run) => {
-    const explanation = details.get(run)?.explanation;
-    return { ...runReport(run), ...(explanation && { account: accountOfRun(run, explanation) }) };
+function jsonOf(
+  judged: readonly JudgedRun[],
+  { shown, details }: Accounts,
+  divergences: readonly Divergence[] | null,
+): string {
+  const runs = judged.map((run, at) => {
+    const explained = shown[at] ?? run;
+    const explanation = details.get(explained)?.explanation;
+    return { ...runReport(run), ...(explanation && { account: accountOfRun(explained, explanation) }) };
   });
   const document = {
     version: RUNS_VERSION,

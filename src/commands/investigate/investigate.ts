@@ -1,6 +1,8 @@
 /** The one way from a failed run to its explanation: reduce it, record the smallest run, and test its causes. */
 
-import { attemptIn } from '../../campaign/reduce/shrink/search.ts';
+import { type Attempt, attemptIn } from '../../campaign/reduce/shrink/search.ts';
+import { sameOutcome } from '../../campaign/settle/second-run.ts';
+import { beginsAlike } from '../../campaign/storage/bundles/divergence.ts';
 import { during } from '../../campaign/workers/tasks.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { mainFinding } from '../../plan/same-failure.ts';
@@ -61,7 +63,14 @@ export async function cutRun(failed: FailedPlan, budget: Budget): Promise<Cut | 
   if (search === undefined) return undefined;
   const isSmaller = ({ faults }: RunPlan): boolean => faults.length < result.plan.faults.length;
   const recording = await firstAlike(plans.filter(isSmaller), inquiry);
-  return recording && { ...recording, runs: search.runs - 1 };
+  if (recording === undefined) return undefined;
+  const isRepeated = search.minimal.result.traceHash !== result.traceHash && repeats(search.minimal, recording);
+  return { ...recording, runs: search.runs - 1, isRepeated };
+}
+
+/** A hasty run has ended in its stall, so it is compared as far as it has come. */
+function repeats({ result: trial, isHasty }: Attempt, { recorded: { result } }: Recording): boolean {
+  return isHasty ? beginsAlike(trial.traceCheckpoints, result.traceCheckpoints) : sameOutcome(trial, result);
 }
 
 async function concluded(inquiry: Inquiry, depth: Depth, waitUs?: number): Promise<Investigation | null> {

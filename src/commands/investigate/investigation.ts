@@ -17,6 +17,8 @@ export interface Recording {
 export interface Cut extends Recording {
   /** The smaller plans that were tried. */
   readonly runs: number;
+  /** Whether the recorded run has gone like its trial run, which makes it a second run. */
+  readonly isRepeated: boolean;
 }
 
 export interface FailedPlan {

@@ -15,6 +15,7 @@ export interface Engine {
   readonly worker: URL;
   /** Wall time after which a run in a worker is killed and repeated. */
   readonly watchdogMs: number;
+  readonly places?: ScenarioPlaces;
   source(): Promise<ScenarioSource>;
   /** The pages of the scenarios. Without them a command writes no HTML report of its own. */
   pages?(): Promise<ScenarioPages>;
@@ -41,6 +42,7 @@ export function engineWith(
     beganMs: performance.now(),
     worker,
     watchdogMs: WATCHDOG_MS,
+    places,
     async source() {
       const { ownScenarios, prepareClustersOf } = await import('../../scenarios/selection/own-scenarios.ts');
       await prepareClustersOf(await shelf(), places.named);

@@ -7,7 +7,7 @@ import { type KnownRuns, Runner } from '../../campaign/reduce/runner.ts';
 import { isCostly } from '../../campaign/workers/first-steps.ts';
 import { workerEntry } from '../../campaign/workers/pool.ts';
 import { reportFurtherRun } from '../../campaign/workers/run-progress.ts';
-import type { ExplainRequest, RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
+import type { ExplainRequest, PoolRun, RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { preparedFor } from '../../engine/systems/of-plan.ts';
@@ -40,8 +40,11 @@ const sent = ({ detail, bundle, recording }: ExplainedNow): SentSteps => ({
 
 export async function explainingRun(
   plan: RunPlan,
-  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity, cut, shrink }: ExplainRequest,
-): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation | SentShrunk }> {
+  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity, cut, shrink, places }: ExplainRequest,
+): Promise<
+  Pick<RunOutcome, 'result' | 'calls'> &
+    Pick<PoolRun, 'isOfShortPlan'> & { readonly explained?: SentExplanation | SentShrunk }
+> {
   await needSystem(plan.system);
   Object.assign(await preparedFor(systemOf(plan), plan), shown);
   const file = process.env['FIREDRILL_CONFIG'];
@@ -51,14 +54,15 @@ export async function explainingRun(
     reportFurtherRun(each);
     return runPlan(each, options);
   };
-  const engine = { ...engineWith(workerEntry(), versions), runPlan: async () => run };
+  const engine = { ...engineWith(workerEntry(), versions, places), runPlan: async () => run };
   if (shrink !== undefined) return shrinkingRun(plan, { ...shrink, traceHash }, run, engine, untilMs);
   return confirmingRun(plan, { traceHash, cut }, run, engine, untilMs);
 }
 
 /**
  * Recording costs more than the run itself. So a costly failure is cut short first, and only its short run is recorded.
- * Where that does not succeed, the steps of the whole run may still name the rounds that matter.
+ * If that has gone like its trial run, it is the second run. Where no cut succeeds, the steps of the whole run may still
+ * name the rounds that matter.
  */
 async function confirmingRun(
   plan: RunPlan,
@@ -66,7 +70,7 @@ async function confirmingRun(
   run: RunPlanFunction,
   engine: Engine,
   untilMs: number,
-): Promise<RunOutcome & { readonly explained?: SentExplanation }> {
+): Promise<RunOutcome & Pick<PoolRun, 'isOfShortPlan'> & { readonly explained?: SentExplanation }> {
   const runs = new Runner(run);
   const startedMs = performance.now();
   const first = cut && { ...cut.first, result: { ...cut.first.result, plan } };
@@ -76,12 +80,13 @@ async function confirmingRun(
   const whole = early ? undefined : await traceAgain(plan, run);
   // A plan that lacks only the faults which never began may give the very same run, and has then repeated it.
   const repeated = early?.recorded.result.traceHash === traceHash ? early.traced : whole;
-  const second = repeated?.recorded ?? (await run(plan, { recording: false }));
-  if (second.result.traceHash !== traceHash || second.result.verdict !== 'failed') return second;
+  const standIn = early?.isRepeated ? early.recorded : undefined;
+  const second = standIn ?? repeated?.recorded ?? (await run(plan, { recording: false }));
+  if (!standIn && (second.result.traceHash !== traceHash || second.result.verdict !== 'failed')) return second;
   const recordingMs = performance.now() - repeatedMs;
   const budget = cut && { runs, untilMs: performance.now() + cut.forMs / 2 };
   const short = (budget && repeated && (await cutRun(failedIn(repeated), budget))) ?? early;
-  const failed = { ...failedIn(short?.traced ?? whole!), cutFrom: second.result };
+  const failed = { ...failedIn(short?.traced ?? whole!), cutFrom: (first ?? second).result };
   const { shown, result } = (await investigate(failed, 'none', { runs, untilMs, isMidway: true }))!;
   const steps = sent(await explainedOf(shown!, engine));
   const ofWhole = short ? whole && sent(await explainTraced(whole, runs, engine, 0)) : steps;
@@ -89,7 +94,7 @@ async function confirmingRun(
   const checksMs = performance.now() - startedMs - recordingMs;
   return {
     ...second,
-    result: { ...second.result, plan },
+    ...(standIn ? { isOfShortPlan: true } : { result: { ...second.result, plan } }),
     explained: { ...ofWhole, short: shortSteps, recordingMs, checksMs },
   };
 }

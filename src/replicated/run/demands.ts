@@ -59,12 +59,9 @@ export class Demands {
     engine.report('INV-RECOVERS', site, { ...args, ...stallErrorOf(site, logs, own) });
   }
 
-  /** As `wait`, for a check that fails if the time is over. */
+  /** As `wait`, for a recovery. Its length tells later waits what is usual for this system. */
   insist(isOver: () => boolean): boolean {
-    const { engine } = this.run;
-    const hasEnded = engine.recoveries.await(() => this.wait(isOver, engine.patienceUs));
-    if (!hasEnded) engine.losePatience();
-    return hasEnded;
+    return this.run.engine.recoveries.await(() => this.wait(isOver));
   }
 
   /** As `insist`, for a wait that can only lead to a notice. It also ends if `progress` stands still for longer than recoveries take. */
@@ -80,8 +77,17 @@ export class Demands {
     });
   }
 
-  /** Returns false if the time is over while the run goes on. That time begins anew after each crash of a node. */
-  wait(isOver: () => boolean, forUs: Us = this.run.engine.subject.restUsMax): boolean {
+  /** Returns false if the time is over while the run goes on. The default is `timeoutMs`, or less in a trial run of shrinking. */
+  wait(isOver: () => boolean, forUs?: Us): boolean {
+    if (forUs !== undefined) return this.waitAtMost(isOver, forUs);
+    const { engine } = this.run;
+    const hasEnded = engine.recoveries.during(() => this.waitAtMost(isOver, engine.patienceUs));
+    if (!hasEnded) engine.losePatience();
+    return hasEnded;
+  }
+
+  /** The time begins anew after each crash of a node. */
+  private waitAtMost(isOver: () => boolean, forUs: Us): boolean {
     const { engine, evidence, waitFor } = this.run;
     const { putOff } = evidence.exits;
     waitFor(isOver, engine.world.nowUs + forUs);

@@ -29,6 +29,11 @@ export function differences(first: Fingerprint, second: Fingerprint): string[] {
   return rows.flatMap(([name, left, right]) => (left === right ? [] : [`${name} ${left || '-'} and ${right || '-'}`]));
 }
 
+/** Whether the checkpoints of a run that was ended early are the first of a whole run. Without any, nothing is known. */
+export function beginsAlike(part: readonly number[], whole: readonly number[]): boolean {
+  return part.length > 0 && part.every((each, at) => each === whole[at]);
+}
+
 /** Where two traces part, as narrowly as their checkpoints tell. */
 export function divergenceWindow(first: readonly number[], second: readonly number[]): DivergenceWindow {
   const shared = Math.min(first.length, second.length);
