@@ -1,9 +1,11 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readConfig } from '../../src/campaign/config.ts';
 import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { hasStrategy, refuseMissingStrategy, strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
+import type { DefinedSystem } from '../../src/library/firedrill.ts';
 import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { withReasonToRead } from '../../src/replicated/search/read-errors.ts';
@@ -11,7 +13,6 @@ import { ExerciseSum } from '../../src/report/exercised.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { alone } from '../campaign/searches.ts';
 import { program } from '../programs/node/programs.ts';
-import { firedrillIn } from '../support/firedrill.ts';
 import { inProcess } from '../support/in-process.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
@@ -276,22 +277,17 @@ describe('the search', { timeout: 300_000 }, () => {
       faults: ['process.pause', 'process.crash'], durationMs: 2000, faultMsMax: 2500, timeoutMs: 5000,
     });`;
 
-  it('explore crashes a node just after a rare line, and the bundle replays', () => {
-    const folder = userProject({ 'firedrill.config.js': config });
-    const { out } = firedrillIn(
-      folder,
-      'explore',
-      '--seeds',
-      '21..220',
-      '--jobs',
-      '1',
-      '--shrink-for',
-      '1ms',
-      '--reports',
-      'reports',
-    );
-    expect(out).toMatch(/ fails: lost/);
-    expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
+  it('crashes a node just after a rare line, in a plan that replays', async () => {
+    const [defined] = await readConfig(join(userProject({ 'firedrill.config.js': config }), 'firedrill.config.js'));
+    const system = await systemOf(defined as DefinedSystem);
+    let result: RunResult | undefined;
+    for (const plan of seeds(200).map(strategyOf('activities', { system }))) {
+      result = (await runOn(system, plan, { recording: false })).result;
+      if (result.verdict === 'failed') break;
+    }
+    const { findings, plan, traceHash } = result!;
+    expect(findings).toMatchObject([{ site: 'lost' }]);
+    expect((await runOn(system, plan, { recording: false })).result.traceHash).toBe(traceHash);
   });
 
   it('a campaign goes on from the last one, with the same plans for any workers', async () => {
@@ -307,7 +303,7 @@ describe('the search', { timeout: 300_000 }, () => {
     const fuzz = (range: string, jobs: string) => ['fuzz', '--seeds', range, '--jobs', jobs, '--db', 'c.db'];
     expect((await inProcess(folder, ...fuzz('1..4', '1'))).err).not.toContain('goes on from');
     expect((await inProcess(folder, ...fuzz('101..104', '1'))).err).toContain('goes on from');
-    firedrillIn(folder, ...fuzz('101..104', '2'));
+    await inProcess(folder, ...fuzz('101..104', '2'));
     const stored = CampaignStore.read(join(folder, 'c.db'));
     const [second, repeated] = [2, 3].map((id) => stored.runs(id, 0, 4).map(({ planHash }) => planHash));
     stored.close();

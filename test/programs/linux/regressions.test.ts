@@ -2,10 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { strategyOf } from '../../../src/campaign/strategy.ts';
+import type { RunPlan } from '../../../src/plan/plan.ts';
+import { alone } from '../../campaign/searches.ts';
 import { inProcess } from '../../support/in-process.ts';
-import { REPETITION, sweep } from '../../support/sweep.ts';
+import { resultOf } from '../../support/on-call.ts';
+import { everyNth, REPETITION, sweep } from '../../support/sweep.ts';
 import { needs } from './kit.ts';
-import { RAFT_STORE, raftProject } from './raft-store.ts';
+import { RAFT_STORE, raftProject, raftSystem } from './raft-store.ts';
 
 const SCRIPT = join(import.meta.dirname, '../../../scripts/measure/regressions.mjs');
 
@@ -22,12 +26,32 @@ function storeWith(bug: string): string {
   return cwd;
 }
 
+async function endingOf(plan: RunPlan): Promise<string> {
+  const { findings, verdict } = await resultOf(plan);
+  return findings[0]?.site ?? verdict;
+}
+
 describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   needs();
 
-  it('follows values to the disks, in an incident and in the search', () => {
-    expect(benchmark('leader-counts-unsynced --runs 8 --incidents torn-writes').slice(0, 2)).toEqual([
-      expect.stringMatching(/: torn-writes failed, and the search fails in run \d \(risk\): lost$/),
+  it('follows values to the disks, in an incident and in the search', async () => {
+    const { system, incident } = await raftSystem({ bug: 'leader-counts-unsynced' });
+    expect(await endingOf(incident('torn-writes', 1))).toBe('lost');
+    const source = alone(system.derivers!().find(({ kind }) => kind === 'risk')!);
+    const endings: string[] = [];
+    for (let seed = 1; seed <= 12 && !endings.includes('lost'); seed++) {
+      // Without faults, only the source's own power loss can take a value.
+      const plan = { ...system.draw(seed), faults: [] };
+      source.learn({ ...(await resultOf(plan)), plan: () => plan });
+      const derived = source.derive(`risk-${seed}`);
+      if (derived !== null) endings.push(await endingOf(derived));
+    }
+    expect(endings).toContain('lost');
+  });
+
+  it('finds that bug with the sources of the default search', REPETITION, () => {
+    expect(benchmark('leader-counts-unsynced --runs 20 --incidents torn-writes').slice(0, 2)).toEqual([
+      expect.stringMatching(/: torn-writes failed, and the search fails in run \d+ .*: lost$/),
       'Of 1 whose harm is shown, 1 were stopped, and 1 by the incidents alone.',
     ]);
   });
@@ -45,18 +69,28 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     expect(benchmark(`lease-on-wall-clock ${ON_KEYS}`)[0]).toMatch(/^lease-on-wall-clock: clock-skew failed/);
   });
 
-  it('interrupts elections, which the correct store survives, as it does clock-skew', () => {
-    expect(benchmark(`vote-sent-before-sync none ${ON_KEYS}`).slice(0, 2)).toEqual([
-      expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
-      'none: no incident failed, and the search finds nothing in 1 run',
-    ]);
+  it('interrupts elections, which the correct store survives', async () => {
+    const { system } = await raftSystem({ bug: 'vote-sent-before-sync', workload: 'key-value' });
+    const takeover = strategyOf('takeover', { system });
+    let result = await resultOf(takeover(2));
+    for (let seed = 3; seed <= 12 && result.verdict !== 'failed'; seed++) result = await resultOf(takeover(seed));
+    expect(result.verdict).toBe('failed');
+    await raftSystem({ bug: '', workload: 'key-value' });
+    expect(await endingOf(result.plan)).toBe('passed');
   });
 
-  it('lets a power loss follow the disk errors of disk-full', () => {
-    expect(benchmark('short-write-ignored sync-error-ignored --runs 0 --seed 3 --incidents disk-full')[2]).toContain(
-      '2 by the incidents alone',
-    );
+  it('passes clock-skew with the keys of the correct store', REPETITION, () => {
+    expect(benchmark(`none ${ON_KEYS}`)[0]).toBe('none: no incident failed, and the search finds nothing in 1 run');
   });
+
+  // true-steps.test.ts has the second of these in CI.
+  it.each(everyNth(2, ['short-write-ignored', 'sync-error-ignored']))(
+    'lets a power loss follow the disk errors of disk-full, which stops %s',
+    async (bug) => {
+      const { incident } = await raftSystem({ bug });
+      expect((await resultOf(incident('disk-full', 3))).verdict).toBe('failed');
+    },
+  );
 
   it.each([
     ['sync-error-ignored', /fsync of \S+ fails: EIO.*<- (disk error|after the error)/s],
@@ -80,13 +114,14 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     expect((await inProcess(cwd, ...words)).code).toBe(code);
   });
 
-  it('breaks the rules of Raft through its hook in the first run, which the correct store passes', () => {
-    const bugs = 'leader-counts-unsynced vote-not-saved none';
-    expect(benchmark(`${bugs} --state hook --strategy storm --runs 1 --incidents=`).slice(0, 3)).toEqual([
-      expect.stringMatching(/: a commit is synced$/),
-      expect.stringMatching(/: a restart keeps the vote$/),
-      'none: no incident failed, and the search finds nothing in 1 run',
-    ]);
+  it.each([
+    ['leader-counts-unsynced', 'a commit is synced'],
+    ['vote-not-saved', 'a restart keeps the vote'],
+    ['', 'passed'],
+  ])('checks the rules of Raft through its hook: a storm with BUG=%s ends as "%s"', async (bug, ending) => {
+    const { system } = await raftSystem({ bug, state: 'hook' });
+    const failure = system.firstRun?.failure?.findings[0]?.site;
+    expect(failure ?? (await endingOf(strategyOf('storm', { system })(1)))).toBe(ending);
   });
 
   it('shows the line that answers before the sync, and the logs', async () => {
