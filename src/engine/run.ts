@@ -1,4 +1,5 @@
 import { factsIn } from '../plan/facts/fact-log.ts';
+import { areOneName } from '../plan/name-digest.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { learnFrom } from '../plan/publishing/data.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
@@ -184,7 +185,7 @@ export function begin(system: RunnableSystem, plan: RunPlan, options: RunOptions
 
 function decisionsOf(plan: RunPlan, record: boolean): Decisions | null {
   if (plan.decisions === undefined && !record) return null;
-  return new Decisions(sharedBootOf(plan) === undefined ? (plan.decisions ?? null) : null);
+  return new Decisions(sharedBootOf(plan) === undefined ? (plan.decisions ?? null) : null, areOneName);
 }
 
 /**

@@ -2,7 +2,7 @@
  * The stored name of a site, such as `write of *.log in append < put, after the fsync of *.log`. Accepted failures, corpus
  * entries and databases have such names, so their form must not change. Only this file writes and reads it.
  */
-import { areOneName } from './publishing/file-names.ts';
+import { areOneName } from './name-digest.ts';
 
 export interface SiteWords {
   /** All that comes before the functions. */

@@ -2,7 +2,8 @@
 
 import { posix } from 'node:path';
 import { ANSWER_PARTS, LISTED, LOOKED_FOR, MISSING } from '../plan/attested-keys.ts';
-import { areOneName, hasDigest, withoutSettings, withoutUnknownWords } from '../plan/publishing/file-names.ts';
+import { areOneName, hasDigest } from '../plan/name-digest.ts';
+import { withoutSettings, withoutUnknownWords } from '../plan/publishing/file-names.ts';
 import { HOME } from '../programs/kernel/calls.ts';
 import type { Image } from '../programs/node/realm/image.ts';
 import { answerOf, kindWords, listingWords, pathIn, questionsTo } from '../system/programs/tree-answers.ts';

@@ -81,9 +81,12 @@ export class Decisions {
   /** Deviations that happened, in their order. A listed decision that nothing asked for is not among them. */
   readonly taken: TakenDecision[];
   private packets: ReadonlyMap<number, readonly PacketDecision[]> | null = null;
-  private others: ReadonlyMap<string, Decision> = new Map();
+  private others: ReadonlyMap<string, Decision[]> = new Map();
+  private readonly areOneFile: (listed: string, asked: string) => boolean;
 
-  constructor(listed: readonly Decision[] | null) {
+  /** A stored list may have another form of a file's name, which `areOneFile` recognises. */
+  constructor(listed: readonly Decision[] | null, areOneFile: Decisions['areOneFile'] = Object.is) {
+    this.areOneFile = areOneFile;
     this.taken = [];
     if (listed !== null) this.follow(listed);
   }
@@ -91,7 +94,7 @@ export class Decisions {
   /** From now on, the list stands. */
   follow(listed: readonly Decision[]): void {
     this.packets = byPacket(listed);
-    this.others = new Map(listed.map((decision) => [keyOf(decision), decision]));
+    this.others = Map.groupBy(listed, keyWithoutFile);
   }
 
   /** From now on, what is drawn stands. */
@@ -183,10 +186,19 @@ export class Decisions {
 
   /** The decision that holds for the key of `asked`: itself when it was drawn, the listed one, or none. */
   private other<D extends Decision>(nowUs: Us, drawn: boolean, asked: D): D | null {
-    const decision = this.packets !== null ? this.others.get(keyOf(asked)) : drawn ? asked : undefined;
+    const decision = this.packets !== null ? this.listedFor(asked) : drawn ? asked : undefined;
     if (decision === undefined) return null;
     this.taken.push({ decision, atUs: nowUs });
     return decision as D;
+  }
+
+  /** It has the name of the file as this run knows it. */
+  private listedFor(asked: Decision): Decision | undefined {
+    const alike = this.others.get(keyWithoutFile(asked));
+    if (!('file' in asked) || asked.file === undefined) return alike?.at(-1);
+    const { file } = asked;
+    const found = alike?.findLast((each) => each.kind !== 'sector' || this.areOneFile(each.file, file));
+    return found !== undefined && 'file' in found ? { ...found, file } : found;
   }
 }
 
@@ -207,6 +219,9 @@ export function keyOf(decision: Decision): string {
       return `directory ${decision.host} ${decision.sequence} ${decision.label}`;
   }
 }
+
+const keyWithoutFile = (decision: Decision): string =>
+  keyOf(decision.kind === 'sector' ? { ...decision, file: '' } : decision);
 
 function byPacket(listed: readonly Decision[]): Map<number, PacketDecision[]> {
   const packets = new Map<number, PacketDecision[]>();

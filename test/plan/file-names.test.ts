@@ -2,12 +2,15 @@
 import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { areOneName } from '../../src/plan/name-digest.ts';
 import { declareOpenedFile, declareSetting } from '../../src/plan/publishing/file-names.ts';
 import { forgetTexts } from '../../src/plan/publishing/knowledge.ts';
 import { declareSystem } from '../../src/plan/publishing/mode.ts';
+import { publishedPlan } from '../../src/plan/publishing/scenario-texts.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
 import { Project } from '../../src/programs/node/loading/project.ts';
 import { answerTo, publishedPath } from '../../src/runbooks/lookups.ts';
+import { Decisions } from '../../src/sim/decisions.ts';
 import { kindOfFile } from '../../src/system/faults/crash-points/sites.ts';
 import { scratch } from '../support/scratch.ts';
 
@@ -48,4 +51,24 @@ it('lets an attestation notice a file that was absent, without naming it', () =>
   expect(answerTo(imageOf(), lookup)).toBe('missing');
   writeFileSync(join(root, 'quokka'), 'on');
   expect(answerTo(imageOf(), lookup)).toBe('file of 2 bytes');
+});
+
+it('lets a published plan decide about the same file, without naming it', () => {
+  const file = '/app/data/9f3a77c1e0.quokka';
+  const listed = {
+    kind: 'sector',
+    cause: 'power-loss',
+    label: 'cut',
+    host: 0,
+    file,
+    sector: 0,
+    version: 1,
+    fate: 'written',
+  };
+  const { decisions } = publishedPlan({ system: 'store', faults: [], decisions: [listed] });
+  expect(JSON.stringify(decisions)).not.toMatch(/9f3a|quokka/);
+  const followed = new Decisions(decisions, areOneName);
+  const fateOf = (path) => followed.sector(0, 'power-loss', 'cut', 0, path, 0, 1, 'lost');
+  expect([fateOf('/app/data/other'), fateOf(file)]).toEqual(['lost', 'written']);
+  expect(followed.taken.map(({ decision }) => decision)).toEqual([listed]);
 });

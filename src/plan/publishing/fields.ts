@@ -56,6 +56,8 @@ export function kindOfField(parent: string, key: string, owner: object, outer: F
   if (path === 'listings.lines' && (kind === undefined || host !== undefined)) return 'log';
   // Unlike the pairs of a result, the list of a run document also has the run's facts, and those quote programs.
   if (path === 'runs.reached' && typeof Reflect.get(owner, key)?.[0] === 'string') return 'words';
+  // This file is one that a program has named, and no real one.
+  if (/^(decision|event)\.file$/.test(path)) return 'words';
   // A user's check may give its details any name, and one in the state of a node is the program's.
   const isOpen = parent === 'args' && /^(plan|hash|digest|commit|node|config|system|server|file|accepted)$/.test(key);
   return NAMES.has(path) || (NAMES.has(key) && !isOpen) || /[a-z]Digests?$/.test(key) ? 'name' : 'words';

@@ -4,22 +4,16 @@
  */
 import { readFileSync, statSync } from 'node:fs';
 import { attempt } from '../attempt.ts';
-import { tagOf } from '../message-digest.ts';
+import { withDigests } from '../name-digest.ts';
 import { known } from './knowledge.ts';
 import { withholdsText } from './mode.ts';
 import { isOwnWord } from './own-words.ts';
 
-/** One name in a path, or one word of a sentence about that path. */
-const NAME = /[^\s/]+/g;
-const DIGEST = /<name:[a-p]{4}>/;
 /** A shorter word is in some setting by chance. */
 const WORD = /[\p{L}\p{N}]{4,}/gu;
 const SETTINGS_BYTES_MAX = 64 * 1_024;
 /** A program's code has the names of its own files, and those are no settings. */
 const CODE = /\/node_modules\/|\.([cm]?[jt]s|py|rb|lua)$/;
-
-export const hasDigest = (path: string): boolean => DIGEST.test(path);
-const digestOf = (name: string): string => (hasDigest(name) ? name : `<name:${tagOf(name)}>`);
 
 export const declareSetting = (text: string): void => void known.settings.add(text.toLowerCase());
 
@@ -37,20 +31,11 @@ const isUnknown = (word: string): boolean => !isOwnWord(word) && !isOwnWord(word
 const isFromSetting = (word: string): boolean =>
   isUnknown(word) && known.settings.values().some((setting) => setting.includes(word.toLowerCase()));
 
-function withDigests(path: string, isPrivate: (word: string) => boolean): string {
-  return withholdsText()
-    ? path.replace(NAME, (name) => (name.match(WORD)?.some(isPrivate) ? digestOf(name) : name))
-    : path;
-}
+const without = (path: string, isPrivate: (word: string) => boolean): string =>
+  withholdsText() ? withDigests(path, (name) => name.match(WORD)?.some(isPrivate) === true) : path;
 
 /** For a name that people read. It keeps the words that the program's own code has. */
-export const withoutSettings = (path: string): string => withDigests(path, isFromSetting);
+export const withoutSettings = (path: string): string => without(path, isFromSetting);
 
 /** For a name that is only compared. */
-export const withoutUnknownWords = (path: string): string => withDigests(path, isUnknown);
-
-/** Either of them may have digests. */
-export function areOneName(one: string, other: string): boolean {
-  if (!hasDigest(one) && !hasDigest(other)) return one === other;
-  return one.replace(NAME, digestOf) === other.replace(NAME, digestOf);
-}
+export const withoutUnknownWords = (path: string): string => without(path, isUnknown);

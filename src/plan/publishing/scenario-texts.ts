@@ -2,8 +2,10 @@
  * A plan repeats the scripts and the rule files of its scenario, which may hold a secret as any script may. A published
  * plan has none of them, and a run takes them from the project again, as it does the programs.
  */
+
 import { tagOf } from '../message-digest.ts';
 import type { RunPlan } from '../plan.ts';
+import { withoutUnknownWords } from './file-names.ts';
 import { known } from './knowledge.ts';
 import { withholdsText } from './mode.ts';
 
@@ -56,5 +58,10 @@ export const lacksScenarioTexts = (plan: RunPlan): boolean => [...scenarioTextsO
 export const hasPrivateTexts = ({ system }: RunPlan): boolean =>
   withholdsText() && (known.systems.size === 0 || known.systems.has(system));
 
-export const publishedPlan = (plan: RunPlan): RunPlan =>
-  hasPrivateTexts(plan) ? withScenarioTexts(plan, referenceTo) : plan;
+export function publishedPlan(plan: RunPlan): RunPlan {
+  if (!hasPrivateTexts(plan)) return plan;
+  const decisions = plan.decisions?.map((each) =>
+    'file' in each && each.file !== undefined ? { ...each, file: withoutUnknownWords(each.file) } : each,
+  );
+  return withScenarioTexts(decisions === undefined ? plan : { ...plan, decisions }, referenceTo);
+}

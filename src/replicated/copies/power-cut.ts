@@ -9,7 +9,7 @@ import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { beginOutage } from '../../engine/outage.ts';
 import { type InjectionResult, later, type Strike } from '../../faults/strike.ts';
-import { areOneName } from '../../plan/publishing/file-names.ts';
+import { areOneName } from '../../plan/name-digest.ts';
 import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';

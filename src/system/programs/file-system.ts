@@ -4,13 +4,13 @@ import type { Engine } from '../../engine/engine.ts';
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
 import { listIn, SPARES, SPARES_DATA, SPARES_FROM_US } from '../../plan/losses.ts';
+import { areOneName } from '../../plan/name-digest.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { areOneName } from '../../plan/publishing/file-names.ts';
 import { type DiskRules, FILE_SYSTEMS } from '../../sim/disk/journal/file-systems.ts';
 import { stream } from '../../sim/random.ts';
 import type { World } from '../../sim/world.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import { wholeKindOfFile } from '../faults/crash-points/sites.ts';
+import { wholeKindOfFile } from '../faults/crash-points/file-kind.ts';
 
 type Settings = NonNullable<RunPlan['settings']>;
 

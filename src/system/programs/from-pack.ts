@@ -2,7 +2,7 @@
 
 import { basename, posix, resolve } from 'node:path';
 import type { Pack } from '../../campaign/storage/pack/pack.ts';
-import { areOneName } from '../../plan/publishing/file-names.ts';
+import { areOneName } from '../../plan/name-digest.ts';
 import type { SeenFile, SeenTree } from '../../plan/real-files.ts';
 import type { Entry } from '../../programs/linux/files/open-file.ts';
 import {

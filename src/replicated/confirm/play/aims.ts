@@ -2,11 +2,13 @@
  * Lets faults hit the same file calls as in the simulation. At their simulated times they would nearly always miss.
  * A node that has come to the call of a stop is held there until the schedule has come to that stop.
  */
+
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withDigests } from '../../../plan/name-digest.ts';
 import { HOME } from '../../../programs/kernel/calls.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { wholeKindOfFile } from '../../../system/faults/crash-points/sites.ts';
+import { wholeKindOfFile } from '../../../system/faults/crash-points/file-kind.ts';
 import type { HeldCall } from '../machine/program.ts';
 import { type Aim, aimOf, callName, isFault, type Step, type StepOf } from '../schedule.ts';
 import type { Cluster } from './cluster.ts';
@@ -62,6 +64,8 @@ export class Aims {
   private readonly cluster: Cluster;
   private readonly roles: Roles;
   private readonly steps: readonly Step[];
+  /** It has the digests of the names that the schedule leaves out. */
+  private readonly stepsText: string;
   private readonly stops: readonly (readonly [index: number, step: StepOf<'stop'>])[];
   private readonly hostNames: ReadonlySet<string>;
   private readonly waiting: AimedStep[];
@@ -80,6 +84,7 @@ export class Aims {
     this.cluster = cluster;
     this.roles = roles;
     this.steps = steps;
+    this.stepsText = JSON.stringify(steps);
     this.bootedMs = cluster.hasBooted ? nowMs() : 0;
     this.stops = steps.flatMap((step, at) => (step.do === 'stop' ? [[at, step] as const] : []));
     this.hostNames = new Set(names.length > 1 ? names : []);
@@ -91,7 +96,8 @@ export class Aims {
   kindOf(path: string): string {
     if (path.endsWith(' (deleted)')) return 'a deleted file';
     // The simulation ends the path of a folder with a slash, which makes a difference only for this one.
-    return wholeKindOfFile(path === HOME ? `${HOME}/` : path, this.hostNames);
+    const kind = wholeKindOfFile(path === HOME ? `${HOME}/` : path, this.hostNames);
+    return withDigests(kind, (_, digest) => this.stepsText.includes(digest));
   }
 
   nextStopOf(node: RealNode): StepOf<'stop'> | undefined {

@@ -4,7 +4,7 @@ import { type Attempt, isOk } from '../../../engine/histories/workloads/attempt.
 import { masked } from '../../../plan/secrets/masking.ts';
 import type { FaultEvent, TraceEvent } from '../../../sim/events.ts';
 import type { Us } from '../../../sim/time.ts';
-import { wholeKindOfFile } from '../../../system/faults/crash-points/sites.ts';
+import { kindOfFile } from '../../../system/faults/crash-points/sites.ts';
 import type { ProgramsSubject } from '../../../system/run/programs-subject.ts';
 import type { Link, Step } from '../schedule.ts';
 import { NodeListener, type Notes } from './node-listener.ts';
@@ -45,7 +45,7 @@ export class Listener implements Notes {
   }
 
   kindOf(path: string): string {
-    return wholeKindOfFile(masked(path), this.hostNames);
+    return kindOfFile(masked(path), this.hostNames);
   }
 
   private hear(host: number, event: TraceEvent | undefined, text: string): void {

@@ -96,8 +96,13 @@ function hiddenIn(project: Project, folder: string): string[] {
 
 /** The folders that programs write to are rebuilt on their real disks. */
 function filesOf(written: ReadonlySet<string>, projects: readonly Project[]): Pick<Schedule, 'written' | 'hidden'> {
-  const folders = new Set([HOME, ...[...written].map((path) => posix.dirname(path))]);
   const isInProject = (path: string): boolean => projects.some(({ mounts }) => existsSync(mounts.real(path) ?? ''));
+  // A program makes its own folders again, and their names are its text.
+  const realAbove = (path: string): string => {
+    const folder = posix.dirname(path);
+    return isInProject(folder) || existsSync(folder) ? folder : realAbove(folder);
+  };
+  const folders = new Set([HOME, ...[...written].map(realAbove)]);
   const hidden = new Set(projects.flatMap((project) => hiddenIn(project, HOME)));
   const files = [...written].filter((path) => !path.endsWith('/') && isInProject(path));
   return {

@@ -4,13 +4,12 @@ import { withoutSettings } from '../../../plan/publishing/file-names.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
 import { bareName, writeSiteWords } from '../../../plan/site-words.ts';
 import type { CallInProgress } from '../../../programs/kernel/call-watcher.ts';
-import { HOME } from '../../../programs/kernel/calls.ts';
 import type { Thread } from '../../../programs/linux/tasks/tasks.ts';
-import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { memo } from '../../../sim/memo.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { type Callers, type StackReader, UNKNOWN_CALLERS } from '../../code/stack-reader.ts';
 import { type Naming, Stacks } from '../../code/stacks.ts';
+import { wholeKindOfFile } from './file-kind.ts';
 
 const SHOWN_CALLERS = 10;
 /** A program that names its files after its data has no end of sites. */
@@ -24,22 +23,6 @@ export interface Site {
   readonly words: string;
   /** The innermost comes first. They have no package and no type. Inlined ones are left out, as in any plan. */
   readonly functions: readonly string[];
-}
-
-/** A word with a digit, a hexadecimal number, or a mixture of cases that is not camel case. */
-function isGenerated(word: string): boolean {
-  if (/\d/.test(word) || (/^[a-f]+$/.test(word) && word !== 'db')) return true;
-  return !/^([A-Z]+|[a-z]*([A-Z][a-z]{2,})*)$/.test(word);
-}
-
-/** Paths that differ only in numbers, ids, names of hosts and the suffixes of temporary files are of one kind. */
-export function wholeKindOfFile(path: string, hostNames: ReadonlySet<string>): string {
-  if (isOrphan(path)) return 'a deleted file';
-  return (path.startsWith(`${HOME}/`) ? path.slice(HOME.length + 1) || '.' : path)
-    .replace(/(?<=.)\/$/, '')
-    .replace(/(?<=te?mp[.-]?)\w{6,}(?=$|\/)/gi, '*')
-    .replace(/[\da-z]+/gi, (word) => (isGenerated(word) || hostNames.has(word) ? '*' : word))
-    .replace(/\*([-_.]*\*)+/g, '*');
 }
 
 /** The form that may be published. */
