@@ -17,6 +17,7 @@ inject:
     on: {mark: "struck:leader-ahead", after: "{0..500 ms}"}
     for: "{500..1000 ms}"
     params: {ms: -$clockJumpMs}
+    voters_min: 2
   # This is the worst case for a lease. The leader is cut off, and its time passes more slowly than that of the others.
   - label: leader-slow
     fault: clock.drift
@@ -32,6 +33,7 @@ inject:
     until: {mark: second-served, nth: 4, after_fault: leader-cut-off}
     for: 30s
     params: {ppm: $driftPpm}
+    voters_min: 2
   - label: reader
     fault: load.reader
     target: reacher
@@ -45,6 +47,7 @@ inject:
     until: {mark: second-served, nth: 4}
     for: 30s
     params: {shape: isolate-one}
+    voters_min: 2
   - label: leader-behind
     fault: clock.skew
     target: reacher
@@ -59,4 +62,5 @@ inject:
     until: {mark: second-served, nth: 4}
     for: 30s
     params: {ms: $clockJumpMs}
+    voters_min: 2
 must_reach: [every-fault-took-effect]

@@ -16,6 +16,7 @@ inject:
     on: {mark: cluster-healthy, after_fault: followers-down, after: "{100..700 ms}"}
     for: "{3..5 s}"
     params: {shape: isolate-each}
+    voters_min: 2
   # A leader without a quorum takes writes that it cannot commit. It comes back just as its successor is lost.
   - label: old-leader-returns
     fault: cluster.round
@@ -23,5 +24,6 @@ inject:
     on: {mark: cluster-healthy, after_fault: all-apart}
     params: {who: short-tail, request: in-flight, link: reset, back: election, restart: "yes"}
     only_with: [net.partition]
+    voters_min: 2
 must_reach: [every-fault-took-effect, write-tried-without-quorum]
 properties: [INV-WRITE-NEEDS-QUORUM]

@@ -11,6 +11,7 @@ inject:
     on: {mark: cluster-healthy, after: "{100..700 ms}"}
     until: {mark: second-served, nth: 3}
     params: {factorPermille: "{100000..1000000}"}
+    voters_min: 2
   - label: leader
     fault: disk.slow
     target: primary

@@ -12,7 +12,7 @@ inject:
     target: backup
     on: {mark: cluster-healthy, after: "{100..700 ms}"}
     params: {nth: "{1..8}"}
-    nodes_min: 2
+    voters_min: 2
   - label: leader
     fault: host.power-loss-in-write
     target: primary
@@ -30,7 +30,7 @@ inject:
     on: {mark: cluster-healthy, after_fault: all}
     for: 6s
     params: {shape: isolate-one}
-    nodes_min: 2
+    voters_min: 2
   # If the other follower answers before it syncs, a fast disk hides that: the sync ends before a client hears of the write.
   - label: optional-slow-follower
     fault: disk.slow
@@ -39,7 +39,7 @@ inject:
     for: 2s
     params: {factorPermille: 30000}
     only_with: [disk.slow]
-    nodes_min: 2
+    voters_min: 2
   # This one waits for a moment at which a majority of the disks could lose an acknowledged value.
   - label: at-risk
     fault: host.power-loss-at-risk

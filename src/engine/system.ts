@@ -221,6 +221,9 @@ interface OwnScenarios {
   readonly replicated?: {
     /** The numbers of the hosts that make up the cluster. */
     readonly nodes: readonly number[];
+    /** How many of them vote at the start, and the marks of the standard incidents that so few cannot reach. */
+    readonly voters: number;
+    readonly unreachable: readonly string[];
     /** Where all nodes are pods: the hosts of each set, by their ordinals. Only a stateful set can stop halfway. */
     readonly sets?: readonly { readonly hosts: readonly number[]; readonly isStateful: boolean }[];
     /** The kinds of faults that its config allows. */

@@ -6,6 +6,7 @@ import type { System } from '../../engine/system.ts';
 import type { BaselineUse } from '../../engine/systems/defined.ts';
 import { valuesText } from '../../plan/chosen-values.ts';
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
+import { withFittingPromises } from '../../replicated/checks/promises.ts';
 import { CLUSTER_INCIDENTS } from '../../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
 import { OF_JOURNEYS, wholeParts } from '../../replicated/run/whole-parts.ts';
@@ -53,7 +54,7 @@ export function preparePrograms(
   use: BaselineUse = 'fresh',
   known: KnownSystem | undefined = knownOf(name, given),
 ): Promise<System> {
-  const whole = withStartup(given);
+  const whole = withStartup(withFittingPromises(given));
   declareTextsOf(name, whole);
   if (known !== undefined || use === 'none')
     return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none', new SavedDisks(known?.disks));

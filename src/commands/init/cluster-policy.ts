@@ -37,7 +37,7 @@ export function policyOf({ workload, clients, journeys, outside }: SystemDefinit
   const hasOwnClients = journeys !== undefined || Object.keys(clients ?? {}).length > 0;
   const owesData = workload === undefined ? !hasOwnClients : kindOf(workload).hasData;
   // Nodes that keep no copies for each other have no quorum to lose, and their own syncs protect no acknowledged write.
-  const isOnStore = unfit.includes('lagging-follower');
+  const isOnStore = outside !== undefined && unfit.includes('lagging-follower');
   const names = [...MAIN_INCIDENTS, ...(outside ? STORE_INCIDENTS : [])].filter(
     (name) => !unfit.includes(name) && !(isOnStore && name === 'quorum-loss'),
   );

@@ -22,7 +22,7 @@ export const OF_CLUSTERS = {
   rare: { weight: 368, from: 4, every: 1 },
   sleep: { weight: 56, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
-  // It runs only where rounds are not possible, as on one node.
+  // It runs only where rounds are limited or not possible, as on one node.
   storm: { weight: 40, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
   // It runs only where the workload names timeouts.

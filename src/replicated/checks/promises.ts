@@ -2,11 +2,14 @@
  * Which keys of `promises` a run is held to. The config decides where it names a key. Otherwise the plan does, which has
  * the defaults with their bounds, so that a replay needs no run without faults and an older plan gets none of them.
  */
+
 import { kindOf } from '../../engine/histories/workloads/kind-table.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
+import type { Definition } from '../../system/definition/definition.ts';
 import { nodeHostsOf } from '../../system/definition/hosts.ts';
+import { placeOf } from '../../system/definition/settings.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { PromiseKey } from './check.ts';
 import { CONVERGENCE } from './convergence.ts';
@@ -29,12 +32,24 @@ export function defaultsAfter(firstWriteUs: Us): Defaults {
 
 export const isOnByDefault = (key: PromiseKey): key is keyof Defaults => key in defaultsAfter(0);
 
+const nodesMinOf = (key: string): number => (key === 'slowdownMax' ? 1 : key === 'catchUpMs' ? 2 : 3);
+
+/** In a config with several clusters, a promise holds for those that are large enough. */
+export function withFittingPromises<Given extends Definition<unknown>>(definition: Given): Given {
+  const nodes = placeOf(Object(definition)) === undefined ? Infinity : nodeHostsOf(definition).length;
+  if (nodes >= 3) return definition;
+  const fitting = Object.entries(definition.promises ?? {}).filter(
+    ([key, bound]) => !bound || nodes >= nodesMinOf(key),
+  );
+  return { ...definition, promises: Object.fromEntries(fitting), healQuorum: false };
+}
+
 /** Why no run could break this promise. The words follow its name. */
 export function obstacleTo(key: PromiseKey, bound: number | true, definition: Resolved): string | undefined {
   const { workload, state, properties, faultMsMax, timeoutMs, faults, groups } = definition;
   const isAmong = (...keys: PromiseKey[]): boolean => keys.includes(key);
   if (workload === undefined) return 'needs a `workload`';
-  const nodesMin = key === 'slowdownMax' ? 1 : key === 'catchUpMs' ? 2 : 3;
+  const nodesMin = nodesMinOf(key);
   if (nodeHostsOf(definition).length < nodesMin) return `needs at least ${nodesMin === 2 ? 'two' : 'three'} nodes`;
   if (isAmong('stableLeader', 'idleCatchUp', 'catchUpMs') && state === undefined) return 'needs `state`';
   if (isAmong('idleCatchUp', 'catchUpMs') && properties?.[CONVERGENCE.name] === false)

@@ -2,6 +2,7 @@
 
 import { choice, type FaultKind, number, type ParamSpec } from '../../faults/kind.ts';
 import { type InjectionResult, later, refused } from '../../faults/strike.ts';
+import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { REACTIONS } from '../../plan/rare-steps.ts';
@@ -28,6 +29,7 @@ import { withholdsWrites } from '../rounds/returning.ts';
 import { Round, type Waiting } from '../rounds/round.ts';
 import { Timings } from '../rounds/timings.ts';
 import type { Cluster } from '../run/cluster.ts';
+import { isSmall } from '../run/small-clusters.ts';
 import { clusterKind } from './kind.ts';
 
 const LOOK_US: Us = 5 * MS;
@@ -46,6 +48,12 @@ class Rounds {
     this.cluster = cluster;
     this.timings = new Timings(definition);
     this.voters = cluster.members.voters.length;
+    if (isSmall(definition))
+      checksIn(engine.world).leftOut(
+        'other',
+        'the steps of rounds in which the others go on without a node',
+        'one or two voters then have no quorum',
+      );
     engine.world.network.taps.push({
       onSend: (from, to, message) => this.round?.onPacket?.('sent', from, to, message),
       onDeliver: (from, to, message) => this.round?.onPacket?.('delivered', from, to, message),

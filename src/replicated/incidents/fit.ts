@@ -1,7 +1,9 @@
 /** Which standard incidents cannot apply to a system. They would wait in vain, or pass without having tested anything. */
+
 import type { System } from '../../engine/system.ts';
 import { MAJORITY_LOSS } from '../../plan/incident-names.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { firstVotersOf, isSmall } from '../run/small-clusters.ts';
 
 const NO_FILES = 'no node wrote to a file on its disk while it served the run without faults';
 const NO_MESSAGES = 'its nodes sent nothing to each other in the run without faults, and agree through an outside host';
@@ -23,6 +25,19 @@ function ofStores({ outside = {} }: SystemDefinition, nodes: number, seen: Syste
   return because('no write reached an outside host in the run without faults', ...ofWrites);
 }
 
+/** These demand writes while a voter is away. Nodes that need no quorum may serve then, whatever their number. */
+function ofSize(definition: SystemDefinition): [string, string][] {
+  const { outside, writesNeedQuorum, learners = [] } = definition;
+  const isAlone = firstVotersOf(definition) === 1;
+  if (!isSmall(definition) || (!isAlone && (outside !== undefined || writesNeedQuorum === false))) return [];
+  const reason = isAlone ? 'its only voter has no successor' : 'neither of its two voters can serve without the other';
+  return because(
+    reason,
+    'leader-loss',
+    ...(learners.length > 0 && isAlone ? [] : ['one-way-partition', 'lagging-follower']),
+  );
+}
+
 /** The reasons, by the names of the incidents. Without `seen`, only the definition can rule one out. */
 export function unfitIncidents(
   definition: SystemDefinition,
@@ -31,6 +46,7 @@ export function unfitIncidents(
 ): Record<string, string> {
   const isOnStore = seen !== undefined && nodes > 1 && !seen.havePeersTalked && seen.requestSorts.length > 0;
   return Object.fromEntries([
+    ...ofSize(definition),
     ...(seen?.hasFiles === false
       ? because(NO_FILES, 'torn-writes', 'disk-full', 'slow-disk', 'crash-in-maintenance')
       : []),

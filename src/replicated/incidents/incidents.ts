@@ -9,9 +9,10 @@ import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
 import { pathOf } from '../../system/programs/images.ts';
+import { firstVotersOf } from '../run/small-clusters.ts';
 import { unfitIncidents } from './fit.ts';
 import type { ClusterSubject } from './subject.ts';
-import { invariantsOf, tolerancesOf, WITHOUT_STATE } from './terms.ts';
+import { invariantsOf, MARK, tolerancesOf, WITHOUT_STATE } from './terms.ts';
 
 export const CLUSTER_INCIDENTS: Incidents = {
   generalFaults: ['clock.skew', 'disk.lost'],
@@ -45,6 +46,9 @@ function replicatedOf(
   return {
     replicated: {
       nodes: nodeHostsOf(definition),
+      voters: firstVotersOf(definition),
+      // The only voter is a quorum whenever it runs.
+      unreachable: firstVotersOf(definition) === 1 ? [MARK.noQuorum] : [],
       ...setsOf(definition),
       caveats: definition.state === undefined ? WITHOUT_STATE : [],
       faults,

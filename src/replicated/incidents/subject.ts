@@ -1,5 +1,6 @@
 import { heal } from '../../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
+import { INCIDENTS } from '../../plan/incident-names.ts';
 import { hasOperatorOnCall } from '../../plan/on-call.ts';
 import { HOLD_FOR_DELETE, OBJECT_DELETED } from '../../plan/requests.ts';
 import type { Kernel } from '../../programs/supervisor/kernel.ts';
@@ -16,6 +17,7 @@ import { killsInCall } from '../../system/faults/call-kinds.ts';
 import { NOT_HEALTHY } from '../checks/progress.ts';
 import { REPLACED } from '../members/lost-nodes.ts';
 import type { Cluster } from '../run/cluster.ts';
+import { limitsOfSize } from '../run/small-clusters.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
@@ -200,6 +202,7 @@ export class ClusterSubject extends ScenarioSubject {
       this.engine.plan.faults.some(({ kind }) => kind === HOLD_FOR_DELETE) && !this.world.marks.has(OBJECT_DELETED);
     return [
       ...gapsOf(this.cluster.states),
+      ...(INCIDENTS.has(this.engine.plan.scenario) ? limitsOfSize(this.definition) : []),
       ...(isUsualBurst ? [shortBurstText(workload.burstMax)] : []),
       ...(this.startup?.isRestored ? [FROM_SAVED_DISKS] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),

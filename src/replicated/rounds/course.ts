@@ -8,6 +8,7 @@
  *   3. returning.ts  The node comes back, and further faults may disturb it while it catches up.
  *   4. proofs.ts     The node may have to restart, lead or complete the quorum, which shows errors that peers hide.
  *
+ * One or two voters cannot go on without the node. They write before it leaves, and try to write while it is away.
  * Most rounds also have late or lost messages, before these steps or across the first three (late-messages.ts).
  *
  * A plan has one fault `cluster.round` for each round. Its parameters, the levels (src/plan/rounds.ts), choose the
@@ -33,7 +34,7 @@ import { PROMOTE } from '../../system/definition/hosts.ts';
 import { act, admit, outsiders } from './actions.ts';
 import { deliverHeld, disturbMessages, holdUntilReturn } from './late-messages.ts';
 import { chooseNode, leave } from './leaving.ts';
-import { miss } from './missing.ts';
+import { miss, stopsQuorum, writeBeforeLeaving } from './missing.ts';
 import { prove } from './proofs.ts';
 import { joinSurvey } from './rare/survey.ts';
 import { withTrap } from './rare/trap.ts';
@@ -70,6 +71,7 @@ function* takeSteps(round: Round): Waiting {
   if (round.params.sleepsThrough !== 'nothing') return yield* sleepThrough(round, node, round.params.sleepsThrough);
 
   round.beginStep('leaving');
+  if (stopsQuorum(round, node)) yield* writeBeforeLeaving(round);
   if (!(yield* holdUntilReturn(round, node))) return;
   const absence = yield* leave(round, node);
   if (round.params.traffic === 'reads') keepReading(round, reading, () => node, 60);

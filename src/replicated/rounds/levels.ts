@@ -5,8 +5,17 @@ import type { FaultKind } from '../../faults/kind.ts';
 import { BROKEN_CONNECTION, FORGOTTEN_CONNECTIONS, LATE_MESSAGES, messageFaultsOf } from '../../plan/message-points.ts';
 import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
 import type { Resolved } from '../../system/definition/defaults.ts';
-import { ACTION, ADD, actionFaultsOf, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
+import {
+  ACTION,
+  ADD,
+  actionFaultsOf,
+  clientNames,
+  nodeHostsOf,
+  PROMOTE,
+  REMOVE,
+} from '../../system/definition/hosts.ts';
 import { allowedBy, hasTrait } from '../../system/faults/traits.ts';
+import { isSmall } from '../run/small-clusters.ts';
 
 export const CUT = 'net.partition';
 export const KILL = 'process.crash';
@@ -48,6 +57,35 @@ function conditionsOfMessages(kinds: readonly string[], observed: Observed): Non
     broken: hasSockets && kinds.includes(BROKEN_CONNECTION),
     forgotten: hasSockets && kinds.includes(FORGOTTEN_CONNECTIONS),
   };
+}
+
+/** These need a quorum while a voter is away. */
+const FROM_THREE_VOTERS: Partial<Choices> = {
+  who: ['removed', 'long-tail'],
+  leader: ['changed'],
+  members: ['changed'],
+  back: ['election', 'brief-leaders', 'late-message'],
+  messages: ['next-term', 'late-votes'],
+};
+/** These also need a peer. */
+const FROM_TWO_NODES: Partial<Choices> = {
+  who: ['leader', 'short-tail', 'newcomer'],
+  away: ['cut', 'deaf', 'mute', 'network'],
+  request: ['held'],
+  link: ['slow', 'reset', 'no-names'],
+  back: ['cut', 'kill', 'messages'],
+  proof: ['lead', 'quorum'],
+  messages: ['after-return', 'broken', 'forgotten'],
+};
+
+function beyondSize(definition: Resolved): Partial<Record<Dimension, readonly string[]>> {
+  const lists = [
+    ...(isSmall(definition) ? [FROM_THREE_VOTERS] : []),
+    ...(nodeHostsOf(definition).length < 2 ? [FROM_TWO_NODES] : []),
+  ];
+  return Object.fromEntries(
+    DIMENSIONS.map((name) => [name, lists.flatMap((list): readonly string[] => list[name] ?? [])]),
+  );
 }
 
 export function possibleLevels(definition: Resolved, own: readonly FaultKind[], observed: Observed): Choices {
@@ -100,7 +138,9 @@ export function possibleLevels(definition: Resolved, own: readonly FaultKind[], 
     proof: { lead: hasLeader && (hasTransfer || canCut), quorum: canCut },
     messages: conditionsOfMessages(kinds, observed),
   };
-  const possible = (name: Dimension): string[] =>
-    levelsOf(name).filter((level) => Reflect.get(conditions[name] ?? {}, level) !== false);
+  const tooLarge = beyondSize(definition);
+  const isPossible = (name: Dimension, level: string): boolean =>
+    Reflect.get(conditions[name] ?? {}, level) !== false && !tooLarge[name]?.some((each) => each === level);
+  const possible = (name: Dimension): string[] => levelsOf(name).filter((level) => isPossible(name, level));
   return Object.fromEntries(DIMENSIONS.map((name) => [name, possible(name)])) as unknown as Choices;
 }

@@ -1,8 +1,10 @@
 /** The second step of a round: the others go on without the node. A level counts only if the node is still away after it. */
+
 import { PLAIN } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
+import { isSmall } from '../run/small-clusters.ts';
 import { act, canAct, canSpareVoter, learners, outsiders, tidyingActions } from './actions.ts';
 import { keepsTail } from './brief-leaders.ts';
 import { type Absence, isAway } from './leaving.ts';
@@ -12,9 +14,27 @@ import type { Round, Waiting } from './round.ts';
 /** An old leader may step down soon after its successor has begun, so the states are read so many times as often. */
 const HASTE = 4;
 
+export const stopsQuorum = ({ definition, cluster }: Round, node: Machine): boolean =>
+  isSmall(definition) && cluster.members.voters.length < 3 && cluster.members.voters.includes(node);
+
+/** The node then comes back from a snapshot of its own, and not from that of a peer. */
+export function* writeBeforeLeaving(round: Round): Waiting {
+  round.reach('writes', yield* writeAhead(round));
+}
+
+/** No write can succeed. A leader that stays keeps the attempt in its log, and must settle it after the return. */
+function* missWithoutQuorum(round: Round): Waiting {
+  const { timings, draw } = round;
+  const other = round.pick(round.present);
+  if (other !== undefined) yield* write(round, 1, other, timings.writesUs(1));
+  yield* round.sleep(draw.int(0, Math.floor(Math.min(timings.electionUs, timings.faultUs) / 2)));
+  for (const name of ['leader', 'members'] as const) round.reach(name, round.params[name] === PLAIN[name]);
+}
+
 export function* miss(round: Round, absence: Absence): Waiting {
   const { who, leader, members } = round.params;
   const { node } = absence;
+  if (stopsQuorum(round, node)) return yield* missWithoutQuorum(round);
   if (keepsTail(round)) {
     for (const name of ['leader', 'members', 'writes'] as const) round.reach(name, round.params[name] === PLAIN[name]);
     return;

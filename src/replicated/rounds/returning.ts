@@ -117,6 +117,11 @@ function* disturb(round: Round, node: Machine, isThere: () => boolean, hitsBefor
 
 /** Waits until data passes between the node and a peer, so that the faults meet its catch-up and not its start. */
 function* firstContact(round: Round, node: Machine, onContact?: () => void): Waiting<boolean> {
+  // A single node has no catch-up, so the faults meet its recovery.
+  if (round.cluster.nodes.length === 1) {
+    onContact?.();
+    return true;
+  }
   let hasSpoken = false;
   round.onPacket = (event, from, to, message) => {
     const [own, peer] = event === 'sent' ? [from, to] : [to, from];

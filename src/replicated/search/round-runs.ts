@@ -26,6 +26,7 @@ import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
 import { CLUSTER_KINDS } from '../faults/table.ts';
 import { actionsOf, kindsOfWay, possibleLevels } from '../rounds/levels.ts';
+import { isSmall } from '../run/small-clusters.ts';
 import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
 import { partsOfShortRun } from './short-runs.ts';
@@ -110,10 +111,16 @@ export class RoundPlans {
     });
   }
 
-  /** The others must be able to go on while a node is away. */
+  /** One or two nodes in front of an outside host keep their data there, so their own return would prove nothing. */
   get arePossible(): boolean {
-    const { moves, absences, endings } = this.repertoire;
-    return moves.nodes.length >= 3 && absences.length + endings.length > 0;
+    const { ground, moves, absences, endings } = this.repertoire;
+    const fits = moves.nodes.length >= 3 || !ground.outside?.length;
+    return fits && absences.length + endings.length > 0 && this.possible.away.length > 0;
+  }
+
+  /** Whether the others can go on while a node is away. */
+  get haveSpareVoter(): boolean {
+    return this.arePossible && !isSmall(this.repertoire.ground.definition);
   }
 
   /** Without `given`, the levels follow from the seed alone. `targets` has the tries of the message points. */

@@ -26,7 +26,7 @@ export function sleepStrategy(rounds: RoundPlans, repertoire: Repertoire): Strat
   const exposed = ground.baseline.exposed?.[THREAD_SLEEP] ?? [];
   const hosts = moves.nodes.filter((host) => exposed.includes(host));
   if (hosts.length === 0) return undefined;
-  if (!rounds.arePossible) return briefSleeps(hosts, repertoire);
+  if (!rounds.haveSpareVoter) return briefSleeps(hosts, repertoire);
   const plan: Strategy['plan'] = (blank, turn) => {
     const draw = stream(blank.seed, STRATEGY);
     const events = eventsFor(repertoire, draw);

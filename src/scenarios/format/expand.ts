@@ -27,7 +27,7 @@ import {
   STANDBY_DEFAULT,
   STEP_TIMEOUT_US,
 } from './defaults.ts';
-import { fittingFaults } from './fitting-faults.ts';
+import { fittingFaults, fittingMarks } from './fitting-faults.ts';
 import { hardwareOf } from './hardware.ts';
 import { systemOfScenario } from './named-cluster.ts';
 import { isUsers } from './own-defaults.ts';
@@ -70,7 +70,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     faults: fittingFaults(chosen.inject ?? scenario.inject, scenario).map((fault) => faultOf(fault, seed, scenario)),
     operator: operatorOf(scenario, chosen),
     alerts: alertsOf(chosen.signals ?? scenario.signals),
-    mustReach: chosen.must_reach ?? scenario.must_reach,
+    mustReach: fittingMarks(chosen.must_reach ?? scenario.must_reach, scenario),
     guardsOff: chosen.guards_off ?? [],
     mutant: null,
     expectedFailure: expectedOf(scenario, variant),

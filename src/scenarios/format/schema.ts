@@ -121,6 +121,7 @@ const fault = z.strictObject({
   until: onState.optional().describe('state that ends it, counted from its first effect on'),
   params: params.optional(),
   nodes_min: positive.optional().describe('it is left out if your cluster has fewer nodes'),
+  voters_min: positive.optional().describe('it is left out if your cluster begins with fewer voters'),
   only_with: z.array(name).optional().describe("it is left out unless the config's faults list all of these kinds"),
 });
 
