@@ -2,7 +2,7 @@
 version: 1
 name: before a release
 random:
-  seeds: 3
+  seeds: 5
 scenarios:
   names: [quorum-loss, clock-skew, torn-writes, disk-full]
   seeds: 1

@@ -1,7 +1,8 @@
 /** The account of a failure, which every view only renders. It is made from the stored explanation when it is shown. */
+import type { Naming } from '../plan/chosen-values.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { canaryWords } from '../plan/planted.ts';
-import { runTitle, scenarioWords } from '../plan/run-name.ts';
+import { clusterWords, runTitle, scenarioWords } from '../plan/run-name.ts';
 import { type Brief, type BriefStep, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
 
 export interface FailureDocument extends Brief {
@@ -13,7 +14,7 @@ export interface FailureDocument extends Brief {
   readonly explanation?: Explanation;
 }
 
-interface NamedRun extends Pick<RunPlan, 'settings'> {
+interface NamedRun extends Pick<RunPlan, 'settings'>, Pick<Naming, 'cluster'> {
   readonly scenario: string;
   readonly variant: string;
   readonly seed: number;
@@ -62,9 +63,9 @@ export function accountJson(document: FailureDocument, commands: readonly (strin
 
 /** A run that the search has derived from others has no seed that gives it again. */
 export function runWords(run: NamedRun): string {
-  if (run.isBaseline) return 'the run without faults';
+  if (run.isBaseline) return `the run without faults${clusterWords(run)}`;
   if (run.variant === 'swarm' && canaryWords(run) !== '') return runTitle(run);
-  return scenarioWords(run) + (run.derived === undefined ? `, seed ${run.seed}` : '');
+  return scenarioWords(run) + (run.derived === undefined ? `, seed ${run.seed}` : '') + clusterWords(run);
 }
 
 /** Models, web services and older files have only the long form. */

@@ -81,7 +81,7 @@ function fillIn(folder: string): string {
   const filledIn = readFileSync(config, 'utf8')
     .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./store.mjs', import.meta.url),")
     .replace(' adapter:', ' clients: 1,$&')
-    .replace('ready:', 'faults: [], durationMs: 1000, $&');
+    .replace(/faults: .*/, 'faults: [], durationMs: 1000,');
   writeFileSync(config, filledIn);
   return filledIn;
 }

@@ -13,7 +13,7 @@ static std::optional<std::string> call(const std::string &method, const std::str
 
 // Runs in a thread of its own for each request, and returns the result as JSON.
 std::string perform(const Request &request) {
-  // FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
+  // FILL IN: call your client library in the operations of your workload. You can also add "state" and "dump".
   // Throw NotDone only if the operation certainly has had no effect, and never will.
   // WORKLOAD key-value register log
   if (request["op"] == "get") {
@@ -84,6 +84,12 @@ std::string perform(const Request &request) {
     return "[" + items + "]";
   }
   // WORKLOAD any
+  if (request["op"] == "action") {
+    // FILL IN: remove this node, add it, or let it lead. Return when that is done. Ask whichever member can do it.
+    // If a node joins by itself as it starts, "add" only waits until it is a member.
+    call("POST", "/admin/" + request["name"], request);
+    return "null";
+  }
   throw Unsupported();
 }
 

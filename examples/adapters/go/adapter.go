@@ -18,7 +18,7 @@ import (
 type request struct {
 	ID, TimeoutMs        int
 	Op, Node, Key, Value string
-	Owner                string
+	Owner, Name          string
 	Level                string // With readLevels in the config: how to read.
 	Message, Receipt     string
 	Steps                []struct{ Op, Key, Value string }
@@ -27,7 +27,7 @@ type request struct {
 
 // perform runs in a goroutine of its own for each request.
 func perform(ctx context.Context, r request) (any, error) {
-	// FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
+	// FILL IN: call your client library in the operations of your workload. You can also add "state" and "dump".
 	switch r.Op {
 	// WORKLOAD key-value register log
 	case "get":
@@ -105,6 +105,10 @@ func perform(ctx context.Context, r request) (any, error) {
 		}
 		return items, nil
 	// WORKLOAD any
+	case "action":
+		// FILL IN: remove this node, add it, or let it lead. Return when that is done. Ask whichever member can do it.
+		// If a node joins by itself as it starts, "add" only waits until it is a member.
+		return call(ctx, "POST", "/admin/"+r.Name, r)
 	}
 	return nil, errUnsupported
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 public class Adapter {
     /** Runs in several threads at once. Returns null, a string, a number, a boolean, or lists and maps of these. */
     static Object perform(Map<String, String> request) throws Exception {
-        // FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
+        // FILL IN: call your client library in the operations of your workload. You can also add "state" and "dump".
         switch (request.get("op")) {
             // WORKLOAD key-value register log
             case "get":
@@ -75,6 +75,10 @@ public class Adapter {
                 }
                 return items;
             // WORKLOAD any
+            case "action":
+                // FILL IN: remove this node, add it, or let it lead. Return when that is done. Ask whichever member can do it.
+                // If a node joins by itself as it starts, "add" only waits until it is a member.
+                return call("POST", "/admin/" + request.get("name"), request);
             default:
                 throw new Lines.Unsupported();
         }

@@ -69,6 +69,14 @@ export async function transact(request) {
 }
 // WORKLOAD any
 
+// FILL IN: each action concerns request.node, and returns when it is done. Ask whichever member can do it.
+export const actions = {
+  remove: (request) => call('POST', '/admin/remove', request),
+  // If a node joins by itself as it starts, only wait here until it is a member.
+  add: (request) => call('POST', '/admin/add', request),
+  lead: (request) => call('POST', '/admin/lead', request),
+};
+
 // An error for which this returns true fails the run. Throw one if the store gives an answer that it must never give.
 // export const wrong = (error) => error instanceof SyntaxError;
 

@@ -12,7 +12,7 @@ from http.client import HTTPConnection
 
 def perform(request):
     """Runs in a thread of its own for each request."""
-    # FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
+    # FILL IN: call your client library in the operations of your workload. You can also add "state" and "dump".
     # WORKLOAD key-value register log
     if request["op"] == "get":
         # The value, or None if the key has none.
@@ -59,6 +59,10 @@ def perform(request):
         lines = call("POST", "/transaction", {**request, "value": value}).split("\n")
         return [line.split() if step["op"] == "read" else None for step, line in zip(steps, lines)]
     # WORKLOAD any
+    if request["op"] == "action":
+        # FILL IN: remove this node, add it, or let it lead. Return when that is done. Ask whichever member can do it.
+        # If a node joins by itself as it starts, "add" only waits until it is a member.
+        return call("POST", "/admin/" + request["name"], request)
     raise NotImplementedError
 
 

@@ -10,6 +10,7 @@ const { strategyOf } = await built('campaign/strategy');
 const { runHere, systemOf } = await built('commands/explore/seeds');
 const { CampaignOrder } = await built('campaign/order');
 const { deriversOf } = await built('campaign/search/derivers');
+const { sourcesOf } = await built('campaign/search/lanes');
 const { Search } = await built('campaign/search/search');
 const { narrowSignatureOf } = await built('campaign/known-failures/failure-key');
 const { strategyOfSeed } = await built('engine/systems/generators');
@@ -21,10 +22,11 @@ const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
 const known = BUGS.filter((bug) => bugs.includes(bug) || (bug.set === 'tuned' && bug.release === task.release));
 const system = await systemOf(await SYSTEMS[task.system](task.release, task.folder));
 const order = new CampaignOrder([{}], task.firstSeed, Infinity);
-const derivers = task.strategy === undefined ? deriversOf(system) : [];
-const search = new Search(order, strategyOf(task.strategy ?? 'portfolio', { system }), derivers);
+const sources = sourcesOf(system, task.strategy === undefined ? deriversOf : () => []);
+const search = new Search(order, strategyOf(task.strategy ?? 'portfolio', { system }), sources);
 
 async function nextRun() {
+  await search.prepare(1);
   const slot = search.next();
   const run = await runHere(system, search.planOf(slot), false);
   search.report(slot, { ...run.result, signature: narrowSignatureOf(run.result) });

@@ -18,7 +18,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
   },
   positionals: [],
   options: [
-    value('language', 'write a config of three nodes, and an adapter in this language', [
+    value('language', 'write a config of one to five nodes, and an adapter in this language', [
       'go',
       'rust',
       'java',

@@ -46,9 +46,15 @@ function strategiesOf({ policy, config }: GateInputs, systems: readonly System[]
   return names;
 }
 
+/** From such a seed on, as many seeds as a config has clusters give each of them one. */
+function atStartOfTurns(seed: number): number {
+  const cycle = addedSystems().reduce((product, { clusters }) => product * (clusters?.turns.length ?? 1), 1);
+  return seed + ((cycle + 1 - (seed % cycle)) % cycle);
+}
+
 export function workOf(inputs: GateInputs, commit: string): GateWork {
   const { policy, source, upgrade, config } = inputs;
-  const from = gateSeed(commit, SEEDS_ROOM);
+  const from = atStartOfTurns(gateSeed(commit, SEEDS_ROOM));
   const isLeftOut = ({ scenario, variant }: RequiredGroup): boolean =>
     policy.durability === 'none' && wipesMemory(source.plan(scenario, variant as Variant, from));
   const named = requiredGroups(policy, source);

@@ -228,7 +228,9 @@ export function configText(
 ): string {
   const { library } = TEMPLATES[rootToolchain() ?? language];
   const whole = readTemplate('config.template');
-  const template = options.workload === undefined ? whole : whole.replace(/^ *\/\/ The kind is .*\n/m, '');
+  const ofKind = options.workload === undefined ? whole : whole.replace(/^ *\/\/ The kind is .*\n/m, '');
+  // The kits of the workload `own` have no actions yet.
+  const template = options.workload === 'own' ? ofKind.replace(/(?<=const actions = )\[(.*)\];/, '[]; // $1') : ofKind;
   const text =
     library === undefined
       ? template.replace(/^ *\/\/.*(thread\.sleep|\$LIBRARY).*\n/gm, '').replace(", 'thread.sleep'", '')

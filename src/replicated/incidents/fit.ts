@@ -51,7 +51,7 @@ export function unfitIncidents(
       ? because(NO_FILES, 'torn-writes', 'disk-full', 'slow-disk', 'crash-in-maintenance')
       : []),
     ...(isOnStore ? because(NO_MESSAGES, 'lagging-follower', 'one-way-partition') : []),
-    ...(nodes < 2 ? because('its only node leaves no survivor', MAJORITY_LOSS) : []),
+    ...(firstVotersOf(definition) < 2 ? because('its only node leaves no survivor', MAJORITY_LOSS) : []),
     ...(definition.operations?.recovery ? [] : because('its config names no recovery', MAJORITY_LOSS)),
     ...ofStores(definition, nodes, seen),
   ]);

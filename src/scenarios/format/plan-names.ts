@@ -4,6 +4,7 @@ import { profilesOf } from '../../cluster/registry/profiles.ts';
 import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import { faultKind, faultKindNames, validateFault, validateParam, validateZone } from '../../faults/kinds.ts';
+import { asSettings } from '../../plan/chosen-values.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { DROPPED_SETTINGS } from '../../plan/older-files/names.ts';
@@ -124,12 +125,18 @@ function faultMistakes(
   ];
 }
 
-function settingMistakes(plan: RunPlan, { id, settings }: System): PlanMistake[] {
+function settingMistakes(plan: RunPlan, { id, settings, clusters }: System): PlanMistake[] {
+  const ofCluster = asSettings(plan.cluster.chosen ?? {});
   return Object.entries(plan.settings ?? {}).flatMap(([name, value]) => {
     if (DROPPED_SETTINGS.includes(name)) return [];
     const path = `settings.${name}`;
     if (settings === undefined) return [{ path, problem: `system ${id} has no settings`, remedy: 'leave it out' }];
     if (!Object.hasOwn(settings, name)) return unknownName(path, 'setting', name, Object.keys(settings));
+    if (value !== (ofCluster[name] ?? value)) {
+      const names = clusters?.all.map((each) => each.name).join(', ');
+      const remedy = `name one of its clusters for the whole scenario, and not for a variant: ${names}`;
+      return [{ path, problem: `selects no cluster of ${id}`, remedy }];
+    }
     const usual = settings[name];
     return typeof value === typeof usual
       ? []

@@ -129,7 +129,8 @@ export function choicesOf(definition: object): Choice[] {
 
 /** What holds where a plan says nothing: the first values, all clients and short values. */
 export function usualSettings(definition: Definition<unknown>): Record<string, string | number> {
-  return { ...firstSettings(definition), ...(definition.workload && { clients: 0, valueBytes: 0 }) };
+  const ofCluster = asSettings(placeOf(definition)?.values ?? {});
+  return { ...firstSettings(definition), ...ofCluster, ...(definition.workload && { clients: 0, valueBytes: 0 }) };
 }
 
 export function withChosenSettings(plan: RunPlan, definition: Definition<unknown>): RunPlan {

@@ -12,7 +12,7 @@ fn perform(request: &Value) -> Result<Option<Value>, Error> {
     // WORKLOAD key-value register log
     let key = text(&request["key"]);
     // WORKLOAD any
-    // FILL IN: call your client library in the operations of your workload. You can also add "state", "dump" and "action".
+    // FILL IN: call your client library in the operations of your workload. You can also add "state" and "dump".
     Ok(match request["op"].as_str() {
         // WORKLOAD key-value register log
         // The value, or null if the key has none.
@@ -65,6 +65,9 @@ fn perform(request: &Value) -> Result<Option<Value>, Error> {
             Some(steps.iter().zip(lists).map(|(step, list)| (step["op"] == "read").then_some(list)).collect())
         }
         // WORKLOAD any
+        // FILL IN: remove this node, add it, or let it lead. Return when that is done. Ask whichever member can do it.
+        // If a node joins by itself as it starts, "add" only waits until it is a member.
+        Some("action") => Some(call("POST", &format!("/admin/{}", text(&request["name"])), request)?),
         _ => None,
     })
 }
