@@ -36,6 +36,8 @@ const FORMS = {
   want: EITHER,
   /** What the run has waited for in vain. */
   pending: TEXT,
+  /** The name of the adapter's action that does not work. */
+  action: TEXT,
   /** How long it has waited. */
   waitedUs: NUMBER,
   /** What the user can change if the behaviour is intended. */

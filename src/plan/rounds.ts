@@ -3,6 +3,7 @@
  * few levels, which are the parameters of its fault. Runs report the levels that took effect in their facts.
  */
 import type { WithFacts } from './facts/facts.ts';
+import { changeStory, isOfWalk } from './member-walk.ts';
 import type { FaultPlan } from './plan.ts';
 import { stepStory } from './rare-steps.ts';
 
@@ -101,12 +102,25 @@ export const SLEPT_EVENTS = {
 export type SleptEvent = keyof typeof SLEPT_EVENTS;
 
 /** The only levels of such a round, beside the plain ones. */
-const LEVELS_OF_SLEEPS: Partial<Levels> = { who: 'leader', traffic: 'usual' };
+const LEVELS_OF_SLEEPS: Partial<Choices> = { who: ['leader'], traffic: ['usual'] };
+/** The same for a round of the walk through memberships. */
+const LEVELS_OF_WALK: Partial<Choices> = {
+  ...LEVELS_OF_SLEEPS,
+  writes: ['many'],
+  restart: ['yes'],
+  proof: ['lead', 'quorum'],
+};
 
-export function sleepMistake(params: FaultPlan['params']): string | null {
-  const other = DIMENSIONS.find((name) => ![PLAIN[name], LEVELS_OF_SLEEPS[name]].some((each) => each === params[name]));
-  if (params['sleepsThrough'] === 'nothing' || other === undefined) return null;
-  return `sleepsThrough cannot be combined with ${other}: ${params[other]}; use two rounds`;
+export function roundMistake(params: FaultPlan['params']): string | null {
+  const sleeps = params['sleepsThrough'] !== 'nothing';
+  if (sleeps && isOfWalk(params)) return 'sleepsThrough cannot be combined with change; use two rounds';
+  if (!sleeps && !isOfWalk(params)) return null;
+  const allowed = sleeps ? LEVELS_OF_SLEEPS : LEVELS_OF_WALK;
+  const other = DIMENSIONS.find(
+    (name) => ![PLAIN[name], ...(allowed[name] ?? [])].some((each) => each === params[name]),
+  );
+  if (other === undefined) return null;
+  return `${sleeps ? 'sleepsThrough' : 'change'} cannot be combined with ${other}: ${params[other]}; use two rounds`;
 }
 
 /** The round in one sentence, without its plain levels. */
@@ -115,6 +129,11 @@ export function storyOf(params: FaultPlan['params']): string {
     names.map((name) => Reflect.get(WORDS[name], params[name] ?? PLAIN[name])).filter(Boolean);
   const event = Reflect.get(SLEPT_EVENTS, params['sleepsThrough'] ?? '');
   if (event !== undefined) return `threads of ${words('who')} are to sleep through ${event}`;
+  if (isOfWalk(params)) {
+    const proofs = words('restart', 'proof').join(' and ');
+    const course = [changeStory(params, words('who').join()), ...words('writes').map((each) => `with ${each}`)];
+    return [...course, ...words('traffic'), ...(proofs === '' ? [] : [`and then a node ${proofs}`])].join(', ');
+  }
   const missed = words('leader', 'members', 'writes');
   const parts = [
     words('who', 'away', 'request', 'action').join(' '),

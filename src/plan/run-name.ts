@@ -9,7 +9,7 @@ interface Named extends Pick<RunPlan, 'settings'>, Pick<Naming, 'cluster'> {
   readonly isBaseline?: boolean | undefined;
 }
 
-/** A plan names its source, as in `copies-9`, which means nothing to a reader. Only in a search is the number the run's own. */
+/** A plan names its source, as in `crash-9`, which means nothing to a reader. Only in a search is the number the run's own. */
 function derivedWords(derived: string): string {
   const [, source, number] = /^(.+)-(\d+)$/.exec(derived) ?? [];
   if (source === 'variation') return 'a variation of the saved plan';

@@ -139,6 +139,8 @@ export interface OperationEvent {
 export interface OutcomeEvent {
   readonly type: 'outcome';
   readonly op: string;
+  /** The name of an action. */
+  readonly action?: string;
   readonly node: string | undefined;
   readonly isOk: boolean;
   readonly isUnknown: boolean;

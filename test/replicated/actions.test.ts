@@ -56,7 +56,3 @@ it.each(['maintenance', 'activities'])('most additions of the strategy %s are of
   );
   expect(wereOutside.filter(Boolean).length).toBeGreaterThan(wereOutside.length / 2);
 });
-
-it('the strategy members removes a voter where none can be added', async () => {
-  expect(await actionsOf(['remove'], 'members')).toEqual(Array(3).fill([expect.stringMatching(/^remove/)]));
-});

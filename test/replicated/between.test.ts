@@ -1,15 +1,11 @@
 // @module-tag always
 
 import { describe, expect, it } from 'vitest';
-import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { LoggedErrorSum } from '../../src/commands/totals/logged-errors.ts';
 import { endOf, FaultScript, following } from '../../src/faults/script.ts';
-import { USUAL_FAULTS } from '../../src/library/node.ts';
 import { loggedOf } from '../../src/plan/facts/facts.ts';
-import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { ExerciseSum } from '../../src/report/exercised.ts';
 import { stream } from '../../src/sim/random.ts';
 import { onHost, type Script } from '../../src/system/planner/moves.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
@@ -132,17 +128,4 @@ describe('while a node is cut off', () => {
   it('a promise that no run could break is rejected', async () => {
     await expect(resultOf({ more: { promises: { outageMs: 9_000 } } }, () => {})).rejects.toThrow('below faultMsMax');
   });
-});
-
-it('the strategy members removes and adds in turn, and the addition of a member does not count', async () => {
-  const system = await systemOf(sketched({ more: { faults: [...USUAL_FAULTS, 'action.remove', 'action.add'] } }));
-  const plan = strategyOf('members', { system })(1);
-  expect(readPlan(plan).kind).toBe('plan');
-  const unskipped = plan.faults.map((fault) => (fault.kind === 'action.add' ? { ...fault, params: {} } : fault));
-  const { result } = await runOn(system, { ...plan, faults: unskipped }, { recording: false });
-  const { faults, quietChecks } = new ExerciseSum().add(result).result();
-  const countOf = (name: string) => faults.find(({ kind }) => kind === `action.${name}`)!.tookEffect;
-  expect([result.verdict, quietChecks, countOf('remove')]).toEqual(['passed', 12, 3]);
-  expect(countOf('add')).toBeGreaterThanOrEqual(3);
-  expect(countOf('add')).toBeLessThan(new Map(result.reached).get('fault:action.add')!);
 });

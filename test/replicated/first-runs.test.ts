@@ -65,7 +65,7 @@ it.each([40, 400])('a search of %i runs begins with rounds and scripts, on any n
   };
   const names = namesWith(1);
   const sources = names.slice(0, 12).map((name) => name.split(' ')[0]);
-  expect(sources).toEqual(expect.arrayContaining(['round', 'takeover', 'copies']));
+  expect(sources).toEqual(expect.arrayContaining(['round', 'scripts']));
   expect(sources.slice(0, 2)).toEqual([SEED, 'round']);
   expect(namesWith(16)).toEqual(names);
 });

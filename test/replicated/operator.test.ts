@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
-import { FaultScript } from '../../src/faults/script.ts';
+import { EVERYBODY, FaultScript } from '../../src/faults/script.ts';
 import { defineSystem } from '../../src/library/node.ts';
-import { readPlan } from '../../src/plan/plan-file.ts';
 import { stream } from '../../src/sim/random.ts';
 import { onHost, type Script } from '../../src/system/planner/moves.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
@@ -55,8 +53,8 @@ describe('a second action', () => {
     act(script, 'remove', 1.1, 'e', params);
   };
 
-  it('begins while the first is under way if it says so, and if a majority stays', async () => {
-    const run = await storeWith([]);
+  it('begins while the first is under way if it says so, and if enough voters stay', async () => {
+    const run = await storeWith([], { wipeBeforeAdd: true });
     expect((await run(removals({}))).changes[1]).toBe('ends remove d');
     const { verdict, changes, faultsSuppressed } = await run((script) => {
       removals(OVERLAP)(script);
@@ -66,7 +64,8 @@ describe('a second action', () => {
     });
     expect(changes).toEqual([
       ...['begins remove d', 'begins remove e', 'ends remove d', 'ends remove e'],
-      ...['begins join e', 'ends join e'],
+      // An overlap leaves the removal in doubt, so it is repeated before the node is wiped.
+      ...['begins remove e', 'ends remove e', 'begins join e', 'ends join e'],
     ]);
     expect([verdict, faultsSuppressed]).toEqual(['passed', ['3-action.remove']]);
   });
@@ -126,14 +125,10 @@ describe('with wipeBeforeAdd', () => {
   });
 });
 
-it('the first plan of the strategy members for five voters overlaps actions behind a partition', async () => {
-  const faults = ['net.partition', 'net.degrade', 'action.remove', 'action.add'];
-  const system = await systemOf(sketched({ size: 5, more: { faults } }));
-  const [hasty, usual] = [1, 2].map(strategyOf('members', { system }));
-  expect(JSON.stringify(usual)).not.toContain('overlap');
-  expect(readPlan(hasty).kind).toBe('plan');
-  const { result } = await runOn(system, hasty!, { recording: false });
-  const sent = hasty!.faults.filter(({ label, params }) => params['via'] && result.faultsFired.includes(label));
-  expect(sent.filter(({ kind }) => kind === 'action.remove')).toHaveLength(2);
-  expect(result.verdict).toBe('passed');
+it('the walk overlaps its steps, and sends them to a leader in a minority', async () => {
+  const run = await storeWith([]);
+  const params = { change: 'remove', meets: 'minority', steps: 2, ifBusy: 'overlap' };
+  const { verdict, changes } = await run((script) => script.add('cluster.round', at(1), EVERYBODY, params));
+  expect(changes.slice(0, 2)).toEqual(Array(2).fill(expect.stringMatching(/^begins remove . via a$/)));
+  expect(verdict).toBe('passed');
 });

@@ -1,11 +1,9 @@
 // @module-tag always
 
 import { describe, expect, it } from 'vitest';
-import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/commands/explore/seeds.ts';
 import { FaultScript } from '../../src/faults/script.ts';
 import { loggedOf } from '../../src/plan/facts/facts.ts';
-import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { stream } from '../../src/sim/random.ts';
 import { onHost, type Script } from '../../src/system/planner/moves.ts';
@@ -111,22 +109,6 @@ describe('a promised outage', () => {
       },
       (script) => cut(script, 2),
     );
-    expect(endingOf(result)).toBe('passed');
-  });
-
-  it.each([
-    ['takeover', ['tidy']],
-    ['members', ['remove', 'add']],
-  ])('lets the strategy %s send %j to a node that stays away', async (strategy, names) => {
-    const system = await systemOf(sketched({ more }));
-    const plan = strategyOf(strategy, { system })(1);
-    expect(readPlan(plan).kind).toBe('plan');
-    const { result } = await runOn(system, plan, { recording: false });
-    const long = plan.faults.filter(({ durationUs }) => durationUs === 8e6).map(({ label }) => `struck:${label}`);
-    const sent = plan.faults.filter(
-      ({ trigger, label }) => long.includes(trigger.mark) && result.faultsFired.includes(label),
-    );
-    expect(sent.map(({ kind }) => kind)).toEqual(expect.arrayContaining(names.map((name) => `action.${name}`)));
     expect(endingOf(result)).toBe('passed');
   });
 });

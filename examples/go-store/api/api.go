@@ -28,6 +28,7 @@ type Reply struct {
 type Status struct {
 	Role               string
 	Term, Commit, Last uint64
+	Voters             []string
 }
 
 // Action is a task of an operator, which concerns one node.

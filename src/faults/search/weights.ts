@@ -25,19 +25,19 @@ export const OF_CLUSTERS = {
   // It runs only where rounds are limited or not possible, as on one node.
   storm: { weight: 40, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
-  // It runs only where the workload names timeouts.
-  timeouts: { weight: 40, from: 4, every: 1 },
-  // It runs only where the config says how a node with a blank disk rejoins.
-  'lost-disks': { weight: 64, from: 4, every: 1 },
-  takeover: { weight: 24, from: 4, every: 1 },
-  copies: { weight: 16, from: 4, every: 1 },
-  members: { weight: 20, from: 4, every: 1 },
+  // This is the weight for each of its turns.
+  scripts: { weight: 20, from: 4, every: 1 },
+  // It runs only where actions can change the members.
+  members: { weight: 80, from: 2, every: 1 },
   kinds: { weight: 16, from: 4, every: 1 },
   requests: { weight: 96, from: 2, every: 1 },
   // Nodes that never talk to each other agree only through an outside host, so most of their bugs are on the way to it.
   requestsAlone: { weight: 640, from: 1, every: 1, leads: 4 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
+
+/** How many runs of the source `scripts` each of their strategies gets in turn. Few configs have the first two. */
+export const SCRIPT_TURNS = { 'lost-disks': 3, timeouts: 2, takeover: 1, copies: 1 } as const;
 
 /** The sources of the other systems. */
 export const OF_OTHERS = {

@@ -11,6 +11,7 @@ import type { ServingPattern } from '../clients/serving-pattern.ts';
 import type { LostNodes } from '../members/lost-nodes.ts';
 import { hasExited } from '../members/membership.ts';
 import type { Demands } from '../run/demands.ts';
+import type { Operator } from '../run/operator.ts';
 import type { NodeStates } from '../states/states.ts';
 import type { Attempts, Check, CheckMoment, Open } from './check.ts';
 import type { KnownStates, Members } from './state-check.ts';
@@ -27,6 +28,9 @@ export interface CheckedCluster extends Nodes {
   readonly demands: Demands;
   readonly lost: LostNodes;
   readonly hasDamage: boolean;
+  readonly operator: Operator | undefined;
+  /** Demands a write, and that all members have it. */
+  catchUp(isHit: () => boolean): void;
 }
 
 /** What a check of each member works with, in a system with a workload. */
@@ -82,6 +86,8 @@ export interface Monitor {
   onElection?(host: number): void;
   /** A quiet stretch has ended all faults, and has sent no write yet. `isHit` tells whether a new fault has come. */
   onQuiet?(withholdsWrites: boolean, isHit: () => boolean): void;
+  /** The members have converged, in such a stretch or after the last fault. A check may now act on them, until `isHit` holds. */
+  onServing?(isHit: () => boolean): void;
   /** The cluster has passed the checks of that stretch. */
   afterQuiet?(): void;
   /** It is healthy again, after such a stretch or in a scenario. */

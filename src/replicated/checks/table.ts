@@ -19,11 +19,14 @@ import { PLACES } from './places.ts';
 import { PROCESSES } from './processes.ts';
 import { PROGRESS } from './progress.ts';
 import { REJOINING } from './rejoining.ts';
+import { REMOVED_NODES } from './removed-nodes.ts';
+import { REPEATED_ACTIONS } from './repeated-actions.ts';
 import { SLOWDOWN } from './slowdown.ts';
 import { STALLS_UNDER_LOAD } from './stalls-under-load.ts';
 import type { StateCheck } from './state-check.ts';
 import { STEADINESS } from './steadiness.ts';
 import { isOff, type Switches } from './switches.ts';
+import { TRANSFERS } from './transfers.ts';
 import { VOTERS } from './voters.ts';
 import { WATCHES } from './watches.ts';
 import { WRITES } from './writes.ts';
@@ -54,6 +57,9 @@ export const CLUSTER_CHECKS: readonly ClusterCheck[] = [
   APPLIED,
   MOVEMENT,
   LATE_CATCH_UP,
+  REMOVED_NODES,
+  REPEATED_ACTIONS,
+  TRANSFERS,
 ];
 
 export const FAILURES: readonly Failure[] = [...MEMBER_CHECKS, ...CLUSTER_CHECKS].flatMap(({ failures }) => failures);

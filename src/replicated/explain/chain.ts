@@ -5,6 +5,7 @@ import { readFacts } from '../../plan/finding-facts.ts';
 import { READY } from '../../system/definition/cluster.ts';
 import { exitsMeant } from '../../system/explain/exits-meant.ts';
 import { failureOf } from '../checks/table.ts';
+import { ofAction } from './actions.ts';
 import { withActs } from './acts.ts';
 import { ofDifference, ofWrongAnswer } from './answers.ts';
 import { ofBrokenRule } from './broken-rule.ts';
@@ -34,6 +35,7 @@ const RULES = [
   ofWrongReply,
   ofWrongAnswer,
   ofExit,
+  ofAction,
   ofOutage,
   ofLag,
   ofWrongState,

@@ -27,7 +27,7 @@ export const IF_FUTILE = 'ifFutile';
 
 /** This parameter names the node that the adapter is to ask, or is `cut-off`. */
 export const VIA = 'via';
-export const CUT_OFF = 'cut-off';
+const CUT_OFF = 'cut-off';
 
 /** A voter that reaches no majority, and if possible one that still calls itself the leader. */
 function cutOffVoter({ members, states, run }: Cluster): Machine | undefined {
@@ -48,13 +48,16 @@ function isFutile({ members, states }: Cluster, name: string, node: Machine): bo
 function betterNode(cluster: Cluster, name: string, node: Machine): Machine | undefined {
   const { members, nodes } = cluster;
   if (name === REMOVE || name === PROMOTE || !isFutile(cluster, name, node)) return undefined;
-  if (name === ADD) return nodes.find((each) => !isFutile(cluster, name, each) && members.absenceOf(each) !== 'spare');
-  return members.voters.find(({ id }) => id > node.id) ?? members.voters[0];
+  const isFormer = (each: Machine): boolean => !isFutile(cluster, name, each) && members.absenceOf(each) !== 'spare';
+  const candidates =
+    name === ADD ? nodes.filter((each) => isFormer(each) && !members.isChanging(each)) : members.voters;
+  return candidates.find(({ id }) => id > node.id) ?? candidates[0];
 }
 
 function begin(name: string, strike: Strike, cluster: Cluster): InjectionResult {
   const node = strike.firstTarget;
-  if (name === REMOVE && !cluster.mayRemove(node)) return refused('a majority of the nodes must stay');
+  if (name === REMOVE && !cluster.mayRemove(node)) return refused('too few voters would stay');
+  if (name === ADD && !cluster.members.mayAdd(node)) return refused('it has exited, and the quorum would need it');
   // An action that is under way may still give this one something to change.
   if (strike.choice(IF_FUTILE) === 'skip' && !cluster.clients?.isActing && isFutile(cluster, name, node))
     return refused('it would change nothing');

@@ -4,6 +4,7 @@ import { choice, type FaultKind, number, type ParamSpec } from '../../faults/kin
 import { type InjectionResult, later, refused } from '../../faults/strike.ts';
 import { checksIn } from '../../plan/facts/check-log.ts';
 import { factsIn } from '../../plan/facts/fact-log.ts';
+import { CHANGES, STEPS_MAX, TROUBLES } from '../../plan/member-walk.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { REACTIONS } from '../../plan/rare-steps.ts';
 import {
@@ -13,8 +14,8 @@ import {
   levelsOf,
   PLAIN,
   ROUND,
+  roundMistake,
   SLEPT_EVENTS,
-  sleepMistake,
   storyOf,
 } from '../../plan/rounds.ts';
 import { assumed } from '../../sim/invariant.ts';
@@ -30,6 +31,7 @@ import { Round, type Waiting } from '../rounds/round.ts';
 import { Timings } from '../rounds/timings.ts';
 import type { Cluster } from '../run/cluster.ts';
 import { isSmall } from '../run/small-clusters.ts';
+import { IF_BUSY } from './further-lanes.ts';
 import { clusterKind } from './kind.ts';
 
 const LOOK_US: Us = 5 * MS;
@@ -170,8 +172,13 @@ export const ROUND_KIND: FaultKind = clusterKind({
     number('nth', 1, 1e9, 1),
     choice('reaction', ['none', ...Object.keys(REACTIONS)], 'none'),
     choice('survey', ['no', 'yes'], 'no'),
+    choice('change', ['none', ...CHANGES], 'none'),
+    number('fromVoters', 0, 1e3, 0),
+    choice('meets', Object.keys(TROUBLES), 'nothing'),
+    number('steps', 1, STEPS_MAX, 1),
+    choice(IF_BUSY, ['wait', 'overlap'], 'wait'),
   ],
-  mistake: sleepMistake,
+  mistake: roundMistake,
   describe: storyOf,
   strike({ fault }, cluster) {
     if (cluster.clients === undefined) return refused('there are no clients');

@@ -1,8 +1,14 @@
 /** What a run knows about one node's place in the cluster, and how far that knowledge can be trusted. */
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { Change } from './absences.ts';
+import type { Listing } from './member-changes.ts';
 
 export type Standing = 'voter' | 'learner' | 'spare' | 'removed';
+
+export const listingFor = (standing: Standing | undefined): Listing =>
+  standing === 'voter' || standing === 'learner' ? standing : 'outside';
+
+export const isInside = (standing: Standing | undefined): boolean => listingFor(standing) !== 'outside';
 
 export interface Entry {
   standing: Standing;
@@ -32,6 +38,22 @@ export interface Entry {
   awaitsStart: boolean;
   /** The latest action that may have added or removed it. */
   change?: Change | undefined;
+}
+
+export function learnEffect(entry: Entry, name: string, hadEffect: boolean): void {
+  const { change } = entry;
+  if (change?.name !== name || change.hadEffect !== undefined) return;
+  change.hadEffect = hadEffect;
+  if (!hadEffect) entry.change = change.before;
+}
+
+export function markRemoved(entry: Entry): void {
+  if (entry.standing !== 'spare') entry.standing = 'removed';
+  entry.isSurelyRemoved = true;
+  entry.isHeldOut = true;
+  entry.wasReportedOut = false;
+  entry.isInDoubt = false;
+  entry.wasActedOn = false;
 }
 
 interface Doubt {

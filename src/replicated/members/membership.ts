@@ -10,7 +10,15 @@ import type { Definition } from '../../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, changesMembers, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import type { Change } from './absences.ts';
 import { type Listing, MemberChanges } from './member-changes.ts';
-import { doubtAbout, type Entry, type Standing } from './member-entry.ts';
+import {
+  doubtAbout,
+  type Entry,
+  isInside,
+  learnEffect,
+  listingFor,
+  markRemoved,
+  type Standing,
+} from './member-entry.ts';
 
 interface Action {
   readonly name: string;
@@ -18,8 +26,6 @@ interface Action {
   /** Another action has been under way at the same time. */
   hasMet: boolean;
 }
-
-const isInside = (standing: Standing | undefined): boolean => standing === 'voter' || standing === 'learner';
 
 /** An exit with 0 is no failure of a service, and by default no restart follows it. */
 export function hasExited({ process }: Machine): boolean {
@@ -107,10 +113,8 @@ export class Membership {
 
   /** Says how the leader's list contradicts a change that has overlapped another, or is ''. */
   get undoneChange(): string {
-    const listingOf = (name: string): Listing => {
-      const reported = [...this.entries].find(([node]) => node.name === name)?.[1].reported;
-      return reported === 'voter' || reported === 'learner' ? reported : 'outside';
-    };
+    const listingOf = (name: string): Listing =>
+      listingFor([...this.entries].find(([node]) => node.name === name)?.[1].reported);
     return (this.hasLists && this.actions.length === 0 && this.changes?.undoneChange(listingOf)) || '';
   }
 
@@ -174,14 +178,34 @@ export class Membership {
     return entry.isInDoubt || this.isUnderWay(REMOVE, node) ? 'maybe-removed' : undefined;
   }
 
-  /** In each of its groups, a majority of the voters that the group once had together must stay. */
+  /**
+   * A quorum may shrink to one voter. A group without one may need several copies, so a majority of its largest size stays.
+   * The same holds with `wipeBeforeAdd`, or a wiped node could give its vote to one that has missed its removal.
+   */
   mayRemove(node: Machine): boolean {
     return this.groups.every((group) => {
       const voters = this.votersOf(group);
       const peak = Math.max(voters.length, this.peaks.get(group) ?? 0);
       this.peaks.set(group, peak);
-      return !voters.includes(node) || 2 * (voters.length - 1) > peak;
+      const keepsMajority = group !== this.quorumGroup || this.definition.wipeBeforeAdd;
+      return !voters.includes(node) || voters.length - 1 > (keepsMajority ? peak >> 1 : this.exitedVoters);
     });
+  }
+
+  /** A node that has exited for good counts in the quorum from its addition on, so the others must outnumber such nodes. */
+  mayAdd(node: Machine): boolean {
+    const isCounted = !hasExited(node) || this.definition.wipeBeforeAdd || this.mayVoteAfterExit(node);
+    return isCounted || this.voters.length > this.exitedVoters + 1;
+  }
+
+  /** An action that adds, promotes or removes it is under way. */
+  isChanging(node: Machine): boolean {
+    return this.actions.some((each) => each.node === node && changesMembers(each.name));
+  }
+
+  /** Its place in the leader's latest lists. Undefined if no leader reports any. */
+  listingOf(node: Machine): Listing | undefined {
+    return this.hasLists && this.quorumGroup.includes(node) ? listingFor(this.entryOf(node).reported) : undefined;
   }
 
   /** Whether an action would only confirm what a node is known to be. */
@@ -222,13 +246,13 @@ export class Membership {
     const entry = this.entries.get(node);
     if (isContested) this.changes?.onContested(name, node.name);
     else this.changes?.onEnd(name, node.name, outcome);
-    if (entry?.change?.name === name && outcome !== 'unknown') this.learnEffect(entry, name, outcome === 'ok');
+    if (entry?.change?.name === name && outcome !== 'unknown') learnEffect(entry, name, outcome === 'ok');
     if (entry === undefined) return;
     if (name === ADD && outcome !== 'ok' && entry.failedAdd !== 'unknown' && this.absenceOf(node) !== undefined)
       entry.failedAdd = outcome;
     else if ((name === ADD || name === REMOVE) && outcome === 'ok') entry.failedAdd = undefined;
     if (outcome === 'not-done') return;
-    if (name === REMOVE && outcome === 'ok') this.remove(entry);
+    if (name === REMOVE && outcome === 'ok') markRemoved(entry);
     else if (name === REMOVE) entry.isInDoubt = isInside(entry.standing);
     else if (name === ADD && outcome === 'ok') this.add(node, entry);
     else if (name === PROMOTE && outcome === 'ok' && entry.standing === 'learner') entry.standing = 'voter';
@@ -272,7 +296,7 @@ export class Membership {
     const entry = this.entryOf(node);
     const isCredible = evidence === 'claims' && doubtAbout(entry).trustsClaim;
     if (!this.hasLists && evidence !== 'committed' && !isCredible) return;
-    if (entry.isInDoubt) this.learnEffect(entry, REMOVE, false);
+    if (entry.isInDoubt) learnEffect(entry, REMOVE, false);
     entry.standing = entry.reported ?? 'voter';
     entry.isHeldOut = false;
     entry.isInDoubt = false;
@@ -306,6 +330,15 @@ export class Membership {
     return group.filter((node) => !this.isLearner(node) && this.absenceOf(node) === undefined);
   }
 
+  private get exitedVoters(): number {
+    return this.quorumGroup.filter((node) => hasExited(node) && this.mayVoteAfterExit(node)).length;
+  }
+
+  private mayVoteAfterExit(node: Machine): boolean {
+    const { awaitsStart, standing } = this.entryOf(node);
+    return (awaitsStart && isInside(standing)) || this.mayBeAdded(node) || this.isUnderWay(ADD, node);
+  }
+
   private isUnderWay(name: string, node: Machine): boolean {
     return this.actions.some((each) => each.name === name && each.node === node);
   }
@@ -316,22 +349,6 @@ export class Membership {
     if (standing === 'voter') return this.absenceOf(node) !== undefined;
     if (standing === 'learner' && mayBePromoted && !this.hasLists && !this.namesLearners) return true;
     return this.actions.some((each) => each.node === node) || doubtAbout(entry).mayVote;
-  }
-
-  private learnEffect(entry: Entry, name: string, hadEffect: boolean): void {
-    const { change } = entry;
-    if (change?.name !== name || change.hadEffect !== undefined) return;
-    change.hadEffect = hadEffect;
-    if (!hadEffect) entry.change = change.before;
-  }
-
-  private remove(entry: Entry): void {
-    if (entry.standing !== 'spare') entry.standing = 'removed';
-    entry.isSurelyRemoved = true;
-    entry.isHeldOut = true;
-    entry.wasReportedOut = false;
-    entry.isInDoubt = false;
-    entry.wasActedOn = false;
   }
 
   private add(node: Machine, entry: Entry): void {
@@ -364,7 +381,7 @@ export class Membership {
     entry.standing = isFirst ? 'spare' : standing;
     entry.isHeldOut = entry.isInDoubt;
     if (!entry.isInDoubt) entry.failedAdd = undefined;
-    this.learnEffect(entry, REMOVE, true);
+    learnEffect(entry, REMOVE, true);
     entry.isInDoubt = false;
   }
 }

@@ -1,7 +1,9 @@
 /** The actions of the adapter in a round. Each goes to a node on which it changes something. */
+import type { FaultPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { ACTION, ADD, changesMembers, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
+import { IF_BUSY } from '../faults/further-lanes.ts';
 import { AFTERMATH_US } from '../findings/circumstances.ts';
 import { actionsOf } from './levels.ts';
 import type { Round, Waiting } from './round.ts';
@@ -26,18 +28,23 @@ export const learners = ({ cluster: { nodes, members } }: Round): Machine[] =>
 export const canSpareVoter = ({ present, cluster }: Round, gone: number): boolean =>
   2 * (present.length - gone - 1) > cluster.members.voters.length - 1;
 
-function* endOfAction(round: Round): Waiting {
+export function* endOfAction(round: Round): Waiting {
   yield* round.until(() => !round.clients.isActing, round.engine.subject.restUsMax);
 }
 
-/** Returns when the adapter has been called, and says whether it was. */
-export function* beginAction(round: Round, name: string, node: Machine | undefined): Waiting<boolean> {
+/** Returns when the adapter has been called, and says whether it was. `params` are those of the action's fault. */
+export function* beginAction(
+  round: Round,
+  name: string,
+  node: Machine | undefined,
+  params: FaultPlan['params'] = {},
+): Waiting<boolean> {
   if (node === undefined || !canAct(round, name)) return false;
-  yield* endOfAction(round);
+  if (params[IF_BUSY] !== 'overlap') yield* endOfAction(round);
   if (round.cluster.members.changesNothing(name, node)) return false;
   const { begins } = actionMarks(name);
   const before = countOf(round, begins);
-  if (!round.hasHit(round.inject(ACTION + name, [node], {}, 0))) return false;
+  if (!round.hasHit(round.inject(ACTION + name, [node], params, 0))) return false;
   round.onPacket = round.wake;
   const hasBegun = yield* round.until(() => countOf(round, begins) > before, round.timings.electionUs);
   round.onPacket = undefined;

@@ -25,7 +25,7 @@
  *
  * Read round.ts next, which has the waits and faults that the steps use, and then the steps and kind.ts. sleeping.ts
  * replaces the four steps where only some threads are away, and rare/trap.ts breaks them off at a rare step.
- * src/replicated/search/round-runs.ts chooses the levels.
+ * walk/walk.ts changes the members in their place. src/replicated/search/round-runs.ts chooses the levels.
  */
 
 import { awaitedPlace } from '../../plan/rare-steps.ts';
@@ -42,6 +42,7 @@ import { keepReading, write } from './requests.ts';
 import { comeBack } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
 import { sleepThrough } from './sleeping.ts';
+import { walk } from './walk/walk.ts';
 
 const MEASURED_WRITES = 4;
 /** Most systems send a heartbeat within this time. */
@@ -52,6 +53,7 @@ const HEARTBEAT_BYTES_MIN = 64;
 export function* play(round: Round, voters: number): Waiting {
   round.clients.isWorking = false;
   if (round.timings.heartbeatBytes === 0) yield* measure(round);
+  if (round.params.change !== 'none') return yield* walk(round);
   yield* restoreVoters(round, voters);
   if (awaitedPlace({ ...round.params }) !== '') return yield* withTrap(round, takeSteps(round));
   if (round.params.survey === 'yes') yield* joinSurvey(round);

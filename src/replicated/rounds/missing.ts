@@ -105,7 +105,7 @@ export function changeWithQuorum(round: Round, absent?: Machine): [name: string,
   return round.pick(changes.filter(([name, node]) => canAct(round, name) && node !== absent));
 }
 
-function* writeAhead(round: Round): Waiting<boolean> {
+export function* writeAhead(round: Round): Waiting<boolean> {
   const { draw, params, clients } = round;
   if (params.writes === 'many') {
     // It is not known how many entries the system keeps for its followers.

@@ -3,6 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { avoids } from '../../plan/avoided.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
+import type { WalkParams } from '../../plan/member-walk.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Reaction } from '../../plan/rare-steps.ts';
 import { type Dimension, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
@@ -20,7 +21,7 @@ import type { Timings } from './timings.ts';
 /** Code that lets simulated time pass wherever it yields. It runs between the events of hosts. */
 export type Waiting<Result = void> = Generator<void, Result, void>;
 
-export interface RoundParams extends Levels {
+export interface RoundParams extends Levels, WalkParams {
   /** The kind of fault for `away`, and the name of the action for `action`. If one is empty, the seed chooses it. */
   readonly awayFault: string;
   readonly actionName: string;

@@ -71,13 +71,13 @@ export class Cluster implements ClusterPhases {
   readonly states: NodeStates | undefined;
   readonly claims: Claims;
   readonly evidence: Evidence;
+  readonly operator: Operator | undefined;
   readonly powerCut: PowerCut | undefined;
   readonly stretches: QuietStretches | undefined;
   readonly monitors: readonly Monitor[];
   readonly calls = { starts: 0, work: 0 };
   private countedCalls = 0;
   private readonly errors: UnexplainedErrors | undefined;
-  private readonly operator: Operator | undefined;
   private readonly copies: Copies | undefined;
   private readonly elections: ElectionSteps | undefined;
   private readonly damage: DamageBudget | undefined;

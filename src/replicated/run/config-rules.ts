@@ -17,10 +17,11 @@ import { programsOf } from '../../system/definition/programs-form.ts';
 import type { PromiseKey } from '../checks/check.ts';
 import { obstacleTo } from '../checks/promises.ts';
 import { REJOINING } from '../checks/rejoining.ts';
+import { REPEATED_ACTIONS } from '../checks/repeated-actions.ts';
 import { FAILURES, isOfStates, MEMBER_CHECKS } from '../checks/table.ts';
 
 /** The failures of the checks that need no states. */
-const OF_CLIENTS = [...MEMBER_CHECKS, REJOINING].flatMap((check) =>
+const OF_CLIENTS = [...MEMBER_CHECKS, REJOINING, REPEATED_ACTIONS].flatMap((check) =>
   isOfStates(check) ? [] : check.failures.map(({ site }) => site),
 );
 

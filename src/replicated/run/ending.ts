@@ -51,13 +51,12 @@ import { ServingPattern } from '../clients/serving-pattern.ts';
 import { AFTERMATH_US } from '../findings/circumstances.ts';
 import type { Claims } from './claims.ts';
 import { FinalChecks } from './final-checks.ts';
+import { ACTION_TIMEOUTS } from './operator.ts';
 
 /** The time in which a change of members that was under way takes effect, and shows in the states. */
 const CHANGE_US = 2 * SECOND;
 /** The time that a node which may have been removed gets to show that it still follows the leader. */
 const FOLLOW_US = 5 * SECOND;
-/** An addition may begin with a removal, and with a wait for the wiped node. */
-const ACTION_TIMEOUTS = 3;
 const TRIES_MAX = 8;
 
 interface Ended extends CheckedCluster {
@@ -126,6 +125,7 @@ export class Ending {
     this.write();
     if (engine.plan.faults.length === 0 && !demands.wait(() => states?.unseen === undefined)) states?.requireSeen();
     this.converge();
+    for (const each of this.cluster.monitors) if (engine.running) each.onServing?.(() => false);
     this.awaitClaims();
     if (!this.areMet(checksAt('end').filter((check) => isOfStates(check) && check.followsWrites))) this.write();
     if (context === undefined) {

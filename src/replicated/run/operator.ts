@@ -19,6 +19,8 @@ import type { Steps } from '../workloads/script.ts';
 /** The operator waits so long for the states to show a removal, or the start of a wiped node. */
 const PATIENCE_US: Us = 2 * SECOND;
 const LOOK_MS = 50;
+/** An addition may begin with a removal, and with a wait for the wiped node. */
+export const ACTION_TIMEOUTS = 3;
 
 export interface Request {
   readonly name: string;
@@ -26,6 +28,21 @@ export interface Request {
   readonly overlaps?: boolean;
   /** The node that the adapter is to ask. Otherwise it chooses one itself. */
   readonly via?: Machine | undefined;
+}
+
+/** An action that the adapter has got, with the cluster as it was then. */
+export interface Call {
+  readonly name: string;
+  readonly node: Machine;
+  readonly beganUs: Us;
+  /** How many the leader has listed. */
+  readonly voters: number;
+  readonly wasLeader: boolean;
+  /** The node was outside, and may have had data of the cluster. */
+  readonly wasFormer: boolean;
+  readonly changesNothing: boolean;
+  /** Undefined while it is under way. */
+  hasSucceeded?: boolean;
 }
 
 interface Operated {
@@ -38,6 +55,8 @@ const conflicts = (one: Request, other: Request): boolean =>
   one.node === other.node && changesMembers(one.name) && changesMembers(other.name);
 
 export class Operator {
+  /** In the order in which they began. */
+  readonly calls: Call[] = [];
   private readonly run: ClusterRun;
   private readonly cluster: Operated;
   private readonly clients: WorkloadClients;
@@ -59,6 +78,20 @@ export class Operator {
     return true;
   }
 
+  /** What the call of an action would be at this moment. */
+  callNow(name: string, node: Machine): Call {
+    const { members, states } = this.cluster;
+    return {
+      name,
+      node,
+      beganUs: this.run.engine.world.nowUs,
+      voters: members.quorumGroup.filter((each) => members.listingOf(each) === 'voter').length,
+      wasLeader: node.id === states?.leader,
+      wasFormer: members.isFormer(node),
+      changesNothing: members.changesNothing(name, node),
+    };
+  }
+
   /** An action that has not begun yet keeps the next one waiting, so that the members know of each before the next is allowed. */
   private laneBeside(request: Request): Client | undefined {
     const { machine } = this.clients.admin ?? broken('an action has no client');
@@ -78,7 +111,10 @@ export class Operator {
     const { world } = this.run.engine;
     lane.node = node;
     world.mark(actionMarks(name).begins, node.id);
-    if (!isOk(yield { op: 'action', name, ...(via && { via: via.name }) })) return false;
+    const call = this.callNow(name, node);
+    this.calls.push(call);
+    call.hasSucceeded = isOk(yield { op: 'action', name, ...(via && { via: via.name }) });
+    if (!call.hasSucceeded) return false;
     world.mark(actionMarks(name).succeeds, node.id);
     world.mark(`${HELD}the action ${name} succeeds`, -1);
     return true;

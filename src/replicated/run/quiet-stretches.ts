@@ -108,6 +108,7 @@ export class QuietStretches {
     for (const each of this.cluster.monitors) each.onQuiet?.(withholdsWrites, isHit);
     demandRecovery(this.checking(isHit));
     if (comparesDumps && engine.running) this.cluster.ending.compareDumps(isHit);
+    for (const each of this.cluster.monitors) if (engine.running && !isHit()) each.onServing?.(isHit);
     this.clients.isWorking = true;
     if (!engine.running || isHit()) return;
     factsIn(world).totals.quietChecks++;

@@ -7,15 +7,7 @@ import { anyDurationUs } from '../../faults/search/mix.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import {
-  ACTION,
-  ADD,
-  changesMembers,
-  clientNames,
-  maintenanceOf,
-  PROMOTE,
-  REMOVE,
-} from '../../system/definition/hosts.ts';
+import { ACTION, ADD, clientNames, maintenanceOf, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
 import { endsNode, keepsAway, traitsOf } from '../../system/faults/traits.ts';
@@ -24,6 +16,7 @@ import { recipesOf } from '../../system/planner/draw.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
 import { AFTERMATH_US } from '../findings/circumstances.ts';
+import { transfersIn } from '../members/transfers.ts';
 
 /** What a node gets to come back from a fault, before the next action begins. */
 const COMEBACK_US: Us = 1_500 * MS;
@@ -116,19 +109,8 @@ export class Repertoire {
     });
   }
 
-  /** The actions that have made their node the leader in the run without faults. */
   get transfers(): string[] {
-    const { marks } = this.ground.baseline;
-    const timesOf = (mark: string, host: number): readonly Us[] =>
-      marks.find((each) => each.mark === mark && each.host === host)?.timesUs ?? [];
-    const hasElected = (name: string, host: number): boolean => {
-      const [fromUs = Infinity] = timesOf(actionMarks(name).begins, host);
-      const [untilUs = -Infinity] = timesOf(actionMarks(name).succeeds, host);
-      return timesOf(MOMENTS.election, host).some((atUs) => atUs >= fromUs && atUs <= untilUs + AFTERMATH_US);
-    };
-    return this.actions.filter(
-      (name) => !changesMembers(name) && this.moves.nodes.some((host) => hasElected(name, host)),
-    );
+    return transfersIn(this.ground.baseline, this.actions);
   }
 
   /** Whether the nodes are programs that change files. */

@@ -25,7 +25,7 @@ export const canWalk = ({ absences, moves, learners }: Repertoire): boolean =>
 export function withWalk(plan: RunPlan, strategy: string, repertoire: Repertoire): RunPlan {
   const script = new FaultScript<string>(stream(plan.seed, 'with-walk'));
   const isPure =
-    ['walk', 'mix', 'uniform', 'replacement', 'rounds', 'sleep', 'messages', 'rare-steps', 'kinds'].includes(
+    ['walk', 'members', 'mix', 'uniform', 'replacement', 'rounds', 'sleep', 'messages', 'rare-steps', 'kinds'].includes(
       strategy,
     ) || plan.faults.some(({ kind }) => kind === QUIET);
   if (isPure || !canWalk(repertoire) || !script.draw.chance(1, WALKS_ONE_IN)) return plan;

@@ -67,6 +67,7 @@ export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boole
   const event: OutcomeEvent = {
     type: 'outcome',
     op: input.op,
+    ...(input.op === 'action' && { action: input.name }),
     node: attempt.node,
     isOk: isOk(attempt),
     isUnknown: attempt.outcome === 'unknown',

@@ -84,6 +84,9 @@ const promise = (
     ...how,
   });
 
+const ofAction = (site: string, bug: string, name: string, strategy: string): Row =>
+  row(site, site, bug, LOG, { strategy, more: { state: 'adapter', faults: ['net.partition', `action.${name}`] } });
+
 function recital(rule: string, steps: readonly (readonly [string, NodeState | 'dies', unknown?])[]): Row {
   const named = JSON.stringify(steps).replace(/"([abc])"/g, (_, letter) => `"${NODES['abc'.indexOf(letter)]}"`);
   const script = JSON.parse(named.replaceAll('"dies"', 'null'));
@@ -178,6 +181,9 @@ export const ROWS: readonly Row[] = [
   row('nodes converge', 'nodes converge', { bug: 'stays behind', members: ['n3'] }, LOG, { more: HOOK }),
   row('committed entries are applied', 'committed entries are applied', 'stops applying', LOG, { more: HOOK }),
   row('positions move', /positions move/, 'stays behind', LOG, { more: HOOK }),
+  ofAction('actions work again', 'tires of actions', 'tidy', 'maintenance'),
+  ofAction('transfers take effect', 'ignores later transfers', 'lead', 'maintenance'),
+  ofAction('removed nodes do not disturb', 'hears removed nodes', 'remove', 'members'),
   row('voters agree', 'voters agree', 'has its own voters', LOG, { more: HOOK }),
   recital(READY.commit_number, [['a', { commit_number: 2 }], ['a', { commit_number: 1 }]]),
   recital(READY.term, [['a', { term: 2 }], ['a', { term: 1 }]]),

@@ -42,7 +42,11 @@ func perform(ctx context.Context, r request) (any, error) {
 		return reply.Swapped, err
 	case r.Op == "state":
 		status, err := client.Status(ctx)
-		return map[string]any{"role": status.Role, "term": status.Term, "commit_number": status.Commit, "op_number": status.Last}, err
+		state := map[string]any{"role": status.Role, "term": status.Term, "commit_number": status.Commit, "op_number": status.Last}
+		if status.Voters != nil {
+			state["voters"] = status.Voters
+		}
+		return state, err
 	case r.Op == "dump":
 		return client.Dump(ctx)
 	case r.Op == "action" && r.Name == "snapshot":

@@ -74,6 +74,9 @@ func (n *node) Status(context.Context, api.Empty) (api.Status, error) {
 		status := api.Status{Role: strings.ToLower(n.raft.State().String()), Term: term, Commit: n.raft.CommitIndex()}
 		// Both numbers may grow meanwhile, so the one that must not be lower is read last.
 		status.Last = n.raft.LastIndex()
+		for _, server := range n.raft.GetConfiguration().Configuration().Servers {
+			status.Voters = append(status.Voters, string(server.ID))
+		}
 		if n.raft.CurrentTerm() == term {
 			return status, nil
 		}
