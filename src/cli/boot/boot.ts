@@ -4,13 +4,14 @@ import { chosenSystems } from '../../campaign/config.ts';
 import { type BootEnding, type Booted, bootOnce, isShownUp } from '../../commands/assembly/boot.ts';
 import { type Cost, cpuText, withLongerStall } from '../../commands/assembly/boot-cost.ts';
 import { unwrittenAdapter } from '../../commands/init/languages.ts';
+import type { ChosenValues } from '../../plan/chosen-values.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { ruleLines } from '../../replicated/rules/listing.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { definitionOf } from '../../system/definition/clusters.ts';
+import { definitionNamed } from '../../system/definition/clusters.ts';
 import { resolved } from '../../system/definition/defaults.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { HostDiagnosis } from '../../system/run/diagnosis.ts';
@@ -21,6 +22,8 @@ const FILES_SHOWN = 4;
 
 export interface BootOptions {
   readonly system: string | undefined;
+  /** Of the settings that shape the cluster. */
+  readonly values?: ChosenValues;
   readonly forUs: Us;
   readonly timeoutUs: Us | null;
   readonly quiet: boolean;
@@ -32,9 +35,12 @@ const ADD_HOST = 'If the system needs such a host, correct its name, or add a pr
 
 const seconds = (us: Us): string => (us / SECOND).toFixed(3);
 
-async function chosenSystem(wanted: string | undefined): Promise<[name: string, definition: SystemDefinition]> {
+async function chosenSystem({
+  system: wanted,
+  values = {},
+}: BootOptions): Promise<[name: string, definition: SystemDefinition]> {
   const system = (await chosenSystems(wanted))[0]!;
-  const definition = definitionOf(system);
+  const definition = definitionNamed(system, values);
   if (definition !== undefined) return [system.name, definition];
   throw new UserError(`${system.name} does not come from defineSystem`, 'try it with firedrill explore --seeds 1');
 }
@@ -208,7 +214,7 @@ function summaryLines(name: string, booted: Booted): string[] {
 export async function boot(options: BootOptions, out: CommandOutput): Promise<number> {
   if (options.timeoutUs === 0)
     throw new UserError('--timeout must be more than 0', 'write a time such as --timeout 10s');
-  const [name, given] = await chosenSystem(options.system);
+  const [name, given] = await chosenSystem(options);
   const template = unwrittenAdapter(given, dirname(activeConfig()!.file));
   const skipsAdapter = template !== undefined && !isWorthTrying(template, given);
   const definition = skipsAdapter ? withoutWorkload(given) : given;

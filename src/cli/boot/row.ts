@@ -1,5 +1,6 @@
 import { readTimeUs } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { settingOption } from '../run/row.ts';
 import type { BootOptions } from './boot.ts';
 
 export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }> = {
@@ -15,6 +16,7 @@ export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }>
   positionals: [],
   options: [
     value('system', 'this system of the config (default: the first)'),
+    value('setting', 'the cluster with these values from `settings`, such as voters=1 (default: the first)'),
     value('for', 'keep it running for this much simulated time after it is up'),
     value('timeout', 'the simulated time to wait for it (default: timeoutMs of the definition, or 60s)'),
     flag('quiet', 'do not show the output of the hosts'),
@@ -30,6 +32,7 @@ export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }>
     name: 'boot',
     options: {
       system: text(values, 'system'),
+      ...settingOption(values),
       forUs: readTimeUs('--for', text(values, 'for')) ?? 0,
       timeoutUs: readTimeUs('--timeout', text(values, 'timeout')),
       quiet: isSet(values, 'quiet'),

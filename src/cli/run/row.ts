@@ -104,7 +104,7 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
   };
 }
 
-function settingOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'values'> {
+export function settingOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'values'> {
   const pairs = text(values, 'setting')?.split(/,(?=\w+=)/);
   const entries = pairs?.map((pair) => {
     const [, name, value] = /^(\w+)=(.*)$/.exec(pair) ?? [];

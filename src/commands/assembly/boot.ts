@@ -10,6 +10,7 @@ import { masked } from '../../plan/secrets/masking.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { requireLoadableAdapter } from '../../replicated/adapters/load-check.ts';
 import { onFittingRuntime } from '../../replicated/adapters/runtime.ts';
+import { withFittingPromises } from '../../replicated/checks/promises.ts';
 import { REPLICATION } from '../../replicated/replication.ts';
 import { type RuleListing, ruleListing, rulesLeftOut } from '../../replicated/rules/listing.ts';
 import { clusterOf } from '../../replicated/run/cluster.ts';
@@ -291,7 +292,7 @@ async function withRemedy(name: string, definition: SystemDefinition, booted: Bo
 export async function bootOnce(name: string, given: SystemDefinition, forUs: Us, print: Print): Promise<Booted> {
   declareTextsOf(name, given);
   let booted: Booted | undefined;
-  await onFittingRuntime(withStartup(given), async (definition) => {
+  await onFittingRuntime(withStartup(withFittingPromises(given)), async (definition) => {
     if (booted !== undefined) print(booted.atUs, 'firedrill', 'starting again, with the adapter on the real node');
     booted = undefined;
     booted = await withRemedy(name, definition, await attempt(name, definition, forUs, print));

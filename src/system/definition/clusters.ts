@@ -159,3 +159,17 @@ export function definitionOf(system: DefinedSystem, plan: Naming = {}): SystemDe
   if (found === undefined) throw unlistedCluster(system.name, plan.cluster?.chosen ?? valuesIn(plan));
   return found.definition;
 }
+
+/** The same for values that somebody has typed. Each must belong to a setting that shapes the cluster. */
+export function definitionNamed(system: DefinedSystem, named: ChosenValues): SystemDefinition | undefined {
+  if (Object.keys(named).length === 0) return definitionOf(system);
+  const given = givenDefinitionOf(system);
+  const all = given !== undefined && isVarying(given) ? clusterDefinitionsOf(given) : [];
+  const found = all.length > 0 ? clusterWith(all, named) : undefined;
+  if (found && Object.keys(named).every((name) => Object.hasOwn(found.values, name))) return found.definition;
+  const names = [...new Set(all.map(({ values }) => valuesText(values)))];
+  throw new UserError(
+    `--setting: ${system.name} has no cluster with ${valuesText(named)}`,
+    names.length > 0 ? `use one of ${names.join(', ')}` : 'leave it out, because the config has no key `cluster`',
+  );
+}
