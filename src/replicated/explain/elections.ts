@@ -137,7 +137,9 @@ function unpolledLeaders(scene: Scene, fromUs: number, toUs: number): Link[] {
 /** The last election between two times, and the leader before it. A flawed one is shown with its vote, however long ago it was. */
 export function electionsUntil(scene: Scene, fromUs: number, toUs: number, showsVote = false): Part {
   const all = scene.all('election').filter((each) => wonUs(scene, each) <= toUs);
-  const flawOf = (each: Election): Flaw | undefined => missedValue(scene, each) ?? olderLog(scene, each);
+  // The survivor of a lost majority is made the leader on purpose, although it lacks the last entries.
+  const flawOf = (each: Election): Flaw | undefined =>
+    scene.run.plan.loss?.unreplicated ? undefined : (missedValue(scene, each) ?? olderLog(scene, each));
   const recent = all.filter(({ atUs }) => atUs >= fromUs);
   const flawed = recent.find(flawOf) ?? all.findLast(flawOf);
   const [main, flaw] = [flawed ?? recent.at(-1), flawed && flawOf(flawed)];

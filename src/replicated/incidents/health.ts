@@ -92,6 +92,8 @@ export class Health {
     const { cluster, committed } = this;
     const nodes = cluster.nodes.filter(({ id }) => !cluster.isExcused(id));
     const down = nodes.find(({ id, isUp }) => !isUp || this.deploying.has(id));
+    if (down !== undefined && down.supervisor.heldAfter === down.incarnation)
+      return `no step has started ${down.name} on its new machine`;
     if (down !== undefined) return `${down.name} ${down.isUp ? 'has not restarted' : 'is down'}`;
     const ofPods = this.lackOfPods();
     if (ofPods !== '') return ofPods;
