@@ -1,9 +1,9 @@
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from 'firedrill/node';
 
 const raft = '{ "SnapshotThreshold": {{entries}}, "TrailingLogs": {{kept}}, "MaxAppendEntries": {{batch}} }';
-// ACK=early turns a deliberate bug on. PIPELINE=2 and READS=verified show bugs of the library.
-const { ACK = 'committed', PIPELINE = 1, READS = 'logged' } = process.env;
-const flags = [`-raft=${raft}`, `-ack=${ACK}`, `-pipeline=${PIPELINE}`, `-reads=${READS}`];
+// ACK=early turns a deliberate bug on. PIPELINE=2, READS=verified and LEAVES=always show bugs of the library.
+const { ACK = 'committed', PIPELINE = 1, READS = 'logged', LEAVES = 'checked' } = process.env;
+const flags = [`-raft=${raft}`, `-ack=${ACK}`, `-pipeline=${PIPELINE}`, `-reads=${READS}`, `-leaves=${LEAVES}`];
 const packages = ['main', 'github.com/hashicorp/raft'];
 const actions = ['action.snapshot', 'action.lead', 'action.remove', 'action.add'];
 

@@ -27,6 +27,7 @@ var (
 	tuning = flag.String("raft", "{}", "fields of raft.Config, as JSON")
 	window = flag.Int("pipeline", 1, "requests in flight to a follower; the library's default of 2 can deadlock")
 	reads  = flag.String("reads", "logged", "logged sends a get through the log, and verified relies on VerifyLeader")
+	leaves = flag.String("leaves", "checked", "checked, or always: the leader of two voters may remove itself, which can deadlock")
 	ack    = flag.String("ack", "committed", "committed, or early for a deliberate bug: a put does not wait for its commit")
 )
 
@@ -95,6 +96,9 @@ func (n *node) Act(_ context.Context, action api.Action) (done api.Empty, err er
 	case "lead":
 		return done, n.raft.LeadershipTransferToServer(id, address).Error()
 	case "remove":
+		if *leaves == "checked" && action.Node == *name && len(n.raft.GetConfiguration().Configuration().Servers) == 2 {
+			return done, errors.New("hand the leadership to the other voter first")
+		}
 		return done, n.raft.RemoveServer(id, 0, time.Second).Error()
 	case "add":
 		return done, n.raft.AddVoter(id, address, 0, time.Second).Error()

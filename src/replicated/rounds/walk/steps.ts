@@ -12,7 +12,7 @@ export interface Step {
 
 /** A removal without an answer may be repeated, or undone by an addition. */
 function nodesFor(round: Round, name: string): Machine[] {
-  const { nodes, members } = round.cluster;
+  const { nodes, members, states } = round.cluster;
   const isFree = (node: Machine): boolean => !members.isChanging(node);
   if (name === ADD) return outsiders(round).filter((node) => isFree(node) && members.mayAdd(node));
   if (name === PROMOTE) return learners(round).filter(isFree);
@@ -21,7 +21,7 @@ function nodesFor(round: Round, name: string): Machine[] {
   // A node that is just joining or leaving may get any other action.
   const inside = nodes.filter((node) => members.absenceOf(node) === undefined || !isFree(node));
   if (name !== round.params.transfer) return inside;
-  return inside.filter((node) => node !== round.leader && !members.isLearner(node) && !members.isPassive(node));
+  return inside.filter((node) => node.id !== states?.leader && !members.isLearner(node) && !members.isPassive(node));
 }
 
 export const legalSteps = (round: Round, names: readonly string[]): Step[] =>
